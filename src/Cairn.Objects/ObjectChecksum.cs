@@ -1,3 +1,5 @@
+using Cairn.Primitives.Checksums;
+
 namespace Cairn.Objects;
 
 /// <summary>A checksum kept with an object or a part.</summary>

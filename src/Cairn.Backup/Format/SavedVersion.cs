@@ -26,6 +26,9 @@ public sealed record SavedVersion(
     /// <summary>No change has dated the removal, so <see cref="Until"/> is the start of the run that noticed it.</summary>
     public bool IsUntilEstimated { get; init; }
 
+    /// <summary>The algorithm of the version's checksum and, for a composite one, the sizes of its parts.</summary>
+    public string? Checksum { get; init; }
+
     /// <summary>Whether the bucket had it at a time; null means at the last run.</summary>
     public bool IsThereAt(DateTimeOffset? time) => time is null ? Until is null : From <= time && !(Until <= time);
 

@@ -258,6 +258,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         return version.Headers
             .Where(header => !header.Key.StartsWith(LockPrefix, StringComparison.Ordinal)
                 || (_hasLocks && (isRetained || header.Key == LockPrefix + "legal-hold")))
+            .Concat(version.Checksum is null ? [] : [new(SavedChecksum.Entry, version.Checksum)])
             .ToDictionary();
     }
 

@@ -159,7 +159,8 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
         }
 
         progress.AddVersion();
-        return Describe(listed, headers, [.. blocks]);
+        headers.Remove(SavedChecksum.Entry, out string? checksum);
+        return Describe(listed, headers, [.. blocks]) with { Checksum = checksum };
 
         async Task TakeAsync(ReadOnlyMemory<byte> block)
         {

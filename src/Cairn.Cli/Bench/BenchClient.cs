@@ -100,6 +100,18 @@ internal sealed class BenchClient(BenchPlan plan, BenchPayload payload) : IDispo
             return Fail("the CreateMultipartUpload response has no UploadId");
         }
 
+        if (SendParts(number, size, partSize, id))
+        {
+            return true;
+        }
+
+        string reason = Reason;
+        Exchange("DELETE"u8, Path(number), MultipartXml.UploadQuery(id), RequestWriter.NoBody, body: default, new Expectation());
+        return Fail(reason);
+    }
+
+    private bool SendParts(long number, int size, int partSize, string id)
+    {
         var tags = new List<string>();
         for (int offset = 0; offset < size; offset += partSize)
         {

@@ -42,7 +42,7 @@ internal sealed class MirrorCommand
         command.Add(mirror._watch);
         command.Add(mirror._remove);
         mirror._far.AddTo(command);
-        AdminAction.Set(command, "mirror", mirror.RunAsync);
+        AdminAction.SetInterruptible(command, "mirror", mirror.RunAsync);
         return command;
     }
 
@@ -95,7 +95,7 @@ internal sealed class MirrorCommand
             await new MirrorWatch(mirror, feed, Console.Error).RunAsync(cancellationToken);
             return ExitCodes.Success;
         }
-        catch (Exception failure) when (RemoteCall.IsServerFailure(failure))
+        catch (Exception failure) when (RemoteCall.IsServerFailure(failure) && !cancellationToken.IsCancellationRequested)
         {
             return await FailAsync(failure is S3Exception ? ExitCodes.Failure : ExitCodes.Unavailable, subject + failure.Message);
         }

@@ -79,21 +79,28 @@ internal sealed class TreeComparison(ITree source, ITree target, TransferOptions
         using ContentReader second = await OpenAsync(target, right);
         using PooledBuffer<byte> firstChunk = BufferPool.Rent(chunkBytes);
         using PooledBuffer<byte> secondChunk = BufferPool.Rent(chunkBytes);
-        for (int length = chunkBytes; length == chunkBytes;)
+        try
         {
-            length = await first.FillAsync(firstChunk.Memory[..chunkBytes], cancellationToken);
-            if (await second.FillAsync(secondChunk.Memory[..chunkBytes], cancellationToken) != length
-                || !firstChunk.Span[..length].SequenceEqual(secondChunk.Span[..length]))
+            for (int length = chunkBytes; length == chunkBytes;)
             {
-                return false;
+                length = await first.FillAsync(firstChunk.Memory[..chunkBytes], cancellationToken);
+                if (await second.FillAsync(secondChunk.Memory[..chunkBytes], cancellationToken) != length
+                    || !firstChunk.Span[..length].SequenceEqual(secondChunk.Span[..length]))
+                {
+                    return false;
+                }
             }
+        }
+        catch (DamagedContentException)
+        {
+            // A damaged object is a difference here, and not a failure.
+            return false;
         }
 
         return true;
 
-        // A damaged object is a difference here, and not a failure.
         ValueTask<ContentReader> OpenAsync(ITree tree, TreeEntry entry) => tree is BucketTree bucket
-            ? bucket.OpenAsync(entry, verifies: false, cancellationToken)
+            ? bucket.OpenForComparisonAsync(entry, cancellationToken)
             : tree.OpenAsync(entry, cancellationToken);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Numerics;
 using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Memory;
 
@@ -28,11 +29,20 @@ public sealed class ParallelTransfer(Transfer transfer, int maxBuffers, Action<l
     /// <summary>An upload with very large parts sends fewer of them at once, to stay near this much memory.</summary>
     private const int MaxUploadBytes = 512 << 20;
 
-    /// <summary>The parts of a source of unknown size double after this many, which allows more than 1 TiB.</summary>
-    private const int PartsPerDoubling = 1500;
+    /// <summary>Parts of this size allow a source of unknown size to exceed 1 TiB.</summary>
+    private const int MaxStreamPartBytes = 128 << 20;
+
+    /// <summary>Larger parts of a source of unknown size would not fit into an array.</summary>
+    private const int MaxExpectedPartBytes = 1 << 30;
+
+    /// <summary>One large part of a source of unknown size is read while the other is sent.</summary>
+    private const int LargeStreamSenders = 2;
 
     private readonly SemaphoreSlim _buffers = new(maxBuffers);
     private readonly Md5Combiner _hashes = new();
+
+    /// <summary>An estimate in bytes for sources of unknown size, or null. They can be at least twice as large.</summary>
+    public long? ExpectedBytes { get; init; }
 
     public void Dispose() => _buffers.Dispose();
 
@@ -49,32 +59,99 @@ public sealed class ParallelTransfer(Transfer transfer, int maxBuffers, Action<l
         BufferFill fill,
         CancellationToken cancellationToken)
     {
-        if (sizeBytes < PartBytes)
+        if (sizeBytes is not { } size)
         {
-            await SendWholeAsync(key, headers, (int)sizeBytes, fill, cancellationToken);
+            await SendUnknownAsync(key, headers, fill, cancellationToken);
             return;
         }
 
-        // Only the first part shows whether a source of unknown size needs a multipart upload.
-        Memory<byte> first = sizeBytes is null ? new byte[PartBytes] : default;
-        if (sizeBytes is null && await fill(first, cancellationToken) is < PartBytes and var length)
+        if (size < PartBytes)
         {
-            await SendAsync(transfer.BuildPut(key, first[..length], headers), cancellationToken);
+            await SendWholeAsync(key, headers, (int)size, fill, cancellationToken);
             return;
         }
 
-        await transfer.SendMultipartAsync(
-            key, headers, PartBytes, upload => SendPartsAsync(upload, sizeBytes, first, fill, cancellationToken), cancellationToken);
+        await transfer.SendMultipartAsync(new UploadRequest(key, headers), PartBytes, SendKnownAsync, cancellationToken);
+
+        async Task<List<SentPart>> SendKnownAsync(OpenUpload upload)
+        {
+            using PartReader reader = new(fill, Transfer.ComputePartBytes(size, PartBytes));
+            List<SentPart> parts = await SendPartsAsync(upload, reader, maxBuffers, cancellationToken);
+            if (reader.ReadBytes != size)
+            {
+                throw Transfer.WrongSize(size);
+            }
+
+            return parts;
+        }
     }
 
-    private static int ComputePartBytes(long? sizeBytes, int earlierParts) =>
-        sizeBytes is { } size ? Transfer.ComputePartBytes(size, PartBytes) : PartBytes << (earlierParts / PartsPerDoubling);
+    /// <summary>Returns the part size for a long source of unknown size.</summary>
+    /// <param name="expectedBytes">The caller's estimate, or null.</param>
+    /// <param name="memoryBytes">The memory that the process may use. Two parts take at most a third of it.</param>
+    internal static int ComputeStreamPartBytes(long? expectedBytes, long memoryBytes)
+    {
+        if (expectedBytes is { } expected)
+        {
+            return (int)Math.Clamp((expected / (Transfer.MaxParts / 2)) + 1, PartBytes, MaxExpectedPartBytes);
+        }
+
+        return 1 << BitOperations.Log2((ulong)Math.Clamp(memoryBytes / 6, PartBytes, MaxStreamPartBytes));
+    }
+
+    private static BufferFill FillFrom(ReadOnlyMemory<byte> rest) => (buffer, _) =>
+    {
+        int length = Math.Min(buffer.Length, rest.Length);
+        rest[..length].CopyTo(buffer);
+        rest = rest[length..];
+        return new ValueTask<int>(length);
+    };
+
+    private async Task SendUnknownAsync(
+        string key, IEnumerable<KeyValuePair<string, string>> headers, BufferFill fill, CancellationToken cancellationToken)
+    {
+        // The pages of this array take memory only when they are filled.
+        int partBytes = ComputeStreamPartBytes(ExpectedBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        byte[] first = GC.AllocateUninitializedArray<byte>(partBytes);
+        int length = await fill(first.AsMemory(0, PartBytes), cancellationToken);
+        if (length < PartBytes)
+        {
+            await PutAsync(key, headers, first.AsMemory(0, length), cancellationToken);
+            return;
+        }
+
+        await transfer.SendMultipartAsync(new UploadRequest(key, headers), partBytes, SendRestAsync, cancellationToken);
+
+        async Task<List<SentPart>> SendRestAsync(OpenUpload upload)
+        {
+            if (length < partBytes)
+            {
+                length += await fill(first.AsMemory(length), cancellationToken);
+            }
+
+            // A source that ends within its first part gets the same parts and the same ETag as a file.
+            if (length < partBytes)
+            {
+                using PartReader small = new(FillFrom(first.AsMemory(0, length)), PartBytes);
+                return await SendPartsAsync(upload, small, maxBuffers, cancellationToken);
+            }
+
+            using PartReader reader = new(fill, partBytes);
+            reader.StartWith(first);
+            int senders = Math.Min(maxBuffers, Math.Max(LargeStreamSenders, maxBuffers / (partBytes / PartBytes)));
+            return await SendPartsAsync(upload, reader, senders, cancellationToken);
+        }
+    }
 
     private async Task SendWholeAsync(
         string key, IEnumerable<KeyValuePair<string, string>> headers, int sizeBytes, BufferFill fill, CancellationToken cancellationToken)
     {
         bool isLarge = sizeBytes > MaxSmallBytes;
-        await (isLarge ? _buffers.WaitAsync(cancellationToken) : Task.CompletedTask);
+        if (isLarge)
+        {
+            await _buffers.WaitAsync(cancellationToken);
+        }
+
         try
         {
             // Asking for one more byte takes the source to its end, where it may report damage.
@@ -84,7 +161,7 @@ public sealed class ParallelTransfer(Transfer transfer, int maxBuffers, Action<l
                 throw Transfer.WrongSize(sizeBytes);
             }
 
-            await SendAsync(transfer.BuildPut(key, buffer.Memory[..sizeBytes], headers), cancellationToken);
+            await PutAsync(key, headers, buffer.Memory[..sizeBytes], cancellationToken);
             buffer.Dispose();
         }
         finally
@@ -96,26 +173,20 @@ public sealed class ParallelTransfer(Transfer transfer, int maxBuffers, Action<l
         }
     }
 
-    private async Task<List<string>> SendPartsAsync(
-        S3Upload upload, long? sizeBytes, ReadOnlyMemory<byte> first, BufferFill fill, CancellationToken cancellationToken)
+    private async Task<List<SentPart>> SendPartsAsync(
+        OpenUpload upload, PartReader reader, int maxSenders, CancellationToken cancellationToken)
     {
-        ConcurrentDictionary<int, string> eTags = [];
-        if (!first.IsEmpty)
+        ConcurrentBag<SentPart> parts = [];
+        int senders = Math.Clamp(MaxUploadBytes / reader.PartBytes, 1, maxSenders);
+        ParallelOptions options = new() { MaxDegreeOfParallelism = senders, CancellationToken = cancellationToken };
+        await Parallel.ForAsync(0, senders, options, async (_, token) =>
         {
-            eTags[1] = await SendAsync(S3Client.PartRequestOf(upload, 1, first), cancellationToken);
-        }
-
-        using SemaphoreSlim reading = new(1);
-        (int parts, long readBytes, bool hasEnded) = (eTags.Count, first.Length, false);
-        ParallelOptions options = new() { MaxDegreeOfParallelism = maxBuffers, CancellationToken = cancellationToken };
-        await Parallel.ForAsync(0, maxBuffers, options, async (sender, token) =>
-        {
-            while (!hasEnded && (long)sender * ComputePartBytes(sizeBytes, parts) < MaxUploadBytes)
+            while (!reader.HasEnded)
             {
                 await _buffers.WaitAsync(token);
                 try
                 {
-                    await SendNextAsync(token);
+                    await reader.UseNextAsync((number, part) => SendPartAsync(number, part, token), token);
                 }
                 finally
                 {
@@ -123,50 +194,41 @@ public sealed class ParallelTransfer(Transfer transfer, int maxBuffers, Action<l
                 }
             }
         });
-        return sizeBytes is { } expected && expected != readBytes
-            ? throw Transfer.WrongSize(expected)
-            : [.. Enumerable.Range(1, parts).Select(number => eTags[number])];
+        return [.. parts.OrderBy(part => part.Number)];
 
-        async Task SendNextAsync(CancellationToken token)
+        async Task SendPartAsync(int number, ReadOnlyMemory<byte> part, CancellationToken token)
         {
-            // If the source fails, the semaphore stays taken. The other senders are then canceled without reading from it again.
-            await reading.WaitAsync(token);
-            int partBytes = ComputePartBytes(sizeBytes, parts);
-            PooledBuffer<byte>? buffer = hasEnded ? null : BufferPool.Rent(partBytes);
-            Memory<byte> part = buffer is null ? default : buffer.Memory[..await fill(buffer.Memory[..partBytes], token)];
-            hasEnded = part.Length < partBytes;
-            readBytes += part.Length;
-            int number = part.IsEmpty ? 0 : ++parts;
-            reading.Release();
-            if (number > 0)
-            {
-                eTags[number] = await SendAsync(S3Client.PartRequestOf(upload, number, part), token);
-            }
-
-            buffer?.Dispose();
+            parts.Add(await transfer.SendPartAsync(upload, number, part, await HashAsync(part), token));
+            onSent(part.Length);
         }
     }
 
-    private async Task<string> SendAsync(S3Request request, CancellationToken cancellationToken)
+    private async Task PutAsync(
+        string key,
+        IEnumerable<KeyValuePair<string, string>> headers,
+        ReadOnlyMemory<byte> content,
+        CancellationToken cancellationToken)
     {
-        request.BodyMd5 = new byte[Md5.DigestSize];
-        if (request.Body.Length <= MaxSmallBytes)
-        {
-            Md5.HashData(request.Body.Span, request.BodyMd5);
-        }
-        else
-        {
-            using Md5Stream hash = _hashes.OpenStream();
-            for (int offset = 0; offset < request.Body.Length; offset += MaxSmallBytes)
-            {
-                await hash.AppendAsync(request.Body.Slice(offset, Math.Min(MaxSmallBytes, request.Body.Length - offset)));
-            }
+        await transfer.PutAsync(key, headers, content, await HashAsync(content), cancellationToken);
+        onSent(content.Length);
+    }
 
-            hash.WriteDigest(request.BodyMd5);
+    private async ValueTask<byte[]> HashAsync(ReadOnlyMemory<byte> content)
+    {
+        byte[] md5 = new byte[Md5.DigestSize];
+        if (content.Length <= MaxSmallBytes)
+        {
+            Md5.HashData(content.Span, md5);
+            return md5;
         }
 
-        string eTag = await transfer.SendVerifiedAsync(request, cancellationToken);
-        onSent(request.Body.Length);
-        return eTag;
+        using Md5Stream hash = _hashes.OpenStream();
+        for (int offset = 0; offset < content.Length; offset += MaxSmallBytes)
+        {
+            await hash.AppendAsync(content.Slice(offset, Math.Min(MaxSmallBytes, content.Length - offset)));
+        }
+
+        hash.WriteDigest(md5);
+        return md5;
     }
 }

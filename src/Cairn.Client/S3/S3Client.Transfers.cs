@@ -16,20 +16,23 @@ public sealed partial class S3Client
     /// <param name="partNumber">The number of a part, from 1, or null for the whole object.</param>
     /// <param name="headers">Request headers such as range and if-match, with names in lower case.</param>
     /// <param name="cancellationToken">Ends the request, but not the reading of the content.</param>
-    public async Task<S3Object> GetPartAsync(
+    public Task<S3Object> GetPartAsync(
         string bucket, string key, int? partNumber, IEnumerable<KeyValuePair<string, string>> headers, CancellationToken cancellationToken)
     {
         S3Request request = new S3Request(HttpMethod.Get, bucket, key)
             .With("partNumber", partNumber is { } number ? Number(number) : null).WithHeaders(headers);
-        HttpResponseMessage response = await SendAsync(request, cancellationToken);
-        return new S3Object(response, await response.Content.ReadAsStreamAsync(cancellationToken));
+        return OpenObjectAsync(request, cancellationToken);
     }
 
     /// <summary>Reads the headers of an object, including its checksums. The result has no content, and the caller disposes it.</summary>
-    public async Task<S3Object> StatObjectAsync(string bucket, string key, CancellationToken cancellationToken)
+    public Task<S3Object> StatObjectAsync(string bucket, string key, CancellationToken cancellationToken) =>
+        OpenObjectAsync(new S3Request(HttpMethod.Head, bucket, key).WithHeaders([S3Checksum.Mode]), cancellationToken);
+
+    /// <summary>Sends any GET or HEAD for an object. The caller disposes the result.</summary>
+    public async Task<S3Object> OpenObjectAsync(S3Request request, CancellationToken cancellationToken)
     {
-        S3Request request = new S3Request(HttpMethod.Head, bucket, key).WithHeaders([new("x-amz-checksum-mode", "ENABLED")]);
-        return new S3Object(await SendAsync(request, cancellationToken), Stream.Null);
+        HttpResponseMessage response = await SendAsync(request, cancellationToken);
+        return new S3Object(response, await response.Content.ReadAsStreamAsync(cancellationToken));
     }
 
     /// <summary>Copies an object of up to <see cref="MaxCopyBytes"/> within the server, with its metadata and tags.</summary>

@@ -17,15 +17,20 @@ public sealed partial class S3Client
         string key,
         ReadOnlyMemory<byte> content,
         IEnumerable<KeyValuePair<string, string>> headers,
-        CancellationToken cancellationToken) =>
-        await SendVerifiedAsync(PutRequestOf(bucket, key, content, headers), acceptsOtherETags: false, cancellationToken);
+        CancellationToken cancellationToken)
+    {
+        S3Request request = PutRequestOf(bucket, key, content, headers);
+        using HttpResponseMessage response = await SendVerifiedAsync(request, acceptsOtherETags: false, cancellationToken);
+    }
 
     /// <summary>As UploadPartAsync.</summary>
-    public Task<string> UploadVerifiedAsync(
+    public async Task<string> UploadVerifiedAsync(
         S3Upload upload, int partNumber, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(upload);
-        return SendVerifiedAsync(PartRequestOf(upload, partNumber, content), acceptsOtherETags: false, cancellationToken);
+        S3Request request = PartRequestOf(upload, partNumber, content);
+        using HttpResponseMessage response = await SendVerifiedAsync(request, acceptsOtherETags: false, cancellationToken);
+        return ETagOf(response);
     }
 
     internal static S3Request PutRequestOf(
@@ -33,23 +38,35 @@ public sealed partial class S3Client
         new S3Request(HttpMethod.Put, bucket, key) { Body = content }.WithHeaders(headers);
 
     internal static S3Request PartRequestOf(S3Upload upload, int partNumber, ReadOnlyMemory<byte> content) =>
-        new S3Request(HttpMethod.Put, upload.Bucket, upload.Key) { Body = content }
-            .With("partNumber", Number(partNumber)).With("uploadId", upload.Id);
+        WithPart(new S3Request(HttpMethod.Put, upload.Bucket, upload.Key) { Body = content }, upload, partNumber);
 
-    /// <summary>With the keys of a key service, an ETag is no digest. The server has checked Content-MD5 all the same.</summary>
+    internal static S3Request WithPart(S3Request request, S3Upload upload, int partNumber) =>
+        request.With("partNumber", Number(partNumber)).With("uploadId", upload.Id);
+
+    internal static SentPart DescribePart(HttpResponseMessage response, int number) =>
+        new(number, ETagOf(response)) { HasOpaqueETag = HasOpaqueETag(response) };
+
+    /// <summary>With SSE-KMS or SSE-C, an ETag is not a digest. The server still checks Content-MD5.</summary>
     internal static bool HasOpaqueETag(HttpResponseMessage response) =>
-        response.Headers.TryGetValues("x-amz-server-side-encryption", out IEnumerable<string>? kinds)
-        && kinds.First().StartsWith("aws:kms", StringComparison.Ordinal);
+        response.Headers.Contains("x-amz-server-side-encryption-customer-algorithm")
+        || (response.Headers.TryGetValues("x-amz-server-side-encryption", out IEnumerable<string>? kinds)
+            && kinds.First().StartsWith("aws:kms", StringComparison.Ordinal));
 
-    internal async Task<string> SendVerifiedAsync(S3Request request, bool acceptsOtherETags, CancellationToken cancellationToken)
+    /// <returns>The response, which the caller disposes.</returns>
+    internal async Task<HttpResponseMessage> SendVerifiedAsync(
+        S3Request request, bool acceptsOtherETags, CancellationToken cancellationToken)
     {
         string expected = request.BodyMd5 is { } digest ? Convert.ToHexStringLower(digest) : ComputeETag(request.Body.Span);
         request.Headers.Add(new("content-md5", Convert.ToBase64String(Convert.FromHexString(expected))));
-        using HttpResponseMessage response = await SendAsync(request, cancellationToken);
+        HttpResponseMessage response = await SendAsync(request, cancellationToken);
         string given = ETagOf(response);
         bool isOpaque = HasOpaqueETag(response) || (acceptsOtherETags && given.Trim('"').Length != expected.Length);
-        return isOpaque || given.Trim('"').Equals(expected, StringComparison.OrdinalIgnoreCase)
-            ? given
-            : throw new InvalidDataException($"the server returned the ETag {given} for data whose ETag is \"{expected}\"");
+        if (!isOpaque && !given.Trim('"').Equals(expected, StringComparison.OrdinalIgnoreCase))
+        {
+            response.Dispose();
+            throw new InvalidDataException($"the server returned the ETag {given} for data whose ETag is \"{expected}\"");
+        }
+
+        return response;
     }
 }

@@ -1,5 +1,6 @@
 using Cairn.Http.Calls;
 using Cairn.Http.Errors;
+using Cairn.Primitives.Checksums;
 
 namespace Cairn.Http.Bodies;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Cairn.Http.Errors;
 using Cairn.Http.Xml;
 using Cairn.Objects;
+using Cairn.Primitives.Checksums;
 
 namespace Cairn.Http.Bodies;
 

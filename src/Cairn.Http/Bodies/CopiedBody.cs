@@ -2,6 +2,7 @@ using Cairn.Http.Calls;
 using Cairn.Objects;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
 
 namespace Cairn.Http.Bodies;
 

@@ -4,6 +4,7 @@ using Cairn.Http.Calls;
 using Cairn.Http.Errors;
 using Cairn.Objects;
 using Cairn.Primitives;
+using Cairn.Primitives.Checksums;
 
 namespace Cairn.Http.Bodies;
 

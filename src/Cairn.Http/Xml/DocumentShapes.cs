@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Cairn.Http.Errors;
+using Cairn.Primitives.Checksums;
 using static Cairn.Http.Xml.DocumentShape;
 
 namespace Cairn.Http.Xml;

@@ -17,6 +17,8 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
 
     public S3Client Client => client;
 
+    public Transfer Transfer { get; } = new(client, original.Name);
+
     public ServerBucket Listing { get; } = new(reader, original.Name, hasVersions: true);
 
     /// <summary>The first guess for a multipart CRC of unknown type. The objects of a bucket usually come from the same client.</summary>
@@ -40,7 +42,7 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
     public async Task<TargetVersion?> FindAsync(string key, string id, CancellationToken cancellationToken)
     {
         S3Request request = Listing.CreateRequest(HttpMethod.Head, key, id)
-            .WithHeaders([new("x-amz-checksum-mode", "ENABLED"), new("x-amz-tagging-directive", "ACCESS"), new(CopyMark.Header, "true")]);
+            .WithHeaders([S3Checksum.Mode, new("x-amz-tagging-directive", "ACCESS"), new(CopyMark.Header, "true")]);
         Dictionary<string, string> headers;
         try
         {
@@ -128,7 +130,7 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
         return ServerReader.HeadersOf(response);
     }
 
-    public async Task<XElement> SendForXmlAsync(S3Request request, CancellationToken cancellationToken)
+    private async Task<XElement> SendForXmlAsync(S3Request request, CancellationToken cancellationToken)
     {
         using HttpResponseMessage response = await client.SendRequestAsync(request, cancellationToken);
         return await S3Xml.ReadAsync(response, cancellationToken);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Cairn.Client.S3;
 using Cairn.Migration.Sources;
 
 namespace Cairn.Migration.Versions;
@@ -38,7 +39,7 @@ internal sealed class VersionProperties
         Digest = CopyMark.ComputeDigest(Comparable.Select(header => $"{header.Name}:{header.Value}"));
         Encryption = details.Headers.GetValueOrDefault("x-amz-server-side-encryption");
         StorageClass = details.Headers.GetValueOrDefault("x-amz-storage-class", "STANDARD");
-        Checksum = StoredChecksum.Find(details.Headers);
+        Checksum = S3Checksum.Find(details.Headers.GetValueOrDefault);
     }
 
     /// <summary>The request headers for everything that can change without a new version.</summary>
@@ -51,7 +52,7 @@ internal sealed class VersionProperties
 
     public string StorageClass { get; }
 
-    public StoredChecksum? Checksum { get; }
+    public S3Checksum? Checksum { get; }
 
     public bool IsHeld => _headers.GetValueOrDefault(LegalHold) == "ON";
 

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-using System.Xml.Linq;
 using Cairn.Client.S3;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Sources;
@@ -14,27 +11,34 @@ namespace Cairn.Migration.Versions;
 /// </remarks>
 internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, VersionProperties properties, RunState run)
 {
-    /// <summary>Above this size, an extra round trip costs less than sending a body that the target rejects.</summary>
-    private const long LargeBodyBytes = 1 << 20;
-
     private const string Mismatch = "The content does not match the source's own ETag or checksum, so it may be damaged. "
         + "If the source's ETags are not MD5 digests, run cairn migrate with --ignore-etags.";
 
-    private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(5);
+    private IReadOnlyList<SourcePart> _sourceParts = [];
 
     private bool ChecksETag => run.Options.ChecksETags && properties.Encryption is null;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         SourceVersion source = plan.Source;
-        var parts = PartPlan.Compute(source.Size, source.ETag, await source.ListPartsAsync(cancellationToken));
+        _sourceParts = await source.ListPartsAsync(cancellationToken);
+        var parts = PartPlan.Compute(source.Size, source.ETag, _sourceParts);
         try
         {
-            await (parts.Parts.Count == 0 ? PutAsync(cancellationToken) : UploadAsync(parts, cancellationToken));
+            if (parts.Parts.Count == 0)
+            {
+                await PutAsync(cancellationToken);
+            }
+            else
+            {
+                await UploadAsync(parts, cancellationToken);
+            }
         }
         catch (S3Exception refusal) when (refusal.Code is "BadDigest" or "XAmzContentChecksumMismatch")
         {
-            throw new InvalidDataException(Mismatch, refusal);
+            // In a multipart upload, the target compares only the checksum.
+            bool mayConcernETag = ChecksETag && parts.Parts.Count == 0;
+            throw new InvalidDataException(mayConcernETag ? Mismatch : VerifiedStream.Mismatch, refusal);
         }
 
         if (!parts.IsOriginal)
@@ -70,102 +74,116 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
             headers.Add(new("content-md5", Convert.ToBase64String(Convert.FromHexString(plan.Source.ETag))));
         }
 
-        if (properties.Checksum is { IsComposite: not true } checksum)
+        S3Checksum? kept = properties.Checksum is { IsComposite: true } ? null : properties.Checksum;
+        if (kept is not null)
         {
-            headers.Add(checksum.Header);
+            headers.Add(kept.Header);
         }
 
-        await using Stream content = await plan.Source.OpenAsync(cancellationToken);
+        UploadRequest request = new(plan.Key, headers) { VersionId = plan.Id };
+        long size = plan.Source.Size;
+        await using Stream content = await OpenAsync(kept is null ? properties.Checksum : null, cancellationToken);
         await SendBodyAsync(
-            content, plan.Source.Size, isLast: true, put => put.With("versionId", plan.Id).WithHeaders(headers), cancellationToken);
+            content, size, isLast: true, body => target.Transfer.PutStreamAsync(request, body, size, cancellationToken));
     }
 
     private async Task UploadAsync(PartPlan parts, CancellationToken cancellationToken)
     {
-        // Garage does not say whether a CRC covers the whole object or the CRCs of its parts, so both may have to be tried.
-        bool isAmbiguous = properties.Checksum is { IsComposite: null, Algorithm: "crc32" or "crc32c" };
-        bool isComposite = isAmbiguous
-            ? target.ExpectsCompositeChecksums
-            : properties.Checksum is { IsComposite: true } or { Algorithm: "sha1" or "sha256" };
+        if (properties.Checksum is not { IsComposite: null } checksum)
+        {
+            await UploadAsync(parts, properties.Checksum, cancellationToken);
+            return;
+        }
+
+        // Garage and older MinIO releases do not say whether a checksum is composite, so both types may have to be tried.
+        bool isCrc = checksum.Kind.Multipart.FullObject;
+        bool isComposite = !isCrc || target.ExpectsCompositeChecksums;
         try
         {
-            await UploadAsync(parts, isComposite, cancellationToken);
+            await UploadAsync(parts, checksum with { IsComposite = isComposite }, cancellationToken);
         }
-        catch (S3Exception refusal) when (isAmbiguous && refusal.Code == "BadDigest")
+        catch (S3Exception refusal) when (refusal.Code == "BadDigest")
         {
-            await UploadAsync(parts, !isComposite, cancellationToken);
-            target.ExpectsCompositeChecksums = !isComposite;
+            await UploadAsync(parts, checksum with { IsComposite = !isComposite }, cancellationToken);
+            if (isCrc)
+            {
+                target.ExpectsCompositeChecksums = !isComposite;
+            }
         }
     }
 
-    private async Task UploadAsync(PartPlan parts, bool isComposite, CancellationToken cancellationToken)
+    private async Task UploadAsync(PartPlan parts, S3Checksum? checksum, CancellationToken cancellationToken)
     {
-        // A composite checksum depends on the part boundaries.
-        StoredChecksum? checksum = isComposite && !parts.IsOriginal ? null : properties.Checksum;
         List<KeyValuePair<string, string>> headers = CreateHeaders();
-        if (checksum is not null)
+        List<KeyValuePair<string, string>> completion = [.. TargetBucket.OriginOf(plan)];
+
+        // A composite checksum depends on the part boundaries, and only a CRC can cover several parts as a whole.
+        bool isComposite = checksum?.IsComposite == true;
+        bool isKept = checksum is not null && (isComposite ? parts.IsOriginal : checksum.Kind.Multipart.FullObject);
+        if (isKept)
         {
-            headers.Add(new("x-amz-checksum-algorithm", checksum.Algorithm.ToUpperInvariant()));
-            headers.Add(new(StoredChecksum.TypeHeader, isComposite ? "COMPOSITE" : "FULL_OBJECT"));
+            headers.Add(new(S3Checksum.AlgorithmHeader, checksum!.Kind.Name));
+            headers.Add(new(S3Checksum.TypeHeader, isComposite ? S3Checksum.Composite : S3Checksum.FullObject));
+            completion.Add(checksum.Header);
         }
 
         await target.AbortLeftoversAsync(plan.Key, cancellationToken);
-        S3Request create = target.Listing.CreateRequest(HttpMethod.Post, plan.Key, plan.Id).With("uploads", "").WithHeaders(headers);
-        var upload = new S3Upload(target.Name, plan.Key, S3Xml.Text(await target.SendForXmlAsync(create, cancellationToken), "UploadId"));
-        try
-        {
-            XElement list = await SendPartsAsync(upload, parts, cancellationToken);
-            S3Request complete = new(HttpMethod.Post, target.Name, plan.Key) { Body = Encoding.UTF8.GetBytes(list.ToString()) };
-            complete.With("uploadId", upload.Id).WithHeaders(TargetBucket.OriginOf(plan));
-            await target.SendForXmlAsync(complete.WithHeaders(checksum is null ? [] : [checksum.Header]), cancellationToken);
-        }
-        catch
-        {
-            await TryAbortAsync(upload);
-            throw;
-        }
+        await target.Transfer.SendMultipartAsync(
+            new UploadRequest(plan.Key, headers) { VersionId = plan.Id, CompletionHeaders = completion },
+            parts.Parts[0].Size,
+            upload => SendPartsAsync(upload, parts, isKept ? null : checksum, cancellationToken),
+            cancellationToken);
     }
 
-    private async Task<XElement> SendPartsAsync(S3Upload upload, PartPlan parts, CancellationToken cancellationToken)
+    /// <summary>Opens the content. If a checksum is given and its parts are known, the stream verifies it.</summary>
+    private async Task<Stream> OpenAsync(S3Checksum? checksum, CancellationToken cancellationToken)
     {
-        await using Stream content = await plan.Source.OpenAsync(cancellationToken);
-        XElement list = new("CompleteMultipartUpload");
-        List<byte> digests = [];
+        Stream content = await plan.Source.OpenAsync(cancellationToken);
+        if (checksum is null)
+        {
+            return content;
+        }
 
-        // Without strict S3 compatibility, MinIO gives an ordinary object a random ETag that ends in -1.
-        bool checksETag = ChecksETag && parts is { IsOriginal: true, Parts.Count: > 1 };
+        if (checksum is { IsComposite: false } or { PartCount: 1 })
+        {
+            return new VerifiedStream(content, checksum, [new SourcePart(1, plan.Source.Size)]);
+        }
+
+        bool hasParts = _sourceParts.Count > 0 && _sourceParts.Sum(part => part.Size) == plan.Source.Size
+            && _sourceParts.Count == (checksum.PartCount ?? ETagText.CountParts(plan.Source.ETag));
+        return hasParts ? new VerifiedStream(content, checksum, _sourceParts) : content;
+    }
+
+    private async Task<List<SentPart>> SendPartsAsync(
+        OpenUpload upload, PartPlan parts, S3Checksum? verifiedHere, CancellationToken cancellationToken)
+    {
+        await using Stream content = await OpenAsync(verifiedHere, cancellationToken);
+        List<SentPart> sent = [];
         foreach (SourcePart part in parts.Parts)
         {
-            string number = part.Number.ToString(CultureInfo.InvariantCulture);
-            Dictionary<string, string> response = await SendBodyAsync(
-                content,
-                part.Size,
-                isLast: part == parts.Parts[^1],
-                put => put.With("partNumber", number).With("uploadId", upload.Id),
-                cancellationToken);
-            list.Add(new XElement("Part", new XElement("PartNumber", number), new XElement("ETag", response["etag"])));
-            digests.AddRange(Convert.FromHexString(response["etag"].Trim('"')));
-            checksETag &= response.GetValueOrDefault("x-amz-server-side-encryption") != "aws:kms";
+            await SendBodyAsync(content, part.Size, isLast: part == parts.Parts[^1], async body =>
+                sent.Add(await target.Transfer.SendStreamPartAsync(upload, part.Number, body, part.Size, cancellationToken)));
         }
 
-        return checksETag && !plan.Source.ETag.StartsWith(S3Client.ComputeETag([.. digests]), StringComparison.OrdinalIgnoreCase)
-            ? throw new InvalidDataException(Mismatch)
-            : list;
+        // Without strict S3 compatibility, MinIO gives an ordinary object a random ETag that ends in -1.
+        if (ChecksETag && parts is { IsOriginal: true, Parts.Count: > 1 } && !sent.Any(part => part.HasOpaqueETag))
+        {
+            byte[] digests = Convert.FromHexString(string.Concat(sent.Select(part => part.ETag.Trim('"'))));
+            if (!plan.Source.ETag.StartsWith(S3Client.ComputeETag(digests), StringComparison.OrdinalIgnoreCase))
+            {
+                throw new InvalidDataException(Mismatch);
+            }
+        }
+
+        return sent;
     }
 
-    private async Task<Dictionary<string, string>> SendBodyAsync(
-        Stream content, long size, bool isLast, Func<S3Request, S3Request> address, CancellationToken cancellationToken)
+    private async Task SendBodyAsync(Stream content, long size, bool isLast, Func<Stream, Task> send)
     {
         await using var body = new PartStream(content, size, isLast, read => run.Advance(MigrationPhase.Copying, versions: 0, read));
-        var request = new S3Request(HttpMethod.Put, target.Name, plan.Key)
-        {
-            Stream = body,
-            StreamLength = size,
-            ExpectsContinue = size > LargeBodyBytes,
-        };
         try
         {
-            return await target.SendAsync(address(request), cancellationToken);
+            await send(body);
         }
         catch (Exception) when (body.Failure is not null)
         {
@@ -176,19 +194,6 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
         {
             // The source was too slow for the target, or the HTTP client tried to send the consumed body on a new connection.
             throw new IOException($"The upload was interrupted: {failure.Message}", failure);
-        }
-    }
-
-    private async Task TryAbortAsync(S3Upload upload)
-    {
-        using var timeout = new CancellationTokenSource(AbortTimeout);
-        try
-        {
-            await target.Client.AbortUploadAsync(upload, timeout.Token);
-        }
-        catch (Exception failure) when (failure is S3Exception or HttpRequestException or OperationCanceledException)
-        {
-            // The next attempt to copy this key aborts the upload.
         }
     }
 }

@@ -7,6 +7,7 @@ using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 

@@ -1,4 +1,5 @@
 using Cairn.Objects.Encryption;
+using Cairn.Primitives.Checksums;
 
 namespace Cairn.Objects.Multipart;
 

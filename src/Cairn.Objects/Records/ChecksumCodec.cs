@@ -1,4 +1,5 @@
 using Cairn.Primitives;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Codecs;
 
 namespace Cairn.Objects.Records;

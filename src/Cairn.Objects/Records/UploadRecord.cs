@@ -1,5 +1,6 @@
 using Cairn.Objects.Engine.Data;
 using Cairn.Primitives;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;

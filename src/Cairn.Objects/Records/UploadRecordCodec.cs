@@ -1,5 +1,6 @@
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 

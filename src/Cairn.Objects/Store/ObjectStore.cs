@@ -21,6 +21,7 @@ using Cairn.Objects.Sites;
 using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Store;

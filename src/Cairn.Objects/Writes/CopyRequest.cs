@@ -1,6 +1,7 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Writes;

@@ -2,6 +2,7 @@ using Cairn.Http;
 using Cairn.Http.Bodies;
 using Cairn.Http.Xml;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
 using Cairn.Security;
 
 namespace Cairn.S3.Listings;

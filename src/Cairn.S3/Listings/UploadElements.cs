@@ -2,6 +2,7 @@ using Cairn.Http;
 using Cairn.Http.Bodies;
 using Cairn.Http.Xml;
 using Cairn.Objects.Multipart;
+using Cairn.Primitives.Checksums;
 using Cairn.S3.Requests;
 using Cairn.Security;
 

@@ -6,6 +6,7 @@ using Cairn.Http.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Store;
+using Cairn.Primitives.Checksums;
 using Cairn.S3.Objects;
 using Cairn.S3.Requests;
 

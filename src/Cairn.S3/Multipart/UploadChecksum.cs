@@ -3,6 +3,7 @@ using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
 using Cairn.Objects;
 using Cairn.Objects.Multipart;
+using Cairn.Primitives.Checksums;
 using Cairn.S3.Requests;
 
 namespace Cairn.S3.Multipart;

@@ -8,6 +8,7 @@ using Cairn.Http.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
 using Cairn.S3.Replication;
 using Cairn.S3.Requests;
 using Microsoft.AspNetCore.Http;

@@ -7,6 +7,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
+using Cairn.Primitives.Checksums;
 using Cairn.S3.Encryption;
 using Cairn.S3.Objects;
 using Cairn.S3.Requests;

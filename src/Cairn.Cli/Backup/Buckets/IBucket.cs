@@ -26,7 +26,10 @@ internal interface IBucket
     IAsyncEnumerable<S3ListedVersion> ListAsync(string prefix, bool isFewWanted, CancellationToken cancellationToken);
 
     /// <summary>Reads a version, and hands its content to a function block by block, if there is one.</summary>
-    /// <returns>The headers that would make it again; null if it was removed or replaced since it was listed.</returns>
+    /// <returns>
+    /// The headers that would recreate it, or null if it was removed or replaced since it was listed. If the content was
+    /// verified with a checksum, they include <see cref="SavedChecksum.Entry"/>, which <see cref="PutAsync"/> accepts.
+    /// </returns>
     Task<Dictionary<string, string>?> ReadAsync(
         S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task>? takeBlock, CancellationToken cancellationToken);
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
@@ -6,8 +5,10 @@ using System.Text;
 using Cairn.Backup;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
+using Cairn.Cli.Transfers.Buckets;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Cli.Backup.Buckets;
 
@@ -27,13 +28,16 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         .. ContentHeaders.Names, "x-amz-storage-class", "x-amz-server-side-encryption", "x-amz-server-side-encryption-aws-kms-key-id",
     ];
 
-    private readonly Transfer _transfer = new(client, bucket, _ => RemoteCall.Timeout) { AcceptsOtherETags = true };
+    private readonly Transfer _transfer = new(client, bucket) { AcceptsOtherETags = true, Warn = tell };
     private readonly TagReader _tags = new(client, bucket, tell);
     private readonly PermissionProbe _retentions = CreateProbe(bucket, "Retention periods", "s3:GetObjectRetention", tell);
     private readonly PermissionProbe _holds = CreateProbe(bucket, "Legal holds", "s3:GetObjectLegalHold", tell);
     private bool _hasObjectLock;
 
     public string Name => bucket;
+
+    /// <summary>Whether the content of each version is checked against its checksum or its ETag.</summary>
+    public bool Verifies { get; init; } = true;
 
     public Task<bool> ExistsAsync(CancellationToken cancellationToken) =>
         client.HasBucketAsync(bucket, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
@@ -93,32 +97,30 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     public async Task<Dictionary<string, string>?> ReadAsync(
         S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task>? takeBlock, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(takeBlock is null ? 0 : (int)Math.Min(version.Size, BlockBytes));
+        ObjectSource source = new(client, bucket, version.Key)
+        {
+            VersionId = version.Id,
+            RequiredETag = version.ETag.Trim('"'),
+            Verification = Verifies ? Verification.ChecksumOrETag : Verification.None,
+        };
         try
         {
-            using S3Object opened = await client.GetVersionAsync(bucket, version, takeBlock is not null, limit.Token);
-            if (opened.Description.Length != version.Size)
+            if (takeBlock is not null)
             {
-                throw new RefusedException($"The store listed a size of {version.Size} bytes but sent {opened.Description.Length}.");
+                return await DownloadAsync(source, version, takeBlock, cancellationToken);
             }
 
-            for (long left = version.Size; left > 0 && takeBlock is not null; left -= BlockBytes)
-            {
-                Memory<byte> block = buffer.Memory[..(int)Math.Min(left, BlockBytes)];
-                await opened.Content.ReadExactlyAsync(block, limit.Token);
-                await takeBlock(block);
-                limit.CancelAfter(RemoteCall.Timeout);
-            }
-
-            return await ReadHeadersAsync(version, opened.GetHeaders(), limit.Token);
+            using S3Object head = await source.RequestAsync(HttpMethod.Head, partNumber: null, [], cancellationToken);
+            RequireSize(version, head.Description.Length);
+            return await ReadHeadersAsync(version, head.GetHeaders(), cancellationToken);
         }
         catch (S3Exception gone) when (
             gone.Status is HttpStatusCode.NotFound or HttpStatusCode.PreconditionFailed or HttpStatusCode.MethodNotAllowed)
         {
             return null;
         }
-        catch (Exception refused) when (refused is S3Exception or HttpIOException)
+        catch (Exception refused) when (refused
+            is S3Exception or HttpIOException or EndOfStreamException or InvalidDataException or DamagedContentException)
         {
             throw new RefusedException(refused is S3Exception { Code: "InvalidRequest" }
                 ? $"Objects encrypted with SSE-C cannot be backed up; their owners must copy them. ({refused.Message})"
@@ -127,13 +129,8 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     }
 
     public Task PutAsync(
-        string key, Dictionary<string, string> headers, long size, IAsyncEnumerable<byte[]> blocks, CancellationToken cancellationToken)
-    {
-        // A part consists of whole blocks. It needs more than one only if the object would otherwise have too many parts.
-        int blocksPerPart = (int)(size / BlockBytes / Transfer.MaxParts) + 1;
-        IAsyncEnumerable<ReadOnlyMemory<byte>> parts = blocks.Chunk(blocksPerPart).Select(part => (ReadOnlyMemory<byte>)Join(part));
-        return AwaitWriteAsync(_transfer.SendAsync(key, headers, size, parts, cancellationToken));
-    }
+        string key, Dictionary<string, string> headers, long size, IAsyncEnumerable<byte[]> blocks, CancellationToken cancellationToken) =>
+        AwaitWriteAsync(new RestoreUpload(_transfer, key, size, blocks).RunAsync(headers, cancellationToken));
 
     public async Task DeleteAsync(string key, CancellationToken cancellationToken)
     {
@@ -189,16 +186,12 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         $"{what} are skipped where this access key cannot read them, for example on {bucket}/{SafeText.Of(key)}. "
             + $"Grant the access key {action}."));
 
-    private static byte[] Join(byte[][] blocks)
+    private static void RequireSize(S3ListedVersion version, long size)
     {
-        if (blocks is [var only])
+        if (size != version.Size)
         {
-            return only;
+            throw new RefusedException($"The store listed a size of {version.Size} bytes but sent {size}.");
         }
-
-        using MemoryStream joined = new();
-        Array.ForEach(blocks, block => joined.Write(block));
-        return joined.ToArray();
     }
 
     /// <summary>Waits for a write. A failure that concerns only this write becomes a <see cref="RefusedException"/>.</summary>
@@ -219,6 +212,35 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         : (await admin.GetQuotaAsync(bucket, cancellationToken)).Size is > 0 and var size
             ? size.ToString(CultureInfo.InvariantCulture)
             : null;
+
+    private async Task<Dictionary<string, string>> DownloadAsync(
+        ObjectSource source, S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task> takeBlock, CancellationToken cancellationToken)
+    {
+        using ObjectParts parts = await ObjectParts.OpenAsync(source, version.Size, source.RequiredETag!, cancellationToken);
+        RequireSize(version, parts.First.ObjectSize);
+        Dictionary<string, string> all =
+            await parts.DescribeAsync(whole => Task.FromResult(whole.GetHeaders()), cancellationToken);
+
+        // Only a read that does not fill its buffer reaches the end, where the content is verified.
+        int blockBytes = (int)Math.Min(version.Size + 1, BlockBytes);
+        using PooledBuffer<byte> buffer = BufferPool.Rent(blockBytes);
+        for (int length = blockBytes; length == blockBytes;)
+        {
+            length = await parts.FillAsync(buffer.Memory[..blockBytes], cancellationToken);
+            if (length > 0)
+            {
+                await takeBlock(buffer.Memory[..length]);
+            }
+        }
+
+        Dictionary<string, string> headers = await ReadHeadersAsync(version, all, cancellationToken);
+        if (parts.Check.Checksum is { } checksum)
+        {
+            headers[SavedChecksum.Entry] = SavedChecksum.From(checksum, parts.Sizes).ToString();
+        }
+
+        return headers;
+    }
 
     private async Task<Dictionary<string, string>> ReadHeadersAsync(
         S3ListedVersion version, Dictionary<string, string> all, CancellationToken cancellationToken)

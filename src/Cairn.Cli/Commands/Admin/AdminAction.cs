@@ -40,6 +40,24 @@ internal static class AdminAction
         });
     }
 
+    /// <summary>Like <see cref="Set"/>, but SIGINT and SIGTERM cancel the action, so that it can abort its uploads.</summary>
+    public static void SetInterruptible(
+        Command command, string name, Func<ParseResult, S3ClientOptions, CancellationToken, Task<int>> action) =>
+        Set(command, name, async (parsed, target, _) =>
+        {
+            using StopSignals signals = new();
+            try
+            {
+                int code = await action(parsed, target, signals.Token);
+                return signals.Token.IsCancellationRequested ? ExitCodes.Interrupted : code;
+            }
+            catch (Exception) when (signals.Token.IsCancellationRequested)
+            {
+                await Console.Error.WriteLineAsync($"cairn {name}: interrupted");
+                return ExitCodes.Interrupted;
+            }
+        });
+
     private static async Task<int> RunAsync(
         ParseResult parsed,
         string name,

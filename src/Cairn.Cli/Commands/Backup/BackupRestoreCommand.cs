@@ -50,7 +50,7 @@ internal sealed class BackupRestoreCommand
         Option[] options =
             [restore._at, restore._to, restore._versions, restore._settings, restore._remove, restore._apply, restore._number];
         Array.ForEach(options, command.Add);
-        AdminAction.Set(command, "backup restore", restore.RunAsync);
+        AdminAction.SetInterruptible(command, "backup restore", restore.RunAsync);
         return command;
     }
 

@@ -27,6 +27,9 @@ internal sealed class BackupRunCommand
     private readonly Option<bool> _list =
         new("--list") { Description = "Find changes by listing the bucket instead of reading the change log." };
 
+    private readonly Option<bool> _noVerify =
+        new("--no-verify") { Description = "Do not check objects against their checksums or ETags." };
+
     public static Command Build()
     {
         BackupRunCommand run = new();
@@ -45,6 +48,7 @@ internal sealed class BackupRunCommand
         command.Add(run._every);
         command.Add(run._keep);
         command.Add(run._list);
+        command.Add(run._noVerify);
         AdminAction.Set(command, "backup run", async (parsed, store, token) => parsed.GetValue(run._every) is { } every
             && (every == TimeSpan.Zero || every > TimeSpan.FromDays(30))
                 ? run._location.Refuse("--every: expected 1s to 30d")
@@ -74,7 +78,7 @@ internal sealed class BackupRunCommand
             List<string> saved = [];
             int code = await backup.ForEachAsync(buckets, async (archive, progress) =>
             {
-                RemoteBucket bucket = new(client, admin, archive.Bucket, progress.Tell);
+                RemoteBucket bucket = new(client, admin, archive.Bucket, progress.Tell) { Verifies = !parsed.GetValue(_noVerify) };
                 BackupRun run = await new BucketBackup(bucket, archive, backup.Owner, start, progress)
                     .RunAsync(parsed.GetValue(_list), cancellationToken);
                 saved.Add(archive.Bucket);

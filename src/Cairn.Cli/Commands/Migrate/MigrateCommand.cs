@@ -34,7 +34,7 @@ public static class MigrateCommand
                 """,
         };
         var arguments = new MigrateArguments(command);
-        AdminAction.Set(command, "migrate", async (parsed, target, cancellationToken) =>
+        AdminAction.SetInterruptible(command, "migrate", async (parsed, target, cancellationToken) =>
         {
             List<string> problems = [];
             MigrationOptions options = arguments.ReadOptions(parsed, problems);

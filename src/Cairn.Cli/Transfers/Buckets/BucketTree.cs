@@ -19,7 +19,7 @@ internal sealed class BucketTree : ITree
     public BucketTree(S3Location location, string server, TransferOptions options, TransferReport report)
     {
         (Location, _url, _options, _report) = (location, server + location, options, report);
-        Transfer transfer = new(location.Client, location.Bucket, _ => RemoteCall.Timeout) { AcceptsOtherETags = true };
+        Transfer transfer = new(location.Client, location.Bucket) { AcceptsOtherETags = true, Warn = report.Warn };
 
         // A part of an upload is held in memory as a whole, but a part of a download only one chunk at a time.
         _uploads = new ParallelTransfer(transfer, Math.Max(1, options.Concurrency / 4), report.Advance);
@@ -55,15 +55,22 @@ internal sealed class BucketTree : ITree
     }
 
     public ValueTask<ContentReader> OpenAsync(TreeEntry entry, CancellationToken cancellationToken) =>
-        OpenAsync(entry, _options.VerifiesDownloads, cancellationToken);
+        OpenAsync(entry, _options.VerifiesDownloads ? Verification.ChecksumOrETag : Verification.None, cancellationToken);
 
-    public async ValueTask<ContentReader> OpenAsync(TreeEntry entry, bool verifies, CancellationToken cancellationToken)
+    /// <summary>Opens an object without trusting its ETag. A stored checksum is still verified.</summary>
+    public ValueTask<ContentReader> OpenForComparisonAsync(TreeEntry entry, CancellationToken cancellationToken) =>
+        OpenAsync(entry, _options.VerifiesDownloads ? Verification.Checksum : Verification.None, cancellationToken);
+
+    public async ValueTask<ContentReader> OpenAsync(
+        TreeEntry entry, Verification verification, CancellationToken cancellationToken)
     {
-        string key = Location.Prefix + entry.Name;
-        ObjectParts? parts =
-            verifies && entry.Size > CrcRanges.MinRangeBytes ? await CrcRanges.TryOpenAsync(Location, key, cancellationToken) : null;
-        parts ??= await UploadedParts.OpenAsync(Location, key, entry.ETag, verifies, cancellationToken);
-        if (verifies && !parts.HasChecksum)
+        ObjectSource source = new(Location.Client, Location.Bucket, Location.Prefix + entry.Name)
+        {
+            AllowsRanges = true,
+            Verification = verification,
+        };
+        ObjectParts parts = await ObjectParts.OpenAsync(source, entry.Size, entry.ETag, cancellationToken);
+        if (verification == Verification.ChecksumOrETag && !parts.Check.IsActive)
         {
             _report.CountUnverified();
         }

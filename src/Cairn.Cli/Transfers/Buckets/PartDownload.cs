@@ -14,17 +14,16 @@ internal sealed class PartDownload : IDisposable
     private readonly long _end;
     private long _position;
 
-    private PartDownload(S3Location location, string key, S3Object response)
+    private PartDownload(ObjectSource source, S3Object response)
     {
-        (Location, Key, Response) = (location, key, response);
+        Source = source;
+        Response = response;
         (Offset, _end, ObjectSize) = ParseRange(response);
         _position = Offset;
         ETag = ParseETag(response);
     }
 
-    public S3Location Location { get; }
-
-    public string Key { get; }
+    public ObjectSource Source { get; }
 
     public S3Object Response { get; private set; }
 
@@ -37,17 +36,16 @@ internal sealed class PartDownload : IDisposable
 
     public long ObjectSize { get; }
 
-    /// <summary>Opens a part, or the whole object if the number is null. If an ETag is given, the object must still have it.</summary>
-    public static Task<PartDownload> OpenAsync(
-        S3Location location, string key, int? partNumber, string? eTag, CancellationToken cancellationToken) =>
-        RequestAsync(location, key, partNumber, eTag is null ? [] : [IfMatch(eTag)], cancellationToken);
+    /// <summary>Opens a part, or the whole object if the number is null.</summary>
+    public static Task<PartDownload> OpenAsync(ObjectSource source, int? partNumber, CancellationToken cancellationToken)
+    {
+        bool needsChecksum = partNumber is null && source.Verification != Verification.None;
+        return RequestAsync(source, partNumber, needsChecksum ? [S3Checksum.Mode] : [], cancellationToken);
+    }
 
     public static Task<PartDownload> OpenRangeAsync(
-        S3Location location, string key, string eTag, (long Offset, long Length) range, CancellationToken cancellationToken)
-    {
-        string bytes = $"bytes={range.Offset}-{range.Offset + range.Length - 1}";
-        return RequestAsync(location, key, partNumber: null, [IfMatch(eTag), new("range", bytes)], cancellationToken);
-    }
+        ObjectSource source, (long Offset, long Length) range, CancellationToken cancellationToken) =>
+        RequestAsync(source, partNumber: null, [RangeOf(range.Offset, range.Offset + range.Length)], cancellationToken);
 
     /// <inheritdoc cref="BufferFill"/>
     public async ValueTask<int> FillAsync(Memory<byte> buffer, CancellationToken cancellationToken)
@@ -74,16 +72,15 @@ internal sealed class PartDownload : IDisposable
 
     public void Dispose() => Response.Dispose();
 
-    private static KeyValuePair<string, string> IfMatch(string eTag) => new("if-match", $"\"{eTag.Trim('"')}\"");
+    private static KeyValuePair<string, string> RangeOf(long offset, long end) => new("range", $"bytes={offset}-{end - 1}");
 
     private static async Task<PartDownload> RequestAsync(
-        S3Location location, string key, int? partNumber, KeyValuePair<string, string>[] headers, CancellationToken cancellationToken)
+        ObjectSource source, int? partNumber, KeyValuePair<string, string>[] headers, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        S3Object response = await location.Client.GetPartAsync(location.Bucket, key, partNumber, headers, limit.Token);
+        S3Object response = await source.RequestAsync(HttpMethod.Get, partNumber, headers, cancellationToken);
         try
         {
-            return new PartDownload(location, key, response);
+            return new PartDownload(source, response);
         }
         catch (InvalidDataException)
         {
@@ -122,8 +119,7 @@ internal sealed class PartDownload : IDisposable
     private async Task ResumeAsync(CancellationToken cancellationToken)
     {
         Response.Dispose();
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        Response = await Location.Client.GetObjectAsync(Location.Bucket, Key, (_position, _end - 1), limit.Token);
+        Response = await Source.RequestAsync(HttpMethod.Get, partNumber: null, [RangeOf(_position, _end)], cancellationToken);
         if (ETag.Length == 0 || ParseETag(Response) != ETag || ParseRange(Response) != (_position, _end, ObjectSize))
         {
             throw new InvalidDataException("the download was interrupted and the object may have been replaced; run the command again");

@@ -78,7 +78,7 @@ public sealed class TreeTransferTests : IAsyncLifetime
     [InlineData("bad", 1)]
     public async Task A_large_object_is_read_in_ranges_and_checked_against_its_CRC(string lastRange, int failures)
     {
-        string large = $"k={new string('a', CrcRanges.MinRangeBytes)}end";
+        string large = $"k={new string('a', ObjectParts.MinRangeBytes)}end";
         Arrange("", large);
         _server.ChangeContent = text => text == "end" ? lastRange : text;
 

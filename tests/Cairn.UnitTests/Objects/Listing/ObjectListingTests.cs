@@ -3,6 +3,7 @@ using Cairn.Objects;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

@@ -4,6 +4,7 @@ using Cairn.Objects;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Cairn.Objects;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Checksums;
 using Cairn.UnitTests.Objects.Records;
 using Xunit;
 

@@ -1,4 +1,5 @@
 using Cairn.Objects;
+using Cairn.Primitives.Checksums;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Store;

@@ -18,6 +18,7 @@ using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Encryption;
 using Cairn.TestSupport.Simulation;

@@ -2,6 +2,7 @@ using Cairn.Objects;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
+using Cairn.Primitives.Checksums;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Cairn.Objects;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Hashing;
 using Cairn.Objects;
+using Cairn.Primitives.Checksums;
 using Xunit;
 
 namespace Cairn.UnitTests.Primitives.Checksums;

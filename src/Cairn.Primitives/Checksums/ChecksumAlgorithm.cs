@@ -1,4 +1,4 @@
-namespace Cairn.Objects;
+namespace Cairn.Primitives.Checksums;
 
 /// <summary>S3's additional checksums. Numbers are on disk: never renumber.</summary>
 public enum ChecksumAlgorithm : byte

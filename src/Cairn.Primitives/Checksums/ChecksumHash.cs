@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
-using Cairn.Primitives.Checksums;
 
-namespace Cairn.Objects;
+namespace Cairn.Primitives.Checksums;
 
 /// <summary>Computes one of S3's checksums over bytes that come in runs.</summary>
 /// <remarks>One stream, one instance; not safe for concurrent use. Finish ends it.</remarks>

@@ -1,6 +1,4 @@
-using Cairn.Objects;
-
-namespace Cairn.Http;
+namespace Cairn.Primitives.Checksums;
 
 /// <summary>What S3 calls a checksum algorithm, and how its value looks.</summary>
 /// <param name="Algorithm">The algorithm.</param>
