@@ -20,13 +20,9 @@ internal static class EndpointFailure
     {
         bool isSecure = target.Endpoint.Scheme == Uri.UriSchemeHttps;
         string cause = failure.GetBaseException().Message;
-        if (isSecure && failure.InnerException is AuthenticationException refused
-            && refused.Message.Contains("certificate", StringComparison.Ordinal))
+        if (failure.InnerException is CertificateException)
         {
-            return refused.Message.Contains("NameMismatch", StringComparison.Ordinal)
-                ? "the server's certificate is for another name; use one of its names in --endpoint, or skip the check with --insecure"
-                : $"the server's certificate is not trusted ({cause}); set SSL_CERT_FILE to the file with its CA certificate, "
-                    + "or accept any certificate with --insecure";
+            return $"{cause}, or accept any certificate with --insecure";
         }
 
         return isSecure switch

@@ -1,3 +1,4 @@
+using Cairn.Client.S3;
 using Cairn.Operator.Buckets;
 using Cairn.Operator.Connections;
 using Cairn.Operator.Control;
@@ -28,7 +29,11 @@ public static class OperatorHost
     {
         KubernetesJson.AddJsonOptions(json => json.MaxDepth = MaxJsonDepth);
         KubernetesClientConfiguration configuration = ReadConfiguration(options.Kubeconfig);
-        configuration.FirstMessageHandlerSetup = DetectDeadConnections;
+        configuration.FirstMessageHandlerSetup = handler =>
+        {
+            handler.Proxy ??= EnvironmentProxy.Instance;
+            DetectDeadConnections(handler);
+        };
         using Kubernetes client = new(configuration);
         await using WebApplication? health = options.HealthUrl is null ? null : await ServeHealthAsync(options.HealthUrl);
         ResourceClient resources = new(client, options.Namespaces);

@@ -19,15 +19,12 @@ internal sealed class TablesClient : IDisposable
     {
         _options = options;
 
-        // A redirect would carry the key to another host.
-        HttpClientHandler handler = new()
+        // A query is silent for as long as the server allows it to run, so no stall timeout applies.
+        _http = new HttpClient(ServerConnections.CreateHandler(options))
         {
-            AllowAutoRedirect = false,
-            UseProxy = !options.BypassesProxy,
-            ServerCertificateCustomValidationCallback =
-                options.AcceptsAnyCertificate ? HttpClientHandler.DangerousAcceptAnyServerCertificateValidator : null,
+            BaseAddress = new Uri(options.Endpoint, "/v1/"),
+            Timeout = Timeout.InfiniteTimeSpan,
         };
-        _http = new HttpClient(handler) { BaseAddress = new Uri(options.Endpoint, "/v1/"), Timeout = Timeout.InfiniteTimeSpan };
         if (!string.IsNullOrWhiteSpace(key))
         {
             _http.DefaultRequestHeaders.TryAddWithoutValidation("X-API-Key", key.Trim());

@@ -9,9 +9,6 @@ namespace Cairn.Client.Admin;
 // The parameters of a query are those of docs/reference/admin-api.md.
 public sealed partial class AdminClient
 {
-    /// <summary>A stream has an event every few seconds even while nodes are silent, so a longer pause is a dead connection.</summary>
-    private static readonly TimeSpan EventPatience = TimeSpan.FromSeconds(60);
-
     /// <summary>The requests of all nodes as they end. The nodes trace once the first event has arrived.</summary>
     /// <exception cref="AdminException">Also when the server ends the stream, with its reason.</exception>
     public IAsyncEnumerable<TraceReport> TraceAsync(IEnumerable<(string Name, string Value)> query, CancellationToken cancellationToken) =>
@@ -75,21 +72,19 @@ public sealed partial class AdminClient
     private async IAsyncEnumerable<T> ReadEventsAsync<T>(
         S3Request request, JsonTypeInfo<T> type, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using HttpResponseMessage response = await SendAsync(request, cancellationToken);
+        // A stream has an event every few seconds even while nodes are silent, so the stall timeout suits it.
+        using HttpResponseMessage response = await SendAsync(request, isStreamed: true, cancellationToken);
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await using IAsyncEnumerator<SseItem<string>> events =
-            SseParser.Create(body).EnumerateAsync(patience.Token).GetAsyncEnumerator(patience.Token);
+            SseParser.Create(body).EnumerateAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
         while (true)
         {
             T? document;
             try
             {
-                patience.CancelAfter(EventPatience);
                 document = !await events.MoveNextAsync() ? default
                     : events.Current.EventType == "end" ? throw AdminException.FromEvent(events.Current.Data)
                     : JsonSerializer.Deserialize(events.Current.Data, type);
-                patience.CancelAfter(Timeout.InfiniteTimeSpan);
             }
             catch (Exception failure) when (failure is IOException or JsonException or OperationCanceledException)
             {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cairn.Client.S3;
@@ -6,8 +7,11 @@ namespace Cairn.Client.Admin;
 
 /// <summary>A typed client of the admin API of one node.</summary>
 /// <remarks>
-/// Concurrency: any caller. Failure: an answer that is not a success is an <see cref="AdminException"/>, no answer at
-/// all an <see cref="HttpRequestException"/>; nothing is retried. Cancellation: what was asked for may have been done.
+/// Concurrency: any caller.
+/// Failure: an error response is an <see cref="AdminException"/>, and a missing or stalled one an
+/// <see cref="HttpRequestException"/>. Within <see cref="S3ClientOptions.MaxAttempts"/>, a read that was throttled
+/// or cut off is sent again. A change is sent only once.
+/// Cancellation: what was asked for may have been done.
 /// </remarks>
 /// <param name="options">The node, and as whom.</param>
 public sealed partial class AdminClient(S3ClientOptions options) : IDisposable
@@ -126,11 +130,10 @@ public sealed partial class AdminClient(S3ClientOptions options) : IDisposable
     private static async Task<T> ReadAsync<T>(
         HttpResponseMessage response, JsonTypeInfo<T> type, CancellationToken cancellationToken)
     {
-        await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
+        byte[] body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
         try
         {
-            return await JsonSerializer.DeserializeAsync(body, type, cancellationToken)
-                ?? throw new HttpRequestException("The response is empty.");
+            return JsonSerializer.Deserialize(body, type) ?? throw new HttpRequestException("The response is empty.");
         }
         catch (JsonException failure)
         {
@@ -138,9 +141,34 @@ public sealed partial class AdminClient(S3ClientOptions options) : IDisposable
         }
     }
 
-    private async Task<HttpResponseMessage> SendAsync(S3Request request, CancellationToken cancellationToken)
+    private Task<HttpResponseMessage> SendAsync(S3Request request, CancellationToken cancellationToken) =>
+        SendAsync(request, isStreamed: false, cancellationToken);
+
+    private async Task<HttpResponseMessage> SendAsync(
+        S3Request request, bool isStreamed, CancellationToken cancellationToken)
     {
-        HttpResponseMessage response = await _http.SendAsync(request, cancellationToken);
+        RetryState retries = new(options, canRepeat: request.Method == HttpMethod.Get);
+        while (true)
+        {
+            try
+            {
+                return await SendOnceAsync(request, retries.GetTimeout(isLongWork: false), isStreamed, cancellationToken);
+            }
+            catch (Exception failure) when (RetryState.IsCutOff(failure)
+                || failure is AdminException { Status: HttpStatusCode.TooManyRequests } or AdminException { Code: "SlowDown" })
+            {
+                if (!await retries.TryBackOffAsync(failure, cancellationToken))
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    private async Task<HttpResponseMessage> SendOnceAsync(
+        S3Request request, TimeSpan timeout, bool isStreamed, CancellationToken cancellationToken)
+    {
+        HttpResponseMessage response = await _http.SendAsync(request, timeout, isStreamed, cancellationToken);
         if (response.IsSuccessStatusCode)
         {
             return response;

@@ -36,7 +36,9 @@ public sealed partial class S3Client
         string bucket, string setting, ReadOnlyMemory<byte> document, CancellationToken cancellationToken)
     {
         S3Request request = new(HttpMethod.Put, bucket) { Body = document };
-        using HttpResponseMessage response = await SendAsync(request.With(setting, ""), cancellationToken);
+
+        // AWS demands a digest for most settings.
+        using HttpResponseMessage response = await SendAsync(WithMd5(request).With(setting, ""), cancellationToken);
     }
 
     /// <summary>Whether somebody has made the setting; by S3's name for it, such as lifecycle.</summary>
@@ -84,15 +86,37 @@ public sealed partial class S3Client
             new S3Request(HttpMethod.Delete, bucket), cancellationToken);
     }
 
+    /// <summary>Lists all buckets, across all pages of the listing.</summary>
     public async Task<IReadOnlyList<S3Bucket>> ListBucketsAsync(CancellationToken cancellationToken)
     {
-        using HttpResponseMessage response = await SendAsync(new S3Request(HttpMethod.Get), cancellationToken);
-        XElement root = await S3Xml.ReadAsync(response, cancellationToken);
-        return
-        [
-            .. root.Descendants(Xmlns + "Bucket").Select(bucket => new S3Bucket(
-                S3Xml.Text(bucket, "Name"), S3Xml.Time(bucket, "CreationDate"))),
-        ];
+        // AWS refuses a request without a page size from an account that may have more than 10,000 buckets.
+        string? pageSize = AwsHosts.IsAws(options.Endpoint) ? "10000" : null;
+        List<S3Bucket> buckets = [];
+        HashSet<string> tokens = [];
+        string? next = null;
+        do
+        {
+            S3Request request = new S3Request(HttpMethod.Get).With("max-buckets", pageSize).With("continuation-token", next);
+            using HttpResponseMessage response = await SendAsync(request, cancellationToken);
+            XElement root = await S3Xml.ReadAsync(response, cancellationToken);
+            if (root.Name.LocalName != "ListAllMyBucketsResult")
+            {
+                throw new HttpRequestException(
+                    HttpRequestError.InvalidResponse,
+                    "The response is not a list of buckets. Check that the URL has the port of the S3 API.");
+            }
+
+            buckets.AddRange(root.Descendants(root.Name.Namespace + "Bucket")
+                .Select(bucket => new S3Bucket(S3Xml.Text(bucket, "Name"), S3Xml.Time(bucket, "CreationDate"))));
+            next = S3Xml.Text(root, "ContinuationToken");
+            if (!tokens.Add(next))
+            {
+                throw RepeatedPage();
+            }
+        }
+        while (next.Length > 0);
+
+        return buckets;
     }
 
     /// <summary>One page of a listing (ListObjectsV2).</summary>
@@ -121,11 +145,24 @@ public sealed partial class S3Client
             throw new HttpRequestException(HttpRequestError.InvalidResponse, "The response is not a ListObjectsV2 listing.");
         }
 
+        if (S3Xml.Text(root, "IsTruncated") == "false" || next is "")
+        {
+            next = null;
+        }
+
+        if (next is not null && next == query.ContinuationToken)
+        {
+            throw RepeatedPage();
+        }
+
         return new S3ObjectPage(
             [.. root.Elements(root.Name.Namespace + "Contents").Select(ReadListedObject)],
             [.. root.Elements(root.Name.Namespace + "CommonPrefixes").Select(p => WebUtility.UrlDecode(S3Xml.Text(p, "Prefix")))],
             next);
     }
+
+    private static HttpRequestException RepeatedPage() =>
+        new(HttpRequestError.InvalidResponse, "The server repeats a page of the listing.");
 
     // AWS and MinIO write a space as a plus sign.
     private static S3ListedObject ReadListedObject(XElement element) => new(

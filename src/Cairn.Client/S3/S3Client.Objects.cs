@@ -93,6 +93,25 @@ public sealed partial class S3Client
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> DeleteObjectsAsync(
         string bucket, IReadOnlyCollection<string> keys, CancellationToken cancellationToken)
     {
+        // A server throttles or fails single keys inside a response with status 200.
+        List<KeyValuePair<string, string>> refused = [];
+        RetryState retries = new(options, canRepeat: true);
+        while (true)
+        {
+            ILookup<bool, KeyValuePair<string, string>> errors = (await DeleteBatchAsync(bucket, keys, cancellationToken))
+                .ToLookup(error => S3Exception.IsTransientCode(error.Value) && keys.Contains(error.Key));
+            refused.AddRange(errors[false]);
+            keys = [.. errors[true].Select(error => error.Key)];
+            if (keys.Count == 0 || !await retries.TryBackOffAsync(TimeSpan.Zero, cancellationToken))
+            {
+                return [.. refused, .. errors[true]];
+            }
+        }
+    }
+
+    private async Task<IReadOnlyList<KeyValuePair<string, string>>> DeleteBatchAsync(
+        string bucket, IReadOnlyCollection<string> keys, CancellationToken cancellationToken)
+    {
         var body = new XElement(
             Xmlns + "Delete",
             new XElement(Xmlns + "Quiet", "true"),

@@ -16,6 +16,7 @@ public sealed partial class S3Client
         string bucket, string prefix, int firstPageSize, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         XElement? page = null;
+        string? previousQuery = null;
         do
         {
             S3Request request = new S3Request(HttpMethod.Get, bucket).With("versions", "").With("encoding-type", "url")
@@ -24,6 +25,12 @@ public sealed partial class S3Client
                 ? request.With("max-keys", Number(firstPageSize))
                 : request.With("key-marker", WebUtility.UrlDecode(S3Xml.Text(page, "NextKeyMarker")))
                     .With("version-id-marker", S3Xml.OptionalText(page, "NextVersionIdMarker"));
+            if (request.Query == previousQuery)
+            {
+                throw RepeatedPage();
+            }
+
+            previousQuery = request.Query;
             using (HttpResponseMessage response = await SendAsync(request, cancellationToken))
             {
                 page = await S3Xml.ReadAsync(response, cancellationToken);

@@ -16,15 +16,34 @@ public sealed record S3ClientOptions
     /// <summary>The token of temporary credentials; null for others.</summary>
     public string? SessionToken { get; init; }
 
-    /// <summary>How often S3Client sends a request that is throttled or cut off. A body from a stream is sent only once.</summary>
+    /// <summary>How often a request is sent if it is throttled, fails on the server, is cut off or stalls.</summary>
+    /// <remarks>
+    /// With more than one attempt, S3Client also resumes a broken download and follows a bucket to its region.
+    /// A request that stalls twice fails. A body from a stream that cannot seek is sent only once.
+    /// A write whose response was lost is carried out again, so a versioned bucket may get the same version twice.
+    /// AdminClient repeats only reads.
+    /// </remarks>
     public int MaxAttempts { get; init; } = 1;
+
+    /// <summary>The shortest wait before the second attempt. It doubles for each further one, up to 30 seconds.</summary>
+    public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>
+    /// How long a server may make no progress in connecting, receiving or responding, or
+    /// <see cref="Timeout.InfiniteTimeSpan"/>. The default outlasts a cold listing, which can take a minute.
+    /// </summary>
+    /// <remarks>
+    /// Time that the caller spends producing or consuming data does not count. An attempt that can be repeated gets
+    /// half of the time. The last attempt to copy an object or to complete an upload gets eight times as much.
+    /// </remarks>
+    public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(90);
 
     public string Region { get; init; } = "us-east-1";
 
     /// <summary>True: endpoint/bucket/key. False: bucket.endpoint/key, which needs the names to resolve.</summary>
     public bool IsPathStyle { get; init; } = true;
 
-    /// <summary>Whether to connect directly, even if the environment names a proxy.</summary>
+    /// <summary>Whether to connect directly, even if the environment names a proxy. Loopback is always direct.</summary>
     public bool BypassesProxy { get; init; }
 
     /// <summary>Connections at once; further requests wait for one.</summary>
@@ -65,13 +84,15 @@ public sealed record S3ClientOptions
             tls.CertificateChainPolicy.CustomTrustStore.AddRange(TrustedAuthorities);
         }
 
-        if (AcceptsAnyCertificate)
+        tls.RemoteCertificateValidationCallback = (_, _, chain, errors) =>
         {
-#pragma warning disable CA5359 // The caller asked for it in so many words.
-            tls.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-#pragma warning restore CA5359
-        }
+            if (errors != SslPolicyErrors.None && !AcceptsAnyCertificate)
+            {
+                throw CertificateException.From(errors, chain, hasOwnAuthorities: TrustedAuthorities is not null);
+            }
 
+            return errors == SslPolicyErrors.None || AcceptsAnyCertificate;
+        };
         return tls;
     }
 }

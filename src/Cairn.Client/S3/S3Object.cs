@@ -21,11 +21,7 @@ public sealed class S3Object : IDisposable
         .ToDictionary(header => header.Key.ToLowerInvariant(), header => header.Value.ToString());
 
     /// <summary>Returns one header of the response, or null if it is missing.</summary>
-    public string? FindHeader(string name) =>
-        _response.Headers.NonValidated.TryGetValues(name, out var values)
-        || _response.Content.Headers.NonValidated.TryGetValues(name, out values)
-            ? values.ToString()
-            : null;
+    public string? FindHeader(string name) => _response.FindHeader(name);
 
     public void Dispose()
     {

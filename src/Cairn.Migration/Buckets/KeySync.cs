@@ -176,6 +176,7 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
     private bool ConcernsOneVersion(Exception failure) => failure switch
     {
         SourceChangedException => _attempt >= MaxAttempts,
+        S3Exception { RejectsCredentials: true } => false,
         S3Exception refusal => refusal.Status is not (HttpStatusCode.InsufficientStorage or HttpStatusCode.ServiceUnavailable),
         _ => failure is InvalidDataException or IOException or HttpRequestException or UnauthorizedAccessException,
     };

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Xml.Linq;
 using Cairn.Client.S3;
 using Cairn.Migration.Import;
 using Cairn.Migration.Runs;
@@ -14,7 +13,7 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
     private readonly ServerReader _reader = new(server with { MaxConnections = 2 * options.Concurrency }, options.RetryDelay);
     private readonly Dictionary<string, ServerBucket> _buckets = [];
 
-    private bool IsAws => server.Endpoint.Host.EndsWith(".amazonaws.com", StringComparison.Ordinal);
+    private bool IsAws => AwsHosts.IsAws(server.Endpoint);
 
     public void Dispose() => _reader.Dispose();
 
@@ -39,7 +38,8 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
 
     public async Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken)
     {
-        (bool isMinio, S3Bucket[] listed) = await _reader.ReadAsync(new S3Request(HttpMethod.Get), ParseBucketsAsync, cancellationToken);
+        IReadOnlyList<S3Bucket> listed = await _reader.ListBucketsAsync(cancellationToken);
+        bool isMinio = !IsAws && IsMinio(await _reader.ReadHeadersAsync(new S3Request(HttpMethod.Get), cancellationToken));
         List<UnreadableItem> unreadable = [];
         ExportedFiles? export = null;
         try
@@ -78,17 +78,6 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         responseHeaders.GetValueOrDefault("server", "").StartsWith("MinIO", StringComparison.OrdinalIgnoreCase);
 
     private static S3Request CreateAdminRequest(string operation) => new(HttpMethod.Get, key: $"minio/admin/v3/{operation}");
-
-    private static async Task<(bool IsMinio, S3Bucket[] Buckets)> ParseBucketsAsync(
-        HttpResponseMessage response, CancellationToken cancellationToken)
-    {
-        XElement root = await S3Xml.ReadAsync(response, cancellationToken);
-        IEnumerable<S3Bucket> buckets = root.Descendants(root.Name.Namespace + "Bucket")
-            .Select(bucket => new S3Bucket(S3Xml.Text(bucket, "Name"), S3Xml.Time(bucket, "CreationDate")));
-        return root.Name.LocalName == "ListAllMyBucketsResult"
-            ? (IsMinio(ServerReader.HeadersOf(response)), [.. buckets])
-            : throw new FormatException("Expected a list of buckets. Check that the URL has the port of the S3 API.");
-    }
 
     private static async Task<ExportedFiles> ParseExportAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {

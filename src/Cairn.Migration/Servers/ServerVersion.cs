@@ -46,12 +46,22 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
         return count > 0 && (rest > 0 || count == 1) ? [.. parts, new SourcePart(count, rest)] : [];
     }
 
-    public override Task<Stream> OpenAsync(CancellationToken cancellationToken) => Task.FromResult<Stream>(new ResumingDownload(this));
+    public override async Task<Stream> OpenAsync(CancellationToken cancellationToken)
+    {
+        if (Size == 0)
+        {
+            return Stream.Null;
+        }
 
-    /// <summary>Requests the content from an offset to the end.</summary>
-    public Task<HttpResponseMessage> DownloadAsync(long offset, CancellationToken cancellationToken) => SendAsync(
-        bucket.CreateRequest(HttpMethod.Get, key, Id).WithHeaders(offset == 0 ? [] : [new("range", $"bytes={offset}-")]),
-        cancellationToken);
+        HttpResponseMessage response = await SendAsync(bucket.CreateRequest(HttpMethod.Get, key, Id), cancellationToken);
+        if (response.Content.Headers.ContentLength is { } length && length != Size)
+        {
+            response.Dispose();
+            throw new IOException($"The server sends {length} bytes of an object that it lists with {Size}.");
+        }
+
+        return await response.Content.ReadAsStreamAsync(cancellationToken);
+    }
 
     private async Task<HttpResponseMessage> SendAsync(S3Request request, CancellationToken cancellationToken)
     {

@@ -56,7 +56,7 @@ public sealed class TableHost : IAsyncDisposable
             : parts.Https;
         _model = parts.Model with { Tables = Name(parts) };
         _secret = _model.SecretOf(parts.RootPassword!);
-        _client = _model.Store is null ? null : new S3Client(_model.Store);
+        _client = _model.Store is null ? null : S3TableStore.Connect(_model.Store);
         _inventories = _client is null ? parts.Store!.Inventories : null;
         TableMetrics metrics = new();
         Store = new WatchedStore(

@@ -9,10 +9,17 @@ namespace Cairn.TablesApi.Stores;
 /// <remarks>Only an answer that names a missing key or bucket means absence: a proxy's 404 must not look like an empty table.</remarks>
 internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
 {
-    /// <summary>A write that met another one on its key changed nothing and is tried this often.</summary>
+    /// <summary>The backoffs between so many attempts add up to about two seconds, which a query can wait.</summary>
+    private const int MaxAttempts = 5;
+
+    /// <summary>A bucket that another node is creating may be missing for more than one try.</summary>
     private const int MaxTries = 8;
 
     public string Bucket => bucket;
+
+    /// <summary>Creates a client that repeats a request, also a stalled one, within the time that a call may take.</summary>
+    public static S3Client Connect(S3ClientOptions server) =>
+        new(server with { MaxAttempts = MaxAttempts, StallTimeout = TimeSpan.FromSeconds(WatchedStore.TimeoutSeconds) });
 
     public async Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken)
     {
@@ -50,8 +57,10 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
         {
             return await WriteAsync(() => client.PutObjectAsync(bucket, key, content, headers, cancellationToken), cancellationToken);
         }
-        catch (S3Exception failure) when (failure.Status == HttpStatusCode.PreconditionFailed || failure.Code == "NoSuchKey")
+        catch (S3Exception failure) when (!failure.MayHaveTakenEffect
+            && (failure.Status == HttpStatusCode.PreconditionFailed || failure.Code == "NoSuchKey"))
         {
+            // A write that may have failed only because of its own first attempt is not reported as refused.
             return null;
         }
     }
@@ -120,10 +129,9 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
             {
                 return await put();
             }
-            catch (S3Exception failure)
-                when (tries < MaxTries && (failure.Code == "NoSuchBucket" || failure.Status == HttpStatusCode.Conflict))
+            catch (S3Exception failure) when (tries < MaxTries && failure.Code == "NoSuchBucket")
             {
-                await (failure.Code == "NoSuchBucket" ? MakeBucketAsync(cancellationToken) : Task.CompletedTask);
+                await MakeBucketAsync(cancellationToken);
             }
         }
     }

@@ -12,7 +12,7 @@ namespace Cairn.TablesApi.Stores;
 internal sealed class WatchedStore(ITableStore store, TableMetrics metrics) : ITableStore
 {
     /// <summary>A call may take this long, and a second more for each MiB. A balancer commonly gives up after 50 seconds.</summary>
-    private const int PatienceSeconds = 20;
+    public const int TimeoutSeconds = 20;
 
     public string Bucket => store.Bucket;
 
@@ -50,7 +50,7 @@ internal sealed class WatchedStore(ITableStore store, TableMetrics metrics) : IT
         long start = Stopwatch.GetTimestamp();
         bool isSuccess = false;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(PatienceSeconds + (sizeBytes >> 20)));
+        limit.CancelAfter(TimeSpan.FromSeconds(TimeoutSeconds + (sizeBytes >> 20)));
         try
         {
             T result = await call(limit.Token);

@@ -1,9 +1,11 @@
+using Cairn.Client.S3;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Telemetry.Otlp;
 
 /// <summary>Logs when a collector stops taking a signal, and when it takes it again. The SDK itself fails in silence.</summary>
-internal sealed class CollectorWatch(string signal, ILogger logger) : DelegatingHandler(new SocketsHttpHandler())
+internal sealed class CollectorWatch(string signal, ILogger logger)
+    : DelegatingHandler(new SocketsHttpHandler { Proxy = EnvironmentProxy.Instance })
 {
     private bool _isFailing;
 
