@@ -119,8 +119,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         {
             return null;
         }
-        catch (Exception refused) when (refused
-            is S3Exception or HttpIOException or EndOfStreamException or InvalidDataException or DamagedContentException)
+        catch (Exception refused) when (refused is S3Exception or InvalidDataException)
         {
             throw new RefusedException(refused is S3Exception { Code: "InvalidRequest" }
                 ? $"Objects encrypted with SSE-C cannot be backed up; their owners must copy them. ({refused.Message})"
@@ -194,6 +193,19 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         }
     }
 
+    /// <summary>A broken or damaged download concerns only one version, unlike a failure to write the backup.</summary>
+    private static async Task<int> FillAsync(ObjectParts parts, Memory<byte> block, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await parts.FillAsync(block, cancellationToken);
+        }
+        catch (IOException failure)
+        {
+            throw new RefusedException(failure.Message);
+        }
+    }
+
     /// <summary>Waits for a write. A failure that concerns only this write becomes a <see cref="RefusedException"/>.</summary>
     private static async Task AwaitWriteAsync(Task write)
     {
@@ -226,7 +238,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         using PooledBuffer<byte> buffer = BufferPool.Rent(blockBytes);
         for (int length = blockBytes; length == blockBytes;)
         {
-            length = await parts.FillAsync(buffer.Memory[..blockBytes], cancellationToken);
+            length = await FillAsync(parts, buffer.Memory[..blockBytes], cancellationToken);
             if (length > 0)
             {
                 await takeBlock(buffer.Memory[..length]);

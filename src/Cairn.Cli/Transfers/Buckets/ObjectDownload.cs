@@ -14,6 +14,7 @@ internal sealed class ObjectDownload : ContentReader
         _tree = tree;
         _parts = parts;
         Size = parts.First.ObjectSize;
+        ETag = parts.First.ETag;
 
         // The time in the listing is more precise, but the object may have been replaced since.
         ModifiedAt = parts.First.ETag == listed.ETag ? listed.ModifiedAt : parts.First.Response.Description.ModifiedAt;

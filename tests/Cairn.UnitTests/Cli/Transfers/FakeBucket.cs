@@ -32,12 +32,25 @@ internal sealed class FakeBucket : IAsyncDisposable
     /// <summary>Changes content on its way to the client. A shorter result breaks the connection.</summary>
     public Func<string, string> ChangeContent { get; set; } = text => text;
 
+    /// <summary>The algorithm of the stored checksums, or null for none.</summary>
+    public ChecksumKind? Checksum { get; set; }
+
+    /// <summary>Whether the stored checksums cover the checksums of the parts.</summary>
+    public bool IsComposite { get; set; }
+
+    /// <summary>Whether responses leave out the type of a checksum and its number of parts, as those of Garage do.</summary>
+    public bool HidesChecksumType { get; set; }
+
+    /// <summary>Whether responses claim SSE-KMS, so that clients cannot rely on ETags.</summary>
+    public bool IsEncrypted { get; set; }
+
     public Func<XElement, XElement> ChangeListing { get; set; } = listing => listing;
 
     public async Task<S3Client> StartAsync()
     {
         await _server.StartAsync();
-        return new(new() { Endpoint = new Uri(_server.Urls.Single()), AccessKey = "a", SecretKey = "s", BypassesProxy = true });
+        S3ClientOptions options = new() { Endpoint = new Uri(_server.Urls.Single()), AccessKey = "a", SecretKey = "s" };
+        return new(options with { BypassesProxy = true, MaxAttempts = 2, RetryDelay = TimeSpan.Zero });
     }
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
@@ -47,6 +60,13 @@ internal sealed class FakeBucket : IAsyncDisposable
     private static string ComputeETag(string text) => text.Split('|') is { Length: > 1 } parts
         ? $"{S3Client.ComputeETag(Convert.FromHexString(string.Concat(parts.Select(ComputeETag))))}-{parts.Length}"
         : S3Client.ComputeETag(Encoding.ASCII.GetBytes(text));
+
+    private static byte[] Hash(ChecksumKind kind, byte[] bytes)
+    {
+        using var hash = ChecksumHash.Start(kind.Algorithm);
+        hash.Append(bytes);
+        return hash.Finish();
+    }
 
     private async Task HandleAsync(HttpContext call)
     {
@@ -96,12 +116,17 @@ internal sealed class FakeBucket : IAsyncDisposable
             (start, end) = ((int)range.From!, (int)range.To! + 1);
         }
 
-        Crc64Nvme checksum = default;
-        checksum.Append(Encoding.ASCII.GetBytes(Join(text)));
-        byte[] digest = new byte[Crc64Nvme.DigestSize];
-        checksum.WriteDigest(digest);
-        call.Response.Headers["x-amz-checksum-crc64nvme"] = Convert.ToBase64String(digest);
-        call.Response.Headers["x-amz-checksum-type"] = "FULL_OBJECT";
+        if (Checksum is { } kind && number == 0 && call.Request.Headers["x-amz-checksum-mode"] == "ENABLED")
+        {
+            byte[] covered = IsComposite
+                ? [.. parts.SelectMany(part => Hash(kind, Encoding.ASCII.GetBytes(part)))]
+                : Encoding.ASCII.GetBytes(Join(text));
+            string suffix = IsComposite && !HidesChecksumType ? $"-{parts.Length}" : "";
+            call.Response.Headers[kind.Header] = Convert.ToBase64String(Hash(kind, covered)) + suffix;
+            call.Response.Headers["x-amz-checksum-type"] = HidesChecksumType ? null : IsComposite ? "COMPOSITE" : "FULL_OBJECT";
+        }
+
+        call.Response.Headers["x-amz-server-side-encryption"] = IsEncrypted ? "aws:kms" : null;
         call.Response.Headers.ETag = ComputeETag(text);
         call.Response.Headers.ContentRange = $"bytes {start}-{end - 1}/{Join(text).Length}";
         call.Response.ContentLength = end - start;
