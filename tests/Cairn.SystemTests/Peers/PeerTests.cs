@@ -25,6 +25,7 @@ public sealed class PeerTests
     [InlineData("opentofu.py")]
     [InlineData("proxy.py")]
     [InlineData("pull.py")]
+    [InlineData("transfers.py")]
     [InlineData("vended.py")]
     public async Task A_session_with_a_peer_succeeds(string script) => Assert.Equal("ok", (await RunAsync(script)).Trim());
 
