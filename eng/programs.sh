@@ -48,6 +48,7 @@ case ${1:-} in
     ensure_environment older awscli=2.22.15 boto3=1.35.99
     ensure_peers
     ensure_trino
+    ensure_environment moto python=3.13 moto=5.1.22
     ensure_environment hugo hugo=0.162.1
     ensure_environment psycopg python=3.13 psycopg=3.2.3 sqlalchemy=2.1.4
     ensure_environment kubernetes etcd=3.4.16 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 kubernetes-server=1.34.3

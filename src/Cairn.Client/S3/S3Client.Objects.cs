@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using System.Text;
 using System.Xml.Linq;
 
 namespace Cairn.Client.S3;
@@ -8,9 +7,6 @@ namespace Cairn.Client.S3;
 /// <summary>Objects.</summary>
 public sealed partial class S3Client
 {
-    /// <summary>Keys one DeleteObjects request may name.</summary>
-    public const int MaxKeysPerDelete = 1_000;
-
     /// <summary>Puts an object from memory; its content is signed.</summary>
     /// <returns>The ETag, with quotes.</returns>
     public Task<string> PutObjectAsync(string bucket, string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
@@ -86,48 +82,6 @@ public sealed partial class S3Client
     {
         using HttpResponseMessage response = await SendAsync(
             new S3Request(HttpMethod.Delete, bucket, key), cancellationToken);
-    }
-
-    /// <summary>Deletes up to <see cref="MaxKeysPerDelete"/> objects in one request.</summary>
-    /// <returns>The keys that could not be deleted, with the server's codes; empty when all are gone.</returns>
-    public async Task<IReadOnlyList<KeyValuePair<string, string>>> DeleteObjectsAsync(
-        string bucket, IReadOnlyCollection<string> keys, CancellationToken cancellationToken)
-    {
-        // A server throttles or fails single keys inside a response with status 200.
-        List<KeyValuePair<string, string>> refused = [];
-        RetryState retries = new(options, canRepeat: true);
-        while (true)
-        {
-            ILookup<bool, KeyValuePair<string, string>> errors = (await DeleteBatchAsync(bucket, keys, cancellationToken))
-                .ToLookup(error => S3Exception.IsTransientCode(error.Value) && keys.Contains(error.Key));
-            refused.AddRange(errors[false]);
-            keys = [.. errors[true].Select(error => error.Key)];
-            if (keys.Count == 0 || !await retries.TryBackOffAsync(TimeSpan.Zero, cancellationToken))
-            {
-                return [.. refused, .. errors[true]];
-            }
-        }
-    }
-
-    private async Task<IReadOnlyList<KeyValuePair<string, string>>> DeleteBatchAsync(
-        string bucket, IReadOnlyCollection<string> keys, CancellationToken cancellationToken)
-    {
-        var body = new XElement(
-            Xmlns + "Delete",
-            new XElement(Xmlns + "Quiet", "true"),
-            keys.Select(key => new XElement(Xmlns + "Object", new XElement(Xmlns + "Key", key))));
-        S3Request request = WithMd5(new S3Request(HttpMethod.Post, bucket)
-        {
-            Body = Encoding.UTF8.GetBytes(body.ToString(SaveOptions.DisableFormatting)),
-            ContentType = "application/xml",
-        }).With("delete", "");
-        using HttpResponseMessage response = await SendAsync(request, cancellationToken);
-        XElement root = await S3Xml.ReadAsync(response, cancellationToken);
-        return
-        [
-            .. root.Elements(root.Name.Namespace + "Error").Select(error =>
-                KeyValuePair.Create(S3Xml.Text(error, "Key"), S3Xml.Text(error, "Code"))),
-        ];
     }
 
     // S3 demands an integrity header on DeleteObjects and on locked objects; MD5 is the one every server understands.

@@ -66,16 +66,16 @@ public sealed partial class S3Client
             return null;
         }
 
-        string expected = $"\"{ComputeETag(digests)}-{Number(partTags.Length)}\"";
+        string expected = $"{ComputeETag(digests)}-{Number(partTags.Length)}";
         S3Request head = new(HttpMethod.Head, completion.Bucket, completion.Key) { MayBeMissing = true };
         HttpResponseMessage response = await SendWithRetriesAsync(head, cancellationToken);
-        if (!response.IsSuccessStatusCode || response.FindHeader("etag")?.Trim('"') != expected.Trim('"'))
+        if (!response.IsSuccessStatusCode || response.FindHeader("etag")?.Trim('"') != expected)
         {
             response.Dispose();
             return null;
         }
 
-        XElement result = new(Xmlns + "CompleteMultipartUploadResult", new XElement(Xmlns + "ETag", expected));
+        XElement result = new(Xmlns + "CompleteMultipartUploadResult", new XElement(Xmlns + "ETag", $"\"{expected}\""));
         response.Content = new StringContent(result.ToString());
         return response;
     }

@@ -28,7 +28,8 @@ public sealed class S3Exception : Exception
     public bool IsTransient => (int)Status is 408 or 429 or 500 or 502 or 503 or 504 || IsTransientCode(Code);
 
     /// <summary>Whether the credentials are unknown or have expired, so that every other request will fail too.</summary>
-    public bool RejectsCredentials => HasExpired(Code) || Code is "InvalidAccessKeyId" or "InvalidToken" or "InvalidTokenId";
+    public bool RejectsCredentials => Status == HttpStatusCode.Unauthorized || HasExpired(Code)
+        || Code is "InvalidAccessKeyId" or "InvalidToken" or "InvalidTokenId";
 
     /// <summary>
     /// Whether an earlier attempt of the request may have been carried out. A condition may then have failed only

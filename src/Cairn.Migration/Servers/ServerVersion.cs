@@ -129,7 +129,7 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
                     .ToDictionary(tag => S3Xml.Text(tag, "Key"), tag => S3Xml.Text(tag, "Value")),
                 cancellationToken);
         }
-        catch (InvalidDataException refusal) when (ServerReader.StatusOf(refusal) == HttpStatusCode.NotImplemented)
+        catch (InvalidDataException refusal) when (ServerReader.IsUnsupported(refusal))
         {
             bucket.MayHideTags = false;
             return [];

@@ -13,6 +13,8 @@ internal static class InstalledPrograms
 
     public static string PsycopgPython { get; } = Find("psycopg", "bin/python");
 
+    public static string MotoServer { get; } = Find("moto", "bin/moto_server");
+
     public static string TrinoFolder { get; } = Find("trino", "");
 
     public static string KubernetesFolder { get; } = Find("kubernetes", "");

@@ -16,6 +16,7 @@ public sealed class PeerTests
 
     [Theory]
     [InlineData("garage.py")]
+    [InlineData("habits.py")]
     [InlineData("helm.py")]
     [InlineData("helm_pods.py")]
     [InlineData("in_place.py")]
@@ -36,6 +37,7 @@ public sealed class PeerTests
             ["CAIRN_EXECUTABLE"] = CairnExecutable.FilePath,
             ["TRINO_HOME"] = InstalledPrograms.TrinoFolder,
             ["KUBERNETES_HOME"] = InstalledPrograms.KubernetesFolder,
+            ["MOTO_SERVER"] = InstalledPrograms.MotoServer,
             ["TMPDIR"] = scratch.Location,
         });
         string path = Path.Combine(RepositoryFolder.Root, "tests", "Cairn.SystemTests", "Peers", "Python", script);
