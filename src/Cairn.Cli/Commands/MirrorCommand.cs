@@ -110,7 +110,8 @@ internal sealed class MirrorCommand
             await new MirrorWatch(mirror, feed, Console.Error).RunAsync(cancellationToken);
             return ExitCodes.Success;
         }
-        catch (Exception failure) when (RemoteCall.IsServerFailure(failure) && !cancellationToken.IsCancellationRequested)
+        catch (Exception failure)
+            when (RemoteCall.IsServerFailure(failure) && !cancellationToken.IsCancellationRequested)
         {
             return await FailAsync(failure is S3Exception ? ExitCodes.Failure : ExitCodes.Unavailable, subject + failure.Message);
         }

@@ -41,7 +41,9 @@ public sealed class ParallelTransfer(Transfer transfer, int maxBuffers, Action<l
     private readonly SemaphoreSlim _buffers = new(maxBuffers);
     private readonly Md5Combiner _hashes = new();
 
-    /// <summary>An estimate in bytes for sources of unknown size, or null. They can be at least twice as large.</summary>
+    /// <summary>
+    /// An estimate in bytes for sources of unknown size, or null. They can be at least twice as large.
+    /// </summary>
     public long? ExpectedBytes { get; init; }
 
     public void Dispose() => _buffers.Dispose();
@@ -71,7 +73,8 @@ public sealed class ParallelTransfer(Transfer transfer, int maxBuffers, Action<l
             return;
         }
 
-        await transfer.SendMultipartAsync(new UploadRequest(key, headers), PartBytes, SendKnownAsync, cancellationToken);
+        await transfer.SendMultipartAsync(
+            new UploadRequest(key, headers), PartBytes, SendKnownAsync, cancellationToken);
 
         async Task<List<SentPart>> SendKnownAsync(OpenUpload upload)
         {
@@ -108,7 +111,10 @@ public sealed class ParallelTransfer(Transfer transfer, int maxBuffers, Action<l
     };
 
     private async Task SendUnknownAsync(
-        string key, IEnumerable<KeyValuePair<string, string>> headers, BufferFill fill, CancellationToken cancellationToken)
+        string key,
+        IEnumerable<KeyValuePair<string, string>> headers,
+        BufferFill fill,
+        CancellationToken cancellationToken)
     {
         // The pages of this array take memory only when they are filled.
         int partBytes = ComputeStreamPartBytes(ExpectedBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);

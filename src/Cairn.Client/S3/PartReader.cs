@@ -49,7 +49,8 @@ internal sealed class PartReader(BufferFill fill, int partBytes) : IDisposable
         if (length > 0 && number > Transfer.MaxParts)
         {
             throw new InvalidDataException(
-                $"the stream is longer than {(long)Transfer.MaxParts * partBytes:N0} bytes; give its size with --expected-size");
+                $"the stream is longer than {(long)Transfer.MaxParts * partBytes:N0} bytes; "
+                + "give its size with --expected-size");
         }
 
         _reading.Release();

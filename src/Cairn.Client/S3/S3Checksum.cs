@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Cairn.Primitives.Checksums;
 
 namespace Cairn.Client.S3;
@@ -20,6 +21,14 @@ public sealed record S3Checksum(ChecksumKind Kind, string Value, bool? IsComposi
 
     public KeyValuePair<string, string> Header => new(Kind.Header, Value);
 
+    /// <summary>Whether a server may have refused a request only because it does not know a checksum header.</summary>
+    /// <remarks>
+    /// Servers use different codes for this. Only a success without the header shows that it was the cause.
+    /// </remarks>
+    public static bool MayBeUnsupported(S3Exception refusal) =>
+        refusal.Status is HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented
+        && refusal is { IsTransient: false, RejectsCredentials: false, Code: not "BadDigest" };
+
     /// <summary>Reads the checksum from a response for a whole object, or returns null if it has none.</summary>
     /// <param name="findHeader">Returns the value of a header whose name is given in lower case, or null.</param>
     public static S3Checksum? Find(Func<string, string?> findHeader)
@@ -31,7 +40,8 @@ public sealed record S3Checksum(ChecksumKind Kind, string Value, bool? IsComposi
                 continue;
             }
 
-            if (suffix is [var text] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count))
+            if (suffix is [var text]
+                && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count))
             {
                 return new S3Checksum(kind, value, IsComposite: true, count);
             }

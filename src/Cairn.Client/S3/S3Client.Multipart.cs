@@ -12,7 +12,10 @@ public sealed partial class S3Client
 
     /// <summary>The same with headers for the object, such as metadata. Their names are in lower case.</summary>
     public Task<S3Upload> CreateUploadAsync(
-        string bucket, string key, IEnumerable<KeyValuePair<string, string>> headers, CancellationToken cancellationToken) =>
+        string bucket,
+        string key,
+        IEnumerable<KeyValuePair<string, string>> headers,
+        CancellationToken cancellationToken) =>
         CreateUploadAsync(new S3Request(HttpMethod.Post, bucket, key).WithHeaders(headers), cancellationToken);
 
     /// <summary>Sends a part, replacing an earlier one of the number (from 1).</summary>
@@ -29,8 +32,10 @@ public sealed partial class S3Client
     /// <param name="upload">The upload.</param>
     /// <param name="partTags">The ETags of parts 1, 2, 3, ... in order.</param>
     /// <param name="cancellationToken">The object may or may not exist afterwards.</param>
-    public Task CompleteUploadAsync(S3Upload upload, IReadOnlyList<string> partTags, CancellationToken cancellationToken) =>
-        CompleteUploadAsync(upload, partTags.Select((tag, index) => new SentPart(index + 1, tag)), [], cancellationToken);
+    public Task CompleteUploadAsync(
+        S3Upload upload, IReadOnlyList<string> partTags, CancellationToken cancellationToken) =>
+        CompleteUploadAsync(
+            upload, partTags.Select((tag, index) => new SentPart(index + 1, tag)), [], cancellationToken);
 
     /// <summary>Drops an upload and its parts.</summary>
     public async Task AbortUploadAsync(S3Upload upload, CancellationToken cancellationToken)

@@ -20,7 +20,8 @@ public sealed partial class S3Client
         CancellationToken cancellationToken)
     {
         S3Request request = PutRequestOf(bucket, key, content, headers);
-        using HttpResponseMessage response = await SendVerifiedAsync(request, acceptsOtherETags: false, cancellationToken);
+        using HttpResponseMessage response =
+            await SendVerifiedAsync(request, acceptsOtherETags: false, cancellationToken);
     }
 
     /// <summary>As UploadPartAsync.</summary>
@@ -29,7 +30,8 @@ public sealed partial class S3Client
     {
         ArgumentNullException.ThrowIfNull(upload);
         S3Request request = PartRequestOf(upload, partNumber, content);
-        using HttpResponseMessage response = await SendVerifiedAsync(request, acceptsOtherETags: false, cancellationToken);
+        using HttpResponseMessage response =
+            await SendVerifiedAsync(request, acceptsOtherETags: false, cancellationToken);
         return ETagOf(response);
     }
 
@@ -64,7 +66,8 @@ public sealed partial class S3Client
         if (!isOpaque && !given.Trim('"').Equals(expected, StringComparison.OrdinalIgnoreCase))
         {
             response.Dispose();
-            throw new InvalidDataException($"the server returned the ETag {given} for data whose ETag is \"{expected}\"");
+            throw new InvalidDataException(
+                $"the server returned the ETag {given} for data whose ETag is \"{expected}\"");
         }
 
         return response;

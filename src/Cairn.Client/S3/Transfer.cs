@@ -30,7 +30,9 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
     /// </summary>
     public const string PreferredChecksumHeader = "x-cairn-preferred-checksum";
 
-    /// <summary>Above this size, an extra round trip costs less than streaming a body that the server rejects.</summary>
+    /// <summary>
+    /// Above this size, an extra round trip costs less than streaming a body that the server rejects.
+    /// </summary>
     private const long LargeStreamBytes = 1 << 20;
 
     /// <summary>This is short because the caller is waiting to report a failure, or to exit.</summary>
@@ -58,7 +60,9 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
     public static int ComputePartBytes(long sizeBytes, int preferredBytes) =>
         (int)Math.Min(sizeBytes, Math.Max(preferredBytes, (sizeBytes / MaxParts) + 1));
 
-    /// <summary>Uploads one object, one part at a time. If the first part holds all of it, a single PUT is used.</summary>
+    /// <summary>
+    /// Uploads one object, one part at a time. If the first part holds all of it, a single PUT is used.
+    /// </summary>
     /// <param name="key">The key of the object.</param>
     /// <param name="headers">The headers of the object, such as metadata, with names in lower case.</param>
     /// <param name="sizeBytes">The total size of the parts.</param>
@@ -116,7 +120,8 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
     public async Task<SentPart> SendStreamPartAsync(
         OpenUpload upload, int number, Stream content, long sizeBytes, CancellationToken cancellationToken)
     {
-        S3Request put = S3Client.WithPart(BuildStreamPut(upload.Address.Key, content, sizeBytes), upload.Address, number);
+        S3Request put =
+            S3Client.WithPart(BuildStreamPut(upload.Address.Key, content, sizeBytes), upload.Address, number);
         using HttpResponseMessage response = await client.SendRequestAsync(put, cancellationToken);
         return S3Client.DescribePart(response, number);
     }
@@ -134,7 +139,7 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
     {
         UploadChecksum? checksum = UploadChecksum.Extract(request.Headers, out var headers);
 
-        // AWS and Cairn add this checksum unasked. Other servers may refuse it only at the completion, which is too late.
+        // AWS and Cairn add this checksum unasked. Other servers may refuse it too late, at the completion.
         if (checksum is { IsRequired: false, Kind.Algorithm: ChecksumAlgorithm.Crc64Nvme })
         {
             checksum = null;
@@ -173,7 +178,11 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
     }
 
     internal Task<SentPart> SendPartAsync(
-        OpenUpload upload, int number, ReadOnlyMemory<byte> content, byte[]? md5, CancellationToken cancellationToken) =>
+        OpenUpload upload,
+        int number,
+        ReadOnlyMemory<byte> content,
+        byte[]? md5,
+        CancellationToken cancellationToken) =>
         OfferAsync(upload.Checksum, "UploadPart", offered => SendBodyAsync(
             S3Client.PartRequestOf(upload.Address, number, content), number, md5, offered, cancellationToken));
 
@@ -196,14 +205,13 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
         {
             return await send(checksum);
         }
-        catch (S3Exception refusal) when (!checksum.IsRequired && refusal is
-        { Status: HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented, IsTransient: false, Code: not "BadDigest" })
+        catch (S3Exception refusal) when (!checksum.IsRequired && S3Checksum.MayBeUnsupported(refusal))
         {
-            // Servers use different codes for this. Only a success without the checksum shows that it was the cause.
             T result = await send(null);
             if (_refused.TryAdd((checksum, operation), true))
             {
-                Warn?.Invoke($"The target refuses {checksum.Kind.Name} checksums in {operation}, so they are left out.");
+                Warn?.Invoke(
+                    $"The target refuses {checksum.Kind.Name} checksums in {operation}, so they are left out.");
             }
 
             return result;
@@ -274,7 +282,10 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
 
     /// <summary>Sends the current part of the source and all later ones.</summary>
     private async Task<List<SentPart>> SendPartsAsync(
-        OpenUpload upload, long sizeBytes, IAsyncEnumerator<ReadOnlyMemory<byte>> source, CancellationToken cancellationToken)
+        OpenUpload upload,
+        long sizeBytes,
+        IAsyncEnumerator<ReadOnlyMemory<byte>> source,
+        CancellationToken cancellationToken)
     {
         long sentBytes = 0;
         List<SentPart> parts = [];

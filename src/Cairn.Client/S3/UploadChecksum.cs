@@ -41,7 +41,9 @@ internal sealed record UploadChecksum(ChecksumKind Kind, string? Type, bool IsRe
             return new UploadChecksum(ParseKind(required), type, IsRequired: true);
         }
 
-        return preferred is null ? null : new(ParseKind(preferred[0]), preferred.ElementAtOrDefault(1), IsRequired: false);
+        return preferred is null
+            ? null
+            : new(ParseKind(preferred[0]), preferred.ElementAtOrDefault(1), IsRequired: false);
     }
 
     /// <summary>Returns the headers for CreateMultipartUpload.</summary>
@@ -70,6 +72,14 @@ internal sealed record UploadChecksum(ChecksumKind Kind, string? Type, bool IsRe
         return value;
     }
 
-    private static ChecksumKind ParseKind(string name) => ChecksumKind.FindByName(name) ?? throw new InvalidDataException(
-        $"the checksum algorithm {name} is unknown; use {string.Join(", ", ChecksumKind.All.Select(kind => kind.Name))}");
+    private static ChecksumKind ParseKind(string name)
+    {
+        if (ChecksumKind.FindByName(name) is { } kind)
+        {
+            return kind;
+        }
+
+        string names = string.Join(", ", ChecksumKind.All.Select(known => known.Name));
+        throw new InvalidDataException($"the checksum algorithm {name} is unknown; use one of {names}");
+    }
 }

@@ -14,8 +14,7 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
 
     public override async Task<VersionDetails> DescribeAsync(CancellationToken cancellationToken)
     {
-        S3Request request = bucket.CreateRequest(HttpMethod.Head, key, Id).WithHeaders([new("x-amz-checksum-mode", "ENABLED")]);
-        using HttpResponseMessage response = await SendAsync(request, cancellationToken);
+        using HttpResponseMessage response = await ReadHeadersAsync(cancellationToken);
         Dictionary<string, string> headers = ServerReader.HeadersOf(response);
         bool mayHaveTags = bucket.MayHideTags || headers.ContainsKey("x-amz-tagging-count");
         return new VersionDetails(headers, mayHaveTags ? await ReadTagsAsync(cancellationToken) : []);
@@ -61,6 +60,20 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
         }
 
         return await response.Content.ReadAsStreamAsync(cancellationToken);
+    }
+
+    private async Task<HttpResponseMessage> ReadHeadersAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            S3Request request = bucket.CreateRequest(HttpMethod.Head, key, Id).WithHeaders([S3Checksum.Mode]);
+            return await SendAsync(request, cancellationToken);
+        }
+        catch (InvalidDataException failure)
+            when (failure.GetBaseException() is S3Exception refusal && S3Checksum.MayBeUnsupported(refusal))
+        {
+            return await SendAsync(bucket.CreateRequest(HttpMethod.Head, key, Id), cancellationToken);
+        }
     }
 
     private async Task<HttpResponseMessage> SendAsync(S3Request request, CancellationToken cancellationToken)

@@ -4,7 +4,8 @@ using Cairn.Migration.Sources;
 namespace Cairn.Migration.Versions;
 
 /// <summary>The content of a version whose checksum the target cannot verify. A mismatch fails the last read.</summary>
-internal sealed class VerifiedStream(Stream content, S3Checksum checksum, IReadOnlyList<SourcePart> parts) : ForwardStream
+internal sealed class VerifiedStream(
+    Stream content, S3Checksum checksum, IReadOnlyList<SourcePart> parts) : ForwardStream
 {
     public const string Mismatch = "The content does not match the source's own checksum, so it is damaged. "
         + "Migrate again. If that fails too, replace or delete the version in the source.";

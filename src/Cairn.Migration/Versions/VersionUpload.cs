@@ -84,7 +84,10 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
         long size = plan.Source.Size;
         await using Stream content = await OpenAsync(kept is null ? properties.Checksum : null, cancellationToken);
         await SendBodyAsync(
-            content, size, isLast: true, body => target.Transfer.PutStreamAsync(request, body, size, cancellationToken));
+            content,
+            size,
+            isLast: true,
+            body => target.Transfer.PutStreamAsync(request, body, size, cancellationToken));
     }
 
     private async Task UploadAsync(PartPlan parts, CancellationToken cancellationToken)
@@ -95,7 +98,7 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
             return;
         }
 
-        // Garage and older MinIO releases do not say whether a checksum is composite, so both types may have to be tried.
+        // Garage and older MinIO releases do not name the type of a checksum, so both may have to be tried.
         bool isCrc = checksum.Kind.Multipart.FullObject;
         bool isComposite = !isCrc || target.ExpectsCompositeChecksums;
         try
@@ -162,7 +165,8 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
         foreach (SourcePart part in parts.Parts)
         {
             await SendBodyAsync(content, part.Size, isLast: part == parts.Parts[^1], async body =>
-                sent.Add(await target.Transfer.SendStreamPartAsync(upload, part.Number, body, part.Size, cancellationToken)));
+                sent.Add(await target.Transfer.SendStreamPartAsync(
+                    upload, part.Number, body, part.Size, cancellationToken)));
         }
 
         // Without strict S3 compatibility, MinIO gives an ordinary object a random ETag that ends in -1.

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Cairn.Http;
 using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
 using Cairn.Http.Xml;

@@ -1,4 +1,3 @@
-using Cairn.Http;
 using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
 using Cairn.Http.Xml;

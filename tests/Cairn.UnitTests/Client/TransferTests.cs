@@ -111,7 +111,8 @@ public sealed class TransferTests
     [InlineData(1000L, 16L << 30, 8 << 20)]
     [InlineData(1_000_000_000_000L, 1L, 200_000_001)]
     [InlineData(long.MaxValue, 1L, 1 << 30)]
-    public void The_parts_of_a_stream_depend_on_its_expected_size_or_on_the_memory(long? expected, long memory, int partBytes) =>
+    public void The_parts_of_a_stream_depend_on_its_expected_size_or_on_the_memory(
+        long? expected, long memory, int partBytes) =>
         Assert.Equal(partBytes, ParallelTransfer.ComputeStreamPartBytes(expected, memory));
 
     [Fact]

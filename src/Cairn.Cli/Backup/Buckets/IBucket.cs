@@ -27,8 +27,8 @@ internal interface IBucket
 
     /// <summary>Reads a version, and hands its content to a function block by block, if there is one.</summary>
     /// <returns>
-    /// The headers that would recreate it, or null if it was removed or replaced since it was listed. If the content was
-    /// verified with a checksum, they include <see cref="SavedChecksum.Entry"/>, which <see cref="PutAsync"/> accepts.
+    /// The headers that would recreate it, or null if it was removed or replaced since it was listed. If the content
+    /// was verified with a checksum, they include <see cref="SavedChecksum.Entry"/>, which a put accepts.
     /// </returns>
     Task<Dictionary<string, string>?> ReadAsync(
         S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task>? takeBlock, CancellationToken cancellationToken);

@@ -128,7 +128,11 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     }
 
     public Task PutAsync(
-        string key, Dictionary<string, string> headers, long size, IAsyncEnumerable<byte[]> blocks, CancellationToken cancellationToken) =>
+        string key,
+        Dictionary<string, string> headers,
+        long size,
+        IAsyncEnumerable<byte[]> blocks,
+        CancellationToken cancellationToken) =>
         AwaitWriteAsync(new RestoreUpload(_transfer, key, size, blocks).RunAsync(headers, cancellationToken));
 
     public async Task DeleteAsync(string key, CancellationToken cancellationToken)
@@ -226,9 +230,13 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
             : null;
 
     private async Task<Dictionary<string, string>> DownloadAsync(
-        ObjectSource source, S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task> takeBlock, CancellationToken cancellationToken)
+        ObjectSource source,
+        S3ListedVersion version,
+        Func<ReadOnlyMemory<byte>, Task> takeBlock,
+        CancellationToken cancellationToken)
     {
-        using ObjectParts parts = await ObjectParts.OpenAsync(source, version.Size, source.RequiredETag!, cancellationToken);
+        using ObjectParts parts =
+            await ObjectParts.OpenAsync(source, version.Size, source.RequiredETag!, cancellationToken);
         RequireSize(version, parts.First.ObjectSize);
         Dictionary<string, string> all =
             await parts.DescribeAsync(whole => Task.FromResult(whole.GetHeaders()), cancellationToken);

@@ -11,7 +11,9 @@ internal sealed class RestoreUpload(Transfer transfer, string key, long size, IA
     /// <summary>S3 refuses smaller parts, except for the last one.</summary>
     private const int MinPartBytes = 5 << 20;
 
-    /// <summary>Each worker holds one part in memory. This covers the part sizes that the common clients choose.</summary>
+    /// <summary>
+    /// Each worker holds one part in memory. This covers the part sizes that the common clients choose.
+    /// </summary>
     private const int MaxOriginalPartBytes = 64 << 20;
 
     public async Task RunAsync(Dictionary<string, string> headers, CancellationToken cancellationToken)
@@ -36,7 +38,8 @@ internal sealed class RestoreUpload(Transfer transfer, string key, long size, IA
         bool isComposite = checksum.PartSizes.Count > 0;
         bool needsOriginal = isComposite || !checksum.Kind.Multipart.FullObject;
         IReadOnlyList<long> original = isComposite ? checksum.PartSizes : [size];
-        headers[Transfer.PreferredChecksumHeader] = $"{name} {(isComposite ? S3Checksum.Composite : S3Checksum.FullObject)}";
+        headers[Transfer.PreferredChecksumHeader] =
+            $"{name} {(isComposite ? S3Checksum.Composite : S3Checksum.FullObject)}";
         if (!needsOriginal)
         {
             await SendAsync(headers, equalParts, cancellationToken);
@@ -69,7 +72,8 @@ internal sealed class RestoreUpload(Transfer transfer, string key, long size, IA
         }
     }
 
-    private Task SendAsync(Dictionary<string, string> headers, IReadOnlyList<long> parts, CancellationToken cancellationToken) =>
+    private Task SendAsync(
+        Dictionary<string, string> headers, IReadOnlyList<long> parts, CancellationToken cancellationToken) =>
         transfer.SendAsync(key, headers, size, ReadPartsAsync(parts, cancellationToken), cancellationToken);
 
     /// <summary>Reads all parts into the same buffer, and then reads the blocks to their end.</summary>

@@ -4,13 +4,19 @@ using Cairn.Primitives.Checksums;
 
 namespace Cairn.Cli.Backup.Buckets;
 
-/// <summary>What a restore needs to give a version the checksum that it had. The value follows from the content.</summary>
+/// <summary>
+/// What a restore needs to give a version the checksum that it had. The value follows from the content.
+/// </summary>
 /// <remarks>See: docs/formats/backup.md.</remarks>
 /// <param name="Kind">The algorithm.</param>
-/// <param name="PartSizes">The sizes in bytes of the parts of a composite checksum. It is empty for a full-object one.</param>
+/// <param name="PartSizes">
+/// The sizes in bytes of the parts of a composite checksum. It is empty for a full-object one.
+/// </param>
 internal sealed record SavedChecksum(ChecksumKind Kind, IReadOnlyList<long> PartSizes)
 {
-    /// <summary>The entry that carries the text form among the headers of an <see cref="IBucket"/>. It is not sent.</summary>
+    /// <summary>
+    /// The entry that carries the text form among the headers of an <see cref="IBucket"/>. It is not sent.
+    /// </summary>
     public const string Entry = "checksum";
 
     /// <summary>Describes a checksum that was verified with parts of these sizes.</summary>

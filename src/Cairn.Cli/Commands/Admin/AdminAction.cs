@@ -40,7 +40,9 @@ internal static class AdminAction
         });
     }
 
-    /// <summary>Like <see cref="Set"/>, but SIGINT and SIGTERM cancel the action, so that it can abort its uploads.</summary>
+    /// <summary>
+    /// Like <see cref="Set"/>, but SIGINT and SIGTERM cancel the action, so that it can abort its uploads.
+    /// </summary>
     public static void SetInterruptible(
         Command command, string name, Func<ParseResult, S3ClientOptions, CancellationToken, Task<int>> action) =>
         Set(command, name, async (parsed, target, _) =>

@@ -78,7 +78,8 @@ internal sealed class BackupRunCommand
             List<string> saved = [];
             int code = await backup.ForEachAsync(buckets, async (archive, progress) =>
             {
-                RemoteBucket bucket = new(client, admin, archive.Bucket, progress.Tell) { Verifies = !parsed.GetValue(_noVerify) };
+                RemoteBucket bucket =
+                    new(client, admin, archive.Bucket, progress.Tell) { Verifies = !parsed.GetValue(_noVerify) };
                 BackupRun run = await new BucketBackup(bucket, archive, backup.Owner, start, progress)
                     .RunAsync(parsed.GetValue(_list), cancellationToken);
                 saved.Add(archive.Bucket);

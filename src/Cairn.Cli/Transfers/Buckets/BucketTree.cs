@@ -60,7 +60,8 @@ internal sealed class BucketTree : ITree
     }
 
     public ValueTask<ContentReader> OpenAsync(TreeEntry entry, CancellationToken cancellationToken) =>
-        OpenAsync(entry, _options.VerifiesDownloads ? Verification.ChecksumOrETag : Verification.None, cancellationToken);
+        OpenAsync(
+            entry, _options.VerifiesDownloads ? Verification.ChecksumOrETag : Verification.None, cancellationToken);
 
     /// <summary>Opens an object without trusting its ETag. A stored checksum is still verified.</summary>
     public ValueTask<ContentReader> OpenForComparisonAsync(TreeEntry entry, CancellationToken cancellationToken) =>

@@ -67,7 +67,8 @@ internal sealed class ContentCheck : IDisposable
         if (_verifier is not null && !_verifier.Matches())
         {
             throw new DamagedContentException(
-                $"the content does not match its {Checksum!.Kind.Name} checksum; use --no-verify to download it anyway");
+                $"the content does not match its {Checksum!.Kind.Name} checksum; "
+                + "use --no-verify to download it anyway");
         }
 
         if (_hashes.Length > 0 && !ETagDigest.Matches(_first.ETag, _digests))

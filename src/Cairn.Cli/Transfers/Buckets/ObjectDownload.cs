@@ -55,7 +55,8 @@ internal sealed class ObjectDownload : ContentReader
             try
             {
                 using PartDownload? part = index == 0 ? _parts.First : await _parts.OpenAsync(index, token);
-                await CopyAsync((buffer, stop) => _parts.FillAsync(index, part, buffer, stop), sink, part?.Offset ?? 0, token);
+                await CopyAsync(
+                    (buffer, stop) => _parts.FillAsync(index, part, buffer, stop), sink, part?.Offset ?? 0, token);
             }
             finally
             {

@@ -42,7 +42,9 @@ internal sealed class ObjectParts : IDisposable
     /// <summary>Whether the parts are equal ranges, and not those of the upload.</summary>
     public bool AreRanges { get; private init; }
 
-    /// <summary>Opens the first part. The size and the unquoted ETag come from a listing, which may be outdated.</summary>
+    /// <summary>
+    /// Opens the first part. The size and the unquoted ETag come from a listing, which may be outdated.
+    /// </summary>
     public static async Task<ObjectParts> OpenAsync(
         ObjectSource source, long size, string eTag, CancellationToken cancellationToken)
     {
@@ -52,18 +54,28 @@ internal sealed class ObjectParts : IDisposable
         if (verifies && (mayHaveParts || (source.AllowsRanges && size > MinRangeBytes)))
         {
             // The response for a part or a range does not have the checksum of the object.
-            using S3Object head = await source.RequestAsync(HttpMethod.Head, null, [S3Checksum.Mode], cancellationToken);
-            checksum = S3Checksum.Find(head.FindHeader);
-            size = head.Description.Length;
-            eTag = head.Description.ETag.Trim('"');
+            try
+            {
+                using S3Object head = await source.RequestWholeAsync(HttpMethod.Head, cancellationToken);
+                checksum = S3Checksum.Find(head.FindHeader);
+                size = head.Description.Length;
+                eTag = head.Description.ETag.Trim('"');
+            }
+            catch (S3Exception refusal) when (refusal.Status is HttpStatusCode.BadRequest or HttpStatusCode.NotFound)
+            {
+                // Only the response to a GET names the cause, such as a missing SSE-C key or a missing bucket.
+            }
         }
 
-        bool isFull = checksum?.IsComposite == false || (checksum?.IsComposite is null && !eTag.Contains('-', StringComparison.Ordinal));
+        bool isFull = checksum?.IsComposite is { } isComposite
+            ? !isComposite
+            : !eTag.Contains('-', StringComparison.Ordinal);
         if (isFull && checksum is { Kind.Multipart.FullObject: true } && source.AllowsRanges && size > MinRangeBytes)
         {
             long rangeBytes = (((size - 1) / MaxRanges / MinRangeBytes) + 1) * MinRangeBytes;
             PartDownload range =
-                await PartDownload.OpenRangeAsync(source with { RequiredETag = eTag }, (0, rangeBytes), cancellationToken);
+                await PartDownload.OpenRangeAsync(
+                    source with { RequiredETag = eTag }, (0, rangeBytes), cancellationToken);
             int ranges = range.Length == size ? 1 : (int)((size - 1) / rangeBytes) + 1;
             return new ObjectParts(range, ranges, checksum with { IsComposite = false }) { AreRanges = true };
         }
@@ -81,7 +93,7 @@ internal sealed class ObjectParts : IDisposable
             part.Dispose();
         }
 
-        PartDownload whole = await PartDownload.OpenAsync(source, partNumber: null, cancellationToken);
+        PartDownload whole = await PartDownload.OpenWholeAsync(source, cancellationToken);
         if (verifies && (checksum is null || whole.ETag != eTag))
         {
             checksum = S3Checksum.Find(whole.Response.FindHeader);
@@ -112,7 +124,9 @@ internal sealed class ObjectParts : IDisposable
     }
 
     /// <summary>Passes the response for the whole object to a function, which must not read its content.</summary>
-    /// <remarks>A response for a part may lack metadata, and the response to a HEAD may lack the number of tags.</remarks>
+    /// <remarks>
+    /// A response for a part may lack metadata, and the response to a HEAD may lack the number of tags.
+    /// </remarks>
     public async Task<T> DescribeAsync<T>(Func<S3Object, Task<T>> describe, CancellationToken cancellationToken)
     {
         if (First.Response.FindHeader("content-range") is null)
@@ -125,7 +139,9 @@ internal sealed class ObjectParts : IDisposable
         return await describe(whole);
     }
 
-    /// <summary>Reads the next bytes of the object. The read that does not fill its buffer verifies the whole.</summary>
+    /// <summary>
+    /// Reads the next bytes of the object. The read that does not fill its buffer verifies the whole.
+    /// </summary>
     public async ValueTask<int> FillAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         int filled = 0;
@@ -165,7 +181,8 @@ internal sealed class ObjectParts : IDisposable
     {
         if (_sizes.Sum() != First.ObjectSize)
         {
-            throw new InvalidDataException($"the server sent {_sizes.Sum()} bytes of an object that has {First.ObjectSize}");
+            throw new InvalidDataException(
+                $"the server sent {_sizes.Sum()} bytes of an object that has {First.ObjectSize}");
         }
 
         Check.Verify();
@@ -186,7 +203,8 @@ internal sealed class ObjectParts : IDisposable
             return await PartDownload.OpenAsync(source, partNumber, cancellationToken);
         }
         catch (S3Exception refused) when (refused.Status
-            is HttpStatusCode.BadRequest or HttpStatusCode.RequestedRangeNotSatisfiable or HttpStatusCode.NotImplemented)
+            is HttpStatusCode.BadRequest or HttpStatusCode.RequestedRangeNotSatisfiable
+            or HttpStatusCode.NotImplemented)
         {
             return null;
         }

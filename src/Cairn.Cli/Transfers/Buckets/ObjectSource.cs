@@ -17,6 +17,26 @@ internal sealed record ObjectSource(S3Client Client, string Bucket, string Key)
 
     public Verification Verification { get; init; }
 
+    /// <summary>
+    /// Sends a GET or a HEAD for the whole object, and asks for its checksum if that is to be verified.
+    /// </summary>
+    public async Task<S3Object> RequestWholeAsync(HttpMethod method, CancellationToken cancellationToken)
+    {
+        if (Verification != Verification.None)
+        {
+            try
+            {
+                return await RequestAsync(method, partNumber: null, [S3Checksum.Mode], cancellationToken);
+            }
+            catch (S3Exception refusal) when (S3Checksum.MayBeUnsupported(refusal))
+            {
+                // If the header was not the cause, the next request fails in the same way.
+            }
+        }
+
+        return await RequestAsync(method, partNumber: null, [], cancellationToken);
+    }
+
     /// <summary>Sends a GET or a HEAD for the object or one of its parts. The caller disposes the result.</summary>
     public Task<S3Object> RequestAsync(
         HttpMethod method, int? partNumber, KeyValuePair<string, string>[] headers, CancellationToken cancellationToken)

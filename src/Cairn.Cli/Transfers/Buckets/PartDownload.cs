@@ -30,19 +30,18 @@ internal sealed class PartDownload : IDisposable
 
     public long ObjectSize { get; }
 
-    /// <summary>Opens a part, or the whole object if the number is null.</summary>
-    public static Task<PartDownload> OpenAsync(
-        ObjectSource source, int? partNumber, CancellationToken cancellationToken)
-    {
-        bool needsChecksum = partNumber is null && source.Verification != Verification.None;
-        return RequestAsync(source, partNumber, needsChecksum ? [S3Checksum.Mode] : [], cancellationToken);
-    }
+    public static async Task<PartDownload> OpenWholeAsync(ObjectSource source, CancellationToken cancellationToken) =>
+        Adopt(source, await source.RequestWholeAsync(HttpMethod.Get, cancellationToken));
 
-    public static Task<PartDownload> OpenRangeAsync(
+    public static async Task<PartDownload> OpenAsync(
+        ObjectSource source, int partNumber, CancellationToken cancellationToken) =>
+        Adopt(source, await source.RequestAsync(HttpMethod.Get, partNumber, [], cancellationToken));
+
+    public static async Task<PartDownload> OpenRangeAsync(
         ObjectSource source, (long Offset, long Length) range, CancellationToken cancellationToken)
     {
-        string bytes = $"bytes={range.Offset}-{range.Offset + range.Length - 1}";
-        return RequestAsync(source, partNumber: null, [new("range", bytes)], cancellationToken);
+        KeyValuePair<string, string> header = new("range", $"bytes={range.Offset}-{range.Offset + range.Length - 1}");
+        return Adopt(source, await source.RequestAsync(HttpMethod.Get, partNumber: null, [header], cancellationToken));
     }
 
     /// <inheritdoc cref="BufferFill"/>
@@ -56,13 +55,8 @@ internal sealed class PartDownload : IDisposable
 
     public void Dispose() => Response.Dispose();
 
-    private static async Task<PartDownload> RequestAsync(
-        ObjectSource source,
-        int? partNumber,
-        KeyValuePair<string, string>[] headers,
-        CancellationToken cancellationToken)
+    private static PartDownload Adopt(ObjectSource source, S3Object response)
     {
-        S3Object response = await source.RequestAsync(HttpMethod.Get, partNumber, headers, cancellationToken);
         try
         {
             return new PartDownload(source, response);

@@ -148,7 +148,9 @@ def check_interruptions(workspace: Workspace, source: str, url: str) -> None:
     for command in commands:
         with (workspace.folder / "large").open("rb") as pipe:
             program = [os.environ["CAIRN_EXECUTABLE"], *command]
-            process = subprocess.Popen(program, env=workspace.environment, cwd=workspace.folder, stdin=pipe, stderr=subprocess.PIPE)
+            process = subprocess.Popen(
+                program, env=workspace.environment, cwd=workspace.folder, stdin=pipe, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE
+            )
             proxy.victim = (process.pid, signal.SIGTERM)
             errors = process.communicate(timeout=300)[1]
         assert (process.returncode, errors.endswith(b": interrupted\n")) == (130, True), (command, process.returncode, errors)

@@ -38,11 +38,16 @@ internal sealed class FakeBucket : IAsyncDisposable
     /// <summary>Whether the stored checksums cover the checksums of the parts.</summary>
     public bool IsComposite { get; set; }
 
-    /// <summary>Whether responses leave out the type of a checksum and its number of parts, as those of Garage do.</summary>
+    /// <summary>
+    /// Whether responses leave out the type of a checksum and its number of parts, as those of Garage do.
+    /// </summary>
     public bool HidesChecksumType { get; set; }
 
     /// <summary>Whether responses claim SSE-KMS, so that clients cannot rely on ETags.</summary>
     public bool IsEncrypted { get; set; }
+
+    /// <summary>Whether a request that asks for a checksum is refused.</summary>
+    public bool RefusesChecksums { get; set; }
 
     public Func<XElement, XElement> ChangeListing { get; set; } = listing => listing;
 
@@ -77,6 +82,9 @@ internal sealed class FakeBucket : IAsyncDisposable
         {
             case "refused":
                 call.Response.StatusCode = 403;
+                break;
+            case "GET" or "HEAD" when RefusesChecksums && call.Request.Headers.ContainsKey("x-amz-checksum-mode"):
+                call.Response.StatusCode = 400;
                 break;
             case "PUT":
                 call.Response.Headers.ETag = ComputeETag(Objects[key] = body);
@@ -123,7 +131,8 @@ internal sealed class FakeBucket : IAsyncDisposable
                 : Encoding.ASCII.GetBytes(Join(text));
             string suffix = IsComposite && !HidesChecksumType ? $"-{parts.Length}" : "";
             call.Response.Headers[kind.Header] = Convert.ToBase64String(Hash(kind, covered)) + suffix;
-            call.Response.Headers["x-amz-checksum-type"] = HidesChecksumType ? null : IsComposite ? "COMPOSITE" : "FULL_OBJECT";
+            call.Response.Headers["x-amz-checksum-type"] =
+                HidesChecksumType ? null : IsComposite ? "COMPOSITE" : "FULL_OBJECT";
         }
 
         call.Response.Headers["x-amz-server-side-encryption"] = IsEncrypted ? "aws:kms" : null;

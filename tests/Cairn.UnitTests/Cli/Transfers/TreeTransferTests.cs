@@ -83,7 +83,8 @@ public sealed class TreeTransferTests : IAsyncLifetime
     [InlineData("aa|abc|a", true, false)]
     [InlineData("aa|abc|a", true, true)]
     [InlineData("aa|abc|", true, false)]
-    public async Task Every_checksum_reveals_damage_to_an_encrypted_object(string content, bool isComposite, bool hidesType)
+    public async Task Every_checksum_reveals_damage_to_an_encrypted_object(
+        string content, bool isComposite, bool hidesType)
     {
         _server.IsEncrypted = true;
         _server.IsComposite = isComposite;
@@ -103,6 +104,18 @@ public sealed class TreeTransferTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Downloads_from_a_server_that_refuses_checksum_headers_are_checked_against_their_ETags()
+    {
+        Arrange("", "bad=abc parts=a|c whole=ac");
+        _server.RefusesChecksums = true;
+        _server.ChangeContent = text => text.Replace('b', 'X');
+
+        await MoveAsync(isUpload: false);
+
+        Assert.Equal(("parts=ac whole=ac", "bad=abc"), (Files, Objects));
+    }
+
+    [Fact]
     public async Task Diff_reports_an_object_that_fails_its_checksum_although_the_file_has_the_same_bytes()
     {
         Arrange("k=aXc", "k=abc");
@@ -119,7 +132,8 @@ public sealed class TreeTransferTests : IAsyncLifetime
     [InlineData("CRC64NVME", "bad", 1)]
     [InlineData("CRC32C", "end", 0)]
     [InlineData("CRC32", "bad", 1)]
-    public async Task A_large_object_is_read_in_ranges_and_checked_against_its_CRC(string crc, string lastRange, int failures)
+    public async Task A_large_object_is_read_in_ranges_and_checked_against_its_CRC(
+        string crc, string lastRange, int failures)
     {
         _server.Checksum = ChecksumKind.FindByName(crc);
         string large = $"k={new string('a', ObjectParts.MinRangeBytes)}end";

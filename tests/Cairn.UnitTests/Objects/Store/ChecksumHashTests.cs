@@ -1,4 +1,3 @@
-using Cairn.Objects;
 using Cairn.Primitives.Checksums;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.IO.Hashing;
-using Cairn.Objects;
 using Cairn.Primitives.Checksums;
 using Xunit;
 
