@@ -106,7 +106,8 @@ internal sealed class BenchClient(BenchPlan plan, BenchPayload payload) : IDispo
         }
 
         string reason = Reason;
-        Exchange("DELETE"u8, Path(number), MultipartXml.UploadQuery(id), RequestWriter.NoBody, body: default, new Expectation());
+        byte[] byUpload = MultipartXml.UploadQuery(id);
+        Exchange("DELETE"u8, Path(number), byUpload, RequestWriter.NoBody, body: default, new Expectation());
         return Fail(reason);
     }
 
