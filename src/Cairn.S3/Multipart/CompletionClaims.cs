@@ -1,11 +1,11 @@
 using System.Globalization;
-using Cairn.Http;
 using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
 using Cairn.Http.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Store;
+using Cairn.Primitives.Checksums;
 using Cairn.S3.Objects;
 using Cairn.S3.Requests;
 

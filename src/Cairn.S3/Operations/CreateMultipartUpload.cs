@@ -1,10 +1,10 @@
-using Cairn.Http;
 using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
 using Cairn.Http.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
 using Cairn.S3.Encryption;
 using Cairn.S3.Multipart;
 using Cairn.S3.Objects;

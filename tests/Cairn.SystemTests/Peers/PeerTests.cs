@@ -16,6 +16,7 @@ public sealed class PeerTests
 
     [Theory]
     [InlineData("garage.py")]
+    [InlineData("habits.py")]
     [InlineData("helm.py")]
     [InlineData("helm_pods.py")]
     [InlineData("in_place.py")]
@@ -25,6 +26,7 @@ public sealed class PeerTests
     [InlineData("opentofu.py")]
     [InlineData("proxy.py")]
     [InlineData("pull.py")]
+    [InlineData("transfers.py")]
     [InlineData("vended.py")]
     public async Task A_session_with_a_peer_succeeds(string script) => Assert.Equal("ok", (await RunAsync(script)).Trim());
 
@@ -36,6 +38,7 @@ public sealed class PeerTests
             ["CAIRN_EXECUTABLE"] = CairnExecutable.FilePath,
             ["TRINO_HOME"] = InstalledPrograms.TrinoFolder,
             ["KUBERNETES_HOME"] = InstalledPrograms.KubernetesFolder,
+            ["MOTO_SERVER"] = InstalledPrograms.MotoServer,
             ["TMPDIR"] = scratch.Location,
         });
         string path = Path.Combine(RepositoryFolder.Root, "tests", "Cairn.SystemTests", "Peers", "Python", script);
