@@ -190,14 +190,18 @@ internal sealed class SignedHttp : IDisposable
             : $"/{key}";
     }
 
-    private static void AddContent(HttpRequestMessage message, S3Request request, StallWatch watch)
+    private void AddContent(HttpRequestMessage message, S3Request request, StallWatch watch)
     {
         if (request.Stream is not null)
         {
             message.Headers.ExpectContinue = request.ExpectsContinue;
         }
 
-        if (request.Stream is not null || request.Method == HttpMethod.Put || request.Method == HttpMethod.Post)
+        // The framework silently repeats a request without content if its connection closes. An empty body prevents
+        // that, so the client knows when a deletion may have happened already.
+        bool hasContent = request.Method == HttpMethod.Put || request.Method == HttpMethod.Post
+            || (request.Method == HttpMethod.Delete && _options.MaxAttempts > 1);
+        if (request.Stream is not null || hasContent)
         {
             message.Content = new WatchedUpload(request, watch);
         }
