@@ -5,6 +5,7 @@ using Cairn.Cli.Transfers.Buckets;
 using Cairn.Cli.Transfers.Local;
 using Cairn.Client.Copying;
 using Cairn.Client.S3;
+using Cairn.Primitives.Checksums;
 using Xunit;
 
 namespace Cairn.UnitTests.Cli.Transfers;
@@ -75,11 +76,67 @@ public sealed class TreeTransferTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("end", 0)]
-    [InlineData("bad", 1)]
-    public async Task A_large_object_is_read_in_ranges_and_checked_against_its_CRC(string lastRange, int failures)
+    [InlineData("abc", false, false)]
+    [InlineData("abc", false, true)]
+    [InlineData("abc", true, false)]
+    [InlineData("aa|abc|a", false, false)]
+    [InlineData("aa|abc|a", true, false)]
+    [InlineData("aa|abc|a", true, true)]
+    [InlineData("aa|abc|", true, false)]
+    public async Task Every_checksum_reveals_damage_to_an_encrypted_object(
+        string content, bool isComposite, bool hidesType)
     {
-        string large = $"k={new string('a', CrcRanges.MinRangeBytes)}end";
+        _server.IsEncrypted = true;
+        _server.IsComposite = isComposite;
+        _server.HidesChecksumType = hidesType;
+        foreach (ChecksumKind kind in ChecksumKind.All.Where(kind => kind.Multipart.Composite || !isComposite))
+        {
+            _server.Checksum = kind;
+            Arrange("k=old", $"k={content}");
+            _server.ChangeContent = text => text.Replace('b', 'X');
+            await MoveAsync(isUpload: false);
+            Assert.Equal((kind.Name, "k=old"), (kind.Name, Files));
+
+            _server.ChangeContent = text => text;
+            await MoveAsync(isUpload: false);
+            Assert.Equal((kind.Name, $"k={string.Concat(content.Split('|'))}"), (kind.Name, Files));
+        }
+    }
+
+    [Fact]
+    public async Task Downloads_from_a_server_that_refuses_checksum_headers_are_checked_against_their_ETags()
+    {
+        Arrange("", "bad=abc parts=a|c whole=ac");
+        _server.RefusesChecksums = true;
+        _server.ChangeContent = text => text.Replace('b', 'X');
+
+        await MoveAsync(isUpload: false);
+
+        Assert.Equal(("parts=ac whole=ac", "bad=abc"), (Files, Objects));
+    }
+
+    [Fact]
+    public async Task Diff_reports_an_object_that_fails_its_checksum_although_the_file_has_the_same_bytes()
+    {
+        Arrange("k=aXc", "k=abc");
+        _server.Checksum = ChecksumKind.Of(ChecksumAlgorithm.XxHash3);
+        _server.ChangeContent = text => text.Replace('b', 'X');
+
+        await new TreeComparison(Folder, Bucket, _options, _report).ReportDifferencesAsync(Token);
+
+        Assert.Equal("content-differs: k", _output.ToString().Trim());
+    }
+
+    [Theory]
+    [InlineData("CRC64NVME", "end", 0)]
+    [InlineData("CRC64NVME", "bad", 1)]
+    [InlineData("CRC32C", "end", 0)]
+    [InlineData("CRC32", "bad", 1)]
+    public async Task A_large_object_is_read_in_ranges_and_checked_against_its_CRC(
+        string crc, string lastRange, int failures)
+    {
+        _server.Checksum = ChecksumKind.FindByName(crc);
+        string large = $"k={new string('a', ObjectParts.MinRangeBytes)}end";
         Arrange("", large);
         _server.ChangeContent = text => text == "end" ? lastRange : text;
 
