@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Cairn.Migration.Settings;
+using Cairn.Migration.Import;
 using Cairn.Migration.Sources;
 using Xunit;
 
@@ -125,11 +125,15 @@ public sealed class DriveIdentityTests : IDisposable
         Array.ForEach(["bob", "carol", "dave"], name => AddUser(name, ""));
         Write("iam/groups/suspended/members.json", """{"status":"disabled","members":["alice","bob","carol"]}""");
         Write("iam/groups/staff/members.json", """{"status":"enabled","members":["bob","dave"]}""");
-        SourceCatalog catalog = DisabledGroups.Apply(await _drive.ReadCatalogAsync());
+        SourceCatalog catalog = await _drive.ReadCatalogAsync();
+        List<string> notes = [];
 
+        ExportedFiles files = DisabledGroups.Apply(ExportedFiles.OfIdentities(catalog.Identities), notes.Add);
+
+        catalog = catalog with { Identities = files.Identities };
         Assert.Equal(
             ["alice disabled", "bob disabled", "carol enabled", "dave enabled"], List(catalog, "users.json", "status"));
-        Assert.Equal(2, catalog.Notes.Count);
+        Assert.Equal(2, notes.Count);
     }
 
     private static string[] List(SourceCatalog catalog, string file, string field) =>
