@@ -1,6 +1,6 @@
 using System.Net;
-using System.Xml.Linq;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
 using Cairn.Migration.Import;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Sources;
@@ -11,10 +11,13 @@ namespace Cairn.Migration.Servers;
 /// <remarks>Invariant: it sends only GET and HEAD requests.</remarks>
 public sealed class S3Source(S3ClientOptions server, MigrationOptions options) : IMigrationSource, IDisposable
 {
+    private const string HiddenKeys =
+        "MinIO does not list a key a/b while the key a has any version, even if a was deleted.";
+
     private readonly ServerReader _reader = new(server with { MaxConnections = 2 * options.Concurrency }, options.RetryDelay);
     private readonly Dictionary<string, ServerBucket> _buckets = [];
 
-    private bool IsAws => server.Endpoint.Host.EndsWith(".amazonaws.com", StringComparison.Ordinal);
+    private bool IsAws => AwsHosts.IsAws(server.Endpoint);
 
     public void Dispose() => _reader.Dispose();
 
@@ -33,13 +36,14 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         key = await _buckets[bucket].ListKeyAsync(listed.Key, cancellationToken);
         return key.Versions.Count > 0 ? key : key with
         {
-            Problems = ["The source does not list this object, but may still have it. MinIO hides a/b while an object named a exists."],
+            Problems = [$"The source does not list this object, but may still have it. {HiddenKeys}"],
         };
     }
 
     public async Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken)
     {
-        (bool isMinio, S3Bucket[] listed) = await _reader.ReadAsync(new S3Request(HttpMethod.Get), ParseBucketsAsync, cancellationToken);
+        IReadOnlyList<S3Bucket> listed = await _reader.ListBucketsAsync(cancellationToken);
+        bool isMinio = !IsAws && IsMinio(await _reader.ReadHeadersAsync(new S3Request(HttpMethod.Get), cancellationToken));
         List<UnreadableItem> unreadable = [];
         ExportedFiles? export = null;
         try
@@ -69,7 +73,7 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
             RootUser = export is not null && IsRoot(export) ? server.AccessKey : null,
             Unreadable = unreadable,
             Notes = isMinio
-                ? ["MinIO does not list a key a/b while an object named a exists. To copy such keys, migrate from MinIO's drives."]
+                ? [$"{HiddenKeys} To copy such keys, migrate from MinIO's drives."]
                 : ["Users, access keys, quotas and ACLs are not copied from this server. Create them in Cairn."],
         };
     }
@@ -78,17 +82,6 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         responseHeaders.GetValueOrDefault("server", "").StartsWith("MinIO", StringComparison.OrdinalIgnoreCase);
 
     private static S3Request CreateAdminRequest(string operation) => new(HttpMethod.Get, key: $"minio/admin/v3/{operation}");
-
-    private static async Task<(bool IsMinio, S3Bucket[] Buckets)> ParseBucketsAsync(
-        HttpResponseMessage response, CancellationToken cancellationToken)
-    {
-        XElement root = await S3Xml.ReadAsync(response, cancellationToken);
-        IEnumerable<S3Bucket> buckets = root.Descendants(root.Name.Namespace + "Bucket")
-            .Select(bucket => new S3Bucket(S3Xml.Text(bucket, "Name"), S3Xml.Time(bucket, "CreationDate")));
-        return root.Name.LocalName == "ListAllMyBucketsResult"
-            ? (IsMinio(ServerReader.HeadersOf(response)), [.. buckets])
-            : throw new FormatException("Expected a list of buckets. Check that the URL has the port of the S3 API.");
-    }
 
     private static async Task<ExportedFiles> ParseExportAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
@@ -118,7 +111,8 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         }
         catch (InvalidDataException refusal)
         {
-            return ServerReader.StatusOf(refusal) != HttpStatusCode.NotFound;
+            return ServerReader.StatusOf(refusal) != HttpStatusCode.NotFound
+                || await _buckets[bucket].MayHideVersionsAsync(key, cancellationToken);
         }
     }
 
@@ -131,11 +125,17 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
     {
         (string name, DateTimeOffset created) = bucket;
         Dictionary<string, byte[]> settings = [];
-        bool mayHaveVersions = false;
-        bool isPolicyUnknown = false;
-        foreach (string setting in SettingDocument.Names.Where(setting => isMinio || setting != SettingDocument.Quota))
+        List<string> unknown = [];
+        foreach (BucketSettingKind kind in BucketSettingTable.All)
         {
-            S3Request request = setting == SettingDocument.Quota
+            // Only MinIO has quotas, and it responds with fixed documents for the settings that it lacks.
+            string setting = kind.Name;
+            if (isMinio ? kind.Phase == SettingPhase.Unsupported : setting == BucketSettingTable.Quota)
+            {
+                continue;
+            }
+
+            S3Request request = setting == BucketSettingTable.Quota
                 ? CreateAdminRequest("get-bucket-quota").With("bucket", name)
                 : new S3Request(HttpMethod.Get, name).With(setting, "");
             try
@@ -147,25 +147,34 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
                     settings[setting] = document;
                 }
             }
+            catch (Exception failure) when (kind.IsOptional && failure.InnerException is S3Exception response)
+            {
+                if (response.Status == HttpStatusCode.Forbidden || response.IsTransient)
+                {
+                    unknown.Add(setting);
+                }
+            }
             catch (InvalidDataException refusal)
             {
                 if (ServerReader.StatusOf(refusal) != HttpStatusCode.NotFound && !ServerReader.IsUnsupported(refusal))
                 {
                     unreadable.Add(new($"{setting} of bucket {name}", refusal.Message));
-                    mayHaveVersions |= setting == SettingDocument.Versioning;
-                    isPolicyUnknown |= setting == SettingDocument.Policy;
+                    unknown.Add(setting);
                 }
             }
         }
 
-        mayHaveVersions |= settings.ContainsKey(SettingDocument.Versioning);
-        _buckets[name] = new ServerBucket(_reader, name, mayHaveVersions) { MayHideTags = !isMinio };
+        bool mayHaveVersions = settings.Keys.Concat(unknown).Contains(BucketSettingTable.Versioning);
+        _buckets[name] =
+            new ServerBucket(_reader, name, mayHaveVersions) { MayHideTags = !isMinio, HidesNestedKeys = isMinio };
 
         // AWS changes a bucket's creation date when its settings change. Its bucket names are unique anyway.
         return new SourceBucket(name, IsAws ? DateTimeOffset.UnixEpoch : created, settings)
         {
             HasMinioPolicy = isMinio,
-            IsPolicyUnknown = isPolicyUnknown,
+            HidesNestedKeys = isMinio,
+            IsPolicyUnknown = unknown.Contains(BucketSettingTable.Policy),
+            UnknownSettings = unknown,
         };
     }
 }

@@ -14,8 +14,7 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
 
     public override async Task<VersionDetails> DescribeAsync(CancellationToken cancellationToken)
     {
-        S3Request request = bucket.CreateRequest(HttpMethod.Head, key, Id).WithHeaders([new("x-amz-checksum-mode", "ENABLED")]);
-        using HttpResponseMessage response = await SendAsync(request, cancellationToken);
+        using HttpResponseMessage response = await ReadHeadersAsync(cancellationToken);
         Dictionary<string, string> headers = ServerReader.HeadersOf(response);
         bool mayHaveTags = bucket.MayHideTags || headers.ContainsKey("x-amz-tagging-count");
         return new VersionDetails(headers, mayHaveTags ? await ReadTagsAsync(cancellationToken) : []);
@@ -46,12 +45,36 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
         return count > 0 && (rest > 0 || count == 1) ? [.. parts, new SourcePart(count, rest)] : [];
     }
 
-    public override Task<Stream> OpenAsync(CancellationToken cancellationToken) => Task.FromResult<Stream>(new ResumingDownload(this));
+    public override async Task<Stream> OpenAsync(CancellationToken cancellationToken)
+    {
+        if (Size == 0)
+        {
+            return Stream.Null;
+        }
 
-    /// <summary>Requests the content from an offset to the end.</summary>
-    public Task<HttpResponseMessage> DownloadAsync(long offset, CancellationToken cancellationToken) => SendAsync(
-        bucket.CreateRequest(HttpMethod.Get, key, Id).WithHeaders(offset == 0 ? [] : [new("range", $"bytes={offset}-")]),
-        cancellationToken);
+        HttpResponseMessage response = await SendAsync(bucket.CreateRequest(HttpMethod.Get, key, Id), cancellationToken);
+        if (response.Content.Headers.ContentLength is { } length && length != Size)
+        {
+            response.Dispose();
+            throw new IOException($"The server sends {length} bytes of an object that it lists with {Size}.");
+        }
+
+        return await response.Content.ReadAsStreamAsync(cancellationToken);
+    }
+
+    private async Task<HttpResponseMessage> ReadHeadersAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            S3Request request = bucket.CreateRequest(HttpMethod.Head, key, Id).WithHeaders([S3Checksum.Mode]);
+            return await SendAsync(request, cancellationToken);
+        }
+        catch (InvalidDataException failure)
+            when (failure.GetBaseException() is S3Exception refusal && S3Checksum.MayBeUnsupported(refusal))
+        {
+            return await SendAsync(bucket.CreateRequest(HttpMethod.Head, key, Id), cancellationToken);
+        }
+    }
 
     private async Task<HttpResponseMessage> SendAsync(S3Request request, CancellationToken cancellationToken)
     {
@@ -119,7 +142,7 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
                     .ToDictionary(tag => S3Xml.Text(tag, "Key"), tag => S3Xml.Text(tag, "Value")),
                 cancellationToken);
         }
-        catch (InvalidDataException refusal) when (ServerReader.StatusOf(refusal) == HttpStatusCode.NotImplemented)
+        catch (InvalidDataException refusal) when (ServerReader.IsUnsupported(refusal))
         {
             bucket.MayHideTags = false;
             return [];

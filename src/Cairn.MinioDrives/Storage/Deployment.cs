@@ -16,14 +16,14 @@ internal sealed class Deployment
 
     private readonly Drive _first;
 
-    public Deployment(IReadOnlyList<string> paths)
+    public Deployment(IReadOnlyList<string> paths, DriveFiles? files = null)
     {
-        List<Drive> drives = ReadDrives(paths);
+        List<Drive> drives = ReadDrives(paths, files ?? DriveFiles.Local);
         _first = drives[0];
         Drive[][] pools = [.. drives.GroupBy(drive => string.Concat(drive.Sets.SelectMany(set => set)), (_, pool) => pool.ToArray())];
         Array.ForEach(pools, AddPool);
         CheckPoolCount(pools.Length, paths.Count);
-        if (SystemFolder == Drive.RustFsFolder && Directory.Exists(Path.Join(_first.Root, Drive.MinioFolder)))
+        if (SystemFolder == Drive.RustFsFolder && _first.Files.IsVisible(Path.Join(_first.Root, Drive.MinioFolder)))
         {
             Warnings.Add($"RustFS took these drives over from MinIO. The older settings and users in {Drive.MinioFolder} are ignored.");
         }
@@ -72,7 +72,8 @@ internal sealed class Deployment
         }
 
         // An unmounted drive looks like an empty one, so the listing is only valid if the drives are still there.
-        if (Sets.SelectMany(set => set.Drives).FirstOrDefault(drive => !Path.Exists(Path.Join(drive.Root, drive.SystemFolder))) is { } gone)
+        if (Sets.SelectMany(set => set.Drives)
+            .FirstOrDefault(drive => !drive.Files.IsVisible(Path.Join(drive.Root, drive.SystemFolder))) is { } gone)
         {
             throw new IOException($"The drive {gone.Root} disappeared during the migration. Mount it and try again.");
         }
@@ -80,8 +81,11 @@ internal sealed class Deployment
 
     /// <summary>Reads an object from the system folder. Returns null only if it is certain that there is none.</summary>
     public byte[]? FindDocument(string key) =>
-        ReadDocument(StoredKey.Merge(key, Sets.ConvertAll(set => set.Read(SystemFolder, key))))
+        ReadDocument(ReadSystemKey(key))
             ?? (Gaps.Count == 0 ? null : throw new InvalidDataException("The file may be on the missing drives."));
+
+    public StoredKey ReadSystemKey(string key) =>
+        StoredKey.Merge(key, Sets.ConvertAll(set => set.Read(SystemFolder, key)));
 
     public static byte[]? ReadDocument(StoredKey key)
     {
@@ -102,14 +106,14 @@ internal sealed class Deployment
         return content;
     }
 
-    private List<Drive> ReadDrives(IReadOnlyList<string> paths)
+    private List<Drive> ReadDrives(IReadOnlyList<string> paths, DriveFiles files)
     {
         List<Drive> drives = [];
         foreach (string path in paths)
         {
             try
             {
-                drives.Add(Drive.Read(path));
+                drives.Add(Drive.Read(path, files));
             }
             catch (Exception error) when (Decoding.IsReadFailure(error))
             {
@@ -145,17 +149,22 @@ internal sealed class Deployment
         {
             ErasureSet set = new(Array.FindAll(pool, drive => members.Contains(drive.Id)), members.Length);
             Sets.Add(set);
-            int complete = set.Drives.Count(drive => !drive.IsHealing);
+            int present = set.Drives.Count;
             string name = $"erasure set {index + 1} of the pool with {pool[0].Root}";
             if (!set.IsListable)
             {
                 Gaps.Add(new UnreadableItem(
-                    name, $"It has only {complete} of its {set.Size} drives, so its objects cannot be read. Add the missing drives."));
+                    name, $"It has only {present} of its {set.Size} drives, so its objects cannot be read. Add the missing drives."));
             }
-            else if (complete < set.Size)
+            else if (present < set.Size)
             {
-                Warnings.Add($"In {name}, {complete} of {set.Size} drives are present and healed. Parity replaces the others if it can.");
+                Warnings.Add($"In {name}, {present} of {set.Size} drives are present. Parity replaces the others if it can.");
             }
+        }
+
+        foreach (Drive drive in pool.Where(drive => drive.IsHealing))
+        {
+            Warnings.Add($"MinIO may not have healed all of the drive {drive.Root}. Parity replaces what it lacks if it can.");
         }
     }
 

@@ -9,7 +9,8 @@ using Xunit;
 namespace Cairn.FunctionalTests.Migration;
 
 /// <summary>Migrates between two Cairn stores. The interop script pull.py covers MinIO, its identities, and Garage.</summary>
-public sealed class MigrationTests(S3Server server, OldStore old) : IClassFixture<OldStore>, IAsyncLifetime, IMigrationObserver
+public sealed partial class MigrationTests(S3Server server, OldStore old)
+    : IClassFixture<OldStore>, IAsyncLifetime, IMigrationObserver
 {
     private const string Versioning = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
     private const string Tags = "<Tagging><TagSet><Tag><Key>a b</Key><Value>c+d=e</Value></Tag></TagSet></Tagging>";
@@ -202,7 +203,7 @@ public sealed class MigrationTests(S3Server server, OldStore old) : IClassFixtur
     [Fact]
     public async Task Damaged_content_is_reported_and_lifecycle_rules_wait_until_it_has_arrived()
     {
-        const string Rule = "<Rule><Filter/><Status>Enabled</Status><Expiration><Days>9</Days></Expiration></Rule>";
+        const string Rule = "<Rule><Filter/><Status>Enabled</Status><Expiration><Days>9000</Days></Expiration></Rule>";
         await PutAsync(Source, "", $"<LifecycleConfiguration>{Rule}</LifecycleConfiguration>", "lifecycle");
         await FillAsync("bad", "good");
         await UploadAsync("parts");
@@ -216,7 +217,7 @@ public sealed class MigrationTests(S3Server server, OldStore old) : IClassFixtur
         RequestDelegate damage = old.Handler;
         old.Handler = null;
         await ExpectAsync(copied: 2);
-        Assert.Contains("<Days>9</Days>", await ReadAsync("", "lifecycle"), StringComparison.Ordinal);
+        Assert.Contains("<Days>9000</Days>", await ReadAsync("", "lifecycle"), StringComparison.Ordinal);
 
         old.Handler = damage;
         await MigrateAsync(new() { ComparesContent = true });
@@ -252,6 +253,33 @@ public sealed class MigrationTests(S3Server server, OldStore old) : IClassFixtur
         Assert.Contains("mine", await ReadAsync("", "tagging"), StringComparison.Ordinal);
         await MigrateAsync(new() { OverwritesSettings = true });
         await ExpectAsync();
+    }
+
+    [Fact]
+    public async Task Foreign_parts_and_settings_are_named_in_every_run()
+    {
+        Dictionary<string, string> documents = new()
+        {
+            ["tagging"] = Tags.Replace("<Tag>", "<Tag><Key>aws:a</Key><Value/></Tag><Tag>", StringComparison.Ordinal),
+            ["policy"] = $$"""
+                {"Statement":{"Effect":"Deny","Principal":"*","Action":["s3:Teleport","s3:GetObjectAcl"],
+                "Resource":"arn:aws:s3:::{{_bucket}}/*"} }
+                """,
+            ["inventory"] = "<ListInventoryConfigurationsResult><A><Id>x</Id></A></ListInventoryConfigurationsResult>",
+            ["metrics"] = "<ListMetricsConfigurationsResult><IsTruncated/></ListMetricsConfigurationsResult>",
+            ["accelerate"] = "<AccelerateConfiguration><Status>Suspended</Status></AccelerateConfiguration>",
+        };
+        old.Handler = context => context.Request.Query.Keys.FirstOrDefault(documents.ContainsKey) is { } name
+            ? context.Response.WriteAsync(documents[name])
+            : old.ForwardAsync(context);
+        for (int run = 0; run < 2; run++)
+        {
+            await MigrateAsync();
+            Assert.Equal(
+                ["Note policy", "Note tagging", "SettingProblem inventory"],
+                _findings.Where(finding => finding.Item.EndsWith(_bucket, StringComparison.Ordinal))
+                    .Select(finding => $"{finding.Kind} {finding.Item.Split(' ')[0]}").Order());
+        }
     }
 
     [Fact]

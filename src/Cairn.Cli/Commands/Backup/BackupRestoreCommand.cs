@@ -55,7 +55,7 @@ internal sealed class BackupRestoreCommand
             restore._number,
         ];
         Array.ForEach(options, command.Add);
-        AdminAction.Set(command, "backup restore", restore.RunAsync);
+        AdminAction.SetInterruptible(command, "backup restore", restore.RunAsync);
         return command;
     }
 

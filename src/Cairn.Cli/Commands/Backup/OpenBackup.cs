@@ -74,7 +74,7 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
                 codes.Add(progress.FailureCount + progress.DamagedCopyCount > 0 ? ExitCodes.Findings : ExitCodes.Success);
             }
             catch (Exception failure) when (failure is BackupException or UnauthorizedAccessException
-                || RemoteCall.IsServerFailure(failure))
+                || (failure is not OperationCanceledException && RemoteCall.IsServerFailure(failure)))
             {
                 codes.Add(Fail($"{bucket}: ", failure));
             }
