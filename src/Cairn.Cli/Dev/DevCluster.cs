@@ -40,7 +40,8 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
 
     private async Task WaitReadyAsync(CancellationToken stop)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(5) };
+        using var http =
+            new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(5) };
         for (int node = 1; node <= plan.Nodes; node++)
         {
             while (!await IsReadyAsync(http, plan.EndpointOf(node), stop))

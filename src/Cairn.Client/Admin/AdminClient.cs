@@ -152,10 +152,12 @@ public sealed partial class AdminClient(S3ClientOptions options) : IDisposable
         {
             try
             {
-                return await SendOnceAsync(request, retries.GetTimeout(isLongWork: false), isStreamed, cancellationToken);
+                return await SendOnceAsync(
+                    request, retries.GetTimeout(isLongWork: false), isStreamed, cancellationToken);
             }
             catch (Exception failure) when (RetryState.IsCutOff(failure)
-                || failure is AdminException { Status: HttpStatusCode.TooManyRequests } or AdminException { Code: "SlowDown" })
+                || failure is AdminException { Status: HttpStatusCode.TooManyRequests }
+                    or AdminException { Code: "SlowDown" })
             {
                 if (!await retries.TryBackOffAsync(failure, cancellationToken))
                 {

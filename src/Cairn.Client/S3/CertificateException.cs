@@ -28,7 +28,8 @@ public sealed class CertificateException : AuthenticationException
 
         if (status.HasFlag(X509ChainStatusFlags.NotTimeValid))
         {
-            return new("the server's certificate has expired or is not valid yet; renew it, or correct this machine's clock");
+            return new(
+                "the server's certificate has expired or is not valid yet; renew it, or correct this machine's clock");
         }
 
         string remedy = hasOwnAuthorities

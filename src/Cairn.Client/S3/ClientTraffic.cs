@@ -1,6 +1,8 @@
 namespace Cairn.Client.S3;
 
-/// <summary>Shows whether a silent request may only be waiting for a connection that the client's other requests use.</summary>
+/// <summary>
+/// Shows whether a silent request may only be waiting for a connection that the client's other requests use.
+/// </summary>
 /// <remarks>Concurrency: any thread.</remarks>
 internal sealed class ClientTraffic(int maxConnections)
 {
@@ -13,7 +15,9 @@ internal sealed class ClientTraffic(int maxConnections)
 
     public void NoteProgress() => Volatile.Write(ref _progressAtMs, Environment.TickCount64);
 
-    /// <summary>Whether requests are queued for connections, and any request has progressed within the given time.</summary>
+    /// <summary>
+    /// Whether requests are queued for connections, and any request has progressed within the given time.
+    /// </summary>
     public bool HasMovingQueue(TimeSpan within) => Volatile.Read(ref _openRequests) > maxConnections
         && Environment.TickCount64 - Volatile.Read(ref _progressAtMs) < within.TotalMilliseconds;
 }

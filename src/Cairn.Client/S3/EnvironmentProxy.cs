@@ -2,7 +2,9 @@ using System.Net;
 
 namespace Cairn.Client.S3;
 
-/// <summary>The proxy that HTTP_PROXY and HTTPS_PROXY name, except for this machine and for the networks in NO_PROXY.</summary>
+/// <summary>
+/// The proxy that HTTP_PROXY and HTTPS_PROXY name, except for this machine and for the networks in NO_PROXY.
+/// </summary>
 /// <remarks>
 /// Purpose: .NET sends loopback requests to a proxy, which cannot reach them. It also understands neither "*" nor a
 /// network such as 10.0.0.0/8 in NO_PROXY.

@@ -19,7 +19,9 @@ internal abstract class ResponseBody : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Makes this stream the body of the response, which then owns it. The headers stay as they came.</summary>
+    /// <summary>
+    /// Makes this stream the body of the response, which then owns it. The headers stay as they came.
+    /// </summary>
     public void ReplaceContentOf(HttpResponseMessage response)
     {
         StreamContent content = new(this);
@@ -34,7 +36,8 @@ internal abstract class ResponseBody : Stream
         response.Content = content;
     }
 
-    public abstract override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default);
+    public abstract override ValueTask<int> ReadAsync(
+        Memory<byte> buffer, CancellationToken cancellationToken = default);
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();

@@ -17,7 +17,9 @@ internal static class ResponseHeaders
             ? range.From ?? 0
             : 0;
 
-    /// <summary>Whether the body was compressed on its way, as opposed to an object that is stored compressed.</summary>
+    /// <summary>
+    /// Whether the body was compressed on its way, as opposed to an object that is stored compressed.
+    /// </summary>
     /// <remarks>Proxies drop the length, change the ETag, or withdraw the offer of ranges when they compress.</remarks>
     public static bool IsCompressedInTransit(this HttpResponseMessage response)
     {
@@ -28,7 +30,8 @@ internal static class ResponseHeaders
         }
 
         string eTag = response.FindHeader("etag") ?? "";
-        bool varies = response.FindHeader("vary")?.Contains("accept-encoding", StringComparison.OrdinalIgnoreCase) == true;
+        bool varies =
+            response.FindHeader("vary")?.Contains("accept-encoding", StringComparison.OrdinalIgnoreCase) == true;
         return !response.IsSuccessStatusCode
             || response.FindHeader("content-length") is null
             || eTag.StartsWith("W/", StringComparison.Ordinal)

@@ -1,6 +1,8 @@
 namespace Cairn.Client.S3;
 
-/// <summary>The content of an object. If its connection breaks or stalls, a range request continues at the same byte.</summary>
+/// <summary>
+/// The content of an object. If its connection breaks or stalls, a range request continues at the same byte.
+/// </summary>
 /// <remarks>
 /// Invariants: all bytes come from responses with the same ETag, so two versions of an object are never mixed.
 /// Failure: a read that cannot be continued throws an <see cref="IOException"/>, and so does every later one.

@@ -12,7 +12,9 @@ internal sealed class RetryState(S3ClientOptions options, bool canRepeat)
     /// <summary>A second connection gets past one frozen node. Further ones would mostly prolong the wait.</summary>
     private const int MaxStalls = 2;
 
-    /// <summary>With the default timeout, a server that sends no keep-alive bytes has 12 minutes to copy 5 GiB.</summary>
+    /// <summary>
+    /// With the default timeout, a server that sends no keep-alive bytes has 12 minutes to copy 5 GiB.
+    /// </summary>
     private const int LongWorkFactor = 8;
 
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
@@ -31,7 +33,9 @@ internal sealed class RetryState(S3ClientOptions options, bool canRepeat)
     public static bool IsCutOff(Exception failure) => failure is HttpRequestException request
         && (request.HttpRequestError is HttpRequestError.ResponseEnded or HttpRequestError.Unknown || IsStall(failure));
 
-    /// <summary>Returns the stall timeout of the next attempt. An attempt that can be repeated is given up sooner.</summary>
+    /// <summary>
+    /// Returns the stall timeout of the next attempt. An attempt that can be repeated is given up sooner.
+    /// </summary>
     public TimeSpan GetTimeout(bool isLongWork)
     {
         if (options.StallTimeout == Timeout.InfiniteTimeSpan)

@@ -96,7 +96,8 @@ public sealed partial class S3Client
         string? next = null;
         do
         {
-            S3Request request = new S3Request(HttpMethod.Get).With("max-buckets", pageSize).With("continuation-token", next);
+            S3Request request =
+                new S3Request(HttpMethod.Get).With("max-buckets", pageSize).With("continuation-token", next);
             using HttpResponseMessage response = await SendAsync(request, cancellationToken);
             XElement root = await S3Xml.ReadAsync(response, cancellationToken);
             if (root.Name.LocalName != "ListAllMyBucketsResult")

@@ -13,7 +13,9 @@ public sealed partial class S3Client
     /// <summary>With 50 ms for a request, this deletes a full batch in three seconds.</summary>
     private const int MaxSingleDeletes = 16;
 
-    /// <summary>Deletes up to <see cref="MaxKeysPerDelete"/> objects, in one request if the server supports that.</summary>
+    /// <summary>
+    /// Deletes up to <see cref="MaxKeysPerDelete"/> objects, in one request if the server supports that.
+    /// </summary>
     /// <returns>The keys that could not be deleted, with the server's codes; empty when all are gone.</returns>
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> DeleteObjectsAsync(
         string bucket, IReadOnlyCollection<string> keys, CancellationToken cancellationToken)
@@ -33,7 +35,8 @@ public sealed partial class S3Client
         string bucket, IReadOnlyCollection<string> keys, CancellationToken cancellationToken)
     {
         ConcurrentQueue<KeyValuePair<string, string>> refused = [];
-        ParallelOptions limits = new() { MaxDegreeOfParallelism = MaxSingleDeletes, CancellationToken = cancellationToken };
+        ParallelOptions limits =
+            new() { MaxDegreeOfParallelism = MaxSingleDeletes, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(keys, limits, async (key, token) =>
         {
             try
@@ -59,8 +62,9 @@ public sealed partial class S3Client
         RetryState retries = new(options, canRepeat: true);
         while (true)
         {
-            ILookup<bool, KeyValuePair<string, string>> errors = (await DeleteBatchAsync(bucket, keys, cancellationToken))
-                .ToLookup(error => S3Exception.IsTransientCode(error.Value) && keys.Contains(error.Key));
+            IReadOnlyList<KeyValuePair<string, string>> all = await DeleteBatchAsync(bucket, keys, cancellationToken);
+            ILookup<bool, KeyValuePair<string, string>> errors =
+                all.ToLookup(error => S3Exception.IsTransientCode(error.Value) && keys.Contains(error.Key));
             refused.AddRange(errors[false]);
             keys = [.. errors[true].Select(error => error.Key)];
             if (keys.Count == 0 || !await retries.TryBackOffAsync(TimeSpan.Zero, cancellationToken))

@@ -13,7 +13,8 @@ public sealed partial class S3Client
     private async Task<HttpResponseMessage?> ExamineAsync(
         S3Request request, S3Exception refusal, CancellationToken cancellationToken)
     {
-        if (request.Method == HttpMethod.Head && refusal.Status is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden)
+        if (request.Method == HttpMethod.Head
+            && refusal.Status is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden)
         {
             await CheckCredentialsAsync(request, cancellationToken);
         }
@@ -35,7 +36,9 @@ public sealed partial class S3Client
         return isDone ? new HttpResponseMessage(HttpStatusCode.NoContent) : null;
     }
 
-    /// <summary>A response to HEAD has no error code, so only a GET shows whether the credentials have expired.</summary>
+    /// <summary>
+    /// A response to HEAD has no error code, so only a GET shows whether the credentials have expired.
+    /// </summary>
     private async Task CheckCredentialsAsync(S3Request head, CancellationToken cancellationToken)
     {
         S3Request get = head.Key.Length > 0
@@ -51,8 +54,11 @@ public sealed partial class S3Client
         }
     }
 
-    /// <summary>Returns the response that a completion would have had, if the object consists of exactly its parts.</summary>
-    private async Task<HttpResponseMessage?> FindCompletedAsync(S3Request completion, CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns the response that a completion would have had, if the object consists of exactly its parts.
+    /// </summary>
+    private async Task<HttpResponseMessage?> FindCompletedAsync(
+        S3Request completion, CancellationToken cancellationToken)
     {
         string[] partTags =
         [

@@ -4,7 +4,7 @@ namespace Cairn.Client.S3;
 public sealed partial class S3Client
 {
     /// <summary>Signs and sends any request, with the same retries and exceptions as the typed methods.</summary>
-    /// <returns>A successful response, which the caller disposes. Only the content of an object is still to arrive.</returns>
+    /// <returns>A successful response, which the caller disposes. Only an object's content is streamed.</returns>
     public Task<HttpResponseMessage> SendRequestAsync(S3Request request, CancellationToken cancellationToken) =>
         SendAsync(request, cancellationToken);
 }

@@ -19,8 +19,11 @@ public sealed partial class S3Client(S3ClientOptions options) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>Sends a request until it succeeds or cannot succeed. The content of an object does not resume.</summary>
-    internal async Task<HttpResponseMessage> SendWithRetriesAsync(S3Request request, CancellationToken cancellationToken)
+    /// <summary>
+    /// Sends a request until it succeeds or cannot succeed. The content of an object does not resume.
+    /// </summary>
+    internal async Task<HttpResponseMessage> SendWithRetriesAsync(
+        S3Request request, CancellationToken cancellationToken)
     {
         await using Stream? body = request.Stream;
         bool canRepeat = options.MaxAttempts > 1 && body is not { CanSeek: false };
@@ -57,7 +60,9 @@ public sealed partial class S3Client(S3ClientOptions options) : IDisposable
         }
     }
 
-    /// <summary>Sends a request. The caller disposes the response, whose body is in memory unless it is an object's.</summary>
+    /// <summary>
+    /// Sends a request. The caller disposes the response, whose body is in memory unless it is an object's.
+    /// </summary>
     private async Task<HttpResponseMessage> SendAsync(S3Request request, CancellationToken cancellationToken)
     {
         HttpResponseMessage response = await SendWithRetriesAsync(request, cancellationToken);
@@ -69,7 +74,9 @@ public sealed partial class S3Client(S3ClientOptions options) : IDisposable
         return response;
     }
 
-    /// <summary>The failures after which the AWS SDKs try again. A server that was never reached is reported at once.</summary>
+    /// <summary>
+    /// The failures after which the AWS SDKs try again. A server that was never reached is reported at once.
+    /// </summary>
     private bool IsTransient(Exception failure) => failure switch
     {
         S3Exception error => error.IsTransient,
@@ -89,7 +96,8 @@ public sealed partial class S3Client(S3ClientOptions options) : IDisposable
         S3Request request, TimeSpan timeout, CancellationToken cancellationToken)
     {
         bool readsObject = request.ReadsObject;
-        HttpResponseMessage response = await _http.SendAsync(request, timeout, isStreamed: readsObject, cancellationToken);
+        HttpResponseMessage response =
+            await _http.SendAsync(request, timeout, isStreamed: readsObject, cancellationToken);
         try
         {
             if (request.MayBeMissing && response.StatusCode == HttpStatusCode.NotFound)

@@ -25,7 +25,9 @@ public sealed record S3ClientOptions
     /// </remarks>
     public int MaxAttempts { get; init; } = 1;
 
-    /// <summary>The shortest wait before the second attempt. It doubles for each further one, up to 30 seconds.</summary>
+    /// <summary>
+    /// The shortest wait before the second attempt. It doubles for each further one, up to 30 seconds.
+    /// </summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
@@ -43,7 +45,9 @@ public sealed record S3ClientOptions
     /// <summary>True: endpoint/bucket/key. False: bucket.endpoint/key, which needs the names to resolve.</summary>
     public bool IsPathStyle { get; init; } = true;
 
-    /// <summary>Whether to connect directly, even if the environment names a proxy. Loopback is always direct.</summary>
+    /// <summary>
+    /// Whether to connect directly, even if the environment names a proxy. Loopback is always direct.
+    /// </summary>
     public bool BypassesProxy { get; init; }
 
     /// <summary>Connections at once; further requests wait for one.</summary>

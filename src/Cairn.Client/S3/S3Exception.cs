@@ -24,10 +24,14 @@ public sealed class S3Exception : Exception
     public string RequestId { get; }
 
     /// <summary>The server is busy or has failed, or the request came too slowly. The same request may succeed later.</summary>
-    /// <remarks>The code decides too, because an error inside a response with status 200 has no status of its own.</remarks>
+    /// <remarks>
+    /// The code decides too, because an error inside a response with status 200 has no status of its own.
+    /// </remarks>
     public bool IsTransient => (int)Status is 408 or 429 or 500 or 502 or 503 or 504 || IsTransientCode(Code);
 
-    /// <summary>Whether the credentials are unknown or have expired, so that every other request will fail too.</summary>
+    /// <summary>
+    /// Whether the credentials are unknown or have expired, so that every other request will fail too.
+    /// </summary>
     public bool RejectsCredentials => Status == HttpStatusCode.Unauthorized || HasExpired(Code)
         || Code is "InvalidAccessKeyId" or "InvalidToken" or "InvalidTokenId";
 
@@ -39,7 +43,9 @@ public sealed class S3Exception : Exception
 
     internal TimeSpan? RetryAfter { get; private init; }
 
-    /// <summary>The region of the bucket, if the server refused the request because it was meant for another one.</summary>
+    /// <summary>
+    /// The region of the bucket, if the server refused the request because it was meant for another one.
+    /// </summary>
     internal string? BucketRegion { get; private init; }
 
     internal static bool IsTransientCode(string code) => code is "InternalError" or "ServiceUnavailable" or "SlowDown"
@@ -82,7 +88,8 @@ public sealed class S3Exception : Exception
         string requestId = response.FindHeader("x-amz-request-id") ?? "";
         return new S3Exception($"{(int)response.StatusCode} {code}: {message}", response.StatusCode, code, requestId)
         {
-            RetryAfter = response.Headers.RetryAfter?.Delta ?? (response.Headers.RetryAfter?.Date - response.Headers.Date),
+            RetryAfter =
+                response.Headers.RetryAfter?.Delta ?? (response.Headers.RetryAfter?.Date - response.Headers.Date),
             BucketRegion = region,
         };
 
@@ -96,7 +103,9 @@ public sealed class S3Exception : Exception
 
     // The rest of the URL may hold a signature.
     private static string? FindServer(string? url) =>
-        Uri.TryCreate(url, UriKind.Absolute, out Uri? parsed) && !parsed.IsFile ? $"{parsed.Scheme}://{parsed.Authority}" : null;
+        Uri.TryCreate(url, UriKind.Absolute, out Uri? parsed) && !parsed.IsFile
+            ? $"{parsed.Scheme}://{parsed.Authority}"
+            : null;
 
     private static XElement? TryParse(string body)
     {

@@ -30,7 +30,9 @@ public sealed class S3Request(HttpMethod method, string bucket = "", string key 
     /// <summary>The MD5 digest of the body of a verified write. If it is set, the signature covers the body through Content-MD5.</summary>
     public byte[]? BodyMd5 { get; set; }
 
-    /// <summary>Takes the place of <see cref="Body"/>; its content is not signed. Sending the request disposes it.</summary>
+    /// <summary>
+    /// Takes the place of <see cref="Body"/>; its content is not signed. Sending the request disposes it.
+    /// </summary>
     public Stream? Stream { get; init; }
 
     public long StreamLength { get; init; }
@@ -38,7 +40,9 @@ public sealed class S3Request(HttpMethod method, string bucket = "", string key 
     /// <summary>Whether a 404 is returned like a success. Where it is the usual response, an exception costs too much.</summary>
     internal bool MayBeMissing { get; init; }
 
-    /// <summary>Whether this is a GET or HEAD of an object, as opposed to one of the documents that describe it.</summary>
+    /// <summary>
+    /// Whether this is a GET or HEAD of an object, as opposed to one of the documents that describe it.
+    /// </summary>
     internal bool ReadsObject => (Method == HttpMethod.Get || Method == HttpMethod.Head)
         && Bucket.Length > 0 && Key.Length > 0
         && !(Has("tagging") || Has("retention") || Has("legal-hold") || Has("acl") || Has("uploadId"));

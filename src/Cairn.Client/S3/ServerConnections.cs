@@ -59,7 +59,8 @@ public static class ServerConnections
         {
             if (OperatingSystem.IsLinux())
             {
-                socket.SetRawSocketOption((int)ProtocolType.Tcp, UnsentLimitOption, BitConverter.GetBytes(MaxUnsentBytes));
+                socket.SetRawSocketOption(
+                    (int)ProtocolType.Tcp, UnsentLimitOption, BitConverter.GetBytes(MaxUnsentBytes));
             }
         }
         catch (SocketException)

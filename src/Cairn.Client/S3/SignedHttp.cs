@@ -35,12 +35,16 @@ internal sealed class SignedHttp : IDisposable
         _http = new HttpClient(ServerConnections.CreateHandler(options)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
-    /// <summary>Whether the server has ever responded. Until then, a failed connection probably means a wrong address.</summary>
+    /// <summary>
+    /// Whether the server has ever responded. Until then, a failed connection probably means a wrong address.
+    /// </summary>
     public bool HasResponded => _hasResponded;
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>Signs later requests for a bucket for another region. On AWS, they also go to that region's endpoint.</summary>
+    /// <summary>
+    /// Signs later requests for a bucket for another region. On AWS, they also go to that region's endpoint.
+    /// </summary>
     public void MoveBucket(string bucket, string region) => _movedBuckets[bucket] =
         new Route(_options with { Region = region, Endpoint = AwsHosts.MoveToRegion(_options.Endpoint, region) });
 
@@ -101,7 +105,8 @@ internal sealed class SignedHttp : IDisposable
                 return response;
             }
 
-            new WatchedBody(await response.Content.ReadAsStreamAsync(cancellationToken), watch).ReplaceContentOf(response);
+            Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
+            new WatchedBody(body, watch).ReplaceContentOf(response);
             if (isStreamed && response.IsSuccessStatusCode)
             {
                 watch.Limit = _options.StallTimeout;

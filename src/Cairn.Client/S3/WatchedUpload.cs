@@ -3,10 +3,14 @@ using Cairn.Primitives.Memory;
 
 namespace Cairn.Client.S3;
 
-/// <summary>The body of a request, sent in slices so that each slice counts as progress. It leaves a stream open.</summary>
+/// <summary>
+/// The body of a request, sent in slices so that each slice counts as progress. It leaves a stream open.
+/// </summary>
 internal sealed class WatchedUpload(S3Request request, StallWatch watch) : HttpContent
 {
-    /// <summary>Large enough for the cost of a write not to matter, and small enough for a link of a few KiB/s.</summary>
+    /// <summary>
+    /// Large enough for the cost of a write not to matter, and small enough for a link of a few KiB/s.
+    /// </summary>
     private const int SliceBytes = 128 << 10;
 
     protected override bool TryComputeLength(out long length)

@@ -39,7 +39,8 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
     public async Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<S3Bucket> listed = await _reader.ListBucketsAsync(cancellationToken);
-        bool isMinio = !IsAws && IsMinio(await _reader.ReadHeadersAsync(new S3Request(HttpMethod.Get), cancellationToken));
+        bool isMinio =
+            !IsAws && IsMinio(await _reader.ReadHeadersAsync(new S3Request(HttpMethod.Get), cancellationToken));
         List<UnreadableItem> unreadable = [];
         ExportedFiles? export = null;
         try

@@ -5,14 +5,18 @@ using Cairn.Client.S3;
 
 namespace Cairn.Migration.Servers;
 
-/// <summary>Sends read requests to an S3 server, and sorts their failures by whether they concern only one request.</summary>
+/// <summary>
+/// Sends read requests to an S3 server, and sorts their failures by whether they concern only one request.
+/// </summary>
 /// <remarks>
 /// Failure: an unavailable server and rejected credentials end in an <see cref="IOException"/>. Any other refusal
 /// becomes an <see cref="InvalidDataException"/>, whose status <see cref="StatusOf"/> returns.
 /// </remarks>
 internal sealed class ServerReader(S3ClientOptions options, TimeSpan retryDelay) : IDisposable
 {
-    /// <summary>With the default delay, the waits exceed half a minute, which outlasts the restart of a server.</summary>
+    /// <summary>
+    /// With the default delay, the waits exceed half a minute, which outlasts the restart of a server.
+    /// </summary>
     private const int MaxAttempts = 7;
 
     private readonly S3Client _client = new(options with { MaxAttempts = MaxAttempts, RetryDelay = retryDelay });

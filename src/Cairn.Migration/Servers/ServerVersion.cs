@@ -52,7 +52,8 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
             return Stream.Null;
         }
 
-        HttpResponseMessage response = await SendAsync(bucket.CreateRequest(HttpMethod.Get, key, Id), cancellationToken);
+        HttpResponseMessage response =
+            await SendAsync(bucket.CreateRequest(HttpMethod.Get, key, Id), cancellationToken);
         if (response.Content.Headers.ContentLength is { } length && length != Size)
         {
             response.Dispose();

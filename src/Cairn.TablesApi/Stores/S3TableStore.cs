@@ -17,9 +17,14 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
 
     public string Bucket => bucket;
 
-    /// <summary>Creates a client that repeats a request, also a stalled one, within the time that a call may take.</summary>
-    public static S3Client Connect(S3ClientOptions server) =>
-        new(server with { MaxAttempts = MaxAttempts, StallTimeout = TimeSpan.FromSeconds(WatchedStore.TimeoutSeconds) });
+    /// <summary>
+    /// Creates a client that repeats a request, also a stalled one, within the time that a call may take.
+    /// </summary>
+    public static S3Client Connect(S3ClientOptions server) => new(server with
+    {
+        MaxAttempts = MaxAttempts,
+        StallTimeout = TimeSpan.FromSeconds(WatchedStore.TimeoutSeconds),
+    });
 
     public async Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken)
     {

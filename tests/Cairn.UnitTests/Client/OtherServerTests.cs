@@ -23,8 +23,9 @@ public sealed class OtherServerTests
         await Assert.ThrowsAsync<HttpRequestException>(() => client.ListBucketsAsync(Token));
 
         static string Page(string name, string next) =>
-            $"<ListAllMyBucketsResult><Buckets><Bucket><Name>{name}</Name><CreationDate>2030-01-01</CreationDate></Bucket>"
-            + $"</Buckets><ContinuationToken>{next}</ContinuationToken></ListAllMyBucketsResult>";
+            $"<ListAllMyBucketsResult><Buckets><Bucket><Name>{name}</Name>"
+            + "<CreationDate>2030-01-01</CreationDate></Bucket></Buckets>"
+            + $"<ContinuationToken>{next}</ContinuationToken></ListAllMyBucketsResult>";
     }
 
     [Fact]
@@ -62,7 +63,8 @@ public sealed class OtherServerTests
     {
         await using ScriptedServer server = await StartAsync(Refuse(400, code));
         using S3Client client = new(server.Options);
-        Assert.Equal(expected, (await Assert.ThrowsAsync<S3Exception>(() => client.DescribeObjectAsync("b", "k", Token))).Code);
+        Assert.Equal(
+            expected, (await Assert.ThrowsAsync<S3Exception>(() => client.DescribeObjectAsync("b", "k", Token))).Code);
     }
 
     [Theory]
@@ -70,7 +72,8 @@ public sealed class OtherServerTests
     [InlineData("etag", "W/\"1\"", "plain")]
     [InlineData("etag", "\"1-gzip\"", "plain")]
     [InlineData("vary", "Accept-Encoding", "plain")]
-    public async Task Stored_gzip_is_accepted_but_compression_in_transit_is_not(string header, string value, string expected)
+    public async Task Stored_gzip_is_accepted_but_compression_in_transit_is_not(
+        string header, string value, string expected)
     {
         await using ScriptedServer server = await StartAsync(call => call.Request.Headers.AcceptEncoding == "gzip"
             ? Respond(200, "gzip", ("content-encoding", "gzip"), (header, value))(call)
@@ -97,7 +100,8 @@ public sealed class OtherServerTests
         await using ScriptedServer server = await StartAsync([Respond(200, "")], certificate);
         using S3Client strict = new(server.Options);
         using S3Client lenient = new(server.Options with { AcceptsAnyCertificate = true });
-        HttpRequestException failure = await Assert.ThrowsAsync<HttpRequestException>(() => strict.HasBucketAsync("b", Token));
+        HttpRequestException failure =
+            await Assert.ThrowsAsync<HttpRequestException>(() => strict.HasBucketAsync("b", Token));
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
         Assert.Equal(failure.Message, failure.GetBaseException().Message);
         Assert.True(await lenient.HasBucketAsync("b", Token));
@@ -112,6 +116,9 @@ public sealed class OtherServerTests
     [InlineData("example.com", "*", true)]
     [InlineData("11.1.2.3", "10.0.0.0/8", false)]
     [InlineData("localhost.example.com", null, false)]
-    public void This_machine_and_excepted_networks_bypass_the_proxy(string host, string? noProxy, bool isDirect) => Assert.Equal(
-        isDirect, new EnvironmentProxy(new WebProxy("http://proxy.invalid"), noProxy).IsBypassed(new Uri($"http://{host}")));
+    public void This_machine_and_excepted_networks_bypass_the_proxy(string host, string? noProxy, bool isDirect)
+    {
+        EnvironmentProxy proxy = new(new WebProxy("http://proxy.invalid"), noProxy);
+        Assert.Equal(isDirect, proxy.IsBypassed(new Uri($"http://{host}")));
+    }
 }

@@ -20,15 +20,18 @@ public sealed class RetryTests
     [InlineData(200, "", true)]
     [InlineData(409, "<Error><Code>ConditionalRequestConflict</Code></Error>", true)]
     [InlineData(200, "<Error><Code>AccessDenied</Code></Error>", false)]
-    public async Task Copies_and_completions_are_repeated_after_a_transient_error(int status, string body, bool isRepeated)
+    public async Task Copies_and_completions_are_repeated_after_a_transient_error(
+        int status, string body, bool isRepeated)
     {
         RequestDelegate success = Respond(200, " <?xml version=\"1.0\"?><Result/>");
         await using ScriptedServer server = await StartAsync(
             isRepeated ? [Respond(status, body), success, Respond(status, body), success] : [Respond(status, body)]);
         using S3Client client = new(server.Options);
-        Exception? copy = await Record.ExceptionAsync(() => client.CopyObjectAsync(("b", "k"), ("b", "copy"), [], Token));
+        Exception? copy =
+            await Record.ExceptionAsync(() => client.CopyObjectAsync(("b", "k"), ("b", "copy"), [], Token));
         Exception? completion = await Record.ExceptionAsync(() => client.CompleteUploadAsync(Upload, ["00"], Token));
-        Assert.Equal((isRepeated, isRepeated, isRepeated ? 4 : 2), (copy is null, completion is null, server.Requests.Count));
+        Assert.Equal(
+            (isRepeated, isRepeated, isRepeated ? 4 : 2), (copy is null, completion is null, server.Requests.Count));
     }
 
     [Fact]
@@ -50,14 +53,17 @@ public sealed class RetryTests
         await using ScriptedServer server =
             await StartAsync(HangUpAsync, Refuse(404, "NoSuchUpload"), Respond(200, "", ("etag", eTag)));
         using S3Client client = new(server.Options);
-        Exception? failure = await Record.ExceptionAsync(() => client.CompleteUploadAsync(Upload, [$"\"{part}\""], Token));
-        Assert.Equal(hasParts ? null : "NoSuchUpload", failure is S3Exception refusal ? refusal.Code : failure?.Message);
+        Exception? failure =
+            await Record.ExceptionAsync(() => client.CompleteUploadAsync(Upload, [$"\"{part}\""], Token));
+        Assert.Equal(
+            hasParts ? null : "NoSuchUpload", failure is S3Exception refusal ? refusal.Code : failure?.Message);
     }
 
     [Theory]
     [InlineData(500, "InternalError", true)]
     [InlineData(503, "SlowDown", false)]
-    public async Task A_failed_condition_says_whether_an_earlier_attempt_may_be_its_cause(int status, string code, bool may)
+    public async Task A_failed_condition_says_whether_an_earlier_attempt_may_be_its_cause(
+        int status, string code, bool may)
     {
         await using ScriptedServer server = await StartAsync(Refuse(status, code), Refuse(412, "PreconditionFailed"));
         using S3Client client = new(server.Options);
@@ -69,8 +75,11 @@ public sealed class RetryTests
     [Fact]
     public async Task A_deletion_that_finds_nothing_succeeds_only_if_it_is_a_repetition()
     {
-        await using ScriptedServer server = await StartAsync(Refuse(502, "BadGateway"), Refuse(404, "NoSuchKey"));
+        await using ScriptedServer server = await StartAsync(Respond(200, ""), HangUpAsync, Refuse(404, "NoSuchKey"));
         using S3Client client = new(server.Options);
+
+        // On a connection that it has used before, the framework may repeat a request without saying so.
+        await client.HasBucketAsync("b", Token);
         await client.DeleteIfMatchAsync("b", "k", "1", Token);
         await Assert.ThrowsAsync<S3Exception>(() => client.DeleteIfMatchAsync("b", "k", "1", Token));
     }
@@ -90,7 +99,8 @@ public sealed class RetryTests
     [InlineData("1", "bytes 2-3/4", "abcd")]
     [InlineData("2", "bytes 2-3/4", null)]
     [InlineData("1", "bytes 0-1/4", null)]
-    public async Task A_download_continues_only_with_the_next_bytes_of_its_object(string eTag, string range, string? expected)
+    public async Task A_download_continues_only_with_the_next_bytes_of_its_object(
+        string eTag, string range, string? expected)
     {
         await using ScriptedServer server = await StartAsync(
             Respond(200, "ab", ("etag", "1"), ("content-length", "4")),
@@ -124,7 +134,8 @@ public sealed class RetryTests
                 await call.Response.WriteAsync("<DeleteResult/>");
             });
         using S3Client client = new(server.Options);
-        Assert.Equal([new("locked", "AccessDenied")], await client.DeleteObjectsAsync("b", ["busy", "locked", "gone"], Token));
+        Assert.Equal(
+            [new("locked", "AccessDenied")], await client.DeleteObjectsAsync("b", ["busy", "locked", "gone"], Token));
         Assert.EndsWith("</Quiet><Object><Key>busy</Key></Object></Delete>", repeated, StringComparison.Ordinal);
     }
 

@@ -7,7 +7,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Cairn.UnitTests.Client;
 
-/// <summary>An HTTP server that gives each request the next response of a script, and then repeats the last one.</summary>
+/// <summary>
+/// An HTTP server that gives each request the next response of a script, and then repeats the last one.
+/// </summary>
 internal sealed class ScriptedServer : IAsyncDisposable
 {
     private readonly WebApplication _server;
@@ -18,7 +20,8 @@ internal sealed class ScriptedServer : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration()
             .UseUrls(certificate is null ? "http://127.0.0.1:0" : "https://127.0.0.1:0")
-            .ConfigureKestrel(kestrel => kestrel.ConfigureHttpsDefaults(https => https.ServerCertificate = certificate));
+            .ConfigureKestrel(
+                kestrel => kestrel.ConfigureHttpsDefaults(https => https.ServerCertificate = certificate));
         _server = builder.Build();
         _server.Run(call =>
         {
@@ -49,7 +52,8 @@ internal sealed class ScriptedServer : IAsyncDisposable
         return server;
     }
 
-    public static RequestDelegate Respond(int status, string body, params (string Name, string Value)[] headers) => call =>
+    public static RequestDelegate Respond(
+        int status, string body, params (string Name, string Value)[] headers) => call =>
     {
         call.Response.StatusCode = status;
         call.Response.ContentLength = body.Length;

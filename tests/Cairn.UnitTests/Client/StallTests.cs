@@ -39,7 +39,8 @@ public sealed class StallTests
         ];
         foreach (Task request in requests)
         {
-            Assert.IsType<TimeoutException>((await Assert.ThrowsAsync<HttpRequestException>(() => request)).GetBaseException());
+            Assert.IsType<TimeoutException>(
+                (await Assert.ThrowsAsync<HttpRequestException>(() => request)).GetBaseException());
         }
     }
 
@@ -105,7 +106,9 @@ public sealed class StallTests
         Assert.Single(server.Requests);
     }
 
-    /// <summary>The key "slow" takes longer than the timeout, either to read the body or to send keep-alive whitespace.</summary>
+    /// <summary>
+    /// The key "slow" takes longer than the timeout, either to read the body or to send keep-alive whitespace.
+    /// </summary>
     private static async Task RespondSlowlyAsync(HttpContext call)
     {
         call.Features.Get<IHttpMinRequestBodyDataRateFeature>()!.MinDataRate = null;
