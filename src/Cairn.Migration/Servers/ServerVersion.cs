@@ -30,7 +30,9 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
             {
                 S3Request request = bucket.CreateRequest(HttpMethod.Head, key, Id)
                     .With("partNumber", number.ToString(CultureInfo.InvariantCulture));
-                using HttpResponseMessage response = await SendAsync(request, cancellationToken);
+
+                // Some servers return the ETag of the part. If the object was replaced, its download shows that.
+                using HttpResponseMessage response = await bucket.Reader.OpenAsync(request, cancellationToken);
                 parts.Add(new SourcePart(number, response.Content.Headers.ContentLength ?? Size));
             }
         }
