@@ -91,6 +91,9 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes report what the safety model needs to know about them.</summary>
     public const byte WithSafety = 22;
 
+    /// <summary>The first version whose nodes can convert the drives of a MinIO cluster together.</summary>
+    public const byte WithConversion = 22;
+
     /// <summary>The versions that this release speaks.</summary>
     public static ProtocolRange Current => new(1, WithSafety);
 

@@ -20,4 +20,7 @@ public static class ServiceNumbers
 
     /// <summary>What a site does for other sites. Served on the port for sites alone.</summary>
     public const byte Sites = 6;
+
+    /// <summary>The conversion of MinIO's drives. Only nodes that take part in one, or have done so, have it.</summary>
+    public const byte Conversion = 7;
 }

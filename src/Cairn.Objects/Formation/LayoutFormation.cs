@@ -141,6 +141,12 @@ public sealed class LayoutFormation
             return await TryBeginAsync(known, cancellationToken); // (3)
         }
 
+        // The links may have connected during this step. The node must not join without having compared its arguments.
+        if (2 * known.Count(node => node is not null) <= _voters.Count)
+        {
+            known = await DescribeAllAsync(cancellationToken);
+        }
+
         StoreLayout layout = Decode(agreed);
         RefuseOtherName(layout, self);
         RefuseDifferences(known, endpoint => !IsOfStore(layout, endpoint), isFormed: true);

@@ -87,7 +87,7 @@ public sealed class StoreFormation : IAsyncDisposable
         JobService jobs = new(parts.Own.Name);
         ClusterQuestions questions = new(parts.Own.Name, environment.Time);
         ClusterConnections? connections = parts.Topology.IsDistributed // (1)
-            ? ClusterConnections.Open(parts, parts.OpenPort(), ownDrives.Fenced, service, jobs, questions)
+            ? ClusterConnections.Open(parts, parts.OpenPort(), ownDrives.Fenced, [service, jobs, questions, .. parts.Services])
             : null;
         try
         {
@@ -277,7 +277,8 @@ public sealed class StoreFormation : IAsyncDisposable
         parts.Topology,
         ((StorageClassWish[])[parts.Standard, parts.Reduced])
             .Where(wish => wish.Parity is not null)
-            .Select(wish => KeyValuePair.Create(wish.Name, $"EC:{wish.Parity}")));
+            .Select(wish => KeyValuePair.Create(wish.Name, $"EC:{wish.Parity}"))
+            .Concat(parts.SharedSettings));
 
     // Quorums follow from the parity: changing it under stored objects would let two quorums miss each other.
     private static void RefuseContradiction(StorageClassWish wish, int stored)

@@ -1,5 +1,6 @@
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
+using Cairn.Cluster.Transport;
 using Cairn.Drives.Mounting;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
@@ -38,6 +39,12 @@ public sealed record StoreFormationParts
 
     /// <summary>Called once, and only where there are other nodes.</summary>
     public required Func<ClusterPort> OpenPort { get; init; }
+
+    /// <summary>Further services that the node offers on its cluster port.</summary>
+    public IReadOnlyList<INodeService> Services { get; init; } = [];
+
+    /// <summary>Further settings by their names. A node refuses to start if another one has different values.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> SharedSettings { get; init; } = [];
 
     /// <summary>Null: the store encrypts nothing.</summary>
     public IMasterKeys? MasterKeys { get; init; }

@@ -4,6 +4,7 @@ using Cairn.Cluster.Security;
 using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
+using Cairn.Hosting;
 using Cairn.Http.Hosting;
 using Cairn.Objects.Formation;
 using Cairn.Primitives.Resources;
@@ -31,10 +32,34 @@ internal static class ClusterPortOpening
         };
     }
 
-    /// <summary>Creates a transport to the other nodes, for a node that does not listen yet.</summary>
+    /// <summary>Creates links to the other nodes that are independent of a store. They are not started yet.</summary>
     /// <exception cref="NodeStartException">The secret or the certificates are not usable.</exception>
-    public static INodeTransport CreateTransport(ServerModel model, TimeProvider time, ILogger logger) =>
-        new TcpTransport(ReadSecurity(model, time, logger), new TcpOptions());
+    public static NodeLink[] CreateLinks(ServerModel model, TopologyNode own, ILogger logger)
+    {
+        if (!model.Topology.IsDistributed)
+        {
+            return [];
+        }
+
+        TransportParts parts = CreateParts(own, logger);
+        TcpTransport transport = new(ReadSecurity(model, parts.Time, logger), new TcpOptions { MovedHosts = model.Topology.MovedHosts });
+        IEnumerable<string> others = model.Topology.Nodes.Where(node => node != own).Select(node => node.Name);
+        return [.. others.Select(name => new NodeLink(model.Topology.AddressOf(name), transport, parts) { Name = name })];
+    }
+
+    /// <summary>Creates the parts of a link or a server that is independent of a store.</summary>
+    public static TransportParts CreateParts(TopologyNode own, ILogger logger)
+    {
+        SystemEntropy entropy = new();
+        return new TransportParts
+        {
+            Identity = NodeIdentity.New(own.Name, entropy),
+            Time = TimeProvider.System,
+            Entropy = entropy,
+            Scheduler = new ThreadPoolScheduler(),
+            Logger = logger,
+        };
+    }
 
     /// <summary>Where the other nodes are listened to when no option says it.</summary>
     /// <param name="api">The address that the S3 API was given; null: all interfaces.</param>

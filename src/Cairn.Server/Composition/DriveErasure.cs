@@ -1,7 +1,5 @@
 using Cairn.Cluster.Topology;
-using Cairn.Cluster.Transport;
 using Cairn.Drives.Mounting;
-using Cairn.Hosting;
 using Cairn.Objects.Formation;
 using Cairn.Primitives.Ids;
 using Cairn.Server.Diagnostics;
@@ -24,9 +22,9 @@ internal static class DriveErasure
         // The paths of other nodes may exist on this machine too.
         TimeProvider time = TimeProvider.System;
         TopologyNode own = await Node.FindOwnNodeAsync(model, logger, stop);
-        string[] paths = [.. own.Endpoints.Select(endpoint => endpoint.Path)];
+        string[] paths = [.. own.Endpoints.Select(model.GetDrivePath)];
         DriveId[] erasable = await EraseCheck.RunAsync(
-            paths, model.ErasedDrives, () => LayoutInquiry.AskAsync(CreateLinks(model, own, logger), time, stop), time);
+            paths, model.ErasedDrives, () => LayoutInquiry.AskAsync(ClusterPortOpening.CreateLinks(model, own, logger), time, stop), time);
         foreach (string path in paths)
         {
             if (await DriveEraser.TryEraseAsync(path, erasable, time))
@@ -34,26 +32,5 @@ internal static class DriveErasure
                 Log.DriveErased(logger, path);
             }
         }
-    }
-
-    private static NodeLink[] CreateLinks(ServerModel model, TopologyNode own, ILogger logger)
-    {
-        if (!model.Topology.IsDistributed)
-        {
-            return [];
-        }
-
-        SystemEntropy entropy = new();
-        TransportParts parts = new()
-        {
-            Identity = NodeIdentity.New(own.Name, entropy),
-            Time = TimeProvider.System,
-            Entropy = entropy,
-            Scheduler = new ThreadPoolScheduler(),
-            Logger = logger,
-        };
-        INodeTransport transport = ClusterPortOpening.CreateTransport(model, parts.Time, logger);
-        IEnumerable<string> others = model.Topology.Nodes.Where(node => node != own).Select(node => node.Name);
-        return [.. others.Select(name => new NodeLink(model.Topology.AddressOf(name), transport, parts) { Name = name })];
     }
 }

@@ -37,7 +37,7 @@ internal sealed class MasterKeyFile(ServerModel model) : IMasterKeySource
         try
         {
             string folder = Directory.CreateDirectory(Path.GetDirectoryName(_path)!).FullName;
-            if (SecretFolder.FindProblem(folder, model.Topology.AsGiven.Select(drive => drive.Path)) is { } problem)
+            if (SecretFolder.FindProblem(folder, model.Topology.AsGiven.Select(model.GetDrivePath)) is { } problem)
             {
                 return problem;
             }

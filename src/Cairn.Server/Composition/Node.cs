@@ -111,7 +111,7 @@ internal sealed class Node : IAsyncDisposable
         using ClientAddresses addresses = ClientAddresses.Take(model, environment.Time, logger);
         AuditLog? audit = AuditLog.Open(model.Audit, environment.Time, logs.CreateLogger("Cairn.Audit"), environment.Resources);
         // As given and not sorted: a drive's place in its node is its place among the arguments, also of older nodes.
-        string[] paths = [.. model.Topology.AsGiven.Where(own.Endpoints.Contains).Select(endpoint => endpoint.Path)];
+        string[] paths = [.. model.Topology.AsGiven.Where(own.Endpoints.Contains).Select(model.GetDrivePath)];
         RememberedDriveFile known = new(model.StateDirectory ?? RememberedDriveFile.FolderAbove(paths));
         LocalDriveSet drives = await OwnDriveOpening.OpenAsync(paths, OptionsOf(model, environment, known, paths), logger, stop); // (2)
         try
@@ -364,6 +364,8 @@ internal sealed class Node : IAsyncDisposable
         PublicAddress = $"{(model.Certificate is null ? "http" : "https")}://{own.GetPresentAddress(model.Topology.MovedHosts)}",
         ProgramVersion = ProgramVersion.Text,
         OpenPort = () => ClusterPortOpening.Open(model, own, environment.Time, environment.Connections, logs),
+        Services = model.ConversionService is { } service ? [service] : [],
+        SharedSettings = model.ClosedReason is null ? [] : [new(ConversionSettings.Variable, "on")],
         Logger = logs.CreateLogger("Cairn.Server"),
     };
 

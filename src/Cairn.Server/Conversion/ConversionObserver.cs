@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Cairn.Cli.Output;
-using Cairn.Http.Calls;
 using Cairn.Migration.Runs;
 using Cairn.Server.Composition;
 using Microsoft.Extensions.Logging;
@@ -8,7 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Cairn.Server.Conversion;
 
 /// <summary>Checks the free space for a conversion's plan, shows its progress, and writes its findings to the report.</summary>
-internal sealed class ConversionObserver(Node node, TextWriter report, ILogger logger) : IMigrationObserver
+internal sealed class ConversionObserver(Node node, TextWriter report, ILogger logger, Action<MigrationPlan>? checkSpace = null)
+    : IMigrationObserver
 {
     /// <summary>A wrong key causes a problem for every object, and the first few are enough to show the cause.</summary>
     private const int MaxLoggedProblems = 20;
@@ -27,7 +27,14 @@ internal sealed class ConversionObserver(Node node, TextWriter report, ILogger l
         string status = $"MinIO's drives hold {plan.Buckets.Count:N0} buckets, {plan.Buckets.Sum(bucket => bucket.Versions):N0} versions "
             + $"and {plan.Users:N0} users. {plan.VersionsToCopy:N0} versions ({ByteSize.Format(plan.BytesToCopy)}) remain to be copied.";
         ConversionLog.Status(logger, status);
-        SpaceCheck.Run(plan, node.Layout, node.Drives.Bays);
+        if (checkSpace is null)
+        {
+            SpaceCheck.Run(plan.VersionsToCopy, plan.BytesToCopy, node.Layout, node.Drives.Bays);
+        }
+        else
+        {
+            checkSpace(plan);
+        }
     }
 
     public void OnProgress(MigrationProgress progress)
@@ -43,9 +50,7 @@ internal sealed class ConversionObserver(Node node, TextWriter report, ILogger l
             ? $"listed {progress.Versions:N0} versions"
             : $"{(progress.Phase == MigrationPhase.Copying ? "copied" : "compared")} {progress.Versions:N0} of {progress.TotalVersions:N0} "
                 + $"versions ({ByteSize.Format(progress.Bytes)} of {ByteSize.Format(progress.TotalBytes)})";
-        string status = $"{ConversionRun.Reason} It has {done}.";
-        node.Parts.Serving.Startup = new StartupState(status, RefusesClients: true);
-        ConversionLog.Status(logger, status);
+        ConversionRun.Show(node, $"{ConversionRun.Reason} It has {done}.", logger);
     }
 
     public void OnFinding(Finding finding)

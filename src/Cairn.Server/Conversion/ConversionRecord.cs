@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Cairn.MinioDrives;
+
 namespace Cairn.Server.Conversion;
 
 /// <summary>The state of a conversion, which each drive keeps in the file .cairn/conversion.json.</summary>
@@ -30,4 +33,29 @@ internal sealed record ConversionRecord
 
     /// <summary>The result of <see cref="MinioFiles.ReadLastActivity"/> when the fingerprints last matched.</summary>
     public DateTime LastActivity { get; init; }
+
+    /// <summary>In a cluster, the ID of the attempt to which the nested drive belongs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Attempt { get; init; }
+
+    /// <summary>In a cluster, the converted buckets. Each node scans all of its top folders before they are known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? Buckets { get; init; }
+
+    /// <summary>Whether another node may still lack this result. If so, this node must not serve clients yet.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPending { get; init; }
+
+    /// <summary>Returns this finished record with those fingerprints of a drive's earlier record that the conversion covered.</summary>
+    public ConversionRecord ContinueFrom(ConversionRecord? earlier)
+    {
+        if (earlier?.Folders is not { } scanned || earlier.Attempt != Attempt)
+        {
+            return this with { Folders = null };
+        }
+
+        IEnumerable<string> names = Buckets?.Concat(MinioDriveSource.SystemFolders) ?? scanned.Keys;
+        Dictionary<string, string> covered = names.ToDictionary(name => name, name => scanned.GetValueOrDefault(name, MinioFiles.Empty));
+        return this with { Folders = new(covered, StringComparer.Ordinal) };
+    }
 }

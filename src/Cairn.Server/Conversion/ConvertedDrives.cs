@@ -12,7 +12,7 @@ internal static class ConvertedDrives
     /// <exception cref="NodeStartException">MinIO may have newer data than Cairn.</exception>
     public static void Check(DriveRoot[] roots, ConversionMode mode, ILogger logger, CancellationToken stop)
     {
-        if (Array.Find(roots, root => root.Record?.Finished is not null)?.Record is not { Finished: { } finished } record)
+        if (Array.Find(roots, root => root.IsConverted)?.Record is not { Finished: { } finished } record)
         {
             return;
         }
@@ -46,12 +46,12 @@ internal static class ConvertedDrives
         {
             ConversionLog.Warning(logger, root.Problem);
         }
-        else if (root.Record?.Finished is null)
+        else if (root.Record is not { Finished: not null, IsPending: false })
         {
             // A replacement drive gets the record too, so that it outlives the original drives.
             if (root.Format is not null)
             {
-                root.Write(finished with { Folders = root.Record?.Folders, LastActivity = default });
+                root.Write(finished.ContinueFrom(root.Record) with { LastActivity = default });
             }
         }
         else if (root.HasMinio && root.LastActivity != root.Record.LastActivity && mode != ConversionMode.Keep)
@@ -63,7 +63,8 @@ internal static class ConvertedDrives
                 throw new NodeStartException(
                     $"MinIO's files in {changed} have changed since the conversion on {finished.Finished:u}, and Cairn does not have "
                     + $"those changes. To serve Cairn's data anyway, set {Variable}=keep. To discard all of Cairn's data and keep only "
-                    + $"what MinIO has now, delete the folder {NestedDrive.FolderName} on every drive. To combine both, see {Manual}.");
+                    + $"what MinIO has now, delete the folder {NestedDrive.FolderName} on every drive of every node. "
+                    + $"To combine both, see {Manual}.");
             }
 
             root.Write(root.Record with { LastActivity = root.LastActivity });

@@ -29,6 +29,9 @@ internal sealed record DriveRoot(string Location)
     /// <summary>Explains why the snapshot is incomplete. If this is set, a null record does not mean that the drive has none.</summary>
     public string? Problem { get; private init; }
 
+    /// <summary>Whether the drive's store may serve clients.</summary>
+    public bool IsConverted => Record is { Finished: not null, IsPending: false };
+
     public string Folder => NestedDrive.FolderIn(Location);
 
     public string DrivePath => NestedDrive.PathIn(Location);

@@ -13,9 +13,17 @@ internal static class MinioFiles
     /// <summary>The fingerprint of a folder that cannot be listed completely.</summary>
     public const string Unreadable = "unreadable";
 
+    /// <summary>The fingerprint of a folder that has no files or does not exist.</summary>
+    public const string Empty = "00000000000000000000000000000000";
+
     /// <summary>Whether a name can belong to a bucket or a system folder. It then cannot lead to Cairn's files or off the drive.</summary>
     public static bool IsTopFolder(string name) =>
         MinioDriveSource.SystemFolders.Contains(name) || (name is [not '.', ..] && !name.AsSpan().ContainsAny('/', '\0'));
+
+    /// <summary>Lists the folders of a drive that may be buckets.</summary>
+    public static IEnumerable<string> ListTopFolders(DriveRoot root) => root.HasMinio
+        ? new DirectoryInfo(root.Location).EnumerateDirectories().Select(folder => folder.Name).Where(name => name is [not '.', ..])
+        : [];
 
     /// <summary>Reads when the temporary folder last changed. MinIO recreates it at every start, and uses it for every upload.</summary>
     public static DateTime ReadLastActivity(string root) =>

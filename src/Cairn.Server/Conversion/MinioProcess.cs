@@ -30,7 +30,7 @@ internal static class MinioProcess
                 && ReadLink($"{process}/ns/mnt") == ReadLink("/proc/self/ns/mnt")
                 && ReadLink($"{process}/cwd") is ['/', ..] directory
                 ? [.. File.ReadAllText($"{process}/cmdline").Split('\0', StringSplitOptions.RemoveEmptyEntries).Skip(1).SelectMany(Expand)
-                    .Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, directory)))]
+                    .Select(argument => Path.TrimEndingDirectorySeparator(Path.GetFullPath(RemoveHost(argument), directory)))]
                 : [];
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -40,8 +40,12 @@ internal static class MinioProcess
         }
     }
 
+    // A cluster names its drives like http://node1:9000/data1.
+    private static string RemoveHost(string argument) =>
+        argument.Split('/', 4) is ["http:" or "https:", "", _, var path] ? $"/{path}" : argument;
+
     private static string? ReadLink(string path) => new FileInfo(path).LinkTarget;
 
     private static IReadOnlyList<string> Expand(string argument) =>
-        RangePattern.TryExpand(argument, TopologyLimits.MaxDrivesPerNode, out IReadOnlyList<string> paths, out _) ? paths : [];
+        RangePattern.TryExpand(argument, TopologyLimits.MaxDrives, out IReadOnlyList<string> paths, out _) ? paths : [];
 }

@@ -82,7 +82,7 @@ internal static class MinioRemoval
     private static string? FindRecordObstacle(DriveRoot root) => root switch
     {
         { Format: null } => $"{root.Location} does not hold a converted drive. Check the path, and start the node on the drives first.",
-        { Record.Finished: null } => "The conversion has not finished. Start the node to resume it.",
+        { Record: { Finished: null } or { IsPending: true } } => "The conversion has not finished. Start the node to resume it.",
         { Record: { } record, Format: { } format } when record.Store != format.Deployment.ToString() =>
             $"The store in {root.Folder} is not the one that the conversion created, so it may lack MinIO's data.",
         { Record.IsComplete: false } => $"The conversion left out some items. They are listed in {root.Record.ReportPath}.",

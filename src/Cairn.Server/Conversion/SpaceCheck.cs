@@ -2,7 +2,6 @@ using Cairn.Cli.Output;
 using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Os;
-using Cairn.Migration.Runs;
 using Cairn.Objects.Layout;
 
 namespace Cairn.Server.Conversion;
@@ -14,9 +13,9 @@ internal static class SpaceCheck
     private const int OverheadBytesPerShard = 2048;
 
     /// <exception cref="IOException">A file system has too little free space.</exception>
-    public static void Run(MigrationPlan plan, StoreLayout layout, IEnumerable<DriveBay> drives)
+    public static void Run(long versions, long sizeBytes, StoreLayout layout, IEnumerable<DriveBay> drives)
     {
-        long shardBytes = (plan.BytesToCopy / (layout.Width - layout.StandardParity)) + (plan.VersionsToCopy * OverheadBytesPerShard);
+        long shardBytes = (sizeBytes / (layout.Width - layout.StandardParity)) + (versions * OverheadBytesPerShard);
         foreach (IGrouping<ulong?, DriveBay> device in drives.GroupBy(drive => PathStatus.Find(drive.Name)?.Device))
         {
             string path = device.First().Name;

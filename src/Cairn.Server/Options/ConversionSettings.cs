@@ -1,5 +1,3 @@
-using Cairn.Cluster.Topology;
-
 namespace Cairn.Server.Options;
 
 /// <summary>The setting that converts MinIO's drives in place.</summary>
@@ -19,24 +17,12 @@ internal static class ConversionSettings
 
     public static string Variable => Mode.EnvironmentName;
 
-    public static ConversionMode Read(ServerOptionsValidator validator, ClusterTopology? topology)
-    {
-        ConversionMode mode = validator.ReadChoice(Mode, "off", "on", "partial", "keep", "true", "false") switch
+    public static ConversionMode Read(ServerOptionsValidator validator) =>
+        validator.ReadChoice(Mode, "off", "on", "partial", "keep", "true", "false") switch
         {
             "on" or "true" => ConversionMode.On,
             "partial" => ConversionMode.Partial,
             "keep" => ConversionMode.Keep,
             _ => ConversionMode.Off,
         };
-        if (mode != ConversionMode.Off && topology is { IsDistributed: true })
-        {
-            validator.Refuse(
-                Mode,
-                "a cluster cannot be converted in place, because no node can read the drives of the others. Start the cluster on empty "
-                    + $"folders, and copy the data from the running MinIO with 'cairn migrate' ({Manual})",
-                "off, unless all drives are given as local paths");
-        }
-
-        return mode;
-    }
 }

@@ -3,6 +3,8 @@ using Cairn.Admin.Sts.OpenId;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
+using Cairn.Cluster.Transport;
+using Cairn.Drives.Mounting;
 using Cairn.Http.Hosting;
 using Cairn.Objects.Events;
 using Cairn.Primitives.Ids;
@@ -86,6 +88,12 @@ internal sealed record ServerModel
     /// <summary>If this is set, the node refuses all clients with this sentence and applies no lifecycle rules.</summary>
     public string? ClosedReason { get; init; }
 
+    /// <summary>Whether this node's drives are inside MinIO's. The endpoints still name MinIO's, so they match on all nodes.</summary>
+    public bool HasNestedDrives { get; init; }
+
+    /// <summary>What the node offers to other nodes during and after a conversion, or null if it has had none.</summary>
+    public INodeService? ConversionService { get; init; }
+
     public required string MasterKeyFile { get; init; }
 
     /// <summary>The operator has named the file: it is there, or something is wrong.</summary>
@@ -166,4 +174,8 @@ internal sealed record ServerModel
 
     /// <summary>Each setting with its origin, for the admin API.</summary>
     public IReadOnlyList<SettingReport> Settings { get; init; } = [];
+
+    /// <summary>Returns the folder of one of this node's drives.</summary>
+    public string GetDrivePath(Endpoint drive) =>
+        HasNestedDrives ? NestedDrive.PathIn(NestedDrive.FindRoot(drive.Path) ?? drive.Path) : drive.Path;
 }

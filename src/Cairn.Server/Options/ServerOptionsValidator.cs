@@ -74,7 +74,7 @@ internal sealed class ServerOptionsValidator
             Backup = new BackupSettings(_options, drives, Refuse).Read(),
             MasterKey = ReadMasterKey(),
             MasterKeyText = _options[ServerSettings.MasterKey],
-            Conversion = ConversionSettings.Read(this, topology),
+            Conversion = ConversionSettings.Read(this),
             MasterKeyFile = ReadMasterKeyFile(drives, credentials),
             IsMasterKeyFileGiven = _options[ServerSettings.MasterKeyFile] is not null,
             StateDirectory = _options[ServerSettings.CredentialsFile] is { } file
