@@ -68,20 +68,20 @@ internal sealed class ConvertingDrives(DriveRoot[] roots, ILogger logger)
                 logger, "MinIO's files, the drives, the keys or the parity have changed, so the unfinished conversion starts over.");
 
             // No inputs match these records, so a partly deleted copy is never resumed.
-            WriteScan(record with { Inputs = null, Attempt = null }, roots.Where(root => root.HasMinio || PathStatus.IsFolder(root.Folder)));
+            WriteScan(record with { Inputs = null, Attempt = null });
             foreach (string path in roots.Select(root => root.DrivePath).Where(PathStatus.IsFolder))
             {
                 Directory.Delete(path, recursive: true);
             }
         }
 
-        WriteScan(record, roots);
+        WriteScan(record);
     }
 
     /// <summary>Writes the finished record of a single node, whose scan covered exactly the converted buckets.</summary>
-    public void Finish(ConversionRecord result) => WriteScan(result with { Store = FindStore() }, roots);
+    public void Finish(ConversionRecord result) => WriteScan(result with { Store = FindStore() });
 
-    /// <summary>Writes the result of a cluster. It uses the fingerprints in the records, because the node may have restarted since.</summary>
+    /// <summary>Writes the result of a cluster. The fingerprints come from the records, which outlive a restart.</summary>
     public async Task AcceptAsync(ConversionRecord result)
     {
         foreach (DriveRoot root in await Task.WhenAll(roots.Select(root => DriveRoot.ReadAsync(root.Location))))
@@ -122,11 +122,10 @@ internal sealed class ConvertingDrives(DriveRoot[] roots, ILogger logger)
     private string? FindStore() =>
         roots.Select(root => DriveProber.Probe(root.DrivePath).Format?.Deployment.ToString()).OfType<string>().FirstOrDefault();
 
-    private void WriteScan(ConversionRecord record, IEnumerable<DriveRoot> targets)
+    private void WriteScan(ConversionRecord record)
     {
-        foreach (DriveRoot root in targets)
+        foreach ((DriveRoot root, SortedDictionary<string, string> folders) in roots.Zip(_folders))
         {
-            SortedDictionary<string, string> folders = _folders[Array.IndexOf(roots, root)];
             root.Write(record with { Folders = IsReadable(root) ? folders : null, LastActivity = root.LastActivity });
         }
     }

@@ -42,6 +42,13 @@ internal static class MinioRemoval
             }
         }
 
+        // This node's files can be unchanged although MinIO wrote to other nodes, which would then refuse to start.
+        if (roots.Any(root => root is { HasMinio: true, Record.Attempt: not null } && root.LastActivity != root.Record.LastActivity))
+        {
+            return "MinIO has run since this node last checked its files, and may have written to other nodes. Start Cairn on all "
+                + "nodes first. If they all start without the mode keep, run the command again.";
+        }
+
         return roots.Any(root => root.HasMinio && MinioFiles.ReadLastActivity(root.Location) != root.LastActivity)
             ? "MinIO wrote to the drives during the check. Stop it, and run the command again."
             : null;

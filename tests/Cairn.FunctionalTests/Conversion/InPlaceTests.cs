@@ -33,12 +33,6 @@ public sealed class InPlaceTests : IDisposable
     }
 
     [Fact]
-    public void A_cluster_is_referred_to_the_migrate_command() => Assert.Contains(
-        ServerOptionsValidator.Validate(
-            ServerOptions.Read(["http://node{1...4}/data"], _ => null, name => name == "CAIRN_CONVERT_MINIO" ? "on" : null, []), out _),
-        problem => problem.Contains("'cairn migrate'", StringComparison.Ordinal));
-
-    [Fact]
     public async Task A_conversion_resumes_once_and_its_store_outlives_the_files_of_MinIO()
     {
         Directory.Delete(_drives.At("d1"), recursive: true);

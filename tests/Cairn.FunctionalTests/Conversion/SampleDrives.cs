@@ -75,8 +75,8 @@ internal sealed class SampleDrives : ILoggerFactory, ILogger
         return (await client.ListObjectsAsync("plain", Token)).S3Objects.Count;
     }
 
-    public Task<int> RemoveAsync(bool isConfirmed) =>
-        RemoveMinioCommand.RunAsync([At(AllDrives)], isConfirmed, TextWriter.Null, TextWriter.Null, Token);
+    public Task<int> RemoveAsync(bool isConfirmed, string drives = AllDrives) =>
+        RemoveMinioCommand.RunAsync([At(drives)], isConfirmed, TextWriter.Null, TextWriter.Null, Token);
 
     public async Task AssertRemovalRefusedAsync(string reason, string drives = AllDrives)
     {

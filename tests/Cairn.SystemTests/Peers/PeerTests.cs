@@ -19,6 +19,7 @@ public sealed class PeerTests
     [InlineData("helm.py")]
     [InlineData("helm_pods.py")]
     [InlineData("in_place.py")]
+    [InlineData("in_place_cluster.py")]
     [InlineData("metrics.py")]
     [InlineData("minio_drives.py")]
     [InlineData("objects.py")]

@@ -83,7 +83,7 @@ internal sealed class ConfinedDrive(DriveRoot root)
             FileAttributes attributes = new FileInfo(resolved).Attributes;
             if (attributes != (FileAttributes)(-1) && attributes.HasFlag(FileAttributes.ReparsePoint))
             {
-                throw new UnauthorizedAccessException($"{resolved} is a symbolic link. Replace it with the file or folder that it leads to.");
+                throw new UnauthorizedAccessException($"{resolved} is a symbolic link. Replace it with its target.");
             }
         }
 

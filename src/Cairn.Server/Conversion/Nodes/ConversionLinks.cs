@@ -98,7 +98,9 @@ internal sealed class ConversionLinks : IAsyncDisposable
         (CallStatus? status, ReadOnlyMemory<byte> response) = await TryCallAsync(node, ConversionCall.Report, [], ReportTimeout, stop);
         try
         {
-            NodeReport? report = response.Span is [1, .. var json] ? JsonSerializer.Deserialize(json, ConversionJson.Default.NodeReport) : null;
+            NodeReport? report = response.Span is [1, .. var json]
+                ? JsonSerializer.Deserialize(json, ConversionJson.Default.NodeReport)
+                : null;
             return new NodeResponse(node, report)
             {
                 IsOrdinary = status == CallStatus.Unknown,
