@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Mounting;
+using Cairn.Http.Calls;
 using Cairn.Objects.Formation;
 using Cairn.Primitives.Resources;
 using Cairn.Server.Composition;
@@ -86,6 +87,9 @@ internal sealed class ClusterConversion : IAsyncDisposable
                     break;
                 default:
                     Show($"{ConversionRun.Reason} {decision.Reason}");
+
+                    // Copies that were still under way may have replaced the status with their progress.
+                    _node?.Parts.Serving.Startup = new StartupState(_shown!, RefusesClients: true);
                     break;
             }
 

@@ -36,7 +36,7 @@ internal sealed record ConversionDecision(ConversionStep Step, string Reason = "
             return new(ConversionStep.Skip);
         }
 
-        return FindMissing(nodes) ?? FindMismatch(nodes, own) ?? DecideOnAttempt(nodes, own);
+        return FindMissing(nodes, own) ?? FindMismatch(nodes, own) ?? DecideOnAttempt(nodes, own);
     }
 
     private static ConversionDecision DecideOnResult(IReadOnlyList<NodeResponse> nodes, NodeResponse own, ConversionRecord result)
@@ -51,10 +51,10 @@ internal sealed record ConversionDecision(ConversionStep Step, string Reason = "
             return new(ConversionStep.Accept) { Record = result };
         }
 
-        return FindMissing(nodes) ?? WaitFor(nodes.Where(node => node.Report!.Result is null), "to record the result");
+        return FindMissing(nodes, own) ?? WaitFor(nodes.Where(node => node.Report!.Result is null), "to record the result");
     }
 
-    private static ConversionDecision? FindMissing(IReadOnlyList<NodeResponse> nodes)
+    private static ConversionDecision? FindMissing(IReadOnlyList<NodeResponse> nodes, NodeResponse own)
     {
         if (nodes.FirstOrDefault(node => node.IsOlder) is { } older)
         {
@@ -75,7 +75,8 @@ internal sealed record ConversionDecision(ConversionStep Step, string Reason = "
         }
 
         string cause = missing.FirstOrDefault(node => node.Problem is not null) is { } first ? $" ({first.Node}: {first.Problem})" : "";
-        return WaitFor(missing, $"to run Cairn with {Variable}=on{cause}");
+        bool hasBegun = own.Report is not { Attempt: null, Result: null };
+        return WaitFor(missing, (hasBegun ? "to respond" : $"to run Cairn with {Variable}=on") + cause);
     }
 
     private static ConversionDecision? FindMismatch(IReadOnlyList<NodeResponse> nodes, NodeResponse own)

@@ -160,7 +160,7 @@ def convert(cluster: Cluster) -> None:
         cluster.wait_for_log(WORKER, HALFWAY)
         seen = len(cluster.read_log(witness))
         cluster.kill(killed)
-        cluster.wait_for_log(witness, f"waiting for {cluster.urls[killed].removeprefix('http://')} to run", seen)
+        cluster.wait_for_log(witness, f"waiting for {cluster.urls[killed].removeprefix('http://')} to respond", seen)
         cluster.expect_refused_clients()
         cluster.start(killed, CAIRN, CONVERT)
     cluster.wait(lambda: cluster.is_ready("/minio/health/ready"))
