@@ -32,11 +32,12 @@ internal sealed class ConversionWorker(
             }
 
             int interruptions = links.Interruptions;
-            ConversionRecord? result = null;
+            bool allowsPartial = before.All(other => other.Report!.AllowsPartial);
+            (MigrationReport Report, IReadOnlyList<string> Buckets)? copy = null;
             Exception? failure = null;
             try
             {
-                result = await Task.Run(() => CopyAsync(node, before.All(other => other.Report!.AllowsPartial), stop), stop);
+                copy = await Task.Run(() => CopyAsync(node, allowsPartial, stop), stop);
             }
             catch (Exception caught) when (caught is IOException or InvalidDataException)
             {
@@ -46,11 +47,11 @@ internal sealed class ConversionWorker(
             NodeResponse[] after = await links.PollAsync(stop);
             bool wasInterrupted = links.Interruptions != interruptions
                 || !before.Select(other => other.Report?.Run).SequenceEqual(after.Select(other => other.Report?.Run));
-            if (result is not { IsComplete: true } && wasInterrupted)
+            if (copy is not { Report.IsComplete: true } && wasInterrupted)
             {
                 ConversionLog.Warning(logger, "A node was unreachable, which may have caused problems. The conversion tries again.");
             }
-            else if (result is null)
+            else if (copy is not var (report, buckets))
             {
                 ExceptionDispatchInfo.Throw(failure!);
             }
@@ -58,17 +59,17 @@ internal sealed class ConversionWorker(
             {
                 ConversionRun.Show(node, $"{ConversionRun.Reason} All nodes are checking that MinIO's files are unchanged.", logger);
                 await CallAllAsync(ConversionCall.CheckUnchanged, [], stop);
-                return result;
+                return run.Conclude(report, allowsPartial) with { Attempt = attempt, Buckets = buckets, IsPending = true };
             }
         }
     }
 
-    private async Task<ConversionRecord> CopyAsync(Node node, bool allowsPartial, CancellationToken stop)
+    private async Task<(MigrationReport Report, IReadOnlyList<string> Buckets)> CopyAsync(
+        Node node, bool allowsPartial, CancellationToken stop)
     {
         ClusterFiles files = new(drives, (other, call, request) => links.CallAsync(other, attempt, call, request, stop));
         MinioDriveSource source = run.OpenSource([.. drives.Select(drive => drive.ToString())], files);
-        MigrationReport report = await run.MigrateAsync(source, node, allowsPartial, CheckSpace, stop);
-        return run.Conclude(report, allowsPartial) with { Attempt = attempt, Buckets = source.BucketFolders, IsPending = true };
+        return (await run.MigrateAsync(source, node, allowsPartial, CheckSpace, stop), source.BucketFolders);
 
         void CheckSpace(MigrationPlan plan)
         {
