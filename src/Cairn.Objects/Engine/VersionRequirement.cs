@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine;
 
@@ -11,7 +12,8 @@ namespace Cairn.Objects.Engine;
 /// Steps: (1) the layout says what a program must know: where that is enough, there is nothing to do; (2) every node of the
 /// layout says what it knows; (3) the demand is agreed on in the layout, and programs that do not meet it refuse to start.
 /// Not noticed: a node whose program is exchanged for an older one in the milliseconds between (2) and (3).
-/// Concurrency: any caller.
+/// Concurrency: any caller. Only one at a time changes the layout. On slow drives, the consensus rounds of many concurrent writes
+/// would keep aborting each other.
 /// </remarks>
 /// <param name="engine">Has the layout that this node works by.</param>
 /// <param name="register">Null: the store has this process alone, and its layout never changes.</param>
@@ -26,6 +28,11 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
 
     /// <summary>A node looks for a new layout as soon as it is asked.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    private readonly AsyncLock _changing = new();
+
+    /// <summary>The highest version that this node has agreed on. The engine's layout shows it a little later.</summary>
+    private byte _demanded;
 
     private ILayoutRegister? Register => register;
 
@@ -45,6 +52,8 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
 
         for (int attempt = 0; attempt < MostAttempts; attempt++)
         {
+            // A read that meets a slow change would start a competing round.
+            (await _changing.AcquireAsync(cancellationToken)).Dispose();
             if (await Register.ReadAsync(cancellationToken) is not { } layout)
             {
                 break;
@@ -60,8 +69,10 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
                 return obstacle;
             }
 
-            if (await Register.TryChangeAsync(layout, layout.Demand(version), cancellationToken)) // (3)
+            using AsyncLock.Holder held = await _changing.AcquireAsync(cancellationToken);
+            if (_demanded >= version || await Register.TryChangeAsync(layout, layout.Demand(version), cancellationToken)) // (3)
             {
+                _demanded = Math.Max(_demanded, version);
                 return null;
             }
         }
