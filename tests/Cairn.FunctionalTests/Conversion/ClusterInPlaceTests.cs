@@ -40,7 +40,7 @@ public sealed class ClusterInPlaceTests : IDisposable
     [Fact]
     public async Task A_write_on_one_node_makes_all_start_over_and_later_writes_block_its_start()
     {
-        _drives.Write("d3/unrelated/notes.txt");
+        _drives.Write("d3/lost+found/notes.txt");
         _drives.Trigger = ("It has compared", () => _drives.DeleteEverywhere("plain/1/1"));
         Task<ServerModel>[] nodes = [PrepareAsync(0, "on"), PrepareAsync(1, "on"), PrepareAsync(2, "on")];
         foreach (Task<ServerModel> node in nodes)
@@ -63,7 +63,7 @@ public sealed class ClusterInPlaceTests : IDisposable
         await _drives.AssertRemovalRefusedAsync("Start Cairn on all nodes", "d{3...4}");
         await PrepareAsync(1, "");
         Assert.Equal(0, await _drives.RemoveAsync(isConfirmed: true, "d{3...4}"));
-        Assert.Equal([_drives.At("d3/.cairn"), _drives.At("d3/unrelated")], Directory.GetFileSystemEntries(_drives.At("d3")).Order());
+        Assert.Equal([_drives.At("d3/.cairn"), _drives.At("d3/lost+found")], Directory.GetFileSystemEntries(_drives.At("d3")).Order());
         Assert.True((await PrepareAsync(1, "")).HasNestedDrives);
     }
 
