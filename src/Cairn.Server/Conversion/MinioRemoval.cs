@@ -42,6 +42,13 @@ internal static class MinioRemoval
             }
         }
 
+        // This node's files can be unchanged although MinIO wrote to other nodes, which would then refuse to start.
+        if (roots.Any(root => root is { HasMinio: true, Record.Attempt: not null } && root.LastActivity != root.Record.LastActivity))
+        {
+            return "MinIO has run since this node last checked its files, and may have written to other nodes. Start Cairn on all "
+                + "nodes first. If they all start without the mode keep, run the command again.";
+        }
+
         return roots.Any(root => root.HasMinio && MinioFiles.ReadLastActivity(root.Location) != root.LastActivity)
             ? "MinIO wrote to the drives during the check. Stop it, and run the command again."
             : null;
@@ -82,7 +89,7 @@ internal static class MinioRemoval
     private static string? FindRecordObstacle(DriveRoot root) => root switch
     {
         { Format: null } => $"{root.Location} does not hold a converted drive. Check the path, and start the node on the drives first.",
-        { Record.Finished: null } => "The conversion has not finished. Start the node to resume it.",
+        { Record: { Finished: null } or { IsPending: true } } => "The conversion has not finished. Start the node to resume it.",
         { Record: { } record, Format: { } format } when record.Store != format.Deployment.ToString() =>
             $"The store in {root.Folder} is not the one that the conversion created, so it may lack MinIO's data.",
         { Record.IsComplete: false } => $"The conversion left out some items. They are listed in {root.Record.ReportPath}.",
