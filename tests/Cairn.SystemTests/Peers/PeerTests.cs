@@ -14,6 +14,10 @@ public sealed class PeerTests
     public async Task Random_histories_show_no_difference(string script, string histories) => Assert.Contains(
         $"{histories} histories without a difference", await RunAsync(script, "--histories", histories), StringComparison.Ordinal);
 
+    [Fact]
+    public async Task Random_command_lines_mean_the_same_as_in_the_AWS_CLI() => Assert.Contains(
+        "500 command lines without a difference", await RunAsync("aws_cli.py"), StringComparison.Ordinal);
+
     [Theory]
     [InlineData("garage.py")]
     [InlineData("helm.py")]
@@ -34,6 +38,7 @@ public sealed class PeerTests
         ForeignProgram python = new(InstalledPrograms.PeersPython, scratch.Location, new Dictionary<string, string>
         {
             ["CAIRN_EXECUTABLE"] = CairnExecutable.FilePath,
+            ["AWS_CLI_PYTHON"] = InstalledPrograms.Current("python"),
             ["TRINO_HOME"] = InstalledPrograms.TrinoFolder,
             ["KUBERNETES_HOME"] = InstalledPrograms.KubernetesFolder,
             ["TMPDIR"] = scratch.Location,

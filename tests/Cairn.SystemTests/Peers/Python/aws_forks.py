@@ -1,0 +1,53 @@
+"""Runs many command lines of the AWS CLI quickly: it imports the CLI once, and forks for each line.
+
+Start it with the CLI's own Python. Each line of input is a JSON object with the arguments, the environment, the working folder and
+the files of the three standard streams. Each line of output is an exit code.
+"""
+
+import functools
+import gc
+import json
+import os
+import sys
+import time
+from typing import Any
+
+import awscli.clidriver
+from awscli.botocore.loaders import JSONFileLoader
+
+
+def run(request: dict[str, Any]) -> int:
+    os.environ.clear()
+    os.environ.update(request["environment"])
+    time.tzset()
+    os.chdir(request["folder"])
+    for descriptor, path in enumerate(request["streams"]):
+        os.dup2(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC if descriptor else os.O_RDONLY), descriptor)
+    sys.argv[1:] = request["arguments"]
+    try:
+        return int(awscli.clidriver.main() or 0)
+    except SystemExit as stop:
+        return int(stop.code or 0)
+    finally:
+        sys.stdout.flush()
+        sys.stderr.flush()
+
+
+def main() -> None:
+    # Most of a run is spent on imports and on parsing the API models. A presign does both, and sends no request.
+    JSONFileLoader.load_file = staticmethod(functools.cache(JSONFileLoader().load_file))
+    awscli.clidriver.create_clidriver().main(["s3", "presign", "s3://warm/up"])
+    gc.freeze()
+    print("ready", flush=True)
+    for line in os.fdopen(os.dup(0)):
+        if (child := os.fork()) == 0:
+            code = 255
+            try:
+                code = run(json.loads(line))
+            finally:
+                os._exit(code)
+        print(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]), flush=True)
+
+
+if __name__ == "__main__":
+    main()
