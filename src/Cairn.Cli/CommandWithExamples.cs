@@ -12,4 +12,7 @@ public sealed class CommandWithExamples(string name, string description, IReadOn
 
     /// <summary>What the options' own descriptions cannot say; empty for nothing.</summary>
     public string Notes { get; init; } = "";
+
+    /// <summary>Returns the advice for an option that a similar program has and this command lacks, or null.</summary>
+    internal Func<string, string?>? FindRefusal { get; set; }
 }

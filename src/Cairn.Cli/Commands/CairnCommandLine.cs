@@ -19,6 +19,7 @@ public static class CairnCommandLine
     /// <returns>One of <see cref="ExitCodes"/>.</returns>
     public static async Task<int> RunAsync(string[] arguments, IEnumerable<LazyCommand> nodeCommands)
     {
+        arguments = AwsSyntax.Normalize(arguments, ObjectCommands.Contains);
         RootCommand root = BuildRoot(nodeCommands, arguments);
         ParseResult parsed = Parse(root, arguments);
         IReadOnlyList<string> problems = ArgumentProblems.Find(parsed, arguments);

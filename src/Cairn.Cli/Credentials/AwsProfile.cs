@@ -15,6 +15,17 @@ internal sealed class AwsProfile
 
     public string? Endpoint => Find("s3.endpoint_url") ?? Find("endpoint_url");
 
+    public string? CaBundle => Find("ca_bundle");
+
+    public string? MaxAttempts => Find("max_attempts");
+
+    public string? IgnoresEndpoints => Find("ignore_configured_endpoint_urls");
+
+    /// <summary>The settings that tune the transfers of the AWS CLI, and have no effect here.</summary>
+    public IEnumerable<string> TransferSettings =>
+        ((string[])["max_bandwidth", "max_concurrent_requests", "multipart_chunksize", "multipart_threshold"])
+        .Where(name => Find("s3." + name) is not null);
+
     public bool UsesVirtualHosts => Find("s3.addressing_style") == "virtual";
 
     public AccessKeys? Keys =>

@@ -28,14 +28,27 @@ internal static class ArgumentProblems
             return [];
         }
 
-        string[] mistyped = [.. FindMistyped(parsed, [.. arguments.TakeWhile(word => word != EndOfOptions)]).Distinct()];
-        string[] known = [.. OptionsOf(parsed.CommandResult.Command)];
+        Command command = parsed.CommandResult.Command;
+        HashSet<string> words = [.. arguments.TakeWhile(word => word != EndOfOptions)];
+        if (FindFlagWithValue(command, words) is { } flag)
+        {
+            return [$"{flag} takes no value"];
+        }
+
+        string[] mistyped = [.. FindMistyped(parsed, words).Distinct()];
         IEnumerable<string> others = parsed.Errors
             .Select(error => error.Message)
             // Values of a mistyped option are unknown too, and right as soon as it is.
             .Where(message => mistyped.Length == 0 || !parsed.UnmatchedTokens.Any(token => IsAbout(message, token)));
-        return [.. mistyped.Select(word => Describe(word, known)), .. others.Distinct()];
+        return [.. mistyped.Select(word => Describe(word, command)), .. others.Distinct()];
     }
+
+    /// <summary>The parser would set the flag in --delete=false, and take "false" for a path.</summary>
+    private static string? FindFlagWithValue(Command command, HashSet<string> words) => words
+        .Where(word => word.StartsWith("--", StringComparison.Ordinal) && word.Contains('=', StringComparison.Ordinal))
+        .Select(word => word.Split('=')[0])
+        .FirstOrDefault(name => command.Options.Any(
+            option => option.Arity.MaximumNumberOfValues == 0 && (option.Name == name || option.Aliases.Contains(name))));
 
     private static IEnumerable<string> FindMistyped(ParseResult parsed, HashSet<string> words)
     {
@@ -47,9 +60,15 @@ internal static class ArgumentProblems
         return values.Concat(unmatched).Where(word => word != StandardStream && words.Contains(word));
     }
 
-    private static string Describe(string word, string[] known)
+    private static string Describe(string word, Command command)
     {
         string name = word.Split('=')[0];
+        if ((command as CommandWithExamples)?.FindRefusal?.Invoke(name) is { } advice)
+        {
+            return $"{name} is not supported; {advice}";
+        }
+
+        string[] known = [.. OptionsOf(command)];
         return NearestName.Find(name, known) is { } meant
             ? $"{name} is not an option; did you mean {meant}?"
             : $"{name} is not an option";

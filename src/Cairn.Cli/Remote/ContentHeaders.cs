@@ -14,6 +14,9 @@ internal static class ContentHeaders
     /// <summary>Whether a header is one of <see cref="Names"/> or user metadata.</summary>
     public static bool IsStored(string name) => Names.Contains(name) || name.StartsWith("x-amz-meta-", StringComparison.Ordinal);
 
+    /// <summary>Whether a header is one of those that CopyObject keeps or replaces as a whole.</summary>
+    public static bool IsMetadata(string name) => IsStored(name) && name != "x-amz-website-redirect-location";
+
     /// <summary>Returns the headers that give a copy the metadata and the tags of the original, which has the given key.</summary>
     public static async Task<Dictionary<string, string>> ReadForCopyAsync(
         S3Object original, string key, TagReader tags, CancellationToken cancellationToken)

@@ -9,6 +9,9 @@ namespace Cairn.Cli.Remote;
 /// <param name="Prefix">Empty, or a prefix that ends in a slash. The rest of a key is called the name of the object.</param>
 internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
 {
+    /// <summary>The number of keys to ask for in each page of a listing, or null for the server's default.</summary>
+    public int? PageSize { get; init; }
+
     /// <summary>Reads BUCKET or BUCKET/FOLDER.</summary>
     public static S3Location Parse(S3Client client, string path) => path.Trim('/').Split('/', 2) switch
     {
@@ -24,7 +27,7 @@ internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
         string? next = null;
         do
         {
-            S3ListQuery query = new() { Prefix = Prefix, ContinuationToken = next };
+            S3ListQuery query = new() { Prefix = Prefix, ContinuationToken = next, MaxKeys = PageSize };
             (IReadOnlyList<S3ListedObject> objects, _, next) =
                 await Client.ListObjectsAsync(Bucket, query, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
             foreach (S3ListedObject listed in objects)

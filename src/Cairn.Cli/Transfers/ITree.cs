@@ -15,6 +15,9 @@ internal interface ITree : IDisposable
     /// <summary>Returns the entry that the user has named, or throws an IOException if there is none.</summary>
     Task<TreeEntry> StatAsync(string name, CancellationToken cancellationToken);
 
+    /// <summary>Whether an entry is known to have this name. A server may refuse to say so.</summary>
+    Task<bool> ContainsAsync(string name, CancellationToken cancellationToken);
+
     ValueTask<ContentReader> OpenAsync(TreeEntry entry, CancellationToken cancellationToken);
 
     /// <summary>Creates or replaces an entry. If the content cannot be read to its end, the old entry stays as it is.</summary>

@@ -13,12 +13,32 @@ internal sealed record TransferOptions
     /// <summary>Headers for the objects that are created, with names in lower case. They override those of the source.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>();
 
+    public MetadataRule Metadata { get; init; }
+
+    /// <summary>Whether the copy of an object gets the tags of its source.</summary>
+    public bool KeepsTags { get; init; } = true;
+
+    /// <summary>Whether an upload gets a Content-Type that fits its name.</summary>
+    public bool GuessesContentType { get; init; } = true;
+
+    /// <summary>Whether a copy may replace an entry of the target. Otherwise, its source is skipped.</summary>
+    public bool Overwrites { get; init; } = true;
+
+    /// <summary>Whether an archived object that cannot be read is skipped, instead of being a failure.</summary>
+    public bool SkipsArchived { get; init; }
+
+    /// <summary>The number of keys in each page of a listing, or null for the server's default.</summary>
+    public int? PageSize { get; init; }
+
     public bool IsDryRun { get; init; }
 
     /// <summary>Whether the source of each copy is deleted.</summary>
     public bool IsMove { get; init; }
 
     public bool FollowsLinks { get; init; }
+
+    /// <summary>Whether a skipped link causes a warning. It does not if the user has asked to skip links.</summary>
+    public bool WarnsOfLinks { get; init; } = true;
 
     /// <summary>Whether downloads are checked against their checksums.</summary>
     public bool VerifiesDownloads { get; init; } = true;

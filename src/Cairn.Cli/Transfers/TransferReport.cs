@@ -26,10 +26,13 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
     private long _bytes;
     private long _handled;
     private long _unverified;
+    private long _skipped;
 
     public bool IsJson { get; init; }
 
     public bool IsQuiet { get; init; }
+
+    public bool HidesProgress { get; init; }
 
     public bool IsDryRun { get; init; }
 
@@ -37,6 +40,9 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
 
     /// <summary>The number of entries that were copied, deleted or found to differ.</summary>
     public long Results { get; private set; }
+
+    /// <summary>Whether no entry has been copied, deleted or skipped, and none has failed.</summary>
+    public bool IsEmpty => Results == 0 && Failures == 0 && _skipped == 0;
 
     /// <summary>Whether every entry has been announced with <see cref="Expect"/>, so that the total size is known.</summary>
     public bool HasTotal { get; set; }
@@ -70,6 +76,9 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
     public void CountHandled(int entries) => Interlocked.Add(ref _handled, entries);
 
     public void CountUnverified() => Interlocked.Increment(ref _unverified);
+
+    /// <summary>Counts an entry that was not copied because an option says so.</summary>
+    public void CountSkipped() => Interlocked.Increment(ref _skipped);
 
     public void Add(string action, string path, long? size, string? target = null)
     {
@@ -107,13 +116,14 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
     /// <summary>Prints the pending lines and the progress at intervals, until the work has ended.</summary>
     public async Task ShowProgressAsync(Task work, bool isTerminal)
     {
+        bool showsBar = isTerminal && !IsQuiet && !HidesProgress;
         TimeSpan interval = TimeSpan.FromSeconds(isTerminal ? 0.2 : 1);
         while (await Task.WhenAny(work, Task.Delay(interval)) != work)
         {
             lock (_lock)
             {
                 output.Flush();
-                if (isTerminal && !IsQuiet)
+                if (showsBar)
                 {
                     (_progress ??= new ProgressLine(errors, isRedirected: false)).Show(DescribeProgress());
                 }
@@ -122,7 +132,7 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
 
         HideProgress();
         await output.FlushAsync();
-        if (isTerminal && !IsQuiet && work.IsCompletedSuccessfully && Failures == 0 && _bytes > 0)
+        if (showsBar && work.IsCompletedSuccessfully && Failures == 0 && _bytes > 0)
         {
             await errors.WriteLineAsync(DescribeProgress());
         }
@@ -133,6 +143,11 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
         if (_unverified > 0 && !IsQuiet)
         {
             Warn($"only the size of {_unverified:N0} of the objects was checked, because their ETags are not checksums");
+        }
+
+        if (_skipped > 0 && !IsQuiet)
+        {
+            Warn($"skipped {_skipped:N0} of the files or objects, because of --no-overwrite or --ignore-glacier-warnings");
         }
 
         if (Failures > 1)

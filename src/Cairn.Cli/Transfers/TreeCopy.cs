@@ -1,5 +1,7 @@
+using System.Net;
 using Cairn.Cli.Transfers.Buckets;
 using Cairn.Cli.Transfers.Local;
+using Cairn.Client.S3;
 
 namespace Cairn.Cli.Transfers;
 
@@ -24,9 +26,11 @@ internal sealed class TreeCopy(ITree source, ITree target, TransferOptions optio
     {
         // The marker of the source's own prefix has no name in the target.
         bool needsCopy = targetName.Length > 0 || !entry.IsFolderMarker;
-        if (needsCopy)
+        if (needsCopy && !await TryWriteAsync(target, targetName, options, Write, cancellationToken))
         {
-            await WriteAsync(entry, targetName, cancellationToken);
+            report.Expect(-entry.Size);
+            report.CountSkipped();
+            return;
         }
 
         if (options.IsMove && !options.IsDryRun)
@@ -40,6 +44,30 @@ internal sealed class TreeCopy(ITree source, ITree target, TransferOptions optio
         }
 
         Report(entry, targetName);
+
+        Task Write() => WriteAsync(entry, targetName, cancellationToken);
+    }
+
+    /// <summary>Runs the write of one name, and returns false if the options say that it is skipped.</summary>
+    public static async Task<bool> TryWriteAsync(
+        ITree target, string name, TransferOptions options, Func<Task> write, CancellationToken cancellationToken)
+    {
+        // The write has a condition too, but asking first saves the transfer, and some servers ignore conditions.
+        if (!options.Overwrites && name.Length > 0 && await target.ContainsAsync(name, cancellationToken))
+        {
+            return false;
+        }
+
+        try
+        {
+            await write();
+            return true;
+        }
+        catch (S3Exception refused) when ((options.SkipsArchived && refused.Code == "InvalidObjectState")
+            || (!options.Overwrites && target is BucketTree && refused.Status == HttpStatusCode.PreconditionFailed))
+        {
+            return false;
+        }
     }
 
     /// <summary>Reports a copy without making it.</summary>

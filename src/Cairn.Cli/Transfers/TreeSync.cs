@@ -148,7 +148,8 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
         _hasMissingEntries |= copy is null;
         _sourceCount += original is { IsFolderMarker: false } ? 1 : 0;
         _extraCount += original is null ? 1 : 0;
-        if (original is null || (original.Size == copy?.Size && IsCurrentByListing(original, copy)))
+        if (original is null || (copy is not null && !options.Overwrites)
+            || (original.Size == copy?.Size && IsCurrentByListing(original, copy)))
         {
             report.CountHandled(original is null ? 0 : 1);
             return false;

@@ -19,6 +19,9 @@ public sealed record S3ClientOptions
     /// <summary>How often S3Client sends a request that is throttled or cut off. A body from a stream is sent only once.</summary>
     public int MaxAttempts { get; init; } = 1;
 
+    /// <summary>Whether S3Client sends its requests without a signature. The keys are then not used.</summary>
+    public bool IsAnonymous { get; init; }
+
     public string Region { get; init; } = "us-east-1";
 
     /// <summary>True: endpoint/bucket/key. False: bucket.endpoint/key, which needs the names to resolve.</summary>

@@ -100,7 +100,11 @@ internal sealed class SignedHttp : IDisposable
             }
         }
 
-        message.Headers.TryAddWithoutValidation("Authorization", signed.Authorization);
+        if (!_options.IsAnonymous)
+        {
+            message.Headers.TryAddWithoutValidation("Authorization", signed.Authorization);
+        }
+
         return message;
     }
 

@@ -31,19 +31,18 @@ internal static class AwsSyntax
     };
 
     /// <summary>Accepts the global options that have no effect on "aws s3" either. The help does not show them.</summary>
-    public static void AddIdleOptions(Command command)
+    public static void AddIdleOptions(ObjectCommand command)
     {
-        foreach (string name in (string[])["--no-paginate", "--no-cli-pager", "--no-cli-auto-prompt"])
-        {
-            command.Add(new Option<bool>(name) { Hidden = true, Arity = ArgumentArity.Zero });
-        }
-
-        Add("--output", "json", "text", "table", "yaml", "yaml-stream", "off");
-        Add("--color", "on", "off", "auto");
-        Add("--cli-binary-format", "base64", "raw-in-base64-out");
-
-        void Add(string name, params string[] choices) =>
-            command.Add(new Option<string>(name) { Hidden = true }.AcceptOnlyFromAmong(choices));
+        Option[] options =
+        [
+            command.AddFlag("--no-paginate", ""),
+            command.AddFlag("--no-cli-pager", ""),
+            command.AddFlag("--no-cli-auto-prompt", ""),
+            command.AddChoice("--output", "", ["json", "text", "table", "yaml", "yaml-stream", "off"]),
+            command.AddChoice("--color", "", ["on", "off", "auto"]),
+            command.AddChoice("--cli-binary-format", "", ["base64", "raw-in-base64-out"]),
+        ];
+        Array.ForEach(options, option => option.Hidden = true);
     }
 
     /// <summary>Moves leading options behind an object command, and gives "--option=" its empty value.</summary>

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Cairn.Cli.Credentials;
 using Cairn.Client.S3;
 
@@ -18,43 +20,63 @@ internal sealed class ConnectionOptions
 
     private readonly Option<bool> _virtualHost = new("--virtual-host") { Description = "Use virtual-hosted-style URLs (BUCKET.HOST)." };
 
+    private readonly Option<string?> _caBundle = new("--ca-bundle")
+    {
+        Description = "A PEM file with the CA certificates to trust; also read from AWS_CA_BUNDLE or the profile.",
+        HelpName = "file",
+    };
+
+    private readonly Option<bool> _anonymous = new("--no-sign-request")
+    {
+        Description = "Send anonymous requests, as for a public bucket.",
+        Arity = ArgumentArity.Zero,
+    };
+
     public ConnectionOptions(Command command)
     {
         _flags.Endpoint.Aliases.Add("--endpoint-url");
         _flags.Insecure.Aliases.Add("--no-verify-ssl");
-        _flags.Options.Append(_profile).Append(_virtualHost).ToList().ForEach(command.Add);
+        _flags.Options.Append(_profile).Append(_virtualHost).Append(_caBundle).Append(_anonymous).ToList().ForEach(command.Add);
     }
 
     /// <returns>The options, with an empty access key if no credentials were found.</returns>
     /// <exception cref="UsageException">A setting is wrong.</exception>
     public S3ClientOptions Read(ParseResult parsed, Func<string, string?> environment)
     {
-        string? profileName = parsed.GetValue(_profile) ?? Variable("AWS_PROFILE");
-        var profile = AwsProfile.Read(profileName ?? "default", environment);
-        if (profileName is not null && !profile.Exists)
+        (string? profileName, AwsProfile profile) = ReadProfile(parsed, environment);
+        string? ignoresEndpoints = Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS") ?? profile.IgnoresEndpoints;
+        if (bool.TryParse(ignoresEndpoints, out bool ignores) && ignores && Flag(_flags.Endpoint) is null
+            && (Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL") ?? profile.Endpoint) is not null)
         {
-            throw new UsageException($"there is no profile named {profileName} in ~/.aws/config or ~/.aws/credentials");
+            throw new UsageException("ignore_configured_endpoint_urls is set, and AWS is never the default; add --endpoint");
         }
 
         string? endpoint = Flag(_flags.Endpoint) ?? Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
         bool isProfileChosen = profileName is not null || (endpoint is null && profile is { Endpoint: not null, Keys: not null });
         endpoint ??= profile.Endpoint;
         string? region = Flag(_flags.Region) ?? Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
+        Uri server = ParseEndpoint(endpoint ?? parsed.GetValue(_flags.Endpoint)!);
         S3ClientOptions options = new()
         {
-            Endpoint = ParseEndpoint(endpoint ?? parsed.GetValue(_flags.Endpoint)!),
+            Endpoint = server,
             AccessKey = "",
             SecretKey = "",
             Region = region ?? parsed.GetValue(_flags.Region)!,
             IsPathStyle = !parsed.GetValue(_virtualHost),
             AcceptsAnyCertificate = parsed.GetValue(_flags.Insecure),
-            MaxAttempts = EndpointOptions.MaxAttempts,
+            TrustedAuthorities = ReadAuthorities(parsed, server, environment),
+            MaxAttempts = ParseAttempts(Variable("AWS_MAX_ATTEMPTS") ?? profile.MaxAttempts),
         };
         S3ClientOptions withProfile = options with
         {
             Region = region ?? profile.Region ?? options.Region,
             IsPathStyle = options.IsPathStyle && !profile.UsesVirtualHosts,
         };
+
+        if (parsed.GetValue(_anonymous))
+        {
+            return withProfile with { IsAnonymous = true };
+        }
 
         if (FindExplicitKeys(parsed, parsed.GetValue(_profile) is null ? Variable : _ => null) is { } keys)
         {
@@ -79,6 +101,48 @@ internal sealed class ConnectionOptions
         string? Flag(Option<string> option) => parsed.GetResult(option) is { Implicit: false } ? parsed.GetValue(option) : null;
     }
 
+    /// <summary>Returns the profile that applies, and its name if the user has chosen one.</summary>
+    public (string? Name, AwsProfile Profile) ReadProfile(ParseResult parsed, Func<string, string?> environment)
+    {
+        string? name = parsed.GetValue(_profile)
+            ?? Array.Find([environment("AWS_PROFILE"), environment("AWS_DEFAULT_PROFILE")], set => set is { Length: > 0 });
+        var profile = AwsProfile.Read(name ?? "default", environment);
+        if (name is not null && !profile.Exists)
+        {
+            throw new UsageException($"there is no profile named {name} in ~/.aws/config or ~/.aws/credentials");
+        }
+
+        return (name, profile);
+    }
+
+    /// <summary>A second server may be private or public, so it is checked against both the bundle and the system.</summary>
+    public X509Certificate2Collection? ReadSecondAuthorities(ParseResult parsed, Uri server, Func<string, string?> environment)
+    {
+        X509Certificate2Collection? authorities = ReadAuthorities(parsed, server, environment);
+        if (authorities is not null)
+        {
+            using X509Store system = new(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
+            authorities.AddRange(system.Certificates);
+        }
+
+        return authorities;
+    }
+
+    private static int ParseAttempts(string? text)
+    {
+        if (text is null)
+        {
+            return EndpointOptions.MaxAttempts;
+        }
+
+        if (!int.TryParse(text, out int attempts) || attempts < 1)
+        {
+            throw new UsageException("AWS_MAX_ATTEMPTS or the profile's max_attempts must be a number from 1");
+        }
+
+        return attempts;
+    }
+
     private static Uri ParseEndpoint(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url is { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/" }
             ? url
@@ -89,6 +153,38 @@ internal sealed class ConnectionOptions
         name => variable(name) ?? (variable(name + "_FILE") is { } file && File.Exists(file) ? File.ReadAllText(file).Trim() : null),
         product + "_ROOT_USER",
         product + "_ROOT_PASSWORD");
+
+    /// <returns>Null if the system's authorities apply.</returns>
+    private X509Certificate2Collection? ReadAuthorities(ParseResult parsed, Uri server, Func<string, string?> environment)
+    {
+        if (server.Scheme != Uri.UriSchemeHttps || parsed.GetValue(_flags.Insecure))
+        {
+            return null;
+        }
+
+        string?[] sources = [parsed.GetValue(_caBundle), environment("AWS_CA_BUNDLE"), ReadProfile(parsed, environment).Profile.CaBundle];
+        if (Array.Find(sources, source => source is { Length: > 0 }) is not { } path)
+        {
+            return null;
+        }
+
+        X509Certificate2Collection authorities = [];
+        try
+        {
+            authorities.ImportFromPemFile(OptionText.ExpandHome(path));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw new UsageException($"the CA bundle {path} cannot be read: {failure.Message}");
+        }
+
+        if (authorities.Count == 0)
+        {
+            throw new UsageException($"the CA bundle {path} has no certificate in PEM format; name another in --ca-bundle");
+        }
+
+        return authorities;
+    }
 
     private AccessKeys? FindExplicitKeys(ParseResult parsed, Func<string, string?> variable)
     {

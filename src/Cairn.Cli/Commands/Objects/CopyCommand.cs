@@ -39,6 +39,11 @@ internal static class CopyCommand
         ObjectCommand command = new(new CommandWithExamples(isMove ? "mv" : "cp", description, examples) { Notes = OperandPair.Help });
         Argument<string[]> paths = command.AddArgument<string[]>("PATH", "One or more sources, then the target.", ArgumentArity.OneOrMore);
         Option<bool> recursive = command.AddFlag("--recursive", "Take everything below a folder or a prefix.", "-r");
+        if (!isMove)
+        {
+            command.AddText("--expected-size", "bytes", "The size of standard input, which an upload does not need to know.");
+        }
+
         return command.WithChanges().WithTwoSides(canFollowLinks: !isMove).WithDownloads().WithUploads().Build(session =>
         {
             session.Options = session.Options with { IsMove = isMove };
@@ -54,7 +59,12 @@ internal static class CopyCommand
             throw new UsageException(isRecursive ? "--recursive takes one source and one target" : "name a source and a target");
         }
 
-        Array.ForEach(sources, source => OperandPair.RequireBucket(source, target));
+        foreach (Operand source in sources)
+        {
+            OperandPair.RequireBucket(source, target);
+            CopyOptions.Check(session.Options, source, target);
+        }
+
         if (operands.Any(operand => operand.IsPipe) && (session.Options.IsMove || isRecursive || sources.Length > 1 || target.IsFolder))
         {
             throw new UsageException("a pipe needs cp and the full key of one object, as in: cairn cp - s3://BUCKET/KEY");
@@ -63,6 +73,11 @@ internal static class CopyCommand
         if (!isRecursive && sources.FirstOrDefault(source => source.IsFolder) is { } folder)
         {
             throw new UsageException($"{folder} is a folder or a prefix; add --recursive to take everything in it");
+        }
+
+        if ((target.IsPipe || sources[0].IsPipe) && session.Options.Filter.Rules.Count > 0)
+        {
+            session.Report.Warn("--include and --exclude do not apply to a pipe");
         }
 
         return target.IsPipe ? PrintAsync(session, sources) : session.RunWithProgressAsync(() =>
@@ -74,14 +89,22 @@ internal static class CopyCommand
     private static async Task CopyTreeAsync(ObjectSession session, Operand source, Operand target)
     {
         OperandPair.RequireFolders(source, target);
-        await OperandPair.RefuseOverlapAsync(session, source, target);
+
+        // Copying a prefix onto itself is how S3 changes the metadata, the storage class or the encryption of its objects.
+        bool isInPlace = source with { Path = source.Prefix } == target with { Path = target.Prefix };
+        if (!isInPlace || session.Options is { IsMove: true } or { Headers.Count: 0, Metadata: not MetadataRule.Replace })
+        {
+            await OperandPair.RefuseOverlapAsync(session, source, target);
+        }
+
+        await PatternGuard.ApplyToTreesAsync(session, [source], deletes: session.Options.IsMove);
         using ITree from = session.OpenTree(source);
         using ITree to = session.OpenTree(target, isTarget: true);
         await new TreeCopy(from, to, session.Options, session.Report).CopyAllAsync(session.Token);
         to.Flush();
-        if (session.Report is { Results: 0, Failures: 0 })
+        if (session.Report.IsEmpty)
         {
-            session.Report.Warn($"found nothing below {from.Describe("")}");
+            await EmptySource.ReportAsync(from, session.Report, isPrefixRequired: false, session.Token);
         }
     }
 
@@ -104,7 +127,7 @@ internal static class CopyCommand
 
         using ITree to = session.OpenTree(isFolder ? target : target.Parent, isTarget: true);
         await new EntryWorkers(Math.Min(sources.Length, session.Options.Concurrency), session.Report).RunAsync(
-            sources.Where(source => session.Options.Filter.Includes(source.Name)).ToAsyncEnumerable(),
+            PatternGuard.SelectFiles(session, sources, deletes: session.Options.IsMove).ToAsyncEnumerable(),
             source => source.ToString(),
             async (source, token) =>
             {
@@ -121,9 +144,18 @@ internal static class CopyCommand
     {
         using ITree to = session.OpenTree(target.Parent);
         using PipeContent input = new(Console.OpenStandardInput());
-        await (session.Options.IsDryRun ? Task.CompletedTask : to.WriteAsync(target.Name, input, session.Token));
-        session.Report.Add("upload", "-", input.ReadBytes, target.ToString());
+        if (await TreeCopy.TryWriteAsync(to, target.Name, session.Options, Write, session.Token))
+        {
+            session.Report.Add("upload", "-", input.ReadBytes, target.ToString());
+        }
+        else
+        {
+            session.Report.CountSkipped();
+        }
+
         session.Report.CountHandled(1);
+
+        Task Write() => session.Options.IsDryRun ? Task.CompletedTask : to.WriteAsync(target.Name, input, session.Token);
     }
 
     private static async Task PrintAsync(ObjectSession session, Operand[] sources)

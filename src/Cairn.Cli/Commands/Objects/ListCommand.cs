@@ -19,9 +19,34 @@ internal static class ListCommand
         Argument<string?> url = command.AddArgument<string?>("URL", "s3://BUCKET or s3://BUCKET/PREFIX.", ArgumentArity.ZeroOrOne);
         Option<bool> recursive = command.AddFlag("--recursive", "List all keys, instead of grouping them at the next slash.", "-r");
         Option<bool> readable = AddReadable(command);
-        return command.WithJson().Build(session => session.Parsed.GetValue(url) is { } text and not Operand.Scheme
-            ? ListObjectsAsync(session, Operand.ParseRemote(text), session.Parsed.GetValue(recursive), session.Parsed.GetValue(readable))
-            : ListBucketsAsync(session));
+        Option<bool> summarize = command.AddFlag("--summarize", "End with the number and the total size of the objects.");
+        Option<string?> bucketPrefix = command.AddText("--bucket-name-prefix", "text", "List only buckets whose names start with this.");
+        return command.WithJson().WithPages().Build(async session =>
+        {
+            bool isReadable = session.Parsed.GetValue(readable);
+            Operand? operand = ParseListed(session.Parsed.GetValue(url));
+            (long Prefixes, long Objects, long Bytes) total = default;
+            if (operand is null)
+            {
+                await ListBucketsAsync(session, session.Parsed.GetValue(bucketPrefix) ?? "");
+            }
+            else
+            {
+                total = await ListObjectsAsync(session, operand, session.Parsed.GetValue(recursive), isReadable);
+            }
+
+            if (session.Parsed.GetValue(summarize))
+            {
+                session.Print(
+                    ["", $"Total Objects: {total.Objects}", $"   Total Size: {Format(total.Bytes, isReadable)}"],
+                    () => new() { ["type"] = "summary", ["objects"] = total.Objects, ["size"] = total.Bytes });
+            }
+
+            if (operand is { Path.Length: > 0 } && total.Prefixes + total.Objects == 0)
+            {
+                throw new FileNotFoundException($"{operand}: no key starts with this prefix");
+            }
+        });
     }
 
     public static Command BuildUsage()
@@ -34,9 +59,10 @@ internal static class ListCommand
         Option<bool> readable = AddReadable(command);
         return command.WithJson().WithFilter().Build(async session =>
         {
-            IEnumerable<Operand> folders = session.Parsed.GetValue(url) is { } text and not Operand.Scheme
+            Operand[] folders = session.Parsed.GetValue(url) is { } text and not Operand.Scheme
                 ? [Operand.ParseRemote(text)]
-                : (await ReadBucketsAsync(session)).Select(bucket => new Operand(bucket.Name, ""));
+                : [.. (await ReadBucketsAsync(session)).Select(bucket => new Operand(bucket.Name, ""))];
+            await PatternGuard.ApplyToTreesAsync(session, folders, deletes: false);
             foreach (Operand folder in folders)
             {
                 await session.TryAsync(folder, () => AddUpAsync(session, folder, session.Parsed.GetValue(readable)));
@@ -44,15 +70,24 @@ internal static class ListCommand
         });
     }
 
+    /// <summary>As in the AWS CLI, ls needs no scheme. The result is null if the text names no bucket.</summary>
+    private static Operand? ParseListed(string? text) => text switch
+    {
+        null or "" or Operand.Scheme => null,
+        _ when text.Split('/')[0].Contains(':', StringComparison.Ordinal) => Operand.ParseRemote(text),
+        _ => Operand.ParseRemote(Operand.Scheme + text),
+    };
+
     private static Option<bool> AddReadable(ObjectCommand command) =>
         command.AddFlag("--human-readable", "Show sizes in KiB, MiB and GiB instead of bytes.", "-H");
 
     private static Task<IReadOnlyList<S3Bucket>> ReadBucketsAsync(ObjectSession session) =>
         session.Client.ListBucketsAsync(session.Token).WaitAsync(RemoteCall.Timeout);
 
-    private static async Task ListBucketsAsync(ObjectSession session)
+    private static async Task ListBucketsAsync(ObjectSession session, string prefix)
     {
-        foreach (S3Bucket bucket in await ReadBucketsAsync(session))
+        IReadOnlyList<S3Bucket> buckets = await ReadBucketsAsync(session);
+        foreach (S3Bucket bucket in buckets.Where(bucket => bucket.Name.StartsWith(prefix, StringComparison.Ordinal)))
         {
             session.Print(
                 $"{Format(bucket.CreatedAt)} {bucket.Name}",
@@ -60,11 +95,12 @@ internal static class ListCommand
         }
     }
 
-    private static async Task ListObjectsAsync(ObjectSession session, Operand operand, bool isRecursive, bool isReadable)
+    private static async Task<(long Prefixes, long Objects, long Bytes)> ListObjectsAsync(
+        ObjectSession session, Operand operand, bool isRecursive, bool isReadable)
     {
-        S3ListQuery query = new() { Prefix = operand.Path, Delimiter = isRecursive ? null : "/" };
+        S3ListQuery query = new() { Prefix = operand.Path, Delimiter = isRecursive ? null : "/", MaxKeys = session.Options.PageSize };
         int hidden = isRecursive ? 0 : operand.Parent.Path.Length;
-        bool hasEntries = false;
+        (long Prefixes, long Objects, long Bytes) total = default;
         do
         {
             S3ObjectPage page = await session.Client.ListObjectsAsync(operand.Bucket!, query, session.Token).WaitAsync(RemoteCall.Timeout);
@@ -85,15 +121,14 @@ internal static class ListCommand
                 });
             }
 
-            hasEntries |= page.Objects.Count + page.CommonPrefixes.Count > 0;
+            total.Prefixes += page.CommonPrefixes.Count;
+            total.Objects += page.Objects.Count;
+            total.Bytes += page.Objects.Sum(listed => listed.Size);
             query = query with { ContinuationToken = page.ContinuationToken };
         }
         while (!string.IsNullOrEmpty(query.ContinuationToken));
 
-        if (!hasEntries && operand.Path.Length > 0)
-        {
-            throw new FileNotFoundException($"{operand}: no key starts with this prefix");
-        }
+        return total;
     }
 
     private static async Task AddUpAsync(ObjectSession session, Operand folder, bool isReadable)

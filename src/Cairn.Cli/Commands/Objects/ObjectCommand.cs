@@ -9,15 +9,21 @@ namespace Cairn.Cli.Commands.Objects;
 internal sealed class ObjectCommand(CommandWithExamples command)
 {
     private const int MaxConcurrency = 256;
+    private const int MaxPageSize = 1000;
+    private const string FollowLinks = "--follow-symlinks";
+    private const string SkipLinks = "--no-follow-symlinks";
 
     private Option<bool>? _json;
     private Option<bool>? _quiet;
     private Option<bool>? _dryRun;
-    private Option<bool>? _followLinks;
+    private Option<bool>? _onlyErrors;
+    private Option<bool>? _noProgress;
+    private Option<bool>? _allowUnmatched;
     private Option<bool>? _noVerify;
     private Option<int>? _concurrency;
+    private Option<int>? _pageSize;
     private TargetOptions? _second;
-    private HeaderOptions? _headers;
+    private CopyOptions? _copies;
 
     public Option<bool> AddFlag(string name, string description, params string[] aliases)
     {
@@ -42,6 +48,26 @@ internal sealed class ObjectCommand(CommandWithExamples command)
         return option;
     }
 
+    public Option<string?> AddText(string name, string unit, string description)
+    {
+        Option<string?> option = new(name) { Description = description, HelpName = unit };
+        command.Add(option);
+        return option;
+    }
+
+    public Option<string?> AddChoice(string name, string description, string[] choices)
+    {
+        Option<string?> option = AddText(name, "value", description);
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens.Any(token => !choices.Contains(token.Value)))
+            {
+                result.AddError($"{name}: the supported values are {string.Join(", ", choices)}");
+            }
+        });
+        return option;
+    }
+
     public Argument<T> AddArgument<T>(string name, string description, ArgumentArity? arity = null)
     {
         Argument<T> argument = new(name) { Description = description, Arity = arity ?? ArgumentArity.ExactlyOne };
@@ -60,7 +86,15 @@ internal sealed class ObjectCommand(CommandWithExamples command)
     {
         _dryRun = AddFlag("--dry-run", "Show what would be done, and change nothing.", "--dryrun");
         _quiet = AddFlag("--quiet", "Print only errors.", "-q");
+        _onlyErrors = AddFlag("--only-show-errors", "Print only errors, except in a dry run.");
+        _noProgress = AddFlag("--no-progress", "Do not show the progress.");
         return WithJson();
+    }
+
+    public ObjectCommand WithPages()
+    {
+        _pageSize = AddNumber("--page-size", "count", "The keys in each page of a listing.", MaxPageSize, (1, int.MaxValue));
+        return this;
     }
 
     public ObjectCommand WithFilter()
@@ -71,7 +105,8 @@ internal sealed class ObjectCommand(CommandWithExamples command)
             HelpName = "pattern",
             Description = "Include names that match the pattern. If several patterns match a name, the last pattern decides.",
         });
-        return this;
+        _allowUnmatched = AddFlag(PatternGuard.AllowOption, "Accept patterns that cannot match a file, such as './tmp/'.");
+        return WithPages();
     }
 
     public ObjectCommand WithDownloads()
@@ -82,14 +117,19 @@ internal sealed class ObjectCommand(CommandWithExamples command)
 
     public ObjectCommand WithUploads()
     {
-        _headers = new HeaderOptions(command);
+        _copies = new CopyOptions(this, command);
         return this;
     }
 
     /// <summary>Adds the options of a command that has a source and a target.</summary>
     public ObjectCommand WithTwoSides(bool canFollowLinks = true)
     {
-        _followLinks = canFollowLinks ? AddFlag("--follow-symlinks", "Follow the symbolic links in a folder that is read.") : null;
+        if (canFollowLinks)
+        {
+            AddFlag(FollowLinks, "Follow the symbolic links in a folder that is read.");
+        }
+
+        AddFlag(SkipLinks, "Skip symbolic links without a warning.");
         _concurrency = AddNumber(
             "--concurrency", "count", "The number of objects to handle at once.", TransferOptions.DefaultConcurrency, (1, MaxConcurrency));
         _second = new TargetOptions("The region for a source or target that is an HTTP URL (default: --region).");
@@ -100,6 +140,8 @@ internal sealed class ObjectCommand(CommandWithExamples command)
     public Command Build(Func<ObjectSession, Task> action)
     {
         ConnectionOptions connection = new(command);
+        AwsSyntax.AddIdleOptions(this);
+        command.FindRefusal = AwsSyntax.FindRefusal;
         command.SetAction((parsed, _) => RunAsync(parsed, connection, action));
         return command;
     }
@@ -109,8 +151,26 @@ internal sealed class ObjectCommand(CommandWithExamples command)
     [
         .. parsed.Tokens.Zip(parsed.Tokens.Skip(1))
             .Where(pair => pair.First is { Type: TokenType.Option, Value: "--include" or "--exclude" })
-            .Select(pair => (NameFilter.CheckPattern(pair.Second.Value), pair.First.Value == "--include")),
+            .Select(pair => (pair.Second.Value, pair.First.Value == "--include")),
     ]);
+
+    private static bool IsSet(ParseResult parsed, Option<bool>? flag) => flag is not null && parsed.GetValue(flag);
+
+    private TransferOptions ReadOptions(ParseResult parsed)
+    {
+        string? links = parsed.Tokens.LastOrDefault(token => token is { Type: TokenType.Option, Value: FollowLinks or SkipLinks })?.Value;
+        TransferOptions options = new()
+        {
+            Concurrency = _concurrency is null ? TransferOptions.DefaultConcurrency : parsed.GetValue(_concurrency),
+            PageSize = _pageSize is not null && parsed.GetValue(_pageSize) is < MaxPageSize and var size ? size : null,
+            Filter = ReadFilter(parsed),
+            IsDryRun = IsSet(parsed, _dryRun),
+            FollowsLinks = links == FollowLinks,
+            WarnsOfLinks = links != SkipLinks,
+            VerifiesDownloads = !IsSet(parsed, _noVerify),
+        };
+        return _copies?.ApplyTo(options, parsed) ?? options;
+    }
 
     private async Task<int> RunAsync(ParseResult parsed, ConnectionOptions connection, Func<ObjectSession, Task> action)
     {
@@ -118,23 +178,25 @@ internal sealed class ObjectCommand(CommandWithExamples command)
         StreamWriter output = new(_dryRun is null ? DataOutput.Open() : Console.OpenStandardOutput(), bufferSize: 16 << 10);
         TransferReport report = new(command.Name, output, Console.Error)
         {
-            IsJson = IsSet(_json),
-            IsQuiet = IsSet(_quiet),
-            IsDryRun = IsSet(_dryRun),
+            IsJson = IsSet(parsed, _json),
+            IsQuiet = IsSet(parsed, _quiet) || (IsSet(parsed, _onlyErrors) && !IsSet(parsed, _dryRun)),
+            HidesProgress = IsSet(parsed, _noProgress),
+            IsDryRun = IsSet(parsed, _dryRun),
         };
         using StopSignals signals = new();
-        using ObjectSession session = new(parsed, connection, _second, report, output, signals.Token);
+        using ObjectSession session = new(parsed, connection, _second, report, output, signals.Token)
+        {
+            AllowsUnmatchedPatterns = IsSet(parsed, _allowUnmatched),
+        };
         try
         {
-            session.Options = new TransferOptions
+            session.Options = ReadOptions(parsed);
+            if (_copies is not null && !report.IsQuiet
+                && connection.ReadProfile(parsed, Environment.GetEnvironmentVariable).Profile.TransferSettings.ToList() is [_, ..] unused)
             {
-                Concurrency = _concurrency is null ? TransferOptions.DefaultConcurrency : parsed.GetValue(_concurrency),
-                Filter = ReadFilter(parsed),
-                Headers = _headers?.Read(parsed) ?? [],
-                IsDryRun = IsSet(_dryRun),
-                FollowsLinks = IsSet(_followLinks),
-                VerifiesDownloads = !IsSet(_noVerify),
-            };
+                report.Warn($"ignoring {string.Join(", ", unused)} in the AWS profile; --concurrency sets the speed");
+            }
+
             await action(session);
             await output.FlushAsync();
             report.Summarize();
@@ -156,7 +218,5 @@ internal sealed class ObjectCommand(CommandWithExamples command)
             report.Warn(message);
             return code;
         }
-
-        bool IsSet(Option<bool>? flag) => flag is not null && parsed.GetValue(flag);
     }
 }

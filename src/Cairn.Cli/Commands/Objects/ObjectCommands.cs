@@ -21,6 +21,8 @@ internal static class ObjectCommands
         new("completion", CompletionCommand.Build),
     ];
 
+    public static bool Contains(string name) => All.Any(command => command.Name == name);
+
     /// <summary>Whether the command line runs a command whose arguments include file names or patterns.</summary>
-    public static bool TakesFileNames(string[] arguments) => arguments is ["cp" or "mv" or "sync" or "diff" or "rm", ..];
+    public static bool TakesFileNames(string[] arguments) => arguments is ["cp" or "mv" or "sync" or "diff" or "rm" or "du", ..];
 }

@@ -33,13 +33,16 @@ internal sealed class ObjectSession(
 
     public TransferOptions Options { get; set; } = new();
 
+    /// <summary>Whether the user accepts patterns that cannot match.</summary>
+    public bool AllowsUnmatchedPatterns { get; init; }
+
     /// <summary>The exit code for the case that nothing fails.</summary>
     public int ExitCode { get; set; }
 
     /// <summary>The server of s3:// URLs.</summary>
     public S3ClientOptions Home => field ??= ReadHome();
 
-    public S3Client Client => _client ??= Home.AccessKey.Length > 0 ? Connect(Home) : throw new UsageException(
+    public S3Client Client => _client ??= Home.AccessKey.Length > 0 || Home.IsAnonymous ? Connect(Home) : throw new UsageException(
         $"found no credentials for {Home.Endpoint}; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use --profile. "
         + "For a node that is running on this machine, you can also name its credentials file in CAIRN_CREDENTIALS_FILE");
 
@@ -52,7 +55,10 @@ internal sealed class ObjectSession(
         output.WriteLine(report.IsJson ? toJson().ToJsonString() : string.Join('\n', lines.Select(SafeText.Of)));
 
     public S3Location Locate(Operand folder) =>
-        new(folder.Server is null ? Client : ConnectSecond(folder.Server), folder.Bucket!, folder.Prefix);
+        new(folder.Server is null ? Client : ConnectSecond(folder.Server), folder.Bucket!, folder.Prefix)
+        {
+            PageSize = Options.PageSize,
+        };
 
     public ITree OpenTree(Operand folder, bool isTarget = false) => folder.IsLocal
         ? new FolderTree(folder.Path, Options, report) { IsTarget = isTarget }
@@ -126,7 +132,11 @@ internal sealed class ObjectSession(
         {
             S3ClientOptions options = second?.Read(parsed, server, Home.Region) ?? throw new UsageException(
                 $"set {TargetOptions.KeyVariable} and {TargetOptions.SecretVariable} to credentials for {server}");
-            options = options with { AcceptsAnyCertificate = Home.AcceptsAnyCertificate };
+            options = options with
+            {
+                AcceptsAnyCertificate = Home.AcceptsAnyCertificate,
+                TrustedAuthorities = connection.ReadSecondAuthorities(parsed, server, Environment.GetEnvironmentVariable),
+            };
             _far = (options, Connect(options));
         }
 

@@ -20,6 +20,9 @@ internal sealed record Operand(string? Bucket, string Path, Uri? Server = null)
     /// <summary>The path as a folder. It ends with a slash, so that "logs" does not include "logs-old".</summary>
     public string Prefix => Name.Length == 0 ? Path : Path + "/";
 
+    /// <summary>The full path of a local folder with a slash at its end. It is empty for a bucket.</summary>
+    public string FullFolder => IsLocal ? System.IO.Path.GetFullPath(Path).TrimEnd('/') + "/" : "";
+
     public bool IsFolder => Name.Length == 0 || (IsLocal && !IsPipe && Directory.Exists(Path));
 
     /// <summary>Parses a local path, an s3:// URL, whose key is taken literally, or an HTTP URL, whose key is percent-encoded.</summary>

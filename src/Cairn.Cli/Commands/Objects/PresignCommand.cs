@@ -23,6 +23,11 @@ internal static class PresignCommand
         return command.WithJson().Build(session =>
         {
             var operand = Operand.ParseObject(session.Parsed.GetRequiredValue(url));
+            if (session.Home.IsAnonymous)
+            {
+                throw new UsageException("a presigned URL needs credentials; remove --no-sign-request");
+            }
+
             var lifetime = TimeSpan.FromSeconds(session.Parsed.GetValue(seconds));
             HttpMethod method = session.Parsed.GetValue(put) ? HttpMethod.Put : HttpMethod.Get;
             string link = session.Client.Presign(method, operand.Bucket!, operand.Path, lifetime);

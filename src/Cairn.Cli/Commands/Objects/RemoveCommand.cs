@@ -29,14 +29,15 @@ internal static class RemoveCommand
                 throw new UsageException($"{folder} is a bucket or a prefix; add --recursive to delete everything in it");
             }
 
-            foreach (Operand operand in operands.Where(operand => isRecursive || session.Options.Filter.Includes(operand.Name)))
+            if (isRecursive)
             {
-                await session.TryAsync(operand, () => isRecursive ? DeleteBelowAsync(session, operand) : DeleteOneAsync(session, operand));
+                await DeletePrefixesAsync(session, operands);
+                return;
             }
 
-            if (session.Report is { Results: 0, Failures: 0, IsQuiet: false })
+            foreach (Operand operand in PatternGuard.SelectFiles(session, operands, deletes: true))
             {
-                session.Report.Warn("found nothing to delete");
+                await session.TryAsync(operand, () => DeleteOneAsync(session, operand));
             }
         });
     }
@@ -46,6 +47,24 @@ internal static class RemoveCommand
         using ITree tree = session.OpenTree(folder);
         await session.RunWithProgressAsync(() =>
             TreeDeletion.RunAsync(tree, tree.ListAsync(isSorted: false, session.Token), session.Options, session.Report, session.Token));
+    }
+
+    private static async Task DeletePrefixesAsync(ObjectSession session, Operand[] folders)
+    {
+        await PatternGuard.ApplyToTreesAsync(session, folders, deletes: true);
+        foreach (Operand folder in folders)
+        {
+            await session.TryAsync(folder, async () =>
+            {
+                long earlier = session.Report.Results + session.Report.Failures;
+                await DeleteBelowAsync(session, folder);
+                if (session.Report.Results + session.Report.Failures == earlier)
+                {
+                    using ITree tree = session.OpenTree(folder);
+                    await EmptySource.ReportAsync(tree, session.Report, isPrefixRequired: false, session.Token);
+                }
+            });
+        }
     }
 
     private static async Task DeleteOneAsync(ObjectSession session, Operand operand)

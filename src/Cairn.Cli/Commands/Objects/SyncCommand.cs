@@ -27,7 +27,9 @@ internal static class SyncCommand
         {
             SyncRule rule = readRule(session.Parsed);
             (Operand source, Operand target) = await readSides(session);
+            CopyOptions.Check(session.Options, source, target);
             await OperandPair.RefuseOverlapAsync(session, source, target);
+            await PatternGuard.ApplyToTreesAsync(session, [source, target], deletes: session.Parsed.GetValue(delete));
             using ITree from = session.OpenTree(source);
             using ITree to = session.OpenTree(target, isTarget: true);
             TreeSync sync = new(from, to, session.Options, session.Report)
@@ -57,6 +59,7 @@ internal static class SyncCommand
         return command.WithJson().WithTwoSides().Build(async session =>
         {
             (Operand source, Operand target) = await readSides(session);
+            await PatternGuard.ApplyToTreesAsync(session, [source, target], deletes: false);
             using ITree left = session.OpenTree(source);
             using ITree right = session.OpenTree(target);
             TreeComparison comparison =

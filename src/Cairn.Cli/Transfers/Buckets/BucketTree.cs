@@ -59,6 +59,19 @@ internal sealed class BucketTree : ITree
                 : "there is no such object; check the name with cairn ls");
     }
 
+    public async Task<bool> ContainsAsync(string name, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
+        try
+        {
+            return await Location.Client.DescribeObjectAsync(Location.Bucket, Location.Prefix + name, limit.Token) is not null;
+        }
+        catch (S3Exception unreadable) when (unreadable.Status is HttpStatusCode.Forbidden or HttpStatusCode.BadRequest)
+        {
+            return false;
+        }
+    }
+
     public ValueTask<ContentReader> OpenAsync(TreeEntry entry, CancellationToken cancellationToken) =>
         OpenAsync(entry, _options.VerifiesDownloads, cancellationToken);
 
@@ -79,6 +92,16 @@ internal sealed class BucketTree : ITree
     public async Task WriteAsync(string name, ContentReader content, CancellationToken cancellationToken)
     {
         Dictionary<string, string> headers = await content.ReadHeadersAsync(name, cancellationToken);
+        if (content is ObjectDownload ? _options.Metadata == MetadataRule.Replace : !_options.GuessesContentType)
+        {
+            headers = headers.Where(header => !ContentHeaders.IsStored(header.Key)).ToDictionary();
+        }
+
+        if (!_options.KeepsTags)
+        {
+            headers.Remove("x-amz-tagging");
+        }
+
         foreach ((string header, string value) in _options.Headers)
         {
             headers[header] = value;
@@ -97,16 +120,27 @@ internal sealed class BucketTree : ITree
     {
         // CopyObject can keep or replace all metadata, but it cannot change one header.
         if (source.Location.Client != Location.Client || entry.Size > S3Client.MaxCopyBytes
-            || _options.Headers.Keys.Any(ContentHeaders.IsStored))
+            || (_options.Metadata == MetadataRule.Merge && _options.Headers.Keys.Any(ContentHeaders.IsStored)))
         {
             return false;
+        }
+
+        Dictionary<string, string> headers = new(_options.Headers);
+        if (_options.Metadata == MetadataRule.Replace)
+        {
+            headers["x-amz-metadata-directive"] = "REPLACE";
+        }
+
+        if (!_options.KeepsTags)
+        {
+            headers["x-amz-tagging-directive"] = "REPLACE";
         }
 
         using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         await Location.Client.CopyObjectAsync(
             (source.Location.Bucket, source.Location.Prefix + entry.Name),
             (Location.Bucket, Location.Prefix + name),
-            _options.Headers,
+            headers,
             limit.Token);
         _report.Advance(entry.Size);
         return true;

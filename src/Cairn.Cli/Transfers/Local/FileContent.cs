@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text.Unicode;
 using Cairn.Provisioning.Files;
 using Microsoft.Win32.SafeHandles;
 
@@ -6,6 +8,9 @@ namespace Cairn.Cli.Transfers.Local;
 /// <summary>Reads a regular file, and fails at its end if it was modified in the meantime.</summary>
 internal sealed class FileContent : ContentReader
 {
+    /// <summary>Text in a legacy encoding usually has its first invalid UTF-8 sequence within so many bytes.</summary>
+    private const int SampleBytes = 4096;
+
     private readonly SafeFileHandle _file;
     private readonly TreeEntry _opened;
     private long _position;
@@ -32,8 +37,25 @@ internal sealed class FileContent : ContentReader
             : new(filled);
     }
 
-    public override ValueTask<Dictionary<string, string>> ReadHeadersAsync(string targetKey, CancellationToken cancellationToken) =>
-        new(new Dictionary<string, string> { ["content-type"] = ContentTypes.Guess(_opened.Name) });
+    public override ValueTask<Dictionary<string, string>> ReadHeadersAsync(string targetKey, CancellationToken cancellationToken)
+    {
+        string type = ContentTypes.Guess(_opened.Name);
+        if (type.EndsWith(ContentTypes.Utf8Suffix, StringComparison.Ordinal) && !StartsWithUtf8())
+        {
+            type = type[..^ContentTypes.Utf8Suffix.Length];
+        }
+
+        return new(new Dictionary<string, string> { ["content-type"] = type });
+    }
 
     public override void Dispose() => _file.Dispose();
+
+    private bool StartsWithUtf8()
+    {
+        Span<byte> sample = stackalloc byte[SampleBytes];
+        Span<char> text = stackalloc char[SampleBytes];
+        int length = RandomAccess.Read(_file, sample, fileOffset: 0);
+        return Utf8.ToUtf16(sample[..length], text, out _, out _, replaceInvalidSequences: false, isFinalBlock: length == Size)
+            != OperationStatus.InvalidData;
+    }
 }

@@ -49,6 +49,9 @@ internal sealed class FolderTree(string root, TransferOptions options, TransferR
             _ => throw new IOException("this is not a regular file; to upload a stream, pipe it to cairn cp - s3://BUCKET/KEY"),
         };
 
+    public Task<bool> ContainsAsync(string name, CancellationToken cancellationToken) =>
+        Task.FromResult(Path.Exists(Describe(name)));
+
     public ValueTask<ContentReader> OpenAsync(TreeEntry entry, CancellationToken cancellationToken) =>
         new(new FileContent(Describe(entry.Name)));
 

@@ -50,7 +50,7 @@ internal sealed class FolderWalk(string root, bool isSorted, TransferOptions opt
                     yield return entry;
                 }
             }
-            else if (Warns)
+            else if (Warns && (options.WarnsOfLinks || !status.IsLink))
             {
                 report.Warn($"skipped {Path.Join(root, name)}, which is {(status.IsLink ? "a symbolic link" : "not a regular file")}");
             }
