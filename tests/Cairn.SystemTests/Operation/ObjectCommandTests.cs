@@ -21,6 +21,16 @@ public sealed class ObjectCommandTests
         [ "$(exits 4 cairn diff public s3://site | sort | xargs)" = 'only-in-source: skip.tmp only-in-target: moved' ]
         [ "$(cairn completion bash --line 'cairn ls s3://site/me')" = s3://site/media/ ]
         cairn rm -r s3://site --dry-run
+        for pattern in ./media/ s3://site/media/ 'site/media/*' media; do
+          exits 2 cairn rm -r s3://site --exclude "$pattern" --dry-run
+        done
+        exits 2 cairn mv -r public s3://site --exclude 'public/media/*'
+        exits 2 cairn sync s3://site public --delete --exclude '/elsewhere/*'
+        cairn rm -r s3://site --exclude media --dry-run --allow-unmatched-patterns
+        cairn sync public s3://site --delete --exclude "$PWD/public/moved" --exclude skip.tmp
+        cairn --no-cli-pager ls site --recursive --summarize | grep -x 'Total Objects: 4'
+        exits 1 cairn cp -r 's3://site/*' copy
+        cairn rm -r s3://site/mistyped --quiet 2>&1 | grep 'there is no object'
         cairn cp -r s3://site/media copy
         diff -r copy public/media
         cairn rb s3://site --force

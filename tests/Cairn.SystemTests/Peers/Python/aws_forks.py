@@ -10,6 +10,7 @@ import json
 import os
 import sys
 import time
+import warnings
 from typing import Any
 
 import awscli.clidriver
@@ -17,8 +18,9 @@ from awscli.botocore.loaders import JSONFileLoader
 
 
 def run(request: dict[str, Any]) -> int:
+    models = os.environ["AWS_DATA_PATH"]
     os.environ.clear()
-    os.environ.update(request["environment"])
+    os.environ.update(request["environment"], AWS_DATA_PATH=models)
     time.tzset()
     os.chdir(request["folder"])
     for descriptor, path in enumerate(request["streams"]):
@@ -38,6 +40,9 @@ def main() -> None:
     JSONFileLoader.load_file = staticmethod(functools.cache(JSONFileLoader().load_file))
     awscli.clidriver.create_clidriver().main(["s3", "presign", "s3://warm/up"])
     gc.freeze()
+
+    # The only other thread is the idle logger of the AWS Common Runtime, which a child does not need.
+    warnings.filterwarnings("ignore", ".*multi-threaded")
     print("ready", flush=True)
     for line in os.fdopen(os.dup(0)):
         if (child := os.fork()) == 0:

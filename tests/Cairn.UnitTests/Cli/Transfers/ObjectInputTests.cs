@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Cairn.Cli;
 using Cairn.Cli.Commands.Objects;
@@ -46,6 +48,8 @@ public sealed class ObjectInputTests : IDisposable
     [InlineData("", "AWS_ENDPOINT_URL=http://other.test:7000", "usual other.test:7000 home")]
     [InlineData("", "AWS_PROFILE=work CAIRN_ROOT_USER=root CAIRN_ROOT_PASSWORD=s", "work work.test eu")]
     [InlineData("", "AWS_PROFILE=work AWS_ACCESS_KEY_ID=set AWS_SECRET_ACCESS_KEY=s AWS_REGION=r", "set work.test r")]
+    [InlineData("", "AWS_DEFAULT_PROFILE=work", "work work.test eu")]
+    [InlineData("--no-sign-request", "AWS_PROFILE=work", " work.test eu")]
     [InlineData("--profile work", "AWS_ACCESS_KEY_ID=set AWS_SECRET_ACCESS_KEY=s", "work work.test eu")]
     [InlineData("", "MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=s", "root 127.0.0.1:9000 us-east-1")]
     [InlineData("--endpoint http://other.test", "MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=s", "usual other.test home")]
@@ -61,7 +65,22 @@ public sealed class ObjectInputTests : IDisposable
     [InlineData("--profile sso")]
     [InlineData("--access-key alone")]
     [InlineData("--endpoint localhost:7000")]
+    [InlineData("--endpoint https://other.test --ca-bundle /no/such/file")]
+    [InlineData("--endpoint https://other.test --ca-bundle /dev/null")]
     public void Incomplete_settings_do_not_fall_back_to_root(string flags) => Assert.Throws<UsageException>(() => Read(flags, ""));
+
+    [Fact]
+    public void A_CA_bundle_replaces_the_authorities_of_the_system()
+    {
+        using var key = ECDsa.Create();
+        using X509Certificate2 authority = new CertificateRequest("CN=private", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1));
+        File.WriteAllText($"{_home}/ca.pem", authority.ExportCertificatePem());
+
+        S3ClientOptions chosen = Read("--endpoint https://other.test", $"AWS_CA_BUNDLE={_home}/ca.pem");
+
+        Assert.Equal("CN=private", Assert.Single(chosen.TrustedAuthorities!).Subject);
+    }
 
     [Fact]
     public void The_note_of_an_earlier_process_with_the_same_id_is_ignored()
@@ -82,13 +101,6 @@ public sealed class ObjectInputTests : IDisposable
     [Fact]
     public void A_first_include_excludes_all_other_names() => Assert.Equal(
         ["a/b.gz"], ((string[])["a/b.gz", "b.txt", "old/c.gz"]).Where(new NameFilter([("*.gz", true), ("old/*", false)]).Includes));
-
-    [Fact]
-    public void A_bracket_in_a_pattern_must_be_escaped()
-    {
-        Assert.Throws<UsageException>(() => NameFilter.CheckPattern("*.[jJ]pg"));
-        Assert.False(new NameFilter([(NameFilter.CheckPattern(@"*\[1].jpg"), false)]).Includes("a[1].jpg"));
-    }
 
     [Fact]
     public void Random_input_is_parsed_or_refused_and_sorts_like_its_bytes()

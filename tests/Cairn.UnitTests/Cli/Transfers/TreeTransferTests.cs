@@ -118,6 +118,20 @@ public sealed class TreeTransferTests : IAsyncLifetime
         Assert.Equal(("k=newer", 1), (isUpload ? Files : Objects, _report.Failures));
     }
 
+    [Theory]
+    [InlineData(true, "k=file", "k=object new=1")]
+    [InlineData(false, "k=file new=1", "k=object")]
+    public async Task A_move_that_must_not_overwrite_keeps_both_sides(bool isUpload, string files, string objects)
+    {
+        Arrange(isUpload ? "k=file new=1" : "k=file", isUpload ? "k=object" : "k=object new=1");
+        _server.Refuses = request => request == "HEAD new" && !_server.Objects.ContainsKey("new");
+        _options = new() { IsMove = true, Overwrites = false };
+
+        await new TreeCopy(isUpload ? Folder : Bucket, isUpload ? Bucket : Folder, _options, _report).CopyAllAsync(Token);
+
+        Assert.Equal((files, objects, 0), (Files, Objects, _report.Failures));
+    }
+
     [Fact]
     public async Task A_file_that_changes_while_it_is_read_is_not_uploaded()
     {
