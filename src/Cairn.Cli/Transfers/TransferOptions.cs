@@ -30,6 +30,9 @@ internal sealed record TransferOptions
     /// <summary>The number of keys in each page of a listing, or null for the server's default.</summary>
     public int? PageSize { get; init; }
 
+    /// <summary>The user's estimate of the size of a pipe, or null.</summary>
+    public long? ExpectedBytes { get; init; }
+
     public bool IsDryRun { get; init; }
 
     /// <summary>Whether the source of each copy is deleted.</summary>

@@ -140,7 +140,13 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
             checksum = null;
         }
 
-        request = request with { Headers = headers };
+        // S3 checks the condition of a multipart upload at its completion.
+        KeyValuePair<string, string>[] conditions = [.. headers.Where(header => header.Key == "if-none-match")];
+        request = request with
+        {
+            Headers = headers.Except(conditions),
+            CompletionHeaders = [.. request.CompletionHeaders, .. conditions],
+        };
         OpenUpload upload = await OfferAsync(
             checksum, "CreateMultipartUpload", offered => CreateAsync(request, offered, cancellationToken));
         try

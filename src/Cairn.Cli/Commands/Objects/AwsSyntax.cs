@@ -24,7 +24,6 @@ internal static class AwsSyntax
         "--validate-same-s3-paths" => "remove it; a move onto itself is always refused, but access points are not resolved",
         "--follow-symlinks" => "only cp, sync and diff follow links; to move their files, use cp and then delete the links",
         "--progress-frequency" or "--progress-multiline" => "remove it; the progress is shown only in a terminal",
-        "--cli-read-timeout" or "--cli-connect-timeout" => "remove it; requests have fixed timeouts and are retried",
         "--query" or "--cli-error-format" => "use --json for output that programs can read",
         "--debug" or "--cli-auto-prompt" => "remove it",
         _ => null,

@@ -10,6 +10,12 @@ namespace Cairn.Cli.Commands.Objects;
 /// <remarks>See: docs/operating/objects.md, which lists the sources in the order of their precedence.</remarks>
 internal sealed class ConnectionOptions
 {
+    /// <summary>The AWS CLI's default for both of its timeouts.</summary>
+    private const int AwsTimeoutSeconds = 60;
+
+    /// <summary>Timers cannot run for more than a few weeks, so a longer timeout means none.</summary>
+    private const int MaxTimeoutSeconds = 24 * 3600;
+
     private readonly EndpointOptions _flags = new("The S3 server; also read from AWS_ENDPOINT_URL or the profile.");
 
     private readonly Option<string?> _profile = new("--profile")
@@ -32,11 +38,24 @@ internal sealed class ConnectionOptions
         Arity = ArgumentArity.Zero,
     };
 
+    private readonly Option<uint?> _readTimeout = new("--cli-read-timeout")
+    {
+        Description = "How long a request may make no progress before it is sent again. 0 means no limit.",
+        HelpName = "seconds",
+    };
+
+    private readonly Option<uint?> _connectTimeout = new("--cli-connect-timeout")
+    {
+        Description = "Allow at least this long for connecting. 0 means no limit.",
+        HelpName = "seconds",
+    };
+
     public ConnectionOptions(Command command)
     {
         _flags.Endpoint.Aliases.Add("--endpoint-url");
         _flags.Insecure.Aliases.Add("--no-verify-ssl");
-        _flags.Options.Append(_profile).Append(_virtualHost).Append(_caBundle).Append(_anonymous).ToList().ForEach(command.Add);
+        Option[] options = [.. _flags.Options, _profile, _virtualHost, _caBundle, _anonymous, _readTimeout, _connectTimeout];
+        Array.ForEach(options, command.Add);
     }
 
     /// <returns>The options, with an empty access key if no credentials were found.</returns>
@@ -67,6 +86,7 @@ internal sealed class ConnectionOptions
             TrustedAuthorities = ReadAuthorities(parsed, server, environment),
             MaxAttempts = ParseAttempts(Variable("AWS_MAX_ATTEMPTS") ?? profile.MaxAttempts),
         };
+        options = options with { StallTimeout = ReadStallTimeout(parsed) ?? options.StallTimeout };
         S3ClientOptions withProfile = options with
         {
             Region = region ?? profile.Region ?? options.Region,
@@ -153,6 +173,21 @@ internal sealed class ConnectionOptions
         name => variable(name) ?? (variable(name + "_FILE") is { } file && File.Exists(file) ? File.ReadAllText(file).Trim() : null),
         product + "_ROOT_USER",
         product + "_ROOT_PASSWORD");
+
+    /// <summary>The client has one timeout for connecting and reading, so the longer of the two applies.</summary>
+    private TimeSpan? ReadStallTimeout(ParseResult parsed)
+    {
+        uint? read = parsed.GetValue(_readTimeout);
+        uint? connect = parsed.GetValue(_connectTimeout);
+        if (read is null && connect is null)
+        {
+            return null;
+        }
+
+        // The client gives an attempt half of its timeout.
+        uint seconds = Math.Max(read ?? AwsTimeoutSeconds, connect ?? 0);
+        return read == 0 || connect == 0 || seconds > MaxTimeoutSeconds ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(2 * seconds);
+    }
 
     /// <returns>Null if the system's authorities apply.</returns>
     private X509Certificate2Collection? ReadAuthorities(ParseResult parsed, Uri server, Func<string, string?> environment)

@@ -39,16 +39,24 @@ internal static class CopyCommand
         ObjectCommand command = new(new CommandWithExamples(isMove ? "mv" : "cp", description, examples) { Notes = OperandPair.Help });
         Argument<string[]> paths = command.AddArgument<string[]>("PATH", "One or more sources, then the target.", ArgumentArity.OneOrMore);
         Option<bool> recursive = command.AddFlag("--recursive", "Take everything below a folder or a prefix.", "-r");
-        if (!isMove)
-        {
-            command.AddText("--expected-size", "bytes", "The size of standard input, which an upload does not need to know.");
-        }
-
+        Option<string?>? expectedSize =
+            isMove ? null : command.AddText("--expected-size", "bytes", "The approximate size of a very large pipe.");
         return command.WithChanges().WithTwoSides(canFollowLinks: !isMove).WithDownloads().WithUploads().Build(session =>
         {
-            session.Options = session.Options with { IsMove = isMove };
+            string? size = expectedSize is null ? null : session.Parsed.GetValue(expectedSize);
+            session.Options = session.Options with { IsMove = isMove, ExpectedBytes = size is null ? null : ParseSize(size) };
             return RunAsync(session, [.. session.Parsed.GetValue(paths)!.Select(Operand.Parse)], session.Parsed.GetValue(recursive));
         });
+    }
+
+    private static long ParseSize(string text)
+    {
+        if (!ByteSize.TryParse(text, out long bytes))
+        {
+            throw new UsageException("--expected-size: expected a number of bytes, or a size such as 2TiB");
+        }
+
+        return bytes;
     }
 
     private static Task RunAsync(ObjectSession session, Operand[] operands, bool isRecursive)

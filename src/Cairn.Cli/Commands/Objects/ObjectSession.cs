@@ -135,6 +135,7 @@ internal sealed class ObjectSession(
             options = options with
             {
                 AcceptsAnyCertificate = Home.AcceptsAnyCertificate,
+                StallTimeout = Home.StallTimeout,
                 TrustedAuthorities = connection.ReadSecondAuthorities(parsed, server, Environment.GetEnvironmentVariable),
             };
             _far = (options, Connect(options));

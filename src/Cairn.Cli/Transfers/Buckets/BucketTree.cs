@@ -21,7 +21,10 @@ internal sealed class BucketTree : ITree
         Transfer transfer = new(location.Client, location.Bucket) { AcceptsOtherETags = true, Warn = report.Warn };
 
         // A part of an upload is held in memory as a whole, but a part of a download only one chunk at a time.
-        _uploads = new ParallelTransfer(transfer, Math.Max(1, options.Concurrency / 4), report.Advance);
+        _uploads = new ParallelTransfer(transfer, Math.Max(1, options.Concurrency / 4), report.Advance)
+        {
+            ExpectedBytes = options.ExpectedBytes,
+        };
         MaxPartDownloads = Math.Max(1, options.Concurrency / 2);
         PartDownloads = new SemaphoreSlim(MaxPartDownloads);
         Tags = new TagReader(location.Client, location.Bucket, report.Warn);

@@ -25,7 +25,7 @@ from aws_lines import PRIVATE, PUBLIC, Line, generate
 from servers import REGION, ROOT_PASSWORD, ROOT_USER, Document, Workspace, connect
 
 HEADERS = re.compile("cache-control|content-(type|disposition|encoding|language)|expires|x-amz-(meta|website|storage|server|tagging).*")
-GLOBAL_OPTIONS = ("--endpoint-url", "--profile", "--region", "--no-cli", "--no-paginate", "--output", "--color", "--no-sign", "--no-verify")
+GLOBAL_OPTIONS = ("--endpoint", "--profile", "--region", "--cli", "--no-cli", "--no-pag", "--output", "--color", "--no-sign", "--no-verify")
 ORIGINAL = {"ContentType": "text/x-original", "CacheControl": "no-store", "Metadata": {"origin": "seed"}, "Tagging": "team=a b"}
 
 type Program = Callable[[list[str], dict[str, str]], int]

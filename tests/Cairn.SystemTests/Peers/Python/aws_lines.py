@@ -42,7 +42,10 @@ WRONG_OPTIONS = [
     ["--copy-props", "some"], ["--metadata-directive", "replace"], ["--grants", "write=id=1"], ["--page-size", "many"], ["--dryrun=no"],
     ["--checksum-algorithm", "CRC16"], ["--no-such-option"], ["--output", "xml"], ["--profile=missing"],
 ]  # fmt: skip
-IDLE_OPTIONS = [["--no-cli-pager"], ["--no-paginate"], ["--output", "json"], ["--color=off"], ["--region=us-east-1"], ["--no-verify-ssl"]]
+IDLE_OPTIONS = [
+    ["--no-cli-pager"], ["--no-paginate"], ["--output", "json"], ["--color", "off"], ["--region", "us-east-1"], ["--no-verify-ssl"],
+    ["--cli-read-timeout", "0"], ["--cli-connect-timeout", "6000"],
+]  # fmt: skip
 
 
 @dataclass
