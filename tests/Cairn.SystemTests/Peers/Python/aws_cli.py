@@ -206,6 +206,7 @@ def main() -> None:
         profile = f"aws_access_key_id = {ROOT_USER}\naws_secret_access_key = {ROOT_PASSWORD}\nendpoint_url = {url}\nregion = {REGION}\n"
         (folder / ".aws" / "config").write_text(f"[profile store]\n{profile}")
         command = [os.environ["AWS_CLI_PYTHON"], "-B", str(Path(__file__).with_name("aws_forks.py"))]
+        command += ["s3", "cp", "--dryrun", str(folder / ".aws" / "config"), f"s3://{PRIVATE}"]
         environment = build_environment(folder) | {"AWS_PROFILE": "store"}
         with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as forks:
             assert forks.stdout and "ready\n" in forks.stdout

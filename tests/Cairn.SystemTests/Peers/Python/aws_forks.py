@@ -1,7 +1,7 @@
 """Runs many command lines of the AWS CLI quickly: it imports the CLI once, and forks for each line.
 
-Start it with the CLI's own Python. Each line of input is a JSON object with the arguments, the environment, the working folder and
-the files of the three standard streams. Each line of output is an exit code.
+Start it with the CLI's own Python and a command line that changes nothing. Each line of input is a JSON object with the arguments,
+the environment, the working folder and the files of the three standard streams. Each line of output is an exit code.
 """
 
 import functools
@@ -14,7 +14,7 @@ import warnings
 from typing import Any
 
 import awscli.clidriver
-from awscli.botocore.loaders import JSONFileLoader
+from botocore.loaders import JSONFileLoader, Loader  # The import above provides this package.
 
 
 def run(request: dict[str, Any]) -> int:
@@ -36,9 +36,10 @@ def run(request: dict[str, Any]) -> int:
 
 
 def main() -> None:
-    # Most of a run is spent on imports and on parsing the API models. A presign does both, and sends no request.
+    # Most of a run is spent on imports and on parsing the API models. The command line of this script does both once.
     JSONFileLoader.load_file = staticmethod(functools.cache(JSONFileLoader().load_file))
-    awscli.clidriver.create_clidriver().main(["s3", "presign", "s3://warm/up"])
+    Loader.list_available_services = staticmethod(functools.cache(Loader().list_available_services))
+    awscli.clidriver.create_clidriver().main(sys.argv[1:])
     gc.freeze()
 
     # The only other thread is the idle logger of the AWS Common Runtime, which a child does not need.
