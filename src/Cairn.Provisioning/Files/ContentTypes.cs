@@ -75,7 +75,7 @@ public static class ContentTypes
 
         // Browsers would show these in a legacy encoding. For HTML, CSS and XML, a charset would override the file's own.
         bool needsCharset = type is "text/plain" or "text/markdown" or "text/csv" or "text/tab-separated-values"
-            or "text/calendar" or "text/x-vcard" or "text/vtt";
+            or "text/calendar" or "text/x-vcard";
         return needsCharset ? type + Utf8Suffix : type;
     }
 }

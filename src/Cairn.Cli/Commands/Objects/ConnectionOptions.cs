@@ -62,63 +62,12 @@ internal sealed class ConnectionOptions
     /// <exception cref="UsageException">A setting is wrong.</exception>
     public S3ClientOptions Read(ParseResult parsed, Func<string, string?> environment)
     {
-        (string? profileName, AwsProfile profile) = ReadProfile(parsed, environment);
-        string? ignoresEndpoints = Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS") ?? profile.IgnoresEndpoints;
-        if (bool.TryParse(ignoresEndpoints, out bool ignores) && ignores && Flag(_flags.Endpoint) is null
-            && (Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL") ?? profile.Endpoint) is not null)
+        S3ClientOptions options = FindServer(parsed, environment);
+        return options with
         {
-            throw new UsageException("ignore_configured_endpoint_urls is set, and AWS is never the default; add --endpoint");
-        }
-
-        string? endpoint = Flag(_flags.Endpoint) ?? Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
-        bool isProfileChosen = profileName is not null || (endpoint is null && profile is { Endpoint: not null, Keys: not null });
-        endpoint ??= profile.Endpoint;
-        string? region = Flag(_flags.Region) ?? Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
-        Uri server = ParseEndpoint(endpoint ?? parsed.GetValue(_flags.Endpoint)!);
-        S3ClientOptions options = new()
-        {
-            Endpoint = server,
-            AccessKey = "",
-            SecretKey = "",
-            Region = region ?? parsed.GetValue(_flags.Region)!,
-            IsPathStyle = !parsed.GetValue(_virtualHost),
-            AcceptsAnyCertificate = parsed.GetValue(_flags.Insecure),
-            TrustedAuthorities = ReadAuthorities(parsed, server, environment),
-            MaxAttempts = ParseAttempts(Variable("AWS_MAX_ATTEMPTS") ?? profile.MaxAttempts),
+            TrustedAuthorities = ReadAuthorities(parsed, options.Endpoint, environment),
+            StallTimeout = ReadStallTimeout(parsed) ?? options.StallTimeout,
         };
-        options = options with { StallTimeout = ReadStallTimeout(parsed) ?? options.StallTimeout };
-        S3ClientOptions withProfile = options with
-        {
-            Region = region ?? profile.Region ?? options.Region,
-            IsPathStyle = options.IsPathStyle && !profile.UsesVirtualHosts,
-        };
-
-        if (parsed.GetValue(_anonymous))
-        {
-            return withProfile with { IsAnonymous = true };
-        }
-
-        if (FindExplicitKeys(parsed, parsed.GetValue(_profile) is null ? Variable : _ => null) is { } keys)
-        {
-            return keys.ApplyTo(withProfile);
-        }
-
-        if (isProfileChosen)
-        {
-            return profile.Keys?.ApplyTo(withProfile) ?? throw new UsageException(
-                $"the profile {profileName} has no stored keys; for roles and single sign-on, set the variables that "
-                + "'aws configure export-credentials --format env' prints, and name the profile in AWS_PROFILE");
-        }
-
-        return FindRootKeys(Variable, "CAIRN")?.ApplyTo(options)
-            ?? (endpoint is null ? FindRootKeys(Variable, "MINIO")?.ApplyTo(options with { BypassesProxy = true }) : null)
-            ?? LocalNode.Find(options, hasEndpoint: endpoint is not null, environment)
-            ?? profile.Keys?.ApplyTo(withProfile)
-            ?? options;
-
-        string? Variable(string name) => environment(name) is { Length: > 0 } value ? value : null;
-
-        string? Flag(Option<string> option) => parsed.GetResult(option) is { Implicit: false } ? parsed.GetValue(option) : null;
     }
 
     /// <summary>Returns the profile that applies, and its name if the user has chosen one.</summary>
@@ -173,6 +122,64 @@ internal sealed class ConnectionOptions
         name => variable(name) ?? (variable(name + "_FILE") is { } file && File.Exists(file) ? File.ReadAllText(file).Trim() : null),
         product + "_ROOT_USER",
         product + "_ROOT_PASSWORD");
+
+    private S3ClientOptions FindServer(ParseResult parsed, Func<string, string?> environment)
+    {
+        (string? profileName, AwsProfile profile) = ReadProfile(parsed, environment);
+        string? ignoresEndpoints = Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS") ?? profile.IgnoresEndpoints;
+        if (bool.TryParse(ignoresEndpoints, out bool ignores) && ignores && Flag(_flags.Endpoint) is null
+            && (Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL") ?? profile.Endpoint) is not null)
+        {
+            throw new UsageException("ignore_configured_endpoint_urls is set, and AWS is never the default; add --endpoint");
+        }
+
+        string? endpoint = Flag(_flags.Endpoint) ?? Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
+        bool isProfileChosen = profileName is not null || (endpoint is null && profile is { Endpoint: not null, Keys: not null });
+        endpoint ??= profile.Endpoint;
+        string? region = Flag(_flags.Region) ?? Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
+        S3ClientOptions options = new()
+        {
+            Endpoint = ParseEndpoint(endpoint ?? parsed.GetValue(_flags.Endpoint)!),
+            AccessKey = "",
+            SecretKey = "",
+            Region = region ?? parsed.GetValue(_flags.Region)!,
+            IsPathStyle = !parsed.GetValue(_virtualHost),
+            AcceptsAnyCertificate = parsed.GetValue(_flags.Insecure),
+            MaxAttempts = ParseAttempts(Variable("AWS_MAX_ATTEMPTS") ?? profile.MaxAttempts),
+        };
+        S3ClientOptions withProfile = options with
+        {
+            Region = region ?? profile.Region ?? options.Region,
+            IsPathStyle = options.IsPathStyle && !profile.UsesVirtualHosts,
+        };
+
+        if (parsed.GetValue(_anonymous))
+        {
+            return withProfile with { IsAnonymous = true };
+        }
+
+        if (FindExplicitKeys(parsed, parsed.GetValue(_profile) is null ? Variable : _ => null) is { } keys)
+        {
+            return keys.ApplyTo(withProfile);
+        }
+
+        if (isProfileChosen)
+        {
+            return profile.Keys?.ApplyTo(withProfile) ?? throw new UsageException(
+                $"the profile {profileName} has no stored keys; for roles and single sign-on, set the variables that "
+                + "'aws configure export-credentials --format env' prints, and name the profile in AWS_PROFILE");
+        }
+
+        return FindRootKeys(Variable, "CAIRN")?.ApplyTo(options)
+            ?? (endpoint is null ? FindRootKeys(Variable, "MINIO")?.ApplyTo(options with { BypassesProxy = true }) : null)
+            ?? LocalNode.Find(options, hasEndpoint: endpoint is not null, environment)
+            ?? profile.Keys?.ApplyTo(withProfile)
+            ?? options;
+
+        string? Variable(string name) => environment(name) is { Length: > 0 } value ? value : null;
+
+        string? Flag(Option<string> option) => parsed.GetResult(option) is { Implicit: false } ? parsed.GetValue(option) : null;
+    }
 
     /// <summary>The client has one timeout for connecting and reading, so the longer of the two applies.</summary>
     private TimeSpan? ReadStallTimeout(ParseResult parsed)

@@ -53,9 +53,9 @@ internal sealed class HeaderOptions
             }
         }
 
-        if (parsed.GetResult(_options[Encryption]) is not null)
+        if (parsed.GetResult(_options[Encryption]) is { Tokens.Count: 0 })
         {
-            headers.TryAdd(Encryption, "AES256");
+            headers[Encryption] = "AES256";
         }
 
         foreach (string text in parsed.GetValue(_metadata) ?? [])

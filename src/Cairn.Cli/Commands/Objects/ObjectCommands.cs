@@ -24,5 +24,5 @@ internal static class ObjectCommands
     public static bool Contains(string name) => All.Any(command => command.Name == name);
 
     /// <summary>Whether the command line runs a command whose arguments include file names or patterns.</summary>
-    public static bool TakesFileNames(string[] arguments) => arguments is ["cp" or "mv" or "sync" or "diff" or "rm" or "du", ..];
+    public static bool TakesFileNames(string[] arguments) => arguments is ["cp" or "mv" or "sync" or "diff" or "rm", ..];
 }
