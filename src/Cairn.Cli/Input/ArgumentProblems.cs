@@ -47,8 +47,8 @@ internal static class ArgumentProblems
     private static string? FindFlagWithValue(Command command, HashSet<string> words) => words
         .Where(word => word.StartsWith("--", StringComparison.Ordinal) && word.Contains('=', StringComparison.Ordinal))
         .Select(word => word.Split('=')[0])
-        .FirstOrDefault(name => command.Options.Any(
-            option => option.Arity.MaximumNumberOfValues == 0 && (option.Name == name || option.Aliases.Contains(name))));
+        .FirstOrDefault(name => command.Options.Any(option =>
+            option.Arity.MaximumNumberOfValues == 0 && (option.Name == name || option.Aliases.Contains(name))));
 
     private static IEnumerable<string> FindMistyped(ParseResult parsed, HashSet<string> words)
     {

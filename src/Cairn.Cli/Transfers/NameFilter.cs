@@ -34,11 +34,15 @@ internal sealed class NameFilter((string Pattern, bool IsIncluded)[] rules, stri
         return rules is not [(_, true), ..];
     }
 
-    /// <summary>Whether every name with this prefix is certain to be excluded, so that its folder is not read.</summary>
+    /// <summary>
+    /// Whether every name with this prefix is certain to be excluded, so that its folder is not read.
+    /// </summary>
     public bool ExcludesAllBelow(string prefix) =>
         _lastFirst.TakeWhile(rule => !rule.IsIncluded).Any(rule => rule.Pattern.MatchesAllBelow(rule.Root + prefix));
 
-    /// <summary>Removes the folder from the start of a pattern. Brackets in the folder's own path are no wildcards.</summary>
+    /// <summary>
+    /// Removes the folder from the start of a pattern. Brackets in the folder's own path are no wildcards.
+    /// </summary>
     public static string MakeRelative(string pattern, string folder) =>
         pattern.StartsWith(folder, StringComparison.Ordinal) ? pattern[folder.Length..] : pattern;
 

@@ -2,8 +2,12 @@ using System.Text;
 
 namespace Cairn.Cli.Transfers;
 
-/// <summary>One pattern with the wildcards of the AWS CLI: *, ?, [a-z] and [!a-z]. All of them match slashes too.</summary>
-/// <remarks>Outside a class, a backslash makes the next character literal. A bracket that is never closed is literal.</remarks>
+/// <summary>
+/// One pattern with the wildcards of the AWS CLI: *, ?, [a-z] and [!a-z]. All of them match slashes too.
+/// </summary>
+/// <remarks>
+/// Outside a class, a backslash makes the next character literal. A bracket that is never closed is literal.
+/// </remarks>
 internal sealed class NamePattern
 {
     /// <summary>One test for each character of a name. Null stands for an asterisk.</summary>

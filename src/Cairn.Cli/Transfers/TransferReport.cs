@@ -147,7 +147,7 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
 
         if (_skipped > 0 && !IsQuiet)
         {
-            Warn($"skipped {_skipped:N0} of the files or objects, because of --no-overwrite or --ignore-glacier-warnings");
+            Warn($"skipped {_skipped:N0} of the sources because of --no-overwrite or --ignore-glacier-warnings");
         }
 
         if (Failures > 1)

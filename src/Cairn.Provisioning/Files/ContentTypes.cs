@@ -65,7 +65,9 @@ public static class ContentTypes
         },
     };
 
-    /// <summary>Returns the type for a file name. Text that cannot declare its own encoding is declared as UTF-8.</summary>
+    /// <summary>
+    /// Returns the type for a file name. Text that cannot declare its own encoding is declared as UTF-8.
+    /// </summary>
     public static string Guess(string fileName)
     {
         if (!Table.TryGetContentType(fileName, out string? type))
@@ -73,7 +75,8 @@ public static class ContentTypes
             return "application/octet-stream";
         }
 
-        // Browsers would show these in a legacy encoding. For HTML, CSS and XML, a charset would override the file's own.
+        // Browsers would show these in a legacy encoding. For HTML, CSS and XML, a charset would override the
+        // file's own.
         bool needsCharset = type is "text/plain" or "text/markdown" or "text/csv" or "text/tab-separated-values"
             or "text/calendar" or "text/x-vcard";
         return needsCharset ? type + Utf8Suffix : type;

@@ -54,7 +54,8 @@ internal sealed class ConnectionOptions
     {
         _flags.Endpoint.Aliases.Add("--endpoint-url");
         _flags.Insecure.Aliases.Add("--no-verify-ssl");
-        Option[] options = [.. _flags.Options, _profile, _virtualHost, _caBundle, _anonymous, _readTimeout, _connectTimeout];
+        Option[] options =
+            [.. _flags.Options, _profile, _virtualHost, _caBundle, _anonymous, _readTimeout, _connectTimeout];
         Array.ForEach(options, command.Add);
     }
 
@@ -73,8 +74,8 @@ internal sealed class ConnectionOptions
     /// <summary>Returns the profile that applies, and its name if the user has chosen one.</summary>
     public (string? Name, AwsProfile Profile) ReadProfile(ParseResult parsed, Func<string, string?> environment)
     {
-        string? name = parsed.GetValue(_profile)
-            ?? Array.Find([environment("AWS_PROFILE"), environment("AWS_DEFAULT_PROFILE")], set => set is { Length: > 0 });
+        string?[] variables = [environment("AWS_PROFILE"), environment("AWS_DEFAULT_PROFILE")];
+        string? name = parsed.GetValue(_profile) ?? Array.Find(variables, value => value is { Length: > 0 });
         var profile = AwsProfile.Read(name ?? "default", environment);
         if (name is not null && !profile.Exists)
         {
@@ -84,8 +85,11 @@ internal sealed class ConnectionOptions
         return (name, profile);
     }
 
-    /// <summary>A second server may be private or public, so it is checked against both the bundle and the system.</summary>
-    public X509Certificate2Collection? ReadSecondAuthorities(ParseResult parsed, Uri server, Func<string, string?> environment)
+    /// <summary>
+    /// A second server may be private or public, so it is checked against both the bundle and the system.
+    /// </summary>
+    public X509Certificate2Collection? ReadSecondAuthorities(
+        ParseResult parsed, Uri server, Func<string, string?> environment)
     {
         X509Certificate2Collection? authorities = ReadAuthorities(parsed, server, environment);
         if (authorities is not null)
@@ -117,7 +121,9 @@ internal sealed class ConnectionOptions
             ? url
             : throw new UsageException("the endpoint must be a URL such as http://127.0.0.1:9000, without a path or a password");
 
-    /// <summary>Reads the variables that configure a node, which a command also has when it runs in the node's container.</summary>
+    /// <summary>
+    /// Reads the variables that configure a node, which a command also has when it runs in the node's container.
+    /// </summary>
     private static AccessKeys? FindRootKeys(Func<string, string?> variable, string product) => AccessKeys.Find(
         name => variable(name) ?? (variable(name + "_FILE") is { } file && File.Exists(file) ? File.ReadAllText(file).Trim() : null),
         product + "_ROOT_USER",
@@ -130,7 +136,8 @@ internal sealed class ConnectionOptions
         if (bool.TryParse(ignoresEndpoints, out bool ignores) && ignores && Flag(_flags.Endpoint) is null
             && (Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL") ?? profile.Endpoint) is not null)
         {
-            throw new UsageException("ignore_configured_endpoint_urls is set, and AWS is never the default; add --endpoint");
+            throw new UsageException(
+                "ignore_configured_endpoint_urls is set, and AWS is never the default; add --endpoint");
         }
 
         string? endpoint = Flag(_flags.Endpoint) ?? Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
@@ -193,18 +200,21 @@ internal sealed class ConnectionOptions
 
         // The client gives an attempt half of its timeout.
         uint seconds = Math.Max(read ?? AwsTimeoutSeconds, connect ?? 0);
-        return read == 0 || connect == 0 || seconds > MaxTimeoutSeconds ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(2 * seconds);
+        bool isUnlimited = read == 0 || connect == 0 || seconds > MaxTimeoutSeconds;
+        return isUnlimited ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(2 * seconds);
     }
 
     /// <returns>Null if the system's authorities apply.</returns>
-    private X509Certificate2Collection? ReadAuthorities(ParseResult parsed, Uri server, Func<string, string?> environment)
+    private X509Certificate2Collection? ReadAuthorities(
+        ParseResult parsed, Uri server, Func<string, string?> environment)
     {
         if (server.Scheme != Uri.UriSchemeHttps || parsed.GetValue(_flags.Insecure))
         {
             return null;
         }
 
-        string?[] sources = [parsed.GetValue(_caBundle), environment("AWS_CA_BUNDLE"), ReadProfile(parsed, environment).Profile.CaBundle];
+        AwsProfile profile = ReadProfile(parsed, environment).Profile;
+        string?[] sources = [parsed.GetValue(_caBundle), environment("AWS_CA_BUNDLE"), profile.CaBundle];
         if (Array.Find(sources, source => source is { Length: > 0 }) is not { } path)
         {
             return null;
@@ -222,7 +232,8 @@ internal sealed class ConnectionOptions
 
         if (authorities.Count == 0)
         {
-            throw new UsageException($"the CA bundle {path} has no certificate in PEM format; name another in --ca-bundle");
+            throw new UsageException(
+                $"the CA bundle {path} has no certificate in PEM format; name another in --ca-bundle");
         }
 
         return authorities;

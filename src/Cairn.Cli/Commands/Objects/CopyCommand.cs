@@ -44,7 +44,8 @@ internal static class CopyCommand
         return command.WithChanges().WithTwoSides(canFollowLinks: !isMove).WithDownloads().WithUploads().Build(session =>
         {
             string? size = expectedSize is null ? null : session.Parsed.GetValue(expectedSize);
-            session.Options = session.Options with { IsMove = isMove, ExpectedBytes = size is null ? null : ParseSize(size) };
+            long? expectedBytes = size is null ? null : ParseSize(size);
+            session.Options = session.Options with { IsMove = isMove, ExpectedBytes = expectedBytes };
             return RunAsync(session, [.. session.Parsed.GetValue(paths)!.Select(Operand.Parse)], session.Parsed.GetValue(recursive));
         });
     }
@@ -98,9 +99,11 @@ internal static class CopyCommand
     {
         OperandPair.RequireFolders(source, target);
 
-        // Copying a prefix onto itself is how S3 changes the metadata, the storage class or the encryption of its objects.
+        // Copying a prefix onto itself is how S3 changes the metadata, the storage class or the encryption of
+        // its objects.
         bool isInPlace = source with { Path = source.Prefix } == target with { Path = target.Prefix };
-        if (!isInPlace || session.Options is { IsMove: true } or { Headers.Count: 0, Metadata: not MetadataRule.Replace })
+        bool changesHeaders = session.Options.Headers.Count > 0 || session.Options.Metadata == MetadataRule.Replace;
+        if (!isInPlace || !changesHeaders || session.Options.IsMove)
         {
             await OperandPair.RefuseOverlapAsync(session, source, target);
         }
@@ -163,7 +166,8 @@ internal static class CopyCommand
 
         session.Report.CountHandled(1);
 
-        Task Write() => session.Options.IsDryRun ? Task.CompletedTask : to.WriteAsync(target.Name, input, session.Token);
+        Task Write() =>
+            session.Options.IsDryRun ? Task.CompletedTask : to.WriteAsync(target.Name, input, session.Token);
     }
 
     private static async Task PrintAsync(ObjectSession session, Operand[] sources)

@@ -4,7 +4,9 @@ using Cairn.Cli.Transfers;
 
 namespace Cairn.Cli.Commands.Objects;
 
-/// <summary>The options that cp, mv and sync share with the AWS CLI, and that say what each copy gets and replaces.</summary>
+/// <summary>
+/// The options that cp, mv and sync share with the AWS CLI, and that say what each copy gets and replaces.
+/// </summary>
 internal sealed class CopyOptions
 {
     private readonly HeaderOptions _headers;
@@ -20,7 +22,8 @@ internal sealed class CopyOptions
     public CopyOptions(ObjectCommand builder, Command command)
     {
         _headers = new HeaderOptions(command);
-        _noGuess = builder.AddFlag("--no-guess-mime-type", "Do not guess the Content-Type of uploads from their names.");
+        _noGuess =
+            builder.AddFlag("--no-guess-mime-type", "Do not guess the Content-Type of uploads from their names.");
         _directive = builder.AddChoice(
             "--metadata-directive",
             "COPY keeps the metadata of a copied object, and REPLACE sets only the metadata that the options give.",
@@ -39,7 +42,8 @@ internal sealed class CopyOptions
         // These ask for what happens anyway, so the help does not show them.
         _forceArchived = builder.AddFlag("--force-glacier-transfer", "Try to read archived objects.");
         _checksumMode = builder.AddChoice("--checksum-mode", "Check downloads against their checksums.", ["ENABLED"]);
-        Option conflicts = builder.AddChoice("--case-conflict", "Do not look for keys that differ only in case.", ["ignore"]);
+        Option conflicts =
+            builder.AddChoice("--case-conflict", "Do not look for keys that differ only in case.", ["ignore"]);
         Array.ForEach([_forceArchived, _checksumMode, conflicts], option => option.Hidden = true);
     }
 
@@ -51,13 +55,14 @@ internal sealed class CopyOptions
             && options.Headers.Keys.FirstOrDefault(ContentHeaders.IsMetadata) is { } header)
         {
             throw new UsageException(
-                $"--metadata-directive COPY would ignore the new {header}; remove the directive to change only that header");
+                $"--metadata-directive COPY would ignore the new {header}; remove the directive to change that header");
         }
 
         if (!options.WarnsOfLinks && source is { IsLocal: true, IsPipe: false }
             && new FileInfo(Path.TrimEndingDirectorySeparator(Path.GetFullPath(source.Path))).LinkTarget is { } linked)
         {
-            throw new UsageException($"{source} is a symbolic link, which --no-follow-symlinks skips; name {linked} instead");
+            throw new UsageException(
+                $"{source} is a symbolic link, which --no-follow-symlinks skips; name {linked} instead");
         }
 
         if (!options.Overwrites && target.IsPipe)

@@ -14,8 +14,10 @@ internal sealed class HeaderOptions
         ["content-encoding"] = Text("--content-encoding", "The Content-Encoding of new objects, such as gzip."),
         ["content-disposition"] = Text("--content-disposition", "The Content-Disposition of new objects, such as attachment."),
         ["content-language"] = Text("--content-language", "The Content-Language of new objects, such as en."),
-        ["expires"] = Text("--expires", "The time until which new objects may be cached, such as 2030-01-31T12:00:00Z."),
-        ["x-amz-website-redirect-location"] = Text("--website-redirect", "The URL to which a website redirects for new objects."),
+        ["expires"] =
+            Text("--expires", "The time until which new objects may be cached, such as 2030-01-31T12:00:00Z."),
+        ["x-amz-website-redirect-location"] =
+            Text("--website-redirect", "The URL to which a website redirects for new objects."),
         ["x-amz-acl"] = Text("--acl", "The canned ACL of new objects, such as public-read."),
         ["x-amz-storage-class"] = Text("--storage-class", "The storage class of new objects."),
         [Encryption] = Text("--sse", "The server-side encryption of new objects: AES256 (without a value) or aws:kms."),
@@ -74,7 +76,8 @@ internal sealed class HeaderOptions
 
         if (headers.FirstOrDefault(header => header.Value.Any(char.IsControl)).Key is { } broken)
         {
-            throw new UsageException($"the value for {broken} must not contain line breaks or other control characters");
+            throw new UsageException(
+                $"the value for {broken} must not contain line breaks or other control characters");
         }
 
         return headers;

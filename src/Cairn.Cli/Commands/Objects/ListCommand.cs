@@ -19,8 +19,10 @@ internal static class ListCommand
         Argument<string?> url = command.AddArgument<string?>("URL", "s3://BUCKET or s3://BUCKET/PREFIX.", ArgumentArity.ZeroOrOne);
         Option<bool> recursive = command.AddFlag("--recursive", "List all keys, instead of grouping them at the next slash.", "-r");
         Option<bool> readable = AddReadable(command);
-        Option<bool> summarize = command.AddFlag("--summarize", "End with the number and the total size of the objects.");
-        Option<string?> bucketPrefix = command.AddText("--bucket-name-prefix", "text", "List only buckets whose names start with this.");
+        Option<bool> summarize =
+            command.AddFlag("--summarize", "End with the number and the total size of the objects.");
+        Option<string?> bucketPrefix =
+            command.AddText("--bucket-name-prefix", "text", "List only buckets whose names start with this.");
         return command.WithJson().WithPages().Build(async session =>
         {
             bool isReadable = session.Parsed.GetValue(readable);
@@ -98,7 +100,8 @@ internal static class ListCommand
     private static async Task<(long Prefixes, long Objects, long Bytes)> ListObjectsAsync(
         ObjectSession session, Operand operand, bool isRecursive, bool isReadable)
     {
-        S3ListQuery query = new() { Prefix = operand.Path, Delimiter = isRecursive ? null : "/", MaxKeys = session.Options.PageSize };
+        S3ListQuery query =
+            new() { Prefix = operand.Path, Delimiter = isRecursive ? null : "/", MaxKeys = session.Options.PageSize };
         int hidden = isRecursive ? 0 : operand.Parent.Path.Length;
         (long Prefixes, long Objects, long Bytes) total = default;
         do

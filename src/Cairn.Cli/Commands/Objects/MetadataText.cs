@@ -13,7 +13,8 @@ internal static partial class MetadataText
     public static Dictionary<string, string> Parse(string text)
     {
         Dictionary<string, string> entries = [];
-        foreach ((string name, string value) in text.TrimStart().StartsWith('{') ? ParseJson(text) : ParseShorthand(text))
+        bool isJson = text.TrimStart().StartsWith('{');
+        foreach ((string name, string value) in isJson ? ParseJson(text) : ParseShorthand(text))
         {
             if (!HeaderName().IsMatch(name))
             {
@@ -70,7 +71,8 @@ internal static partial class MetadataText
         string value = entry.Groups["value"].Value;
         if (entry.Groups["quote"] is { Success: true, Value: var quote })
         {
-            value = value.Replace('\\' + quote, quote, StringComparison.Ordinal).Replace(@"\\", @"\", StringComparison.Ordinal);
+            value = value.Replace('\\' + quote, quote, StringComparison.Ordinal);
+            value = value.Replace(@"\\", @"\", StringComparison.Ordinal);
         }
         else
         {

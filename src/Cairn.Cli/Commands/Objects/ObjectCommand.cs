@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Cairn.Cli.Credentials;
 using Cairn.Cli.Output;
 using Cairn.Cli.Transfers;
 
@@ -93,7 +94,8 @@ internal sealed class ObjectCommand(CommandWithExamples command)
 
     public ObjectCommand WithPages()
     {
-        _pageSize = AddNumber("--page-size", "count", "The keys in each page of a listing.", MaxPageSize, (1, int.MaxValue));
+        _pageSize =
+            AddNumber("--page-size", "count", "The keys in each page of a listing.", MaxPageSize, (1, int.MaxValue));
         return this;
     }
 
@@ -105,7 +107,8 @@ internal sealed class ObjectCommand(CommandWithExamples command)
             HelpName = "pattern",
             Description = "Include names that match the pattern. If several patterns match a name, the last pattern decides.",
         });
-        _allowUnmatched = AddFlag(PatternGuard.AllowOption, "Accept patterns that cannot match a file, such as './tmp/'.");
+        _allowUnmatched =
+            AddFlag(PatternGuard.AllowOption, "Accept patterns that cannot match a file, such as './tmp/'.");
         return WithPages();
     }
 
@@ -156,9 +159,18 @@ internal sealed class ObjectCommand(CommandWithExamples command)
 
     private static bool IsSet(ParseResult parsed, Option<bool>? flag) => flag is not null && parsed.GetValue(flag);
 
+    private static void WarnOfUnusedSettings(AwsProfile profile, TransferReport report)
+    {
+        if (string.Join(", ", profile.TransferSettings) is { Length: > 0 } names)
+        {
+            report.Warn($"ignoring {names} in the AWS profile; --concurrency sets the speed");
+        }
+    }
+
     private TransferOptions ReadOptions(ParseResult parsed)
     {
-        string? links = parsed.Tokens.LastOrDefault(token => token is { Type: TokenType.Option, Value: FollowLinks or SkipLinks })?.Value;
+        string? links = parsed.Tokens
+            .LastOrDefault(token => token is { Type: TokenType.Option, Value: FollowLinks or SkipLinks })?.Value;
         TransferOptions options = new()
         {
             Concurrency = _concurrency is null ? TransferOptions.DefaultConcurrency : parsed.GetValue(_concurrency),
@@ -191,10 +203,10 @@ internal sealed class ObjectCommand(CommandWithExamples command)
         try
         {
             session.Options = ReadOptions(parsed);
-            if (_copies is not null && !report.IsQuiet
-                && connection.ReadProfile(parsed, Environment.GetEnvironmentVariable).Profile.TransferSettings.ToList() is [_, ..] unused)
+            if (_copies is not null && !report.IsQuiet)
             {
-                report.Warn($"ignoring {string.Join(", ", unused)} in the AWS profile; --concurrency sets the speed");
+                WarnOfUnusedSettings(
+                    connection.ReadProfile(parsed, Environment.GetEnvironmentVariable).Profile, report);
             }
 
             await action(session);

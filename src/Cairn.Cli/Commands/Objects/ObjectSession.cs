@@ -42,9 +42,7 @@ internal sealed class ObjectSession(
     /// <summary>The server of s3:// URLs.</summary>
     public S3ClientOptions Home => field ??= ReadHome();
 
-    public S3Client Client => _client ??= Home.AccessKey.Length > 0 || Home.IsAnonymous ? Connect(Home) : throw new UsageException(
-        $"found no credentials for {Home.Endpoint}; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use --profile. "
-        + "For a node that is running on this machine, you can also name its credentials file in CAIRN_CREDENTIALS_FILE");
+    public S3Client Client => _client ??= ConnectHome();
 
     /// <summary>Looks for the server again, which finds a local node that has started in the meantime.</summary>
     public S3ClientOptions ReadHome() => connection.Read(parsed, Environment.GetEnvironmentVariable);
@@ -126,6 +124,19 @@ internal sealed class ObjectSession(
     /// <summary>Each worker may hold two responses open, and parts and listings need further connections.</summary>
     private S3Client Connect(S3ClientOptions server) => new(server with { MaxConnections = 4 * (Options.Concurrency + 1) });
 
+    private S3Client ConnectHome()
+    {
+        if (Home.AccessKey.Length == 0 && !Home.IsAnonymous)
+        {
+            throw new UsageException(
+                $"found no credentials for {Home.Endpoint}; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, "
+                + "or use --profile. For a node that is running on this machine, you can also name its credentials "
+                + "file in CAIRN_CREDENTIALS_FILE");
+        }
+
+        return Connect(Home);
+    }
+
     private S3Client ConnectSecond(Uri server)
     {
         if (_far is null)
@@ -136,7 +147,8 @@ internal sealed class ObjectSession(
             {
                 AcceptsAnyCertificate = Home.AcceptsAnyCertificate,
                 StallTimeout = Home.StallTimeout,
-                TrustedAuthorities = connection.ReadSecondAuthorities(parsed, server, Environment.GetEnvironmentVariable),
+                TrustedAuthorities =
+                    connection.ReadSecondAuthorities(parsed, server, Environment.GetEnvironmentVariable),
             };
             _far = (options, Connect(options));
         }

@@ -35,13 +35,16 @@ internal static partial class OptionText
     public static string ExpandHome(string path) =>
         path.StartsWith("~/", StringComparison.Ordinal) ? Environment.GetEnvironmentVariable("HOME") + path[1..] : path;
 
-    /// <summary>Converts a date or a number of seconds since 1970 to an HTTP date. A date without a zone is in UTC.</summary>
+    /// <summary>
+    /// Converts a date or a number of seconds since 1970 to an HTTP date. A date without a zone is in UTC.
+    /// </summary>
     public static string ToHttpDate(string option, string value)
     {
         CultureInfo culture = CultureInfo.InvariantCulture;
         if (double.TryParse(value, NumberStyles.Float, culture, out double seconds))
         {
-            if (seconds >= DateTimeOffset.MinValue.ToUnixTimeSeconds() && seconds <= DateTimeOffset.MaxValue.ToUnixTimeSeconds())
+            if (seconds >= DateTimeOffset.MinValue.ToUnixTimeSeconds()
+                && seconds <= DateTimeOffset.MaxValue.ToUnixTimeSeconds())
             {
                 return DateTimeOffset.FromUnixTimeSeconds((long)Math.Floor(seconds)).ToString("R", culture);
             }

@@ -5,7 +5,9 @@ using Cairn.Client.S3;
 
 namespace Cairn.Cli.Commands.Objects;
 
-/// <summary>Finds the patterns that cannot match a file. A command that deletes refuses them, and others warn.</summary>
+/// <summary>
+/// Finds the patterns that cannot match a file. A command that deletes refuses them, and others warn.
+/// </summary>
 /// <remarks>
 /// Purpose: such an --exclude protects nothing, although it looks as if it did. A pattern that merely has no match
 /// today, such as *.tmp, is not reported.
@@ -17,7 +19,9 @@ internal static class PatternGuard
 
     private const string WriteRelative = "write the path as it continues below the source";
 
-    /// <summary>Checks the patterns against the folders that the command lists, and binds them to the local one.</summary>
+    /// <summary>
+    /// Checks the patterns against the folders that the command lists, and binds them to the local one.
+    /// </summary>
     public static async Task ApplyToTreesAsync(ObjectSession session, Operand[] sides, bool deletes)
     {
         string folder = Array.Find(sides, side => side.IsLocal)?.FullFolder ?? "";
@@ -99,10 +103,15 @@ internal static class PatternGuard
 
     private static string? FindImpossibleName(string pattern, string folder)
     {
-        string relative = NameFilter.MakeRelative(pattern, folder);
-        bool hasFolder = relative.IndexOf('/', StringComparison.Ordinal) > 0 && relative.Split('/')[0].AsSpan().IndexOf('[') < 0;
-        return FindImpossiblePath(pattern, folder)
-            ?? (hasFolder ? "it has a slash, but without --recursive only the last segment of a source is matched" : null);
+        if (FindImpossiblePath(pattern, folder) is { } problem)
+        {
+            return problem;
+        }
+
+        // A slash behind a bracket may be a member of a class.
+        string[] segments = NameFilter.MakeRelative(pattern, folder).Split('/');
+        bool hasFolder = segments is [{ Length: > 0 } first, _, ..] && !first.Contains('[', StringComparison.Ordinal);
+        return hasFolder ? "it has a slash, but without --recursive only the name of a source is matched" : null;
     }
 
     private static void Report(ObjectSession session, string pattern, string? problem, bool deletes)
@@ -131,10 +140,12 @@ internal static class PatternGuard
             return null;
         }
 
-        return $"it repeats {repeated}, which is already part of the source or the target; write '{pattern[repeated.Length..]}'";
+        return $"it repeats {repeated} from the source or the target; write '{pattern[repeated.Length..]}'";
     }
 
-    /// <summary>Finds an exclusion that names a folder. Unlike in rsync or Git, it does not cover the folder's contents.</summary>
+    /// <summary>
+    /// Finds an exclusion that names a folder. Unlike in rsync or Git, it does not cover the folder's contents.
+    /// </summary>
     private static async Task<string?> FindBareFolderAsync(
         ObjectSession session, Operand[] sides, string name, bool isIncluded)
     {
@@ -151,9 +162,9 @@ internal static class PatternGuard
 
     private static IEnumerable<string> ListPathEndings(Operand side)
     {
-        // A relative path differs from the end of the full path if it has segments such as "..", which no pattern has.
         string path = side.IsLocal ? side.FullFolder : $"/{side.Bucket}/{side.Prefix}";
-        return Enumerable.Range(1, path.Length - 1).Where(start => path[start - 1] == '/').Select(start => path[start..]);
+        return Enumerable.Range(1, path.Length - 1)
+            .Where(start => path[start - 1] == '/').Select(start => path[start..]);
     }
 
     /// <summary>Looks for a file, or for a folder if the name ends with a slash.</summary>

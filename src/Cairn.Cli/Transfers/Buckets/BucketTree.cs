@@ -67,7 +67,8 @@ internal sealed class BucketTree : ITree
         using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         try
         {
-            return await Location.Client.DescribeObjectAsync(Location.Bucket, Location.Prefix + name, limit.Token) is not null;
+            string key = Location.Prefix + name;
+            return await Location.Client.DescribeObjectAsync(Location.Bucket, key, limit.Token) is not null;
         }
         catch (S3Exception unreadable) when (unreadable.Status is HttpStatusCode.Forbidden or HttpStatusCode.BadRequest)
         {

@@ -37,7 +37,8 @@ internal sealed class FileContent : ContentReader
             : new(filled);
     }
 
-    public override ValueTask<Dictionary<string, string>> ReadHeadersAsync(string targetKey, CancellationToken cancellationToken)
+    public override ValueTask<Dictionary<string, string>> ReadHeadersAsync(
+        string targetKey, CancellationToken cancellationToken)
     {
         string type = ContentTypes.Guess(_opened.Name);
         if (type.EndsWith(ContentTypes.Utf8Suffix, StringComparison.Ordinal) && !StartsWithUtf8())
@@ -55,7 +56,8 @@ internal sealed class FileContent : ContentReader
         Span<byte> sample = stackalloc byte[SampleBytes];
         Span<char> text = stackalloc char[SampleBytes];
         int length = RandomAccess.Read(_file, sample, fileOffset: 0);
-        return Utf8.ToUtf16(sample[..length], text, out _, out _, replaceInvalidSequences: false, isFinalBlock: length == Size)
-            != OperationStatus.InvalidData;
+        OperationStatus status = Utf8.ToUtf16(
+            sample[..length], text, out _, out _, replaceInvalidSequences: false, isFinalBlock: length == Size);
+        return status != OperationStatus.InvalidData;
     }
 }

@@ -9,7 +9,9 @@ using Xunit;
 
 namespace Cairn.UnitTests.Cli.Transfers;
 
-/// <summary>How the object commands read the options of the AWS CLI, and which types they guess. No request is sent.</summary>
+/// <summary>
+/// How the object commands read the options of the AWS CLI, and which types they guess. No request is sent.
+/// </summary>
 public sealed class AwsOptionTests
 {
     [Theory]
@@ -20,7 +22,8 @@ public sealed class AwsOptionTests
     [InlineData("tags=a,b", "tags=a,b")]
     [InlineData("""json={"a":1,"b":2}""", """json={"a":1,"b":2}""")]
     public void Metadata_is_shorthand_or_JSON(string text, string expected) =>
-        Assert.Equal(expected, string.Join('|', MetadataText.Parse(text).Select(entry => $"{entry.Key}={entry.Value}")));
+        Assert.Equal(
+            expected, string.Join('|', MetadataText.Parse(text).Select(entry => $"{entry.Key}={entry.Value}")));
 
     [Theory]
     [InlineData("--metadata", "a")]
@@ -36,7 +39,10 @@ public sealed class AwsOptionTests
     [InlineData("--expires", "1e300")]
     [InlineData("--grants", "write=id=1")]
     public void A_malformed_value_is_refused(string option, string value) =>
-        Assert.Contains(option[2..6], Assert.Throws<UsageException>(() => ReadHeaders(option, value)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            option[2..6],
+            Assert.Throws<UsageException>(() => ReadHeaders(option, value)).Message,
+            StringComparison.Ordinal);
 
     [Theory]
     [InlineData("2034-02-03T04:05:06Z")]
@@ -73,7 +79,8 @@ public sealed class AwsOptionTests
     {
         string[] words = line.Split(' ');
 
-        string problem = Assert.Single(ArgumentProblems.Find(CairnCommandLine.BuildRoot([], words).Parse(words), words));
+        string problem =
+            Assert.Single(ArgumentProblems.Find(CairnCommandLine.BuildRoot([], words).Parse(words), words));
 
         Assert.StartsWith(expected, problem, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", problem, StringComparison.Ordinal);
@@ -102,7 +109,8 @@ public sealed class AwsOptionTests
         using FileContent content = new(path);
         folder.Delete(recursive: true);
 
-        Assert.Equal(expected, (await content.ReadHeadersAsync("a.txt", TestContext.Current.CancellationToken))["content-type"]);
+        Assert.Equal(
+            expected, (await content.ReadHeadersAsync("a.txt", TestContext.Current.CancellationToken))["content-type"]);
     }
 
     private static Dictionary<string, string> ReadHeaders(params string[] words)

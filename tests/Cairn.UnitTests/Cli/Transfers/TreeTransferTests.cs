@@ -170,7 +170,8 @@ public sealed class TreeTransferTests : IAsyncLifetime
         _server.Refuses = request => request == "HEAD new" && !_server.Objects.ContainsKey("new");
         _options = new() { IsMove = true, Overwrites = false };
 
-        await new TreeCopy(isUpload ? Folder : Bucket, isUpload ? Bucket : Folder, _options, _report).CopyAllAsync(Token);
+        await new TreeCopy(isUpload ? Folder : Bucket, isUpload ? Bucket : Folder, _options, _report)
+            .CopyAllAsync(Token);
 
         Assert.Equal((files, objects, 0), (Files, Objects, _report.Failures));
     }
