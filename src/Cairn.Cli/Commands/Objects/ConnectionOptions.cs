@@ -38,17 +38,11 @@ internal sealed class ConnectionOptions
         Arity = ArgumentArity.Zero,
     };
 
-    private readonly Option<uint?> _readTimeout = new("--cli-read-timeout")
-    {
-        Description = "How long a request may make no progress before it is sent again. 0 means no limit.",
-        HelpName = "seconds",
-    };
+    private readonly Option<uint?> _readTimeout = Seconds(
+        "--cli-read-timeout", "How long a request may make no progress before it is sent again. 0 means no limit.");
 
-    private readonly Option<uint?> _connectTimeout = new("--cli-connect-timeout")
-    {
-        Description = "Allow at least this long for connecting. 0 means no limit.",
-        HelpName = "seconds",
-    };
+    private readonly Option<uint?> _connectTimeout = Seconds(
+        "--cli-connect-timeout", "Allow at least this long for connecting. 0 means no limit.");
 
     public ConnectionOptions(Command command)
     {
@@ -100,6 +94,21 @@ internal sealed class ConnectionOptions
 
         return authorities;
     }
+
+    private static Option<uint?> Seconds(string name, string description) => new(name)
+    {
+        Description = description,
+        HelpName = "seconds",
+        CustomParser = result =>
+        {
+            if (!uint.TryParse(result.Tokens[0].Value, out uint seconds))
+            {
+                result.AddError($"{name}: expected a whole number of seconds");
+            }
+
+            return seconds;
+        },
+    };
 
     private static int ParseAttempts(string? text)
     {

@@ -60,17 +60,18 @@ internal static class PatternGuard
     public static string? FindImpossiblePath(string pattern, string folder)
     {
         string relative = NameFilter.MakeRelative(pattern, folder);
-        string[] segments = relative.Split('/');
         if (pattern.Length == 0)
         {
             return "it is empty";
         }
 
-        if (segments[^1].Length == 0)
+        if (pattern.EndsWith('/'))
         {
-            return "it ends with a slash; add * to match the contents of a folder";
+            return FindImpossiblePath(pattern + "*", folder)
+                ?? "it ends with a slash; add * to match a folder's contents";
         }
 
+        string[] segments = relative.Split('/');
         if (segments is [[not '*', .., ':'], "", ..])
         {
             return $"it is a URL; {WriteRelative}";
