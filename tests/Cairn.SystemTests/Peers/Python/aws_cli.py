@@ -155,7 +155,8 @@ class Comparison:
             state["output"] = re.sub(r" *(\d+) B(ytes?)?\b", r" \1 B", re.sub(r"(?m)^[-\d]{10} [:\d]{8}", "TIME", output))
         elif line.paths[-1] == "-":
             state["output"] = hash(output)
-        elif line.has("--dryrun") and not line.has("--exact-timestamps"):
+        elif line.has("--dryrun") and not line.has("--exact-timestamps", "--no-overwrite"):
+            # Deliberate: a dry run leaves out what --no-overwrite skips. With --exact-timestamps, it depends on the clock.
             state["output"] = sorted(re.findall(r"(?m)^\(dry ?run\) (\w+): (?!s3://.*/(?: to |$))", output))
         return state
 
