@@ -5,6 +5,7 @@ using Cairn.Backup.Runs;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
 
 namespace Cairn.Cli.Backup;
 
@@ -36,19 +37,26 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         options = options with { Time = options.Time ?? (run.IsCheckpoint ? run.Time : null) };
         Dictionary<string, string> settings = await CheckAsync(run, cancellationToken);
         bool exists = await target.ExistsAsync(cancellationToken);
+        if (exists && options.MayRemove)
+        {
+            await RefuseEmptySourceAsync(run, cancellationToken);
+        }
+
         bool setsUp = !exists || options.WithSettings;
         Dictionary<string, string> present = exists ? await target.ReadSettingsAsync(cancellationToken) : [];
 
         // Versioning that a run first saw may have been enabled at any time since the run before.
-        bool needsVersioning = options.WithVersions && (settings.ContainsKey(RestoredSettings.Versioning)
-            || run.Settings.FirstOrDefault(saved => saved.From > options.Time)?.Documents.ContainsKey(RestoredSettings.Versioning) == true);
+        bool needsVersioning = options.WithVersions && (settings.ContainsKey(BucketSettingTable.Versioning)
+            || run.Settings.FirstOrDefault(saved => saved.From > options.Time)?.Documents
+                .ContainsKey(BucketSettingTable.Versioning) == true);
         if (needsVersioning && !setsUp && !RestoredSettings.HasVersioning(present))
         {
             throw new BackupException($"{target.Name} is not versioned. Enable versioning, add --settings, or omit --versions.");
         }
 
-        _hasLocks = present.ContainsKey(RestoredSettings.ObjectLock) || (setsUp && settings.ContainsKey(RestoredSettings.ObjectLock));
-        if (!_hasLocks && settings.ContainsKey(RestoredSettings.ObjectLock))
+        _hasLocks = present.ContainsKey(BucketSettingTable.ObjectLock)
+            || (setsUp && settings.ContainsKey(BucketSettingTable.ObjectLock));
+        if (!_hasLocks && settings.ContainsKey(BucketSettingTable.ObjectLock))
         {
             progress.Tell($"{target.Name} has no object lock, so retention and legal holds are skipped. "
                 + "Add --settings to enable object lock.");
@@ -65,12 +73,10 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             await DoAsync($"create   bucket {target.Name}", () => target.CreateAsync(cancellationToken));
         }
 
-        Dictionary<string, string> first = RestoredSettings.ForObjects(settings, needsVersioning);
-        await SetAsync(setsUp ? RestoredSettings.BeforeObjects : [], first, cancellationToken);
-        if (progress.FailureCount > 0)
+        RestoredSettings restored = new(settings, present, target, target.Name == archive.Bucket, progress, DoAsync);
+        if (setsUp)
         {
-            throw new BackupException("No objects were restored because a bucket setting could not be applied. Fix the cause, or "
-                + "run the same command without --settings: the bucket now exists, so its settings will be left unchanged.");
+            await restored.PrepareAsync(needsVersioning, cancellationToken);
         }
 
         IAsyncEnumerable<KeyPair> pairs = KeyPair.JoinAsync(
@@ -81,14 +87,9 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             cancellationToken);
         await Parallel.ForEachAsync(pairs, BackupWorkers.InParallel(cancellationToken), RestoreAsync);
 
-        await SetAsync(setsUp ? [.. settings.Keys.Where(name => settings[name] != first[name])] : [], settings, cancellationToken);
-        if (setsUp && target.Name == archive.Bucket)
+        if (setsUp)
         {
-            await SetAsync(RestoredSettings.AfterObjects, settings, cancellationToken);
-        }
-        else if (setsUp && RestoredSettings.AfterObjects.Where(settings.ContainsKey).ToArray() is [_, ..] left)
-        {
-            progress.Tell($"These settings are not restored to a bucket with a different name: {string.Join(", ", left)}.");
+            await restored.FinishAsync(cancellationToken);
         }
     }
 
@@ -119,18 +120,22 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         return problem is null ? settings : throw new BackupException($"The backup of this bucket {problem}");
     }
 
-    private async Task SetAsync(string[] names, Dictionary<string, string> settings, CancellationToken cancellationToken)
+    private async Task RefuseEmptySourceAsync(BackupRun run, CancellationToken cancellationToken)
     {
-        foreach (string name in names.Where(settings.ContainsKey))
+        bool hasObjects = await new Catalogue(archive, run.Layers).ReadAsync(options.Prefix, cancellationToken).AnyAsync(
+            history => history.Versions.LastOrDefault(version => version.IsThereAt(options.Time)) is { IsDeleteMarker: false },
+            cancellationToken);
+        if (hasObjects)
         {
-            try
-            {
-                await DoAsync($"set      {name}", () => target.PutSettingAsync(name, settings[name], cancellationToken));
-            }
-            catch (RefusedException refused)
-            {
-                progress.Fail($"setting {name}", refused.Message);
-            }
+            return;
+        }
+
+        IAsyncEnumerable<S3ListedVersion> listing = target.ListAsync(options.NewPrefix, isFewWanted: true, cancellationToken);
+        bool removesAny = await KeyPair.JoinAsync(AsyncEnumerable.Empty<KeyHistory>(), listing, cancellationToken)
+            .AnyAsync(pair => pair.Listed is [.., { IsDeleteMarker: false }], cancellationToken);
+        if (options.Guard.FindRefusal(sourceCount: 0, removesAny ? 1 : 0) is { } refusal)
+        {
+            throw new BackupException($"The backup has no objects at {BackupTime.Format(options.Time ?? run.Time)}: {refusal}.");
         }
     }
 
@@ -238,6 +243,12 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
     {
         string key = pair.Key;
         IAsyncEnumerable<byte[]> blocks = BackupCheck.ReadAsync(archive, version, progress, cancellationToken);
+        if (!options.IsApplied)
+        {
+            // A dry run reads the content too, so that it names the same damaged objects as the real run.
+            await DemandContentAsync(version, cancellationToken);
+        }
+
         string act = pair.Listed is [.., { IsDeleteMarker: false }] && !options.WithVersions ? "replace" : "restore";
         await DoAsync(
             $"{act}  {key} ({(version.IsDeleteMarker ? "delete marker" : ByteSize.Format(version.Size))} "
@@ -246,7 +257,6 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
                 ? target.DeleteAsync(key, cancellationToken)
                 : target.PutAsync(key, HeadersOf(version), version.Size, blocks, cancellationToken));
         progress.AddVersion();
-        progress.AddBytes(options.IsApplied ? 0 : version.Size);
     }
 
     /// <summary>Leaves out the locks that a store would refuse: all in a bucket without locks, and a retention that has ended.</summary>

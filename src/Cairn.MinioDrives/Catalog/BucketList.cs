@@ -17,7 +17,7 @@ internal sealed partial class BucketList
         int Count(DriveSet set, Func<Drive, HashSet<string>, bool> condition) =>
             set.Drives.Count(drive => tops[drive] is { } names && condition(drive, names));
 
-        if (deployment.Sets.Any(set => set.IsListable && Count(set, (drive, _) => !drive.IsHealing) < set.Half))
+        if (deployment.Sets.Any(set => set.IsListable && !set.CanList([.. set.Drives.Where(drive => tops[drive] is not null)])))
         {
             Unreadable.Add(new UnreadableItem("the list of buckets", "Too few drives can be listed. Check their permissions."));
         }
@@ -53,7 +53,7 @@ internal sealed partial class BucketList
     {
         try
         {
-            return [.. from top in DriveFiles.List(drive.Root) where top.IsFolder && BucketName().IsMatch(top.Name) select top.Name];
+            return [.. from top in drive.Files.List(drive.Root) where top.IsFolder && BucketName().IsMatch(top.Name) select top.Name];
         }
         catch (Exception error) when (Decoding.IsReadFailure(error))
         {
@@ -65,12 +65,15 @@ internal sealed partial class BucketList
     private SourceBucket Read(string name)
     {
         Dictionary<string, byte[]> settings = [];
+        SourceBucket bucket = new(name, DateTimeOffset.UnixEpoch, settings);
+        bool isConverted = false;
         try
         {
-            // A bucket that was created with mkdir has no such file.
+            // A bucket that was created with mkdir, or by a release before May 2020, has no such file.
             if (_deployment.FindDocument($"buckets/{name}/.metadata.bin") is { } file)
             {
-                return BucketMetadata.Parse(name, file);
+                bucket = BucketMetadata.Parse(name, file);
+                isConverted = bucket.Created != DateTimeOffset.MinValue;
             }
         }
         catch (Exception error) when (Decoding.IsReadFailure(error))
@@ -78,10 +81,10 @@ internal sealed partial class BucketList
             settings["versioning"] = BucketMetadata.VersioningEnabled.ToArray();
             Unreadable.Add(new UnreadableItem(
                 $"settings of bucket {name}", $"{error.Message} The bucket gets no settings except versioning, which keeps all versions."));
-            return new SourceBucket(name, DateTimeOffset.UnixEpoch, settings) { IsPolicyUnknown = true };
+            return bucket with { IsPolicyUnknown = true };
         }
 
-        return new SourceBucket(name, DateTimeOffset.UnixEpoch, settings);
+        return LegacySettings.Apply(bucket, isConverted, _deployment, Unreadable);
     }
 
     /// <summary>The names that MinIO serves, which are more than it lets clients create.</summary>
