@@ -25,6 +25,9 @@ public sealed record S3ClientOptions
     /// </remarks>
     public int MaxAttempts { get; init; } = 1;
 
+    /// <summary>Whether S3Client sends its requests without a signature. The keys are then not used.</summary>
+    public bool IsAnonymous { get; init; }
+
     /// <summary>
     /// The shortest wait before the second attempt. It doubles for each further one, up to 30 seconds.
     /// </summary>

@@ -33,15 +33,16 @@ internal sealed class ObjectSession(
 
     public TransferOptions Options { get; set; } = new();
 
+    /// <summary>Whether the user accepts patterns that cannot match.</summary>
+    public bool AllowsUnmatchedPatterns { get; init; }
+
     /// <summary>The exit code for the case that nothing fails.</summary>
     public int ExitCode { get; set; }
 
     /// <summary>The server of s3:// URLs.</summary>
     public S3ClientOptions Home => field ??= ReadHome();
 
-    public S3Client Client => _client ??= Home.AccessKey.Length > 0 ? Connect(Home) : throw new UsageException(
-        $"found no credentials for {Home.Endpoint}; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use --profile. "
-        + "For a node that is running on this machine, you can also name its credentials file in CAIRN_CREDENTIALS_FILE");
+    public S3Client Client => _client ??= ConnectHome();
 
     /// <summary>Looks for the server again, which finds a local node that has started in the meantime.</summary>
     public S3ClientOptions ReadHome() => connection.Read(parsed, Environment.GetEnvironmentVariable);
@@ -52,7 +53,10 @@ internal sealed class ObjectSession(
         output.WriteLine(report.IsJson ? toJson().ToJsonString() : string.Join('\n', lines.Select(SafeText.Of)));
 
     public S3Location Locate(Operand folder) =>
-        new(folder.Server is null ? Client : ConnectSecond(folder.Server), folder.Bucket!, folder.Prefix);
+        new(folder.Server is null ? Client : ConnectSecond(folder.Server), folder.Bucket!, folder.Prefix)
+        {
+            PageSize = Options.PageSize,
+        };
 
     public ITree OpenTree(Operand folder, bool isTarget = false) => folder.IsLocal
         ? new FolderTree(folder.Path, Options, report) { IsTarget = isTarget }
@@ -120,13 +124,32 @@ internal sealed class ObjectSession(
     /// <summary>Each worker may hold two responses open, and parts and listings need further connections.</summary>
     private S3Client Connect(S3ClientOptions server) => new(server with { MaxConnections = 4 * (Options.Concurrency + 1) });
 
+    private S3Client ConnectHome()
+    {
+        if (Home.AccessKey.Length == 0 && !Home.IsAnonymous)
+        {
+            throw new UsageException(
+                $"found no credentials for {Home.Endpoint}; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, "
+                + "or use --profile. For a node that is running on this machine, you can also name its credentials "
+                + "file in CAIRN_CREDENTIALS_FILE");
+        }
+
+        return Connect(Home);
+    }
+
     private S3Client ConnectSecond(Uri server)
     {
         if (_far is null)
         {
             S3ClientOptions options = second?.Read(parsed, server, Home.Region) ?? throw new UsageException(
                 $"set {TargetOptions.KeyVariable} and {TargetOptions.SecretVariable} to credentials for {server}");
-            options = options with { AcceptsAnyCertificate = Home.AcceptsAnyCertificate };
+            options = options with
+            {
+                AcceptsAnyCertificate = Home.AcceptsAnyCertificate,
+                StallTimeout = Home.StallTimeout,
+                TrustedAuthorities =
+                    connection.ReadSecondAuthorities(parsed, server, Environment.GetEnvironmentVariable),
+            };
             _far = (options, Connect(options));
         }
 
