@@ -49,7 +49,7 @@ public sealed class MinioDriveSource : IMigrationSource
 
     public async Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken)
     {
-        IdentityReader reader = new(_deployment, _masterKey, _secrets);
+        IdentityReader reader = new(_deployment, _masterKey, _secrets.RootUser, _secrets.RootPassword);
         Dictionary<string, byte[]> identities = await reader.ReadAsync(cancellationToken);
         return new SourceCatalog(_buckets.Buckets)
         {

@@ -8,9 +8,6 @@ namespace Cairn.Backup.Files;
 /// <remarks>Failure: whatever the server causes is a <see cref="BackupException"/>, so nobody blames the store that is saved.</remarks>
 public sealed class S3Files(S3Client client, Uri url, Action<string> warn) : IBackupFiles
 {
-    /// <summary>Without this limit, a server that hangs would stop a run forever.</summary>
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(10);
-
     private readonly string[] _path = (Uri.UnescapeDataString(url.AbsolutePath).Trim('/') + "/").Split('/', 2);
     private bool _isProbed;
     private bool _isConditionRefused;
@@ -125,11 +122,9 @@ public sealed class S3Files(S3Client client, Uri url, Action<string> warn) : IBa
 
     private async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(RequestTimeout);
         try
         {
-            return await request(limit.Token);
+            return await request(cancellationToken);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {

@@ -3,7 +3,6 @@ using Cairn.Client.Admin;
 namespace Cairn.Cli.Remote;
 
 /// <summary>Reads the change log of a bucket through the admin API, as one named follower.</summary>
-/// <remarks>Failure: no request waits longer than <see cref="RemoteCall.Timeout"/>.</remarks>
 internal sealed class ChangeFeed(AdminClient admin, string bucket, string follower)
 {
     /// <summary>Whether the log may lack changes that came after a position. If so, the caller has to list the bucket.</summary>
@@ -16,22 +15,22 @@ internal sealed class ChangeFeed(AdminClient admin, string bucket, string follow
 
     /// <summary>Registers the follower. One that the store knows already keeps its position.</summary>
     public Task<FollowerReport> FollowAsync(CancellationToken cancellationToken) =>
-        admin.FollowAsync(follower, bucket, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
+        admin.FollowAsync(follower, bucket, cancellationToken);
 
     /// <summary>Looks the follower up without registering it. Returns null if the store does not know it.</summary>
     public async Task<FollowerReport?> FindFollowerAsync(CancellationToken cancellationToken) =>
-        (await admin.ListFollowersAsync(cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken))
+        (await admin.ListFollowersAsync(cancellationToken))
             .FirstOrDefault(known => known.Name == follower);
 
     /// <summary>Reads the page of changes that comes after a position.</summary>
     public Task<ChangesReport> ReadAsync(long position, CancellationToken cancellationToken) =>
-        admin.GetChangesAsync(follower, bucket, position, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
+        admin.GetChangesAsync(follower, bucket, position, cancellationToken);
 
     /// <summary>Allows the store to drop the changes up to a position.</summary>
     public Task ConfirmAsync(long position, CancellationToken cancellationToken) =>
-        admin.ConfirmChangesAsync(follower, position, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
+        admin.ConfirmChangesAsync(follower, position, cancellationToken);
 
     /// <summary>Removes the follower, so that the store keeps no more changes for it.</summary>
     public Task EndAsync(CancellationToken cancellationToken) =>
-        admin.EndFollowingAsync(follower, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
+        admin.EndFollowingAsync(follower, cancellationToken);
 }

@@ -28,8 +28,7 @@ internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
         do
         {
             S3ListQuery query = new() { Prefix = Prefix, ContinuationToken = next, MaxKeys = PageSize };
-            (IReadOnlyList<S3ListedObject> objects, _, next) =
-                await Client.ListObjectsAsync(Bucket, query, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
+            (IReadOnlyList<S3ListedObject> objects, _, next) = await Client.ListObjectsAsync(Bucket, query, cancellationToken);
             foreach (S3ListedObject listed in objects)
             {
                 yield return listed with { Key = listed.Key[Prefix.Length..] };
@@ -38,17 +37,28 @@ internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
         while (!string.IsNullOrEmpty(next));
     }
 
-    /// <summary>Whether another endpoint is the same store, judged by whether it lists the same first object with the same date.</summary>
+    /// <summary>Whether another endpoint is the same store, judged by the dates of the first object and of the bucket.</summary>
     public async Task<bool> IsAlsoAtAsync(S3Client other, CancellationToken cancellationToken)
     {
+        bool hasSameObject = false;
         try
         {
-            return await ListAsync(cancellationToken).FirstOrDefaultAsync(cancellationToken) is { } first
+            hasSameObject = await ListAsync(cancellationToken).FirstOrDefaultAsync(cancellationToken) is { } first
                 && first == await (this with { Client = other }).ListAsync(cancellationToken).FirstOrDefaultAsync(cancellationToken);
+
+            // A migrated object keeps its date, but its bucket does not. An access key may be unable to see the bucket's date.
+            return hasSameObject && (await FindCreationAsync(Client), await FindCreationAsync(other)) switch
+            {
+                ({ } here, { } there) => here == there,
+                _ => true,
+            };
         }
         catch (S3Exception denied) when (denied.Code == "AccessDenied")
         {
-            return false;
+            return hasSameObject;
         }
+
+        async Task<DateTimeOffset?> FindCreationAsync(S3Client client) =>
+            (await client.ListBucketsAsync(cancellationToken)).FirstOrDefault(listed => listed.Name == Bucket)?.CreatedAt;
     }
 }

@@ -171,7 +171,8 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     {
         // A download gets the time of its object. For two objects of one part each, the ETags are better evidence than the times.
         return target is FolderTree
-            ? copy.ModifiedAt == original.ModifiedAt && copy.ChangedAt - original.ModifiedAt > SameTimeMargin
+            ? copy.ModifiedAt.ToUnixTimeSeconds() == original.ModifiedAt.ToUnixTimeSeconds()
+                && copy.ChangedAt - original.ModifiedAt > SameTimeMargin
             : copy.ModifiedAt - original.ChangedAt > ClockMargin
                 && (ETagDigest.CountParts(original.ETag), ETagDigest.CountParts(copy.ETag)) is not (1, 1);
     }

@@ -13,12 +13,13 @@ namespace Cairn.MinioDrives.Catalog;
 /// </remarks>
 /// <param name="deployment">The drives.</param>
 /// <param name="masterKey">The key with which MinIO encrypts these files if it has a KMS.</param>
-/// <param name="secrets">The root credentials, with which older releases of MinIO, or RustFS, encrypt them.</param>
-internal sealed class IdentityReader(Deployment deployment, KmsKey? masterKey, MinioSecrets secrets)
+/// <param name="rootUser">The name of MinIO's root user.</param>
+/// <param name="rootPassword">Older releases of MinIO, and RustFS, encrypt identities with the root credentials.</param>
+internal sealed class IdentityReader(Deployment deployment, KmsKey? masterKey, string? rootUser, string? rootPassword)
 {
     private const string Folder = "config/iam/";
 
-    private readonly IdentityExport _export = new(secrets.RootPassword);
+    private readonly IdentityExport _export = new(rootPassword);
     private bool _mayLackDenials;
 
     public List<UnreadableItem> Unreadable { get; } = [];
@@ -131,7 +132,7 @@ internal sealed class IdentityReader(Deployment deployment, KmsKey? masterKey, M
     /// <summary>These keys need no attached policy, so they would have full access in Cairn.</summary>
     private void DisableRootKeys(string setting)
     {
-        foreach (string accessKey in _export.DisableKeysOf(secrets.RootUser))
+        foreach (string accessKey in _export.DisableKeysOf(rootUser))
         {
             Notes.Add($"Root's access key {accessKey} is copied as disabled, because \"{setting}\" restricted it.");
         }
@@ -146,9 +147,9 @@ internal sealed class IdentityReader(Deployment deployment, KmsKey? masterKey, M
         }
 
         // Each password costs a run of Argon2, so they are not tried on a file with the header of the KMS.
-        if (secrets.RootPassword is [_, ..] password && file is not [1, _, _, 0, 0, (byte)'{', ..])
+        if (rootPassword is [_, ..] password && file is not [1, _, _, 0, 0, (byte)'{', ..])
         {
-            plain ??= await SealedBody.OpenAsync(file, $"{secrets.RootUser}:{password}", cancellationToken);
+            plain ??= await SealedBody.OpenAsync(file, $"{rootUser}:{password}", cancellationToken);
             plain ??= await SealedBody.OpenAsync(file, password, cancellationToken);
         }
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Runtime.CompilerServices;
 using Cairn.Backup;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
@@ -12,7 +11,6 @@ using Cairn.Primitives.Memory;
 namespace Cairn.Cli.Backup.Buckets;
 
 /// <summary>A bucket that backup and restore reach through the S3 and admin APIs.</summary>
-/// <remarks>Failure: no request waits longer than <see cref="RemoteCall.Timeout"/>.</remarks>
 internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bucket, Action<string> tell) : IBucket
 {
     /// <summary>This is above the minimum part size of S3, so that a block can be restored as a part.</summary>
@@ -38,13 +36,13 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     public bool Verifies { get; init; } = true;
 
     public Task<bool> ExistsAsync(CancellationToken cancellationToken) =>
-        client.HasBucketAsync(bucket, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
+        client.HasBucketAsync(bucket, cancellationToken);
 
     public Task CreateAsync(CancellationToken cancellationToken) =>
-        client.CreateBucketAsync(bucket, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
+        client.CreateBucketAsync(bucket, cancellationToken);
 
     public async Task<DateTimeOffset> ReadCreationAsync(CancellationToken cancellationToken) =>
-        (await client.ListBucketsAsync(cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken))
+        (await client.ListBucketsAsync(cancellationToken))
             .FirstOrDefault(listed => listed.Name == bucket)?.CreatedAt
         ?? throw new BackupException("The bucket does not exist, or this access key cannot see it.");
 
@@ -55,8 +53,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         {
             try
             {
-                Task<string?> read = _settings.FindAsync(kind.Name, cancellationToken);
-                if (await read.WaitAsync(RemoteCall.Timeout, cancellationToken) is { } document)
+                if (await _settings.FindAsync(kind.Name, cancellationToken) is { } document)
                 {
                     documents[kind.Name] = document;
                 }
@@ -79,24 +76,11 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         return documents;
     }
 
-    public async Task PutSettingAsync(string name, string? document, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        await _settings.PutAsync(name, document, limit.Token);
-    }
+    public Task PutSettingAsync(string name, string? document, CancellationToken cancellationToken) =>
+        _settings.PutAsync(name, document, cancellationToken);
 
-    public async IAsyncEnumerable<S3ListedVersion> ListAsync(
-        string prefix, bool isFewWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        await foreach (S3ListedVersion version in client.ListVersionsAsync(bucket, prefix, isFewWanted ? 8 : 1000, limit.Token))
-        {
-            // The timeout is suspended while the caller works, because one version can take hours.
-            limit.CancelAfter(Timeout.InfiniteTimeSpan);
-            yield return version;
-            limit.CancelAfter(RemoteCall.Timeout);
-        }
-    }
+    public IAsyncEnumerable<S3ListedVersion> ListAsync(string prefix, bool isFewWanted, CancellationToken cancellationToken) =>
+        client.ListVersionsAsync(bucket, prefix, isFewWanted ? 8 : 1000, cancellationToken);
 
     public async Task<Dictionary<string, string>?> ReadAsync(
         S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task>? takeBlock, CancellationToken cancellationToken)
@@ -139,11 +123,8 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         CancellationToken cancellationToken) =>
         AwaitWriteAsync(new RestoreUpload(_transfer, key, size, blocks).RunAsync(headers, cancellationToken));
 
-    public async Task DeleteAsync(string key, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        await AwaitWriteAsync(client.DeleteObjectAsync(bucket, key, limit.Token));
-    }
+    public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
+        AwaitWriteAsync(client.DeleteObjectAsync(bucket, key, cancellationToken));
 
     public async Task<long?> TryFollowAsync(string follower, CancellationToken cancellationToken)
     {

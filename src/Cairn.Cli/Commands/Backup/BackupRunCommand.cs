@@ -115,7 +115,7 @@ internal sealed class BackupRunCommand
         string[] named = parsed.GetValue(_buckets) ?? [];
         string[] buckets = named.Length > 0
             ? named
-            : [.. (await client.ListBucketsAsync(cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken)).Select(b => b.Name)];
+            : [.. (await client.ListBucketsAsync(cancellationToken)).Select(b => b.Name)];
         if (backup.Side is { } side && buckets.Contains(side.Bucket)
             && (backup.Place.StartsWith(store.Endpoint.Authority + "/", StringComparison.Ordinal)
                 || await side.IsAlsoAtAsync(client, cancellationToken)))

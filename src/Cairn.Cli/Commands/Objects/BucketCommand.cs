@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Cairn.Cli.Remote;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Commands.Objects;
@@ -20,7 +19,7 @@ internal static class BucketCommand
             {
                 if (!session.Options.IsDryRun)
                 {
-                    await session.Client.CreateBucketAsync(bucket, session.Token).WaitAsync(RemoteCall.Timeout);
+                    await session.Client.CreateBucketAsync(bucket, session.Token);
                 }
 
                 session.Report.Add("create-bucket", Operand.Scheme + bucket, size: null);
@@ -48,7 +47,7 @@ internal static class BucketCommand
 
             if (!session.Options.IsDryRun)
             {
-                await session.Client.DeleteBucketAsync(bucket, session.Token).WaitAsync(RemoteCall.Timeout);
+                await session.Client.DeleteBucketAsync(bucket, session.Token);
             }
 
             session.Report.Add("delete-bucket", Operand.Scheme + bucket, size: null);

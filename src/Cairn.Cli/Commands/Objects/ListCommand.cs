@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Cairn.Cli.Output;
-using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers;
 using Cairn.Client.S3;
 
@@ -84,7 +83,7 @@ internal static class ListCommand
         command.AddFlag("--human-readable", "Show sizes in KiB, MiB and GiB instead of bytes.", "-H");
 
     private static Task<IReadOnlyList<S3Bucket>> ReadBucketsAsync(ObjectSession session) =>
-        session.Client.ListBucketsAsync(session.Token).WaitAsync(RemoteCall.Timeout);
+        session.Client.ListBucketsAsync(session.Token);
 
     private static async Task ListBucketsAsync(ObjectSession session, string prefix)
     {
@@ -106,7 +105,7 @@ internal static class ListCommand
         (long Prefixes, long Objects, long Bytes) total = default;
         do
         {
-            S3ObjectPage page = await session.Client.ListObjectsAsync(operand.Bucket!, query, session.Token).WaitAsync(RemoteCall.Timeout);
+            S3ObjectPage page = await session.Client.ListObjectsAsync(operand.Bucket!, query, session.Token);
             foreach (string prefix in page.CommonPrefixes)
             {
                 session.Print($"{"PRE",30} {prefix[hidden..]}", () => new() { ["type"] = "prefix", ["key"] = prefix });

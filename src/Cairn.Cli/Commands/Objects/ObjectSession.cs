@@ -69,8 +69,7 @@ internal sealed class ObjectSession(
         {
             S3Location location = Locate(side);
             _probed = side.Server is null ? Home : _far!.Value.Options;
-            await location.Client.ListObjectsAsync(location.Bucket, new S3ListQuery { Prefix = location.Prefix, MaxKeys = 1 }, token)
-                .WaitAsync(RemoteCall.Timeout, token);
+            await location.Client.ListObjectsAsync(location.Bucket, new S3ListQuery { Prefix = location.Prefix, MaxKeys = 1 }, token);
             _probed = null;
         }
     }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Net;
-using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers;
 using Cairn.Client.S3;
 
@@ -83,7 +82,7 @@ internal static class RemoveCommand
 
         if (!session.Options.IsDryRun)
         {
-            await session.Client.DeleteObjectAsync(operand.Bucket!, operand.Path, session.Token).WaitAsync(RemoteCall.Timeout);
+            await session.Client.DeleteObjectAsync(operand.Bucket!, operand.Path, session.Token);
         }
 
         session.Report.Add(TreeDeletion.Action, operand.ToString(), size);

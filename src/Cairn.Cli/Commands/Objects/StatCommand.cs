@@ -22,7 +22,7 @@ internal static class StatCommand
             try
             {
                 using S3Object found =
-                    await session.Client.StatObjectAsync(operand.Bucket!, operand.Path, session.Token).WaitAsync(RemoteCall.Timeout);
+                    await session.Client.StatObjectAsync(operand.Bucket!, operand.Path, session.Token);
                 Print(session, operand.Path, found);
             }
             catch (S3Exception missing) when (missing.Status == HttpStatusCode.NotFound)

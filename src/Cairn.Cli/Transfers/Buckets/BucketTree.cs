@@ -54,21 +54,22 @@ internal sealed class BucketTree : ITree
 
     public async Task<TreeEntry> StatAsync(string name, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        return await Location.Client.DescribeObjectAsync(Location.Bucket, Location.Prefix + name, limit.Token) is { } found
-            ? new TreeEntry(name, found.Length, found.ModifiedAt ?? DateTimeOffset.UtcNow, found.ETag.Trim('"'))
-            : throw new FileNotFoundException(name.Contains('*', StringComparison.Ordinal)
-                ? "there is no such object; to select objects by a pattern, use --recursive with --include"
-                : "there is no such object; check the name with cairn ls");
+        if (await Location.Client.DescribeObjectAsync(Location.Bucket, Location.Prefix + name, cancellationToken) is { } found)
+        {
+            return new TreeEntry(name, found.Length, found.ModifiedAt ?? DateTimeOffset.UtcNow, found.ETag.Trim('"'));
+        }
+
+        throw new FileNotFoundException(name.Contains('*', StringComparison.Ordinal)
+            ? "there is no such object; to select objects by a pattern, use --recursive with --include"
+            : "there is no such object; check the name with cairn ls");
     }
 
     public async Task<bool> ContainsAsync(string name, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         try
         {
             string key = Location.Prefix + name;
-            return await Location.Client.DescribeObjectAsync(Location.Bucket, key, limit.Token) is not null;
+            return await Location.Client.DescribeObjectAsync(Location.Bucket, key, cancellationToken) is not null;
         }
         catch (S3Exception unreadable) when (unreadable.Status is HttpStatusCode.Forbidden or HttpStatusCode.BadRequest)
         {
@@ -148,12 +149,11 @@ internal sealed class BucketTree : ITree
             headers["x-amz-tagging-directive"] = "REPLACE";
         }
 
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         await Location.Client.CopyObjectAsync(
             (source.Location.Bucket, source.Location.Prefix + entry.Name),
             (Location.Bucket, Location.Prefix + name),
             headers,
-            limit.Token);
+            cancellationToken);
         _report.Advance(entry.Size);
         return true;
     }
@@ -166,27 +166,26 @@ internal sealed class BucketTree : ITree
             throw new IOException("the object was replaced in the meantime, so it was kept; run the command again");
         }
 
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         try
         {
-            await Location.Client.DeleteIfMatchAsync(Location.Bucket, Location.Prefix + entry.Name, $"\"{entry.ETag}\"", limit.Token);
+            await Location.Client.DeleteIfMatchAsync(
+                Location.Bucket, Location.Prefix + entry.Name, $"\"{entry.ETag}\"", cancellationToken);
         }
         catch (S3Exception unsupported) when (unsupported.Status == HttpStatusCode.NotImplemented)
         {
-            await Location.Client.DeleteObjectAsync(Location.Bucket, Location.Prefix + entry.Name, limit.Token);
+            await Location.Client.DeleteObjectAsync(Location.Bucket, Location.Prefix + entry.Name, cancellationToken);
         }
     }
 
     public async Task DeleteAsync(IReadOnlyList<TreeEntry> entries, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         string[] batch = [.. entries.Select(entry => Location.Prefix + entry.Name).Where(IsSafeInXml)];
-        ILookup<string, string>? refusals = await TryDeleteBatchAsync(batch, limit.Token);
+        ILookup<string, string>? refusals = await TryDeleteBatchAsync(batch, cancellationToken);
         foreach (TreeEntry entry in entries)
         {
             string key = Location.Prefix + entry.Name;
             bool wasInBatch = refusals is not null && IsSafeInXml(key);
-            string? code = wasInBatch ? refusals![key].FirstOrDefault() : await TryDeleteAsync(key, limit.Token);
+            string? code = wasInBatch ? refusals![key].FirstOrDefault() : await TryDeleteAsync(key, cancellationToken);
             if (code is not null)
             {
                 _report.Fail(Describe(entry.Name), $"the server refused to delete the object ({code})");
