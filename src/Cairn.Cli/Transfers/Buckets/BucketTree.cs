@@ -180,12 +180,13 @@ internal sealed class BucketTree : ITree
     public async Task DeleteAsync(IReadOnlyList<TreeEntry> entries, CancellationToken cancellationToken)
     {
         string[] batch = [.. entries.Select(entry => Location.Prefix + entry.Name).Where(IsSafeInXml)];
-        ILookup<string, string>? refusals = await TryDeleteBatchAsync(batch, cancellationToken);
+        ILookup<string, string> refusals =
+            (batch.Length == 0 ? [] : await Location.Client.DeleteObjectsAsync(Location.Bucket, batch, cancellationToken))
+            .ToLookup(refusal => refusal.Key, refusal => refusal.Value);
         foreach (TreeEntry entry in entries)
         {
             string key = Location.Prefix + entry.Name;
-            bool wasInBatch = refusals is not null && IsSafeInXml(key);
-            string? code = wasInBatch ? refusals![key].FirstOrDefault() : await TryDeleteAsync(key, cancellationToken);
+            string? code = IsSafeInXml(key) ? refusals[key].FirstOrDefault() : await TryDeleteAsync(key, cancellationToken);
             if (code is not null)
             {
                 _report.Fail(Describe(entry.Name), $"the server refused to delete the object ({code})");
@@ -216,26 +217,6 @@ internal sealed class BucketTree : ITree
     /// <summary>XML parsers reject or rewrite control characters, and some trim spaces. A batch could then delete another key.</summary>
     private static bool IsSafeInXml(string key) =>
         key.AsSpan().Trim().Length == key.Length && !key.Any(unit => char.IsControl(unit) || unit >= '\ufffe');
-
-    /// <returns>The error codes by key, or null if the keys have to be deleted one by one.</returns>
-    private async Task<ILookup<string, string>?> TryDeleteBatchAsync(string[] keys, CancellationToken cancellationToken)
-    {
-        if (keys.Length == 0)
-        {
-            return null;
-        }
-
-        try
-        {
-            return (await Location.Client.DeleteObjectsAsync(Location.Bucket, keys, cancellationToken))
-                .ToLookup(refusal => refusal.Key, refusal => refusal.Value);
-        }
-        catch (S3Exception unsupported) when (unsupported.Code == "NotImplemented")
-        {
-            // Google Cloud Storage has no DeleteObjects.
-            return null;
-        }
-    }
 
     /// <returns>The server's error code, or null on success.</returns>
     private async Task<string?> TryDeleteAsync(string key, CancellationToken cancellationToken)
