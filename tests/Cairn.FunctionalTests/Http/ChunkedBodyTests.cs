@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
-using Cairn.Primitives.Checksums;
 using Cairn.Primitives.SigV4;
 using Xunit;
 

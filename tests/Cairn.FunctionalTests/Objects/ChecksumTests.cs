@@ -2,7 +2,6 @@ using System.Xml.Linq;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
-using Cairn.Primitives.Checksums;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Objects;

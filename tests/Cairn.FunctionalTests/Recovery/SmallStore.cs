@@ -70,7 +70,10 @@ internal sealed class SmallStore(ApiParts parts, Uri address, IAsyncDisposable[]
         MemoryNode? node = null;
         using ReservedAddress reserved = ReservedAddress.Take("address", new ListenAddress(IPAddress.Loopback, 0), https: null);
         HttpEndpoint endpoint = await HttpEndpoint.StartAsync(
-            reserved, context => node!.TryHandleAsync(context, isForConsole: false), NullLoggerFactory.Instance, new EndpointOptions());
+            reserved,
+            async context => await node!.TryHandleAsync(context, isForConsole: false),
+            NullLoggerFactory.Instance,
+            new EndpointOptions());
         Uri address = new(endpoint.Addresses.First());
         node = await MemoryNode.StartAsync(new(new(S3Server.AccessKey, S3Server.SecretKey), new S3Options(), ["key"]), address, Token);
         return new SmallStore(node.Parts, address, [node, endpoint]);

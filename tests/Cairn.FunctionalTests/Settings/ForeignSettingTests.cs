@@ -35,7 +35,7 @@ public sealed partial class ForeignSettingTests(S3Server server)
         + "<NewerNoncurrentVersions>500</NewerNoncurrentVersions></NoncurrentVersionExpiration>]</Rule>")]
     [InlineData(Rule + "<Filter>[<And>]<Prefix>a</Prefix>[</And>]</Filter>" + Days + "[<Transition/>]</Rule>")]
     public Task Lifecycle_rules_never_delete_more(string rule) =>
-        CheckAsync(Lifecycle, $"<LifecycleConfiguration>{rule}{Kept}</LifecycleConfiguration>");
+        CheckAsync(BucketSettingTable.Lifecycle, $"<LifecycleConfiguration>{rule}{Kept}</LifecycleConfiguration>");
 
     [Theory]
     [InlineData(Tagging, "<Tagging><TagSet>[<Tag><Key>aws:stack</Key><Value>a</Value></Tag>]"
@@ -45,7 +45,7 @@ public sealed partial class ForeignSettingTests(S3Server server)
     [InlineData(ObjectLock, "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule>"
         + "<DefaultRetention><Mode>GOVERNANCE</Mode><Days>1</Days>[<DefaultEventHold><Days>5</Days></DefaultEventHold>]"
         + "</DefaultRetention></Rule></ObjectLockConfiguration>")]
-    [InlineData(Encryption, "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>"
+    [InlineData(BucketSettingTable.Encryption, "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>"
         + "<SSEAlgorithm>aws:kms[:dsse]</SSEAlgorithm>[<KMSMasterKeyID>alias/aws/s3</KMSMasterKeyID>]"
         + "</ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>")]
     [InlineData(Cors, "<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>GET</AllowedMethod>"

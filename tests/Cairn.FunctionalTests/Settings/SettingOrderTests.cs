@@ -23,13 +23,13 @@ public sealed class SettingOrderTests(SettingStores stores) : IClassFixture<Sett
 
     private static readonly (string Name, string Document)[] Independent =
     [
-        (Encryption, "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256"
+        (BucketSettingTable.Encryption, "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256"
             + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>"),
         (Tagging, Tags),
         (Cors, "<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>GET</AllowedMethod>"
             + "</CORSRule></CORSConfiguration>"),
         (Quota, "1"),
-        (Lifecycle, Expiry),
+        (BucketSettingTable.Lifecycle, Expiry),
         (Notification, "<NotificationConfiguration><QueueConfiguration><Queue>arn:minio:sqs::primary:webhook</Queue>"
             + "<Event>s3:ObjectCreated:*</Event></QueueConfiguration></NotificationConfiguration>"),
         (MetadataTables, "<MetadataConfiguration><Days>9</Days></MetadataConfiguration>"),
@@ -106,9 +106,9 @@ public sealed class SettingOrderTests(SettingStores stores) : IClassFixture<Sett
     {
         string bucket = await stores.CreateAsync();
         string policy = Describe(bucket, Deny("s3:Put*"), Deny("s3:Replicate*"));
-        await Source.PutAsync(bucket, Lifecycle, Expiry);
+        await Source.PutAsync(bucket, BucketSettingTable.Lifecycle, Expiry);
         await Source.PutAsync(bucket, Policy, policy);
-        Assert.Equal([Lifecycle, Policy], await stores.MigrateAsync(bucket, RuleActivation.Never));
+        Assert.Equal([BucketSettingTable.Lifecycle, Policy], await stores.MigrateAsync(bucket, RuleActivation.Never));
         Assert.True(PolicyStatements.HasDeny(await Target.FindAsync(bucket, Policy)));
 
         foreach (string key in new[] { "second", "third" })

@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
-using Cairn.Http;
 using Cairn.Http.Bodies;
-using Cairn.Objects;
 using Cairn.Primitives.Checksums;
 using FsCheck;
 using FsCheck.Fluent;
