@@ -23,8 +23,8 @@ public sealed class PortabilityTests
         Assert.True(code.Reaches("Cairn.Drives.Shards.LocalShardWriter"));
 
         // These types feed the metrics and the doctor. They omit a value if its file in /proc is missing.
-        // SocketProgress checks the operating system first, and the package sets no connection limit that would call it.
-        string[] tolerant = ["MachineReading", "MachineSurvey", "ProcessReading", "SocketProgress"];
+        // ServerConnections and SocketProgress check the operating system first.
+        string[] tolerant = ["MachineReading", "MachineSurvey", "ProcessReading", "ServerConnections", "SocketProgress"];
         string[] found = [.. code.FindUnportable().Where(use => !tolerant.Contains(use.Type)).Select(use => use.Path)];
         Assert.True(found.Length == 0, string.Join('\n', found));
     }

@@ -63,7 +63,16 @@ public sealed class SettingStores : IAsyncLifetime, IMigrationObserver
     {
         MigrationOptions options = new() { Buckets = [bucket], Rules = rules, RetryDelay = TimeSpan.Zero };
         using S3Source source = new(Source.Watched, options);
-        await Migrator.RunAsync(source, Target.Watched, options, this, default);
+        try
+        {
+            await Migrator.RunAsync(source, Target.Watched, options, this, default);
+        }
+        catch (IOException failure) when (failure.InnerException is AdminException)
+        {
+            // A run ends if it cannot save its record.
+            return [failure.Message];
+        }
+
         return
         [
             .. from finding in Findings
