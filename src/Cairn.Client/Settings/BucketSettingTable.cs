@@ -83,7 +83,10 @@ public static class BucketSettingTable
     private static bool GrantsToOthers(XElement acl)
     {
         string owner = acl.Named("Owner").FirstOrDefault()?.FindText("ID") ?? "";
+
+        // MinIO and Garage have no ACLs. They name no owner, and Garage lists the permissions of the caller's own key.
         return acl.Named("Grantee").Any(grantee =>
-            (grantee.FindText("URI") ?? grantee.FindText("ID") ?? grantee.FindText("EmailAddress") ?? "") != owner);
+            (grantee.FindText("URI") ?? grantee.FindText("EmailAddress")) is not null
+            || (owner.Length > 0 && grantee.FindText("ID") is { } id && id != owner));
     }
 }
