@@ -11,7 +11,7 @@ namespace Cairn.UnitTests.Cli.Backup;
 /// <summary>A bucket with a change log, whose clock moves a second with each change. Contents are texts, in blocks of 40 bytes.</summary>
 internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IBucket
 {
-    public const string Enabled = "<Status>Enabled</Status>";
+    public const string Enabled = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
 
     private readonly Lock _lock = new();
     private readonly List<Entry> _entries = [];
