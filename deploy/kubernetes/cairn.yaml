@@ -122,7 +122,7 @@ spec:
                   app.kubernetes.io/instance: cairn
       containers:
         - name: cairn
-          image: cairn:0.2.0
+          image: cairn:0.3.0-dev
           args:
             - server
             - http://cairn-{0...3}.cairn-nodes:9000/data{1...4}
