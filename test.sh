@@ -1,5 +1,5 @@
 #!/bin/bash
-# Builds once, runs the named suites, and ends with "N passed, N failed". docs/testing.md says what each suite holds and needs.
+# Builds once, runs the named suites, and ends with "N passed, N failed". docs/internals/testing.md says what each suite holds and needs.
 set -uo pipefail
 cd "$(dirname "$(readlink -f "$0")")" || exit
 . eng/prerequisites.sh

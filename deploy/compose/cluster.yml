@@ -1,6 +1,6 @@
 # Four nodes with four drives each, behind HAProxy. It serves the S3 API on port 9000, the console on 9001, and tables on 8081 and 8080.
 #   docker compose -f deploy/compose/cluster.yml --env-file cairn.env up -d
-# See docs/operating/containers.md for the contents of cairn.env. All nodes run on this machine, so use this file to try out a cluster
+# See docs/deploy/containers.md for the contents of cairn.env. All nodes run on this machine, so use this file to try out a cluster
 # or as a template.
 name: cairn-cluster
 
@@ -8,9 +8,9 @@ x-node: &node
   image: ${CAIRN_IMAGE:-cairn:0.3.0-dev}
   command: server http://node{1...4}:9000/data{1...4}
   environment:
-    CAIRN_ROOT_USER: ${CAIRN_ROOT_USER:?is missing, see docs/operating/containers.md}
-    CAIRN_ROOT_PASSWORD: ${CAIRN_ROOT_PASSWORD:?is missing, see docs/operating/containers.md}
-    CAIRN_CLUSTER_SECRET: ${CAIRN_CLUSTER_SECRET:?is missing, see docs/operating/containers.md}
+    CAIRN_ROOT_USER: ${CAIRN_ROOT_USER:?is missing, see docs/deploy/containers.md}
+    CAIRN_ROOT_PASSWORD: ${CAIRN_ROOT_PASSWORD:?is missing, see docs/deploy/containers.md}
+    CAIRN_CLUSTER_SECRET: ${CAIRN_CLUSTER_SECRET:?is missing, see docs/deploy/containers.md}
     CAIRN_MASTER_KEY: ${CAIRN_MASTER_KEY:-}
     CAIRN_TABLES: "on"
     # If this is unset, the key is derived from the root password, and "cairn tables key" prints it.
@@ -23,7 +23,7 @@ x-node: &node
     interval: 30s
     timeout: 10s
     start_period: 2m
-  # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/operating/memory.md.
+  # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/memory.md.
   mem_limit: ${CAIRN_MEMORY_LIMIT:-2g}
   # When an administrator restarts a node, it exits and relies on Docker to start it again.
   restart: always

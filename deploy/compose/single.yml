@@ -1,6 +1,6 @@
 # One node with four drives. Objects remain readable if any two drives are lost.
 #   docker compose -f deploy/compose/single.yml up -d
-# Unless you set a root credential, the first start generates one and logs it. See docs/operating/containers.md.
+# Unless you set a root credential, the first start generates one and logs it. See docs/deploy/containers.md.
 name: cairn
 
 services:
@@ -29,7 +29,7 @@ services:
       - data4:/data4
       - state:/var/lib/cairn
       - cache:/tmp
-    # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/operating/memory.md.
+    # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/memory.md.
     mem_limit: ${CAIRN_MEMORY_LIMIT:-4g}
     restart: always
     stop_grace_period: 60s

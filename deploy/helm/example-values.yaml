@@ -1,4 +1,4 @@
-# Values for the chart "cairn" that use all of its optional parts. docs/operating/kubernetes.md explains them.
+# Values for the chart "cairn" that use all of its optional parts. docs/deploy/kubernetes.md explains them.
 buckets: [uploads, "assets:download"]
 init:
   buckets:

@@ -1,7 +1,7 @@
 # Four nodes in four zones of a Docker Swarm, behind HAProxy. Each node runs on the machine that is labeled with its zone.
 #   docker node update --label-add zone=a MACHINE        (repeat for zones b to d)
 #   docker stack deploy -c deploy/swarm/stack.yml cairn
-# See docs/operating/containers.md for the required secrets and for upgrades. Redeploying the stack restarts all nodes at once.
+# See docs/deploy/containers.md for the required secrets and for upgrades. Redeploying the stack restarts all nodes at once.
 version: "3.8"
 
 x-node: &node
@@ -26,7 +26,7 @@ x-deploy: &deploy
   restart_policy:
     condition: any
     delay: 1s
-  # The node sizes its caches and buffers from this limit: docs/operating/memory.md.
+  # The node sizes its caches and buffers from this limit: docs/deploy/memory.md.
   resources:
     limits:
       memory: ${CAIRN_MEMORY_LIMIT:-2g}

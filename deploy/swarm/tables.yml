@@ -1,6 +1,6 @@
 # Adds three nodes for tables to stack.yml. Its HAProxy then serves their REST API on port 8081, and gRPC on 8080:
 #   docker stack deploy -c deploy/swarm/stack.yml -c deploy/swarm/tables.yml cairn
-# See docs/operating/containers.md for the required secrets. These nodes store only a cache, so they can run on any machine.
+# See docs/deploy/containers.md for the required secrets. These nodes store only a cache, so they can run on any machine.
 version: "3.8"
 
 x-tables: &tables
@@ -18,7 +18,7 @@ x-tables: &tables
   read_only: true
   cap_drop: [ALL]
   deploy:
-    # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/operating/memory.md.
+    # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/memory.md.
     resources:
       limits:
         memory: ${TABLES_MEMORY_LIMIT:-2g}

@@ -2,6 +2,6 @@
 # Writes the Kubernetes objects of the chart to standard output, for people without Helm.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
-echo '# A store of four nodes. Made from deploy/helm/cairn by eng/kits.sh; docs/operating/kubernetes.md says how to use it.'
+echo '# A store of four nodes. Made from deploy/helm/cairn by eng/kits.sh; docs/deploy/kubernetes.md says how to use it.'
 # Without blank lines, and without the names of the chart's files.
 helm template cairn deploy/helm/cairn | grep -vE '^(# Source:.*)?$'

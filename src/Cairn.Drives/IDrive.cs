@@ -6,7 +6,7 @@ namespace Cairn.Drives;
 /// <summary>One drive, here or on another node: registers with per-key order, and shards.</summary>
 /// <remarks>
 /// Purpose: the narrow waist between the object layer and hardware. The register operations are those of the commit
-/// protocol (docs/consistency.md); a drive knows nothing of quorums, erasure codes or S3.
+/// protocol (docs/concepts/guarantees.md); a drive knows nothing of quorums, erasure codes or S3.
 /// Failure: every operation answers with a DriveFault instead of throwing; only cancellation throws. After Timeout or
 /// cancellation a write may or may not have happened.
 /// Concurrency: any caller, any number at once; operations on one register take effect in one order.

@@ -17,7 +17,7 @@ namespace Cairn.Migration;
 /// settings and then the identities, so that no user gets access before a bucket policy that restricts it is in place.
 /// Invariants: a run keeps no state outside the target, so the next run continues after any interruption. If the plan
 /// shows that someone has changed the target since the last run, the run writes nothing unless the user allows it.
-/// See: docs/operating/migrate.md.
+/// See: docs/migrate/migrate.md.
 /// </remarks>
 public static class Migrator
 {

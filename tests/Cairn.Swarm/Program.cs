@@ -24,7 +24,7 @@ static int Usage()
 
         Workloads: store (unless named), origins, links, elastic, drive, members, cluster, elastic-cluster, documents, tables, sites,
         cluster-sites, memory, memory-links, safety.
-        Mutations: see docs/testing.md.
+        Mutations: see docs/internals/testing.md.
         """);
     return 2;
 }

@@ -1,4 +1,4 @@
-# The container image. All machines of the cluster must be able to pull it; see docs/operating/kubernetes.md.
+# The container image. All machines of the cluster must be able to pull it; see docs/deploy/kubernetes.md.
 image: cairn:0.3.0-dev
 
 # With four nodes, reads and writes continue if one node is offline. If two are offline, only reads continue.
@@ -31,7 +31,7 @@ shareMachines: false
 # command, but does not wait until a restarted pod has healed.
 updateStrategy: OnDelete
 
-# Each node sizes its caches, buffers and SQL workers from the memory limit: see docs/operating/memory.md. It needs at least 512Mi,
+# Each node sizes its caches, buffers and SQL workers from the memory limit: see docs/deploy/memory.md. It needs at least 512Mi,
 # or 256Mi without tables. Kubernetes requests as much as the limit, which is right, because the node plans to use all of it.
 resources:
   requests:
@@ -42,7 +42,7 @@ resources:
 # Buckets to create, each only once, such as [uploads, "assets:download"].
 buckets: []
 
-# The content of the file for --init: buckets with settings, users, policies and keys. See docs/operating/provisioning.md. Write each
+# The content of the file for --init: buckets with settings, users, policies and keys. See docs/use/provisioning.md. Write each
 # secret as {env: NAME}, and put NAME into the Secret.
 init: {}
 

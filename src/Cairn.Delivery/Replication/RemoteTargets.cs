@@ -17,7 +17,7 @@ using S3ClientOptions = Cairn.Client.S3.S3ClientOptions;
 namespace Cairn.Delivery.Replication;
 
 /// <summary>The targets of all buckets, in one document. Each follows the change log, which is its queue.</summary>
-/// <remarks>Cost: none until there is a target. Concurrency: any caller. See: docs/operating/replication.md.</remarks>
+/// <remarks>Cost: none until there is a target. Concurrency: any caller. See: docs/protect/replication.md.</remarks>
 public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, TimeProvider time)
 {
     private const string DocumentName = "replication/targets";

@@ -18,7 +18,7 @@ namespace Cairn.Drives.Local;
 /// faults of the device become values here.
 /// Failure: after a crash the index is as of its last durable batch, which holds everything that was answered; shard
 /// files that no row names are swept away in the background after the next opening.
-/// See: docs/formats/drive.md for what is on the disk, docs/consistency.md for what it is for.
+/// See: docs/formats/drive.md for what is on the disk, docs/concepts/guarantees.md for what it is for.
 /// </remarks>
 public sealed class LocalDrive : IDrive
 {

@@ -104,7 +104,7 @@ public static class DriveProber
             ? "it was converted from a MinIO drive, and can be used only together with the other drives of that conversion"
         : OtherStores.FirstOrDefault(store => names.Contains(store.Folder)).Product is { } product
             ? $"it is a {product} drive; a new store converts such drives if you set CAIRN_CONVERT_MINIO=on. Otherwise, specify "
-                + "an empty folder, and copy the data with 'cairn migrate' (docs/operating/migrate.md)"
+                + "an empty folder, and copy the data with 'cairn migrate' (docs/migrate/migrate.md)"
             : "it is neither empty nor a Cairn drive, and its files may still be needed; "
                 + "specify an empty folder, or move the files elsewhere";
 

@@ -17,7 +17,7 @@ namespace Cairn.Http.Audit;
 /// Purpose: the fields that MinIO's records have too carry its names, so that what reads those can read these.
 /// Invariants: only fields that are named here are written, never headers or a query as a whole: signatures, tokens and the keys
 /// of encryption are among them. Texts of clients are cut, and escaped so that a line stays one line on a terminal too.
-/// See: docs/operating/audit.md.
+/// See: docs/operate/audit.md.
 /// </remarks>
 internal static class AuditRecord
 {

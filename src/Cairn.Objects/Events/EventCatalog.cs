@@ -8,7 +8,7 @@ using Cairn.Objects.Engine;
 namespace Cairn.Objects.Events;
 
 /// <summary>Event notifications: each target follows the change log, which is its queue.</summary>
-/// <remarks>Cost: none until a rule names a target or somebody listens. Concurrency: any caller. See: docs/operating/events.md.</remarks>
+/// <remarks>Cost: none until a rule names a target or somebody listens. Concurrency: any caller. See: docs/use/events.md.</remarks>
 public sealed class EventCatalog
 {
     internal const string Prefix = ChangeLog.OwnPrefix + "events:";

@@ -29,7 +29,7 @@ namespace Cairn.Objects.Store;
 /// <summary>Buckets, versions, uploads and listings across many drives. Protocols reach storage only through this class.</summary>
 /// <remarks>
 /// Durability: a success means that record and data are fsynced on the write quorum of drives.
-/// Consistency: linearizable per key; a listing that starts after a write's success shows it (docs/consistency.md).
+/// Consistency: linearizable per key; a listing that starts after a write's success shows it (docs/concepts/guarantees.md).
 /// Failure: expected outcomes are ObjectError values; a request body's own exceptions pass through.
 /// Concurrency: any caller, any number at once.
 /// Cancellation: a write may or may not have taken effect.

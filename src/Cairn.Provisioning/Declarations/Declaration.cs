@@ -5,7 +5,7 @@ using Cairn.Provisioning.Yaml;
 namespace Cairn.Provisioning.Declarations;
 
 /// <summary>The buckets, users, groups, policies, keys and seed folders that a store should have.</summary>
-/// <remarks>See: docs/operating/provisioning.md describes the file.</remarks>
+/// <remarks>See: docs/use/provisioning.md describes the file.</remarks>
 public sealed class Declaration
 {
     internal Declaration(IEnumerable<DeclaredItem> items, IReadOnlyList<ItemKind> sections, DeclarationSources sources)

@@ -12,7 +12,7 @@ namespace Cairn.S3.Replication;
 /// <summary>The headers by which MinIO and RustFS hand over versions of a bucket that they replicate.</summary>
 /// <remarks>
 /// They count only in a request that names a version and says that it replicates; that takes rights of its own (OperationRow).
-/// See: docs/operating/migrate.md.
+/// See: docs/migrate/migrate.md.
 /// </remarks>
 internal static class ReplicationHeaders
 {

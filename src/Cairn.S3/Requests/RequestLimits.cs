@@ -10,7 +10,7 @@ namespace Cairn.S3.Requests;
 /// <remarks>
 /// Invariants: a signed request counts once its signature has been verified, even if it is denied. An anonymous request counts only if
 /// it is authorized. A forged request therefore uses up nobody's allowance.
-/// See: docs/operating/limits.md.
+/// See: docs/access/rate-limits.md.
 /// </remarks>
 public static class RequestLimits
 {

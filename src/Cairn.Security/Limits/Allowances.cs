@@ -9,7 +9,7 @@ namespace Cairn.Security.Limits;
 /// the others take that from their own token buckets, going into debt if necessary. A node that admits nothing sends nothing.
 /// Failure: a lost report is not repeated. At worst, each node admits the full rate.
 /// Concurrency: any thread.
-/// See: docs/operating/limits.md.
+/// See: docs/access/rate-limits.md.
 /// </remarks>
 public sealed class Allowances(TimeProvider time)
 {

@@ -12,7 +12,7 @@ namespace Cairn.Server.Conversion;
 /// <summary>Decides before a node starts whether its drives are ordinary ones, MinIO's, or already converted.</summary>
 /// <remarks>
 /// Invariant: a store that may have served clients is never converted again, because that would undo their changes.
-/// See: docs/operating/minio-drives.md, docs/design/conversion.md.
+/// See: docs/migrate/minio-drives.md, docs/design/conversion.md.
 /// </remarks>
 internal static class InPlaceStart
 {

@@ -3,7 +3,7 @@ namespace Cairn.Server.Options;
 /// <summary>The setting that converts MinIO's drives in place.</summary>
 internal static class ConversionSettings
 {
-    public const string Manual = "docs/operating/minio-drives.md";
+    public const string Manual = "docs/migrate/minio-drives.md";
 
     public static readonly Setting Mode = new(
         "CONVERT_MINIO",

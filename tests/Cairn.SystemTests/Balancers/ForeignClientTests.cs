@@ -5,7 +5,7 @@ namespace Cairn.SystemTests.Balancers;
 /// <summary>A few sessions of foreign clients through the delivered configurations, each request to whichever node.</summary>
 /// <remarks>
 /// Chosen for what balancers spoil: signed headers and paths, bodies with trailers, expectations, ranges, long streams.
-/// Not tested here: all the other sessions, which CAIRN_CLIENTS_VIA sends the same way (docs/testing.md).
+/// Not tested here: all the other sessions, which CAIRN_CLIENTS_VIA sends the same way (docs/internals/testing.md).
 /// </remarks>
 [Trait("suite", "interop")]
 public sealed class ForeignClientTests(BalancedCluster cluster) : IClassFixture<BalancedCluster>, IDisposable

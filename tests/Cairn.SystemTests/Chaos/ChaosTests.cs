@@ -7,7 +7,7 @@ namespace Cairn.SystemTests.Chaos;
 /// <summary>Real processes under faults: no response may contradict another, and the verdict must be true.</summary>
 /// <remarks>
 /// Failure: the history and the nodes' logs are kept in artifacts/system-tests.
-/// See: "The same checker on real processes" in docs/testing.md, which lists the faults and the variables.
+/// See: "The same checker on real processes" in docs/internals/testing.md, which lists the faults and the variables.
 /// </remarks>
 [Collection(AloneGroup.Name)]
 [Trait("suite", "soak")]

@@ -127,7 +127,7 @@ public sealed partial class OperatorTests(SharedStore store) : IClassFixture<Sha
     [Fact]
     public async Task The_examples_of_the_manual_work()
     {
-        string manual = await File.ReadAllTextAsync(Path.Combine(RepositoryFolder.Root, "docs/operating/operator.md"), Token);
+        string manual = await File.ReadAllTextAsync(Path.Combine(RepositoryFolder.Root, "docs/deploy/operator.md"), Token);
         await Plane.ApplyAsync(string.Join("---\n", YamlBlock().Matches(manual).Select(block => block.Groups[1].Value))
             .Replace("https://s3.example.com", store.Node.Endpoint.ToString(), StringComparison.Ordinal)
             .Replace("main-root", "root", StringComparison.Ordinal)

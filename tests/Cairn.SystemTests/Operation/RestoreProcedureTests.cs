@@ -6,7 +6,7 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Operation;
 
-/// <summary>Follows "Restore the whole store" in docs/operating/backup.md step by step, with real processes.</summary>
+/// <summary>Follows "Restore the whole store" in docs/protect/backup.md step by step, with real processes.</summary>
 [Trait("suite", "interop")]
 public sealed partial class RestoreProcedureTests : IDisposable
 {

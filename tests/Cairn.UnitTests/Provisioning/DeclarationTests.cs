@@ -10,7 +10,7 @@ namespace Cairn.UnitTests.Provisioning;
 /// <summary>Checks what can be found without a store. The functional tests check the meaning of the values.</summary>
 public sealed class DeclarationTests
 {
-    private static readonly string Manual = Repository.Read("docs/operating/provisioning.md").Split("```")[1]["yaml".Length..];
+    private static readonly string Manual = Repository.Read("docs/use/provisioning.md").Split("```")[1]["yaml".Length..];
 
     [Theory]
     [InlineData("bucket:\n  abc:", "line 1: bucket: Unknown section")]

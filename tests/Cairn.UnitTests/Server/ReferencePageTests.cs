@@ -156,7 +156,7 @@ public sealed class ReferencePageTests
     public void The_page_of_metrics_shows_every_metric()
     {
         var page = new StringBuilder("# Metrics\n\nGenerated from `src/Cairn.Telemetry/Metrics`; do not edit. For how to use them, see ");
-        page.Append("[metrics](../operating/metrics.md).\n\n## `/cairn/metrics`\n\n| name | kind | description |\n|---|---|---|\n");
+        page.Append("[metrics](../operate/metrics.md).\n\n## `/cairn/metrics`\n\n| name | kind | description |\n|---|---|---|\n");
         foreach (MetricFamily family in CairnMetrics.All)
         {
             page.Append(null, $"| `{family.Name}` | {family.Kind} | {family.Help} |\n");

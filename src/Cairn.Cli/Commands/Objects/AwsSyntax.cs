@@ -5,7 +5,7 @@ namespace Cairn.Cli.Commands.Objects;
 /// <summary>
 /// The parts of the AWS CLI's command lines that have no counterpart in the options of the object commands.
 /// </summary>
-/// <remarks>See: docs/operating/objects.md, which lists the differences.</remarks>
+/// <remarks>See: docs/use/objects.md, which lists the differences.</remarks>
 internal static class AwsSyntax
 {
     /// <summary>The options that may precede the command and take the next word as their value.</summary>

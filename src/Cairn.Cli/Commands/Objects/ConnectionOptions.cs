@@ -7,7 +7,7 @@ using Cairn.Client.S3;
 namespace Cairn.Cli.Commands.Objects;
 
 /// <summary>Finds the server and the credentials of an object command in flags, variables, AWS profiles and a local node.</summary>
-/// <remarks>See: docs/operating/objects.md, which lists the sources in the order of their precedence.</remarks>
+/// <remarks>See: docs/use/objects.md, which lists the sources in the order of their precedence.</remarks>
 internal sealed class ConnectionOptions
 {
     /// <summary>The AWS CLI's default for both of its timeouts.</summary>

@@ -12,7 +12,7 @@ namespace Cairn.Objects.Engine.Commit;
 /// Purpose: one entry per kind of operation; the phases are in AcceptRound, PrepareRound, ReadRound, what follows from
 /// answers in ReplicaViews and RegisterJudgement, doubtful outcomes in FateFinder.
 /// Concurrency: any caller; writers of one register queue up here so that they do not outbid each other.
-/// See: docs/consistency.md.
+/// See: docs/concepts/guarantees.md.
 /// </remarks>
 internal sealed class RegisterQuorum
 {

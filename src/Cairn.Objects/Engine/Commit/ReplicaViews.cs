@@ -15,7 +15,7 @@ namespace Cairn.Objects.Engine.Commit;
 /// may be used.
 /// Across slots: an entry that excludes younger versions tells of those below its ballot that they were not chosen. They
 /// may have been decided on another state than the one that has been seen since.
-/// See: docs/consistency.md.
+/// See: docs/concepts/guarantees.md.
 /// </remarks>
 internal sealed class ReplicaViews(
     RegisterKey key, VersionId? asked, Partition partition, IRecordPieces records)

@@ -2,7 +2,7 @@
 
 Both programs run each random command line on the same tree and the same server. They must leave the same files, objects, headers,
 tags, ACLs and checksums, print the same listings, and agree on success. Each deliberate difference is marked with the word
-"Deliberate", and is listed in docs/operating/objects.md. The lines avoid two more: overlapping sides, and a sync of entries whose
+"Deliberate", and is listed in docs/use/objects.md. The lines avoid two more: overlapping sides, and a sync of entries whose
 times contradict their contents. Messages and the exact exit codes are not compared.
 """
 

@@ -9,7 +9,7 @@ namespace Cairn.Objects.Engine.Commit.Listing;
 /// merge hears a read quorum of each partition, and asks the drives after the listing has begun. What is shown is as
 /// certain as with a read: a value is committed somewhere and nothing above it is held by the drives that were heard,
 /// or the register is read.
-/// See: docs/consistency.md.
+/// See: docs/concepts/guarantees.md.
 /// </remarks>
 internal sealed class RegisterLister(StoreEngine engine, RegisterReader reader)
 {
