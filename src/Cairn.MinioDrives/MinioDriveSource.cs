@@ -32,15 +32,11 @@ public sealed class MinioDriveSource : IMigrationSource
     /// <summary>The folders in which MinIO and RustFS keep their own files on a drive.</summary>
     public static IReadOnlyList<string> SystemFolders { get; } = [Drive.MinioFolder, Drive.RustFsFolder];
 
-    public string DeploymentId => _deployment.Id.ToString();
-
     /// <summary>Conditions that by themselves lose nothing, such as a missing drive. The catalog repeats them as notes.</summary>
     public IReadOnlyList<string> Warnings => [.. _deployment.Warnings, .. _buckets.Notes];
 
     /// <summary>The top folders that are buckets. A name that starts with a dot is never among them.</summary>
     public IReadOnlyList<string> BucketFolders => _buckets.Buckets.ConvertAll(bucket => bucket.Name);
-
-    public static bool IsDrive(string path) => SystemFolders.Any(folder => Directory.Exists(Path.Join(path, folder)));
 
     /// <summary>Opens the drives of all pools. A path that is absent, empty or unreadable counts as a missing drive.</summary>
     /// <exception cref="InvalidDataException">The paths are not drives of one deployment, or the KMS key is malformed.</exception>

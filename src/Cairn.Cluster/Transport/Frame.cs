@@ -91,14 +91,6 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
     /// <summary>The header, the payload, and the space for the authentication tag that <see cref="RentReceived"/> left.</summary>
     internal Memory<byte> GetBytesWithTag(int tagSize) => _buffer.Memory[..(_length + tagSize)];
 
-    /// <summary>The same bytes in a buffer of their own.</summary>
-    internal Frame Copy()
-    {
-        Frame copy = RentReceived(PayloadLength);
-        Bytes.CopyTo(copy.Bytes);
-        return copy;
-    }
-
     /// <summary>Room for so many bytes behind the payload; <see cref="Advance"/> takes it.</summary>
     internal Memory<byte> Reserve(int size)
     {
@@ -117,9 +109,6 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
     }
 
     void IBufferWriter<byte>.Advance(int count) => Advance(count);
-
-    /// <summary>Forgets the payload behind a length.</summary>
-    internal void Truncate(int payloadLength) => _length = HeaderSize + payloadLength;
 
     internal void Address(FrameKind kind, ulong call)
     {

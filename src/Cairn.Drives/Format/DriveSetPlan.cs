@@ -41,10 +41,6 @@ public sealed record DriveSetPlan
         [.. Formats.Select(format => format with { Drives = [.. Formats.Select(kept => kept.Drive)], Epoch = format.Epoch + 1 })];
 
     /// <exception cref="DriveIoException">The node must not start; the message says why and what to do.</exception>
-    public static DriveSetPlan Decide(IReadOnlyList<DriveProbe> probes, IEntropy entropy) =>
-        Decide(probes, RememberedDrives.None, entropy);
-
-    /// <exception cref="DriveIoException">The node must not start; the message says why and what to do.</exception>
     public static DriveSetPlan Decide(IReadOnlyList<DriveProbe> probes, RememberedDrives remembered, IEntropy entropy)
     {
         ArgumentNullException.ThrowIfNull(probes);

@@ -9,7 +9,4 @@ internal sealed record HeldSlot(HeldWrite? Shown, IReadOnlyList<HeldWrite> Hidde
 {
     /// <summary>The register shows a write that was removed: whoever removed it did not get to the end.</summary>
     public bool IsUnfinished => Shown is not null && State.Find(Shown.Value.Birth) is null;
-
-    public HeldWrite? Find(SharedWrite write) =>
-        Shown?.Write.Id.Birth == write.Id.Birth ? Shown : Hidden.FirstOrDefault(held => held.Write.Id.Birth == write.Id.Birth);
 }

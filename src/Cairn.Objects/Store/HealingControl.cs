@@ -52,9 +52,6 @@ public sealed class HealingControl
         }
     }
 
-    /// <summary>Queues a version to be checked on every drive and repaired where it is damaged. Returns immediately.</summary>
-    public void RequestRepair(RegisterKey key, VersionId slot) => _engine.Repairs.Add(new RepairTicket(key, slot));
-
     /// <summary>
     /// Called when this node quarantines a slow or silent drive, and with None when the drive responds in time again. The handler
     /// must not block.

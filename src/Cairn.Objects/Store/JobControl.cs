@@ -136,12 +136,12 @@ public sealed class JobControl
         return pass;
     }
 
-    internal VersionPass? FindPass(string name) => Array.Find(_passes, pass => pass.Name == name);
+    internal IReadOnlyList<VersionPass> Passes => _passes;
 
     private LifecycleWork Lifecycle => _lifecycle ?? throw new InvalidOperationException("Lifecycle processing was not started.");
 
     private VersionPass Rotations => _rotations ?? throw new InvalidOperationException("This node does not take part in key rotations.");
 
     /// <summary>Wakes the pass that keeps its state in a document, after another node has changed that document.</summary>
-    internal void OnDocumentChanged(string document) => Array.Find(_passes, pass => pass.Document == document)?.Want();
+    internal void OnDocumentChanged(string document) => Passes.FirstOrDefault(pass => pass.Document == document)?.Want();
 }

@@ -359,16 +359,8 @@ public sealed class ObjectStore : IAsyncDisposable
         BucketRef bucket, string key, VersionId? version, bool isHeld, CancellationToken cancellationToken) =>
         _locker.SetLegalHoldAsync(bucket, key, version, isHeld, cancellationToken);
 
-    /// <summary>Replaces the tags of a version (null: the current one); empty removes them.</summary>
-    public ValueTask<ObjectResult<ObjectDescription>> SetTagsAsync(
-        BucketRef bucket,
-        string key,
-        VersionId? version,
-        IReadOnlyList<KeyValuePair<string, string>> tags,
-        CancellationToken cancellationToken) =>
-        SetTagsAsync(bucket, key, version, tags, present: null, cancellationToken);
-
-    /// <summary>Replaces the tags only if the version has the expected ones; otherwise returns Conflict.</summary>
+    /// <summary>Replaces the tags of a version (null: the current one). An empty list removes them.</summary>
+    /// <returns>Conflict if <paramref name="present"/> is not null and differs from the version's tags.</returns>
     public ValueTask<ObjectResult<ObjectDescription>> SetTagsAsync(
         BucketRef bucket,
         string key,
@@ -413,17 +405,7 @@ public sealed class ObjectStore : IAsyncDisposable
         BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
         _uploadReader.GetAsync(bucket, key, uploadId, cancellationToken);
 
-    /// <summary>Stores a part, replacing an earlier one of the number (1..10,000, checked by the caller).</summary>
-    public ValueTask<ObjectResult<ObjectPart>> PutPartAsync(
-        BucketRef bucket,
-        string key,
-        string uploadId,
-        int partNumber,
-        IObjectBody body,
-        CancellationToken cancellationToken) =>
-        PutPartAsync(new PartRequest(bucket, key, uploadId, partNumber), body, cancellationToken);
-
-    /// <summary>Stores a part of an upload that is encrypted with a customer key.</summary>
+    /// <summary>Stores a part, replacing an earlier one with that number (1 to 10,000, checked by the caller).</summary>
     /// <returns>Also CustomerKeyRequired, CustomerKeyWrong, CustomerKeyNotUsed and MasterKeyMissing.</returns>
     public ValueTask<ObjectResult<ObjectPart>> PutPartAsync(
         PartRequest request, IObjectBody body, CancellationToken cancellationToken) =>

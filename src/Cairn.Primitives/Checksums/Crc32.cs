@@ -20,9 +20,6 @@ public struct Crc32
     /// <summary>The checksum of everything appended so far.</summary>
     public readonly uint Value => _value;
 
-    /// <summary>Continues from the checksum of earlier bytes.</summary>
-    public static Crc32 Resume(uint value) => new() { _value = value };
-
     public static uint Compute(ReadOnlySpan<byte> source) => ~(uint)Algorithm.Update(uint.MaxValue, source);
 
     /// <summary>The checksum of a concatenation, from the checksums of its two parts and the second part's length in

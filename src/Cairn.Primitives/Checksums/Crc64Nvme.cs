@@ -20,9 +20,6 @@ public struct Crc64Nvme
     /// <summary>The checksum of everything appended so far.</summary>
     public readonly ulong Value => _value;
 
-    /// <summary>Continues from the checksum of earlier bytes.</summary>
-    public static Crc64Nvme Resume(ulong value) => new() { _value = value };
-
     public static ulong Compute(ReadOnlySpan<byte> source) => ~(ulong)Algorithm.Update(ulong.MaxValue, source);
 
     /// <summary>The checksum of a concatenation, from the checksums of its two parts and the second part's length in

@@ -67,9 +67,6 @@ internal ref struct ByteBuilder(Span<byte> initial)
 
     public void Advance(int size) => _length += size;
 
-    /// <summary>Forgets everything behind a length.</summary>
-    public void Truncate(int length) => _length = length;
-
     public void Dispose()
     {
         _rented?.Dispose();

@@ -36,10 +36,6 @@ public readonly record struct ShardMask(ulong Bits)
 
     public ShardMask Without(ShardMask other) => new(Bits & ~other.Bits);
 
-    public static ShardMask BitwiseOr(ShardMask left, ShardMask right) => left | right;
-
-    public static ShardMask BitwiseAnd(ShardMask left, ShardMask right) => left & right;
-
     /// <summary>Writes the lowest indexes in ascending order; returns how many fitted.</summary>
     internal int CopyTo(Span<int> indexes)
     {

@@ -6,12 +6,8 @@ public readonly record struct NodeId(Guid Value) : IComparable<NodeId>
     /// <summary>Encoded size in bytes.</summary>
     public const int Size = 16;
 
-    public static NodeId New(IEntropy entropy) => new(DriveId.NewGuid(entropy));
-
     /// <summary>Big endian, so that bytes and text sort alike.</summary>
     public static NodeId Read(ReadOnlySpan<byte> source) => new(new Guid(source[..Size], bigEndian: true));
-
-    public void Write(Span<byte> destination) => Value.TryWriteBytes(destination, bigEndian: true, out _);
 
     public int CompareTo(NodeId other) => Value.CompareTo(other.Value);
 

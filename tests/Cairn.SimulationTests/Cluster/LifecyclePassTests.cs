@@ -106,7 +106,7 @@ public sealed class LifecyclePassTests
         for (DateTimeOffset end = cluster.Nodes[0].Process.Time.GetUtcNow() + Patience; ;)
         {
             ObjectResult<PassStatus> status = await cluster.Nodes[0].CallAsync(
-                store => store.Jobs.FindPass("lifecycle")!.ReadStatusAsync(default).AsTask());
+                store => store.GetPass("lifecycle").ReadStatusAsync(default).AsTask());
             if (status is { IsOk: true, Value.Ended: not null } || cluster.Nodes[0].Process.Time.GetUtcNow() > end)
             {
                 return status is { IsOk: true, Value.Ended: not null };

@@ -109,7 +109,7 @@ public sealed class VersionPassTests
 
     private static async Task<PassStatus> StartAsync(SimNode node, string run)
     {
-        ObjectResult<PassStatus> started = await node.CallAsync(store => store.Jobs.FindPass("test")!.StartAsync(run, default).AsTask());
+        ObjectResult<PassStatus> started = await node.CallAsync(store => store.GetPass("test").StartAsync(run, default).AsTask());
         Assert.Equal(ObjectError.None, started.Error);
         return started.Value!;
     }
@@ -118,7 +118,7 @@ public sealed class VersionPassTests
     {
         for (TimeSpan end = cluster.World.Now + Patience; ; await cluster.World.DelayAsync(TimeSpan.FromSeconds(1)))
         {
-            ObjectResult<PassStatus> read = await node.CallAsync(store => store.Jobs.FindPass("test")!.ReadStatusAsync(default).AsTask());
+            ObjectResult<PassStatus> read = await node.CallAsync(store => store.GetPass("test").ReadStatusAsync(default).AsTask());
             if (read is { IsOk: true, Value.Ended: not null })
             {
                 return read.Value;

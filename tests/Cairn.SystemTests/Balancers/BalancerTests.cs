@@ -15,7 +15,7 @@ public sealed class BalancerTests
 {
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(2);
 
-    // Issue 3, Show 2.
+    // A load balancer needs this long to notice that a node is gone.
     private static readonly TimeSpan FirstSecond = TimeSpan.FromSeconds(1);
 
     [Fact]

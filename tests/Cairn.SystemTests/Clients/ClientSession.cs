@@ -6,7 +6,7 @@ namespace Cairn.SystemTests.Clients;
 [Collection(ClientNodeGroup.Name)]
 public abstract class ClientSession(ClientNode node) : IAsyncDisposable
 {
-    /// <summary>Many parts for every client's default part size, and what the issue asks for.</summary>
+    /// <summary>Large enough for many parts at every client's default part size.</summary>
     internal const long LargeSize = 200L << 20;
 
     internal ClientNode Node { get; } = node;

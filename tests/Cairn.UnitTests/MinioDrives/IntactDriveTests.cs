@@ -140,7 +140,6 @@ public sealed class IntactDriveTests
         using MinioSample sample = new("pools");
         Array.ForEach(["d1", "d3", "d5"], drive => Directory.Move(sample.At($"{drive}/.minio.sys"), sample.At($"{drive}/.rustfs.sys")));
 
-        Assert.True(MinioDriveSource.IsDrive(sample.At("d1")));
         Assert.Empty(await sample.CompareAsync(sample.Open("d1 d3 d5")));
     }
 

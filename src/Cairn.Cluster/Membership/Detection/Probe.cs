@@ -13,9 +13,6 @@ internal sealed class Probe(Member target, uint sequence, TimeSpan sentAt, TimeS
 
     public Member Target => target;
 
-    /// <summary>Given to the first answer; the indirect ones get twice that.</summary>
-    public TimeSpan Timeout => timeout;
-
     public TimeSpan NextStep { get; private set; } = sentAt + timeout;
 
     public bool IsSecondStage { get; private set; }

@@ -110,8 +110,6 @@ internal sealed class ReplicaViews(
         return rest;
     }
 
-    public bool IsEmpty => _held.Count == 0;
-
     /// <summary>
     /// A read quorum of voting drives answered when the ballot was known to them: it shows whatever was acknowledged
     /// before the ballot was drawn.

@@ -140,11 +140,6 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     public ValueTask<DriveFault> SealShardAsync(IShardWriter writer, ulong? checksum) =>
         Guard(writer.SealAsync(checksum, timing.Deadline()), DriveCall.Seal);
 
-    public ValueTask<DriveFault> RestoreInlineAsync(RegisterKey key, DataId data, ReadOnlyMemory<byte> shard) =>
-        _drive is { } drive
-            ? Guard(drive.RestoreInlineAsync(key, data, shard, timing.Deadline()), DriveCall.Write)
-            : Absent();
-
     public ValueTask<DriveFault> DropShardAsync(DataId data) =>
         _drive is { } drive ? Guard(drive.DropShardAsync(data, timing.Deadline()), DriveCall.Write) : Absent();
 

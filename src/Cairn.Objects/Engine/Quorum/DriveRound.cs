@@ -47,9 +47,6 @@ internal abstract class DriveRound<TReply> : WatchedRound
 
     public bool IsDecided { get; private set; }
 
-    /// <summary>Every asked drive was answered or given up.</summary>
-    public bool IsFinished => IsDecided && Outstanding.IsEmpty;
-
     /// <summary>Asks drives that were not asked yet.</summary>
     protected void Ask(PositionSet positions)
     {

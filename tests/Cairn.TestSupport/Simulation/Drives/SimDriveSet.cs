@@ -35,7 +35,8 @@ internal sealed class SimDriveSet
 
     /// <summary>What is decided about a number of empty disks.</summary>
     public static DriveSetPlan FirstPlan(int disks) =>
-        DriveSetPlan.Decide([.. Enumerable.Range(1, disks).Select(i => new DriveProbe("disk " + i, DriveFinding.Empty))], FirstIds);
+        DriveSetPlan.Decide(
+            [.. Enumerable.Range(1, disks).Select(i => new DriveProbe("disk " + i, DriveFinding.Empty))], RememberedDrives.None, FirstIds);
 
     /// <param name="disks">By position.</param>
     /// <param name="process">The node's.</param>
@@ -52,7 +53,7 @@ internal sealed class SimDriveSet
         }
 
         bool isNew = probes.All(p => p.Finding == DriveFinding.Empty);
-        DriveSetPlan plan = DriveSetPlan.Decide(probes, isNew ? firstIds : process.Entropy);
+        DriveSetPlan plan = DriveSetPlan.Decide(probes, RememberedDrives.None, isNew ? firstIds : process.Entropy);
         for (int i = 0; i < disks.Count; i++)
         {
             await FormatAsync(disks[i], process, plan.Steps[i], plan.Formats[i], doNewDrivesRecover);

@@ -15,7 +15,7 @@ internal sealed class LinkedMember(World world, SimNetwork network, IReadOnlyLis
 
     public NodeAddress Address => all[index];
 
-    public NodeId Id { get; } = NodeId.New(new SimEntropy(SimRandom.Named(world.Seed, "id of " + all[index])));
+    public NodeId Id { get; } = new NodeId(DriveId.New(new SimEntropy(SimRandom.Named(world.Seed, "id of " + all[index]))).Value);
 
     public SimProcess Process { get; private set; } = new(world, $"{all[index]} unborn");
 

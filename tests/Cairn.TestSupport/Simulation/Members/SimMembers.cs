@@ -25,7 +25,7 @@ internal sealed class SimMembers
             options ?? new MembershipOptions(),
             new LocalMember
             {
-                Id = NodeId.New(new SimEntropy(SimRandom.Named(world.Seed, "id of " + address))),
+                Id = new NodeId(DriveId.New(new SimEntropy(SimRandom.Named(world.Seed, "id of " + address))).Value),
                 Address = address,
                 ProgramVersion = "1.0.0",
                 Zone = "a",

@@ -158,7 +158,8 @@ internal sealed class SimConnection : IFrameConnection
         _onTheWay += frame.PayloadLength;
         if (quality.IsDatagram && _network.Chance(quality.Duplication))
         {
-            Frame copy = frame.Copy();
+            Frame copy = Frame.RentReceived(frame.PayloadLength);
+            frame.Bytes.CopyTo(copy.Bytes);
             _onTheWay += copy.PayloadLength;
             Deliver(() => _other.Take(copy));
         }

@@ -82,7 +82,7 @@ public sealed class LinkedMembershipTests : IAsyncDisposable
             var signal = new ChangeSignal();
             var self = new LocalMember
             {
-                Id = NodeId.New(parts.Entropy),
+                Id = new NodeId(DriveId.New(parts.Entropy).Value),
                 Address = own,
                 Seeds = [.. addresses.Select(address => address.ToString())],
             };

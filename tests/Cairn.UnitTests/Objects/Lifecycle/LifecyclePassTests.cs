@@ -145,7 +145,7 @@ public sealed class LifecyclePassTests
         await store.DelayAsync(1.1 * Day);
         await StartAsync(store);
         await store.DelayAsync(0.1 * Day);
-        ObjectResult<PassStatus> pass = await store.CallAsync(own => own.Jobs.FindPass("lifecycle")!.ReadStatusAsync(default));
+        ObjectResult<PassStatus> pass = await store.CallAsync(own => own.GetPass("lifecycle").ReadStatusAsync(default));
         Assert.NotNull(pass.Value!.Ended);
         Assert.Equal(new PassCounts(2, 0, 0), pass.Value.Counts);
     });
@@ -214,10 +214,10 @@ public sealed class LifecyclePassTests
     private static async Task<PassStatus> RunPassAsync(StoreFixture store, DateTimeOffset midnight)
     {
         string run = LifecycleVisitor.RunOf(midnight);
-        ObjectResult<PassStatus> pass = await store.CallAsync(own => own.Jobs.FindPass("lifecycle")!.StartAsync(run, default));
+        ObjectResult<PassStatus> pass = await store.CallAsync(own => own.GetPass("lifecycle").StartAsync(run, default));
         Assert.Equal(run, pass.Value?.Run);
         await store.DelayAsync(TimeSpan.FromSeconds(10));
-        pass = await store.CallAsync(own => own.Jobs.FindPass("lifecycle")!.ReadStatusAsync(default));
+        pass = await store.CallAsync(own => own.GetPass("lifecycle").ReadStatusAsync(default));
         Assert.NotNull(pass.Value?.Ended);
         return pass.Value!;
     }

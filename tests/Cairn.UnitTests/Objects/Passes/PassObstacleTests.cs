@@ -28,20 +28,20 @@ public sealed class PassObstacleTests
             store.OtherStore.Jobs.AddPass(second);
             return ValueTask.FromResult(true);
         });
-        await store.CallAsync(own => own.Jobs.FindPass("test")!.StartAsync("run", default));
+        await store.CallAsync(own => own.GetPass("test").StartAsync("run", default));
         await store.DelayAsync(TimeSpan.FromSeconds(10));
         Assert.NotEqual(0, first.Seen);
-        ObjectResult<PassStatus> left = await store.CallAsync(own => own.Jobs.FindPass("test")!.ReadStatusAsync(default));
+        ObjectResult<PassStatus> left = await store.CallAsync(own => own.GetPass("test").ReadStatusAsync(default));
         Assert.Equal((0, null), (left.Value!.Counts.Seen, left.Value.Ended));
 
         await store.CallAsync(_ =>
         {
-            store.OtherStore.Jobs.FindPass("test")!.Want();
+            store.OtherStore.GetPass("test").Want();
             return ValueTask.FromResult(true);
         });
         await store.DelayAsync(TimeSpan.FromMinutes(1));
         Assert.Equal(Objects, second.Seen);
-        ObjectResult<PassStatus> ended = await store.CallAsync(own => own.Jobs.FindPass("test")!.ReadStatusAsync(default));
+        ObjectResult<PassStatus> ended = await store.CallAsync(own => own.GetPass("test").ReadStatusAsync(default));
         Assert.NotNull(ended.Value!.Ended);
     });
 

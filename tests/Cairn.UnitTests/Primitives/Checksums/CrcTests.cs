@@ -155,7 +155,9 @@ public sealed class CrcTests
     public void A_digest_is_written_big_endian()
     {
         var digest = new byte[Crc32.DigestSize];
-        Crc32.Resume(Crc32.Compute(Encoding.ASCII.GetBytes("123456789"))).WriteDigest(digest);
+        Crc32 crc = default;
+        crc.Append("123456789"u8);
+        crc.WriteDigest(digest);
         Assert.Equal("CBF43926", Convert.ToHexString(digest));
     }
 
