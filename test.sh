@@ -5,9 +5,12 @@ cd "$(dirname "$(readlink -f "$0")")" || exit
 . eng/prerequisites.sh
 
 usage='Usage: ./test.sh [--no-build] [NAME...]
-A NAME is a suite: gate (the default), sim, system, interop, release, soak, all.
+       ./test.sh [--no-build] CLASS...
+A NAME is a suite: gate (the default), slow, sim, system, interop, release, soak, all.
 It can also be a part, such as Cairn.UnitTests or console: that runs its tests of every suite but soak.
---long adds soak; alone it is the same as all.'
+--long adds soak; alone it is the same as all.
+A CLASS is the name of a test class, such as LocalDriveSetTests, or a pattern, such as "*Backup*Tests".
+Only the projects that it needs are built, without analyzers.'
 
 # Suite, part, and the least number of tests that it must run: a filter that matches too little is a failure.
 steps='
@@ -33,7 +36,16 @@ failed=0
 skipped=0
 reports=()
 
+# Prints the files of the test classes that match: find_classes PATTERN...
+find_classes() {
+  local pattern
+  for pattern; do
+    find tests/*Tests -name node_modules -prune -o -name "$pattern.cs" -name '*Tests.cs' -print
+  done
+}
+
 names=()
+classes=()
 is_long=false
 must_build=true
 for argument; do
@@ -46,12 +58,19 @@ for argument; do
     exit 0
   elif awk 'NF { print $1; print $2 } END { print "all" }' <<<"$steps" | grep -xF -- "$argument" >/dev/null; then
     names+=("$argument")
+  elif [ -n "$(find_classes "$argument")" ]; then
+    classes+=("$argument")
   else
-    printf 'test.sh: there is no suite "%s".\n%s\n' "$argument" "$usage" >&2
+    printf 'test.sh: there is no suite or test class "%s".\n%s\n' "$argument" "$usage" >&2
     exit 2
   fi
 done
-if [ ${#names[@]} -eq 0 ] && $is_long; then
+if [ ${#classes[@]} -gt 0 ] && [ ${#names[@]} -gt 0 ]; then
+  echo "test.sh: name either suites or test classes, not both." >&2
+  exit 2
+elif [ ${#classes[@]} -gt 0 ]; then
+  names=("${classes[@]}")
+elif [ ${#names[@]} -eq 0 ] && $is_long; then
   names=(all)
 elif [ ${#names[@]} -eq 0 ]; then
   names=(gate)
@@ -126,7 +145,11 @@ run_tests() {
     done
   else
     command=("artifacts/bin/$part/release/$part" -noLogo -noColor -longRunning 120 -junit "$report")
-    if [ "$suite" = gate ]; then
+    if [ "$suite" = class ]; then
+      while read -r other; do
+        command+=(-class "*.$(basename "$other" .cs)")
+      done < <(find_classes "${classes[@]}")
+    elif [ "$suite" = gate ]; then
       # The gate also takes the classes that name no suite.
       while read -r other; do
         command+=(-trait- "suite=$other")
@@ -138,7 +161,7 @@ run_tests() {
 
   # The limit only guards against a hang. In the foreground, Ctrl+C reaches the tests and the nodes that they start.
   local limit=3h
-  if [ "$suite" = gate ] || [ "$suite" = system ]; then
+  if [ "$suite" = gate ] || [ "$suite" = slow ] || [ "$suite" = system ]; then
     limit=40m
   fi
   NO_COLOR=1 timeout --foreground --kill-after 30 "$limit" "${command[@]}"
@@ -202,9 +225,23 @@ mkdir -p "$results"
 # They also share few processors, so an idle thread sleeps instead of spinning.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
+if [ ${#classes[@]} -gt 0 ]; then
+  for part in $(find_classes "${classes[@]}" | cut -d/ -f2 | sort -u); do
+    if $must_build && [ "$part" = Cairn.SystemTests ]; then
+      # These tests start the server's executable, which they do not reference.
+      prepare 'build Cairn.Server' build_program || finish
+    fi
+    if $must_build; then
+      prepare "build $part" build_project "tests/$part/$part.csproj" || finish
+    fi
+    run_step class "$part" 1
+  done
+  finish
+fi
+
 if $must_build; then
   rm -rf "${results:?}"/* artifacts/system-tests
-  prepare build env CI=true dotnet build Cairn.slnx -c Release --nologo -v quiet || finish
+  prepare build dotnet build Cairn.slnx -c Release --nologo -v quiet -p:RestoreLockedMode=true || finish
 fi
 
 prepared=''

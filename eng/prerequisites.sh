@@ -65,9 +65,14 @@ ensure_dotnet() {
   find_runtime
 }
 
+# Builds a project and those that it references. The analyzers, which take half of the time, are left to ./test.sh.
+build_project() {
+  (cd "$repository" && dotnet build "$1" -c Release --nologo -v quiet -p:RunAnalyzers=false >&2)
+}
+
 build_program() {
   echo "Building" >&2
-  (cd "$repository" && dotnet build src/Cairn.Server/Cairn.Server.csproj -c Release --nologo -v quiet >&2)
+  build_project src/Cairn.Server/Cairn.Server.csproj
 }
 
 # Prints where the system has a library: find_library 'libssl\.so\.3'. ldconfig is not on every user's path.

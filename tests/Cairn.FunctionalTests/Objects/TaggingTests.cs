@@ -1,5 +1,6 @@
 using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Objects;

@@ -10,6 +10,7 @@ using Cairn.Objects.Records;
 using Cairn.Recovery.Format;
 using Cairn.Recovery.Restoring;
 using Cairn.Recovery.Schedule;
+using Cairn.TestSupport.Simulation;
 using Microsoft.Extensions.Logging;
 using Xunit;
 

@@ -3,6 +3,7 @@ using Cairn.Objects.Changes;
 using Cairn.Objects.Events;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Stores;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

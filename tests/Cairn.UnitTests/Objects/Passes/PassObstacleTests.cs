@@ -2,6 +2,7 @@ using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

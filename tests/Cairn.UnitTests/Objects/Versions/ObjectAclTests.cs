@@ -5,6 +5,7 @@ using Cairn.Objects.Records;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Rebalance;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -2,6 +2,7 @@ using Cairn.Objects;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 
