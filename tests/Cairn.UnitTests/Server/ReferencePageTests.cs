@@ -1,16 +1,12 @@
-using System.CommandLine;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cairn.Admin.Metrics;
 using Cairn.Admin.Routing;
-using Cairn.Cli;
-using Cairn.Cli.Commands;
 using Cairn.Http.Targets;
 using Cairn.S3.Requests;
 using Cairn.S3.Routing;
-using Cairn.Server.Commands;
 using Cairn.Server.Options;
 using Cairn.Tables.Log;
 using Cairn.TablesApi.Metrics;
@@ -53,6 +49,10 @@ public sealed class ReferencePageTests
         page.Append("A flag overrides the environment. If a setting has several variables, the first one that is set applies. An empty\n");
         page.Append("variable is treated as unset. If the configuration is invalid, the node reports all problems at once and does\n");
         page.Append("not start.\n\n");
+        page.Append("A *secret* has no flag, because every process on the machine can read a command line. To read\n");
+        page.Append("it from a file, append `_FILE` to a variable name and set it to the path of the file.\n\n");
+        page.Append("A *repeatable* setting can configure an additional provider or target: add a suffix of your\n");
+        page.Append("choice to the variable, such as `_SECOND`.\n\n");
         page.Append("Other variables that begin with `CAIRN_`, `MINIO_` or `RUSTFS_` are logged and ignored, unless one\n");
         page.Append("requests an unsupported security feature: an external key service (`MINIO_KMS_KES_ENDPOINT`), a lock on all\n");
         page.Append("buckets (`MINIO_WORM`), sign-in other than OpenID Connect and LDAP, or additional audit log destinations. The node\n");
@@ -65,21 +65,19 @@ public sealed class ReferencePageTests
             page.Append(null, $"- Environment: {string.Join(", ", setting.EnvironmentNames.Select(name => $"`{name}`"))}\n");
             if (setting.IsSecret)
             {
-                if (!setting.HasFileSetting)
-                {
-                    page.Append("- From a file: append `_FILE` to a variable name and set it to the path of a file with the value\n");
-                }
-
-                page.Append("- No flag, because every process on the machine can read a command line\n");
+                page.Append(setting.HasFileSetting ? "- Secret; a separate setting names its file\n" : "- Secret\n");
             }
 
             if (setting.IsRepeatable)
             {
-                page.Append("- For an additional provider or target: add a suffix of your choice to the variable, such as `_SECOND`\n");
+                page.Append("- Repeatable\n");
             }
 
             page.Append(null, $"- Accepted: {setting.Accepted}\n");
-            page.Append(null, $"- Default: {(setting.Default is null ? "none" : $"`{setting.Default}`")}\n");
+            if (setting.Default is not null)
+            {
+                page.Append(null, $"- Default: `{setting.Default}`\n");
+            }
         }
 
         Compare("docs/reference/configuration.md", page.ToString());
@@ -116,20 +114,8 @@ public sealed class ReferencePageTests
     }
 
     [Fact]
-    public void The_command_line_page_shows_every_command()
-    {
-        RootCommand root = CairnCommandLine.BuildRoot(NodeCommands.All, []);
-        var page = new StringBuilder("# Command line\n\nGenerated from the commands' own help; do not edit.\n");
-        AppendHelp(page, root, root, []);
-
-        page.Append("\n## Exit codes\n\n");
-        foreach (System.Reflection.FieldInfo code in typeof(ExitCodes).GetFields())
-        {
-            page.Append(null, $"- {code.GetRawConstantValue()}: {code.Name}\n");
-        }
-
-        Compare("docs/reference/cli.md", page.ToString());
-    }
+    public void The_command_line_page_shows_every_command() =>
+        Compare("docs/reference/cli.md", CommandLinePage.Create());
 
     [Fact]
     public void The_page_of_the_S3_API_shows_every_operation()
@@ -196,21 +182,6 @@ public sealed class ReferencePageTests
         }.Where(parameter => parameter.Length > 0));
         string header = row.Distinction == Distinction.CopySource ? " with x-amz-copy-source" : "";
         return $"{row.Method} {path}{(parameters.Length > 0 ? "?" : "")}{parameters}{header}";
-    }
-
-    private static void AppendHelp(StringBuilder page, RootCommand root, Command command, string[] words)
-    {
-        using var output = new StringWriter();
-        root.Parse([.. words, "--help"]).Invoke(new InvocationConfiguration { Output = output });
-        string text = string.Join('\n', output.ToString().Split('\n').Select(line => line.TrimEnd())).Trim();
-
-        // The parser names the program after the running executable, which is a test here.
-        text = text.Replace(RootCommand.ExecutableName, "cairn", StringComparison.Ordinal);
-        page.Append(null, $"\n## `cairn{string.Concat(words.Select(word => " " + word))}`\n\n```text\n{text}\n```\n");
-        foreach (Command inner in command.Subcommands)
-        {
-            AppendHelp(page, root, inner, [.. words, inner.Name]);
-        }
     }
 
     private static void Compare(string path, string expected)
