@@ -28,8 +28,9 @@ public sealed class ReadmeTests
             ["PATH"] = $"{InstalledPrograms.CurrentFolder}:/usr/bin:/bin",
             ["AWS_EC2_METADATA_DISABLED"] = "true",
         });
-        string session = ReadCommands("## First session").Replace(
-            AddressOfReadme, $"127.0.0.1:{node.Port}", StringComparison.Ordinal);
+        var steps = PageStep.ReadAll("README.md").Where(step => step.Section == "First session");
+        string session = string.Join('\n', steps.Select(step => step.Commands))
+            .Replace(AddressOfReadme, $"127.0.0.1:{node.Port}", StringComparison.Ordinal);
 
         var result = (await shell.RunAsync(["-c", "set -e\n" + session])).EnsureSuccess();
 
@@ -37,15 +38,5 @@ public sealed class ReadmeTests
         Assert.Contains("1 compared, 0 different", result.Errors, StringComparison.Ordinal);
         Assert.Contains("0 differences found", result.Errors, StringComparison.Ordinal);
         Assert.Contains(result.Lines, line => line.StartsWith("get ", StringComparison.Ordinal));
-    }
-
-    /// <summary>The indented lines of a section.</summary>
-    private static string ReadCommands(string heading)
-    {
-        var section = File.ReadLines(Path.Combine(RepositoryFolder.Root, "README.md"))
-            .SkipWhile(line => line != heading)
-            .Skip(1)
-            .TakeWhile(line => !line.StartsWith("## ", StringComparison.Ordinal));
-        return string.Join('\n', section.Where(line => line.StartsWith("    ", StringComparison.Ordinal)));
     }
 }

@@ -1,0 +1,119 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Cairn.SystemTests.Harness;
+
+namespace Cairn.SystemTests.Clients;
+
+/// <summary>Runs the commands of the first-steps pages, and compares their output with what the pages show.</summary>
+/// <remarks>
+/// Method: the first block of a page starts the store, and each later block runs in a new shell. The test changes only
+/// the ports, so that it can run beside other tests.
+/// Not checked: the section "Install", which needs a package, and lines of output that a page does not show.
+/// </remarks>
+[Trait("suite", "system")]
+public sealed partial class FirstStepsTests : IDisposable
+{
+    private const int FirstPortOfPages = 9000;
+    private const int TablesPortOfPages = 8081;
+
+    // The four nodes of the cluster use the first 40 ports, and the tables use the next three.
+    private const int TablesOffset = 40;
+    private const string LogName = "first-terminal.log";
+
+    private readonly ScratchFolder _home = new();
+    private readonly int _port = FreePorts.Pick(TablesOffset + 3);
+    private readonly ForeignProgram _shell;
+
+    public FirstStepsTests() => _shell = new ForeignProgram("/bin/bash", _home.Location, new Dictionary<string, string>
+    {
+        ["PATH"] = $"{Path.GetDirectoryName(CairnExecutable.FilePath)}:/usr/bin:/bin",
+        ["TABLES_ENDPOINT"] = $"http://{Address(TablesOffset)}",
+    });
+
+    [Theory]
+    [InlineData("first-bucket")]
+    [InlineData("first-cluster")]
+    [InlineData("first-table")]
+    public async Task The_commands_of_a_page_print_what_it_shows(string page)
+    {
+        PageStep[] steps = [.. PageStep.ReadAll($"docs/start/{page}.md").Where(step => step.Section != "Install")];
+        Assert.Contains(steps, step => step.Output.Count > 0);
+        File.WriteAllText(_home.Combine(LogName), "");
+
+        using Process store = _shell.Start(["-c", $"exec {AddPorts(steps[0].Commands)} >>{LogName} 2>&1"]);
+        try
+        {
+            await Eventually.HoldsAsync(() => store.HasExited || IsReady());
+            Assert.False(store.HasExited, "The store has exited instead of becoming ready.");
+            foreach (PageStep step in steps[1..])
+            {
+                await RunAsync(step);
+            }
+        }
+        finally
+        {
+            store.Kill(entireProcessTree: true);
+            await store.WaitForExitAsync(CancellationToken.None);
+            TestContext.Current.TestOutputHelper?.WriteLine(ReadLog());
+        }
+    }
+
+    public void Dispose() => _home.Dispose();
+
+    private async Task RunAsync(PageStep step)
+    {
+        string commands = LoopbackAddress().Replace(step.Commands, MoveAddress);
+        string[] arguments = ["-e", "-o", "pipefail", "-c", $"exec 2>&1\n{commands}"];
+        if (commands == "cairn admin verdict")
+        {
+            // The verdict follows an event after a moment, and its exit code is 4 while a drive is missing.
+            await Eventually.HoldsAsync(async () => Shows(await _shell.RunAsync(arguments), step), step.Output[0]);
+            return;
+        }
+
+        ProgramResult result = (await _shell.RunAsync(arguments)).EnsureSuccess();
+        Assert.True(Shows(result, step), $"The page shows other output for:\n{commands}");
+    }
+
+    /// <summary>Whether the output has the lines of the page, one directly after the other. Dates may differ.</summary>
+    private static bool Shows(ProgramResult result, PageStep step)
+    {
+        TestContext.Current.TestOutputHelper?.WriteLine($"$ {step.Commands}\n{result.Output}");
+        string shown = string.Concat(step.Output.Select(line => $"\n{line}")) + "\n";
+        return DateAndTime().Replace($"\n{result.Output}", "DATE")
+            .Contains(DateAndTime().Replace(shown, "DATE"), StringComparison.Ordinal);
+    }
+
+    private string AddPorts(string command)
+    {
+        if (command.StartsWith("cairn dev ", StringComparison.Ordinal))
+        {
+            return $"{command} --port {_port}";
+        }
+
+        return $"{command} --address {Address(0)} --console-address {Address(1)} "
+            + $"--tables-address {Address(TablesOffset)} --tables-grpc-address {Address(TablesOffset + 1)} "
+            + $"--tables-metrics-address {Address(TablesOffset + 2)}";
+    }
+
+    private string MoveAddress(Match address)
+    {
+        int port = int.Parse(address.Groups[1].Value, CultureInfo.InvariantCulture);
+        int offset = port == TablesPortOfPages ? TablesOffset : port - FirstPortOfPages;
+        Assert.InRange(offset, 0, TablesOffset);
+        return Address(offset);
+    }
+
+    private string Address(int offset) => $"127.0.0.1:{_port + offset}";
+
+    private bool IsReady() => ReadLog().Contains("\nReady", StringComparison.Ordinal);
+
+    private string ReadLog() => File.ReadAllText(_home.Combine(LogName));
+
+    [GeneratedRegex(@"(?:127\.0\.0\.1|localhost):(\d+)")]
+    private static partial Regex LoopbackAddress();
+
+    [GeneratedRegex(@"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d")]
+    private static partial Regex DateAndTime();
+}
