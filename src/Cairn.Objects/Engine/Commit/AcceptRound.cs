@@ -5,13 +5,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>One proposal sent to the drives of its partition, and what became of it.</summary>
+/// <summary>Phase 2: sends one proposal to the drives of its partition and records the outcome.</summary>
 /// <remarks>
-/// Invariants: IsChosen means that the write quorum of voting drives holds the proposal durably under its ballot; it
-/// never goes back.
-/// Once chosen, every drive that accepted is told so, with the names of those that missed it: when all have answered,
-/// or after the straggler delay; a drive that accepts later is told when it does. This happens whether or not the
-/// caller still waits.
+/// Invariants: IsChosen means that a write quorum of voting drives holds the proposal durably under its ballot. Once
+/// true, it stays true.
+/// Commit: after the proposal is chosen, the round sends a commit to every drive that accepted it. The commit names the
+/// drives that missed the proposal. It is sent when all drives have responded, or after the straggler delay. A drive
+/// that accepts later gets its commit then. All of this happens even if the caller no longer waits.
 /// </remarks>
 internal sealed class AcceptRound : DriveRound<AcceptReply>
 {
@@ -29,12 +29,13 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     public Proposal Proposal { get; }
 
-    /// <summary>When it was sent first.</summary>
+    /// <summary>The timestamp at which this round was created to send the proposal.</summary>
     public long Began { get; }
 
     /// <summary>
-    /// The same proposal, sent before to drives of which some lacked its data. Who took it then has it, whatever it
-    /// answers now: it may have promised a higher ballot in between, or be gone.
+    /// An earlier round for the same proposal, in which some drives lacked the data. A drive that accepted the proposal
+    /// in that round still holds it, whatever it responds now: it may have promised a higher ballot or gone offline
+    /// since.
     /// </summary>
     public AcceptRound? Earlier { get; init; }
 
@@ -44,15 +45,15 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     /// </summary>
     public bool CanRestoreShards { get; init; }
 
-    /// <summary>Votes that choose the proposal.</summary>
+    /// <summary>The number of votes that the proposal needs to be chosen.</summary>
     public int Need { get; }
 
-    /// <summary>Drives that hold it, voting or not.</summary>
+    /// <summary>The drives that hold the proposal, whether or not they vote.</summary>
     public PositionSet Accepted { get; private set; }
 
     public PositionSet Votes { get; private set; }
 
-    /// <summary>Drives that answered and do not hold it, or were not asked.</summary>
+    /// <summary>The drives that certainly did not accept the proposal: they refused it, or were not asked.</summary>
     public PositionSet Without
     {
         get
@@ -70,7 +71,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         }
     }
 
-    /// <summary>The promise for which a drive refused it; zero where it did not.</summary>
+    /// <summary>The promised ballot because of which a drive refused the proposal, or zero if it named none.</summary>
     public Ballot RefusalOf(int position) =>
         Answered.Contains(position) && Replies[position] is { IsOk: true, Value: { IsAccepted: false, Highest: var highest } }
             ? highest
@@ -78,20 +79,20 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     public bool IsChosen => Votes.Count >= Need;
 
-    /// <summary>Nobody holds it and nobody will: the attempt left nothing behind.</summary>
+    /// <summary>No drive holds the proposal and none ever will, so the attempt left nothing behind.</summary>
     public bool IsWithoutTrace => Without == Partition.All;
 
-    /// <summary>The highest ballot that a refusal named.</summary>
+    /// <summary>The highest ballot that a drive reported when it refused the proposal.</summary>
     public Ballot Highest { get; private set; }
 
     public bool IsBucketClosed { get; private set; }
 
     public bool IsFull { get; private set; }
 
-    /// <summary>A drive refused because the layout that the proposal was made by is over.</summary>
+    /// <summary>A drive refused the proposal because it was sent under an outdated layout.</summary>
     public bool IsFenced { get; private set; }
 
-    /// <summary>Drives that would have taken it but lack its data.</summary>
+    /// <summary>The drives that would have accepted the proposal but lack its data.</summary>
     public PositionSet LackingShards { get; private set; }
 
     public void Start()
@@ -141,11 +142,11 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         return IsChosen;
     }
 
-    // Drives that were set aside are asked before the write fails.
+    // Ask the quarantined drives before letting the write fail.
     protected override PositionSet NextToAsk() =>
         Votes.Count + Outstanding.Count < Need ? Proposal.Positions & Partition.WritableAtAll() : default;
 
-    // While it may still be chosen there is something to wait for, up to the deadline.
+    // Keep waiting, up to the deadline, as long as the proposal can still be chosen.
     protected override bool AssessLate(TimeSpan age) =>
         Votes.Count + Outstanding.Count < Need || (CanRestoreShards && Votes.Count + LackingShards.Count >= Need);
 
@@ -163,7 +164,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         DriveFault.None => !Replies[position].Value.IsAccepted,
         DriveFault.Full or DriveFault.Busy or DriveFault.Fenced => true,
 
-        // One of two drives in the position lacks the data; the other may have taken the value.
+        // In a joint position, one of the two drives lacks the data, but the other may have accepted the value.
         DriveFault.NotFound => !Partition.Drives[position].IsJoint,
         _ => false,
     };

@@ -6,14 +6,18 @@ using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>Tells drives, behind the caller's back, that a value is chosen; and clears away what a removal leaves.</summary>
+/// <summary>
+/// Notifies drives in the background that a value is chosen, and starts the collection of tombstones.
+/// </summary>
 /// <remarks>
-/// Purpose: a commit is never needed for safety, only for speed (reads in one round trip) and order (old values go).
-/// Steps: (1) commit to the drives that hold the value, with the names of those that missed it, which the drives note in
-/// their journals; (2) for a removal that every drive of the partition has taken: forget (TombstoneQueue).
-/// Failure: a commit that is lost leaves a pending entry, which the next reader or PendingWatch makes certain again.
-/// A tombstone that misses a drive stays until healing has brought it there.
-/// Concurrency: any caller. Bounded: AdmitAsync holds new writes back while too many commits are under way.
+/// Purpose: safety never depends on a commit. A commit lets reads finish in one round trip, and lets drives drop
+/// superseded values.
+/// Steps: (1) Send the commit to the drives that hold the value. It names the drives that missed the value, and the
+/// recipients record those in their journals. (2) If the value is a removal that every drive of the partition has
+/// committed, pass it to TombstoneQueue for collection.
+/// Failure: a lost commit leaves a pending entry, which the next reader or PendingWatch makes certain again. If a drive
+/// misses a tombstone, the tombstone stays until healing has copied it to that drive.
+/// Concurrency: any caller. AdmitAsync delays new writes while too many commits are in flight.
 /// </remarks>
 internal sealed class CommitSender(BackgroundWork background, QuorumOptions options, TombstoneQueue tombstones)
 {
@@ -24,15 +28,24 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     /// <summary>Called for each drive that missed a write.</summary>
     public Action<DriveHandle>? Missed { get; set; }
 
-    /// <summary>What the change log would tell of a value (register, whether it is a removal, an amendment, body).</summary>
+    /// <summary>
+    /// Returns the kind of change that the change log would record for a value. The arguments are the register, whether
+    /// the value is a removal, whether it is an amendment, and its body.
+    /// </summary>
     public Func<RegisterKey, bool, bool, ReadOnlyMemory<byte>, ChangeKind> KindOf { get; set; } = static (_, _, _, _) => ChangeKind.None;
 
-    /// <summary>Whether somebody follows the change log, so that drives are to note a change that began before.</summary>
+    /// <summary>
+    /// Returns whether the change log has a follower. If it has, drives must note the change, even if the write began
+    /// before the follower did.
+    /// </summary>
     public Func<ValueTask<bool>> IsFollowed { get; set; } = static () => ValueTask.FromResult(false);
 
-    /// <summary>Waits while the backlog is full. To be disposed when the write is over, whatever became of it.</summary>
+    /// <summary>
+    /// Waits while the backlog of commits is full. Dispose the result when the write ends, whatever its outcome.
+    /// </summary>
     /// <remarks>
-    /// Each commit that ends wakes one writer. One that fails sends no commit that could wake the next, so it does so itself.
+    /// Each commit that ends wakes one waiting writer. A writer that fails sends no commit, so it must wake the next
+    /// writer itself.
     /// </remarks>
     public async ValueTask<Admission> AdmitAsync(CancellationToken cancellationToken)
     {
@@ -56,7 +69,9 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
         }
     }
 
-    /// <summary>The proposal is chosen; these positions hold it and all others missed it.</summary>
+    /// <summary>
+    /// Commits a chosen proposal on the positions that hold it, and reports that all others missed it.
+    /// </summary>
     public void Send(Partition partition, Proposal proposal, PositionSet holders)
     {
         PositionSet missing = partition.All - holders;
@@ -68,10 +83,11 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
             proposal is { IsRemoved: true, IsKept: false } && missing.IsEmpty);
     }
 
-    /// <summary>A chosen entry that a reader found not yet committed, and whose coordinator is gone.</summary>
+    /// <summary>Commits a chosen entry that a reader found uncommitted after its coordinator had disappeared.</summary>
     /// <remarks>
-    /// Once it is committed nothing tells any more that somebody may lack it. So drives that were not heard to have it are
-    /// named as those that missed it; healing looks before it brings anything.
+    /// Once the entry is committed, nothing else shows that a drive may lack it. The commit therefore reports every
+    /// drive as having missed the entry unless it is known to hold it. A false report is harmless, because healing
+    /// checks a drive before it copies anything.
     /// </remarks>
     public void SendFound(Partition partition, RegisterKey key, ValueGroup group)
     {
@@ -84,7 +100,9 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
             group.Entry.IsRemoved && missing.IsEmpty);
     }
 
-    /// <summary>A drive accepted after the others had been told that it missed the value.</summary>
+    /// <summary>
+    /// Commits on a drive that accepted the value after the others were notified that it had missed it.
+    /// </summary>
     public void SendLate(Partition partition, Proposal proposal, int position) => Start(
         partition,
         new CommitRequest(proposal.Key, proposal.Slot, proposal.Ballot, []),
@@ -139,7 +157,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
             }
 
             // (1)
-#pragma warning disable CA2012 // All are started before the first is awaited; each is awaited once.
+#pragma warning disable CA2012 // All calls start before the first is awaited, and each is awaited once.
             ValueTask<DriveFault>[] calls = new ValueTask<DriveFault>[holders.Count];
             int count = 0;
             foreach (int position in holders)
@@ -160,7 +178,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
                 await tombstones.AddAsync(partition, request.Key, request.Slot, request.Ballot);
             }
         }
-#pragma warning disable CA1031 // Nobody awaits this: a bug in a drive would vanish.
+#pragma warning disable CA1031 // No caller awaits this task, so a bug in a drive would otherwise go unnoticed.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
@@ -200,7 +218,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
         }
     }
 
-    // Within the gate. One that was cancelled cannot be woken, and would keep the turn from the next.
+    // The caller holds the lock. Skip canceled waiters: they cannot be woken, and the next waiter would lose its turn.
     private void WakeNext()
     {
         while (_waiting.TryDequeue(out TaskCompletionSource? next) && !next.TrySetResult())
@@ -208,7 +226,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
         }
     }
 
-    /// <summary>A writer's turn.</summary>
+    /// <summary>The permission for one write. Disposing it wakes the next writer if the backlog has space.</summary>
     public readonly struct Admission(CommitSender sender) : IDisposable
     {
         public void Dispose() => sender.PassOn();

@@ -4,16 +4,21 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>Finds out, and decides where it can, what becomes of a proposal that stayed short of its quorum.</summary>
+/// <summary>Determines the outcome of a proposal that missed its quorum, and forces an outcome where it can.</summary>
 /// <remarks>
-/// Purpose: such an attempt may have taken root. Repeating it under a higher ballot could make one write take effect
-/// twice, before and after another one; answering failure could be a lie.
-/// Steps: (1) prepare with a higher ballot; where a version is changed, first make certain what is open above it; (2) where
-/// the proposal is what counts, and no younger version exists that may have been acknowledged before this write began,
-/// accept it again: done; (3) where it surely was not chosen, make what counts instead chosen under the new ballot (a
-/// tombstone where there is nothing), so that nobody can adopt the proposal any more: dead. The same where it is what
-/// counts, below a younger version, and nobody has chosen it yet: a slow clock, or the time between the drawing of its id
-/// and its proposal, gave it a place in the past. (4) Otherwise nobody can tell.
+/// Purpose: such a proposal may have been chosen anyway, or may still be. Repeating it under a higher ballot could make
+/// one write take effect twice, before and after another write. Reporting a failure could be false.
+/// Steps:
+/// (1) Prepare with a higher ballot. If the proposal changes an existing version, first settle the open versions that
+/// are younger.
+/// (2) If the proposal is the winning value, have the drives accept it again. The outcome is Chosen. This requires that
+/// no younger version exists that may have been acknowledged before this write began.
+/// (3) If the proposal was certainly not chosen, have the drives choose the winning value under the new ballot, or a
+/// tombstone if there is no winning value. No coordinator can then settle the proposal, so the outcome is Dead. A
+/// tombstone is also written if the proposal is the winning value, but a younger version exists and the proposal has
+/// not been chosen yet. Such a proposal was born too early, because of a slow clock or a delay between drawing its ID
+/// and proposing it.
+/// (4) Otherwise the outcome is Unknown.
 /// </remarks>
 internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
 {
@@ -50,7 +55,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             above = round.Highest;
             if (engine.Environment.Time.GetElapsedTime((attempt.Earlier ?? attempt).Began) > engine.Options.OperationDeadline)
             {
-                // A drive may vote by now that has taken the place of one which took the proposal, and knows nothing of it.
+                // By now, a drive that accepted the proposal may have a voting replacement that never saw it.
                 return ProposalFate.Unknown;
             }
 
@@ -68,7 +73,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             (ProposalFate fate, above) = await DecideAsync(
                 attempt, views, without, round.Ballot, cancellationToken);
 
-            // A drive that had promised a higher ballot has not shown what it holds, and that may settle the question.
+            // A drive that had promised a higher ballot did not report its entries, which may decide the outcome.
             above = round.Highest > above ? round.Highest : above;
             if (fate != ProposalFate.Unknown || above < round.Ballot)
             {
@@ -77,7 +82,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
 
             foreach (int position in without)
             {
-                // Nobody else proposes anything under it.
+                // Other coordinators never use this ballot, so any value that they send later is above it.
                 since[position] = round.Ballot.Next;
             }
         }
@@ -85,7 +90,10 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         return ProposalFate.Unknown;
     }
 
-    /// <returns>Unknown with a ballot not below the round's: try again above it.</returns>
+    /// <returns>
+    /// The outcome and a ballot. If the outcome is Unknown and that ballot is not below the round's, the caller must
+    /// retry above it.
+    /// </returns>
     private async ValueTask<(ProposalFate Fate, Ballot Outbid)> DecideAsync(
         AcceptRound attempt, ReplicaViews views, PositionSet without, Ballot ballot, CancellationToken cancellationToken)
     {
@@ -106,8 +114,8 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
                 return (ProposalFate.Chosen, default);
             }
 
-            // A younger version may have been acknowledged before this write began: the drives that hold it refused
-            // this one, and adopting it now would acknowledge a write that no read will ever see as current.
+            // A younger version may have been acknowledged before this write began. The drives that hold it refused
+            // this proposal. Settling the proposal now would acknowledge a write that no read ever sees as current.
             if (proposal.IsNewVersion && views.HighestBirth() > proposal.Birth)
             {
                 return IsChosenByNobody(attempt, without, winner)
@@ -115,7 +123,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
                     : (ProposalFate.Unknown, default);
             }
 
-            // (2) The coordinator still has the data, so that it does not matter how few shards the drives hold.
+            // (2) The coordinator still has the data, so it does not matter how few shards the drives hold.
             return verdict.Certainty == SlotCertainty.Certain
                 ? (ProposalFate.Chosen, default)
                 : await ForceAsync(
@@ -125,9 +133,9 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
                     cancellationToken);
         }
 
-        // Where the slot is empty and a drive still shows the proposal, nobody can have chosen it under a higher ballot and
-        // removed it again: that drive would have dropped it. What came to count tells what it was decided on; which says
-        // nothing of the same value under another ballot.
+        // If the slot has no winner and a drive still shows the proposal, the proposal cannot have been chosen under a
+        // higher ballot and then removed: that drive would have dropped it. If there is a winner, it records the
+        // ballots under which no other value was chosen. That says nothing about the same value under another ballot.
         bool isExcluded = winner is null ? views.Excludes(proposal) : RulesOut(winner.Entry, proposal);
         if (!isExcluded && (views.Partition.All - without).Count >= attempt.Need)
         {
@@ -139,7 +147,9 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             : await SupersedeAsync(proposal, views, winner, ballot, cancellationToken);
     }
 
-    /// <summary>Whether the value that counts proves that the proposal was not chosen. See argument 7 of the proof.</summary>
+    /// <summary>
+    /// Whether the winning value proves that the proposal was not chosen. See argument 7 of the proof.
+    /// </summary>
     private static bool RulesOut(RegisterEntry winner, Proposal proposal)
     {
         if (proposal.IsSameValue(winner))
@@ -147,15 +157,16 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             return false;
         }
 
-        // Healing and moves accept an older value again, above a write that is under way. A removal of the null version is born
-        // at its first ballot, and nothing else was chosen between that and its present one.
+        // Healing and partition moves propose an older value again, under a ballot above that of a write in flight. The
+        // birth of a removal of the null version is its first ballot, and nothing else was chosen between that ballot
+        // and its current one.
         bool spansProposal = winner.Birth < proposal.Ballot && proposal.Ballot < winner.Ballot;
         if (spansProposal && winner is { IsRemoved: true, Slot.IsNull: true })
         {
             return true;
         }
 
-        // A removal that was chosen and forgotten may lie exactly at AloneSince.
+        // A removal that was chosen and then collected may have a ballot equal to AloneSince.
         return proposal.IsRemoved
             ? spansProposal && !winner.IsRemoved && winner.AloneSince < proposal.Ballot
             : winner.Passes(proposal.Ballot);
@@ -174,7 +185,8 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
                 cancellationToken);
         }
 
-        // The same removal under a higher ballot, which counts because drives may have forgotten it. It may be this one, or another's.
+        // The winner is the same removal under a higher ballot. It wins because drives may have collected it. It may be
+        // this proposal or another writer's, so the outcome is unknown.
         if (proposal.IsRemoved && winner.Ballot > proposal.Ballot && proposal.IsSameValue(winner.Entry))
         {
             return (ProposalFate.Unknown, default);
@@ -191,22 +203,26 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         return (round.IsChosen ? fate : ProposalFate.Unknown, round.Highest);
     }
 
-    // Too few drives can have taken it under its own ballot: the attempt knows who refused it, which a view, from fewer
-    // drives, does not. And had it been chosen under another ballot, a drive of the read quorum would show it under that
-    // one; from now on nobody can below ours. A null version has others below it that would have to count instead.
+    // The proposal was not chosen under its own ballot if too few drives can have accepted it. The attempt knows which
+    // drives refused it, whereas the views may come from fewer drives. If the proposal had been chosen under another
+    // ballot, a drive of the read quorum would show it under that ballot. From now on, the promises prevent that for
+    // any ballot below ours. The null version is excluded, because its slot has older values that would have to win
+    // instead.
     private static bool IsChosenByNobody(AcceptRound attempt, PositionSet without, ValueGroup winner) =>
         !attempt.Proposal.Slot.IsNull
         && winner.Ballot == attempt.Proposal.Ballot
         && (attempt.Partition.All - attempt.Without - without).Count < attempt.Need;
 
-    // Above these ballots is what has come to the drives since they refused the proposal. Whoever has the promise that one was
-    // refused for may have made it certain under that, though: a removal then leaves a tombstone there, and nothing above.
+    // Returns, for each drive that refused the proposal, a lower bound on the ballots that it has accepted since. The
+    // bound is normally just above the promise that caused the refusal. However, the coordinator that holds that
+    // promise may have settled the proposal under it. A removal then leaves a tombstone at exactly that ballot and
+    // nothing above it, so the bound for a removal is the promise itself.
     private static Ballot[] RefusalsOf(AcceptRound attempt)
     {
         var since = new Ballot[attempt.Partition.Width];
         foreach (int position in attempt.Without & attempt.Answered)
         {
-            // The promise of a position that moves is that of one of its two drives.
+            // A joint position reports the promise of only one of its two drives, so it gives no bound.
             Ballot refusal = attempt.Partition.Drives[position].IsJoint ? Ballot.Zero : attempt.RefusalOf(position);
             since[position] = attempt.Proposal.IsRemoved ? refusal : refusal.Next;
         }
@@ -214,9 +230,9 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         return since;
     }
 
-    // What the attempt was told tells of its own ballot alone. Somebody who met the value on a single drive may have made it
-    // certain under a higher ballot meanwhile, on drives that had refused it, and others may have superseded or removed it
-    // since. So only what drives show now, under the promise, can rule that out.
+    // The responses to the attempt apply only to the attempt's own ballot. Another coordinator may have found the value
+    // on a single drive and settled it under a higher ballot, even on drives that had refused it. Later writes may have
+    // superseded or removed it since. Only what the drives show now, under our promise, can rule that out.
     private static PositionSet WithoutIn(ReplicaViews views, Proposal proposal, Ballot[] since)
     {
         PositionSet without = default;

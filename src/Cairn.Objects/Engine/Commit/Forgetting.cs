@@ -5,25 +5,33 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>Drops a tombstone that every drive of its partition holds, voting, committed and durably: it has done its duty.</summary>
+/// <summary>
+/// Collects ("forgets") a tombstone. This is safe once every drive of the partition votes and has committed the
+/// tombstone durably.
+/// </summary>
 /// <remarks>
-/// Each drive is asked for it. That all of them accepted it and took the commit does not suffice: somebody who met the
-/// tombstone while it was pending may have raised it on some of them, where the commit of its former ballot says nothing.
-/// Forgotten by the others, it would be on too few to have been chosen, above a value that these still hold.
-/// All drives means all that anybody may still ask. One that has left the partition may hold what the tombstone removed,
-/// for readers of an older layout: nothing is forgotten until that is shut out (Partition.HasFormerDrive). One that has come
-/// to it is missing from older layouts: drives do not show them tombstones as committed (FencedDrive).
-/// Nor while a drive holds what only the tombstone tells not to have been chosen (RegisterEntry.ExcludesYounger).
-/// Failure: where a drive does not tell, or forget, a tombstone too many stays; nothing is lost.
+/// Rules:
+/// Each drive is asked whether it holds the tombstone. It is not enough that all drives accepted it and received the
+/// commit. Another coordinator may have found the tombstone pending and had some drives accept it under a higher
+/// ballot, and on those drives the commit of the earlier ballot has no effect. If the other drives collected the
+/// tombstone, it would remain on too few drives to look chosen, and the value that those drives still hold below it
+/// would win.
+/// "Every drive" means every drive that any coordinator may still ask. A drive that has left the partition may still
+/// hold the removed value and serve it to readers with an older layout. No tombstone is collected until such readers
+/// are fenced (Partition.HasFormerDrive). A drive that has joined the partition is missing from older layouts, so
+/// drives do not report tombstones as committed to callers with such a layout (FencedDrive).
+/// A tombstone also stays while any drive holds a value that only this tombstone proves was not chosen
+/// (RegisterEntry.ExcludesYounger).
+/// Failure: if a drive does not respond or fails to collect the tombstone, a needless tombstone stays. No data is lost.
 /// </remarks>
 internal static class Forgetting
 {
     public static async ValueTask TryAsync(Partition partition, RegisterKey key, VersionId slot, Ballot ballot)
     {
-        // The state is checked last: a drive that lost its memory meanwhile is Recovering now.
+        // Check the states last: a drive that has lost its contents in the meantime is Recovering by now.
         if (await IsEverywhereAsync(partition, key, slot, ballot) && partition.Drives.All(drive => drive.State == DriveState.Online))
         {
-#pragma warning disable CA2012 // All are started before the first is awaited; each is awaited once.
+#pragma warning disable CA2012 // All calls start before the first is awaited, and each is awaited once.
             ValueTask<DriveFault>[] calls =
                 [.. partition.Drives.Select(drive => drive.ForgetAsync(key, slot, ballot))];
 #pragma warning restore CA2012

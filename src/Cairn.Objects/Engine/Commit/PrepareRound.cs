@@ -5,11 +5,11 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>Phase 1: asks all drives of a partition for a promise, and for what they hold.</summary>
+/// <summary>Phase 1: asks the drives of a partition for a promise and for their entries.</summary>
 /// <remarks>
-/// Waits for every drive that answers in reasonable time and not just for R: the fewer drives are unheard, the fewer
-/// values look as if they might have been chosen. Drives that are set aside are left out, until their answers are needed
-/// (HearMoreAsync); these, and those that were too slow, are then waited for to the deadline.
+/// The round waits for every drive that responds in reasonable time, not just for R drives. The more drives respond,
+/// the fewer values look as if they might have been chosen. Quarantined drives are skipped until their responses are
+/// needed (HearMoreAsync). The round then waits for them, and for the slow drives, up to the deadline.
 /// </remarks>
 internal sealed class PrepareRound(
     Partition partition, RegisterKey key, Ballot ballot, VersionId? slot, StoreEngine engine)
@@ -20,7 +20,7 @@ internal sealed class PrepareRound(
 
     public Ballot Ballot => ballot;
 
-    /// <summary>The highest ballot that a refusal named.</summary>
+    /// <summary>The highest ballot that a drive reported when it refused the promise.</summary>
     public Ballot Highest { get; private set; }
 
     public void Start() => Ask(Partition.Reachable());
@@ -32,8 +32,8 @@ internal sealed class PrepareRound(
         return views;
     }
 
-    /// <summary>Waits for one more drive of those that were too slow or are set aside, and adds what it holds.</summary>
-    /// <returns>False when none is left that may answer, or another ballot was higher.</returns>
+    /// <summary>Waits for one more of the slow or quarantined drives, and adds its entries to the views.</summary>
+    /// <returns>False if no drive is left that may respond, or if a drive has promised a higher ballot.</returns>
     public async ValueTask<bool> HearMoreAsync(ReplicaViews views, CancellationToken cancellationToken)
     {
         Ask(Partition.ReachableAtAll());
@@ -74,7 +74,7 @@ internal sealed class PrepareRound(
         return false;
     }
 
-    // Drives that were set aside are asked before the quorum is given up.
+    // Ask the quarantined drives before giving up on the quorum.
     protected override PositionSet NextToAsk() =>
         CountPromises() + Outstanding.Count < Partition.ReadQuorum ? Partition.ReachableAtAll() : default;
 

@@ -2,7 +2,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>A register whose state is certain while its quorum keeps the promise of a ballot; or why there is none.</summary>
+/// <summary>
+/// The result of preparing a register: an error, or a state that is certain as long as the quorum keeps its promise for
+/// the ballot.
+/// </summary>
 internal readonly record struct PreparedRegister(
     ObjectError Error, Ballot Ballot, ReplicaViews? Views, RegisterJudgement Judgement)
 {

@@ -5,7 +5,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>A value under a ballot, on its way to the drives.</summary>
+/// <summary>A value and the ballot under which a coordinator sends it to the drives.</summary>
 internal sealed record Proposal
 {
     public required RegisterKey Key { get; init; }
@@ -16,44 +16,52 @@ internal sealed record Proposal
 
     public required Ballot Ballot { get; init; }
 
-    /// <summary>Changes the record of a version whose creation a drive has committed, and so has noted for the change log.</summary>
+    /// <summary>
+    /// The proposal changes the record of an existing version. A drive has committed the creation of that version, and
+    /// has therefore already noted it for the change log.
+    /// </summary>
     public bool IsAmendment { get; init; }
 
-    /// <summary>A version that was not there before; for the null version, a new birth of it.</summary>
+    /// <summary>The proposal creates a version. For the null version, this means that it gets a new birth.</summary>
     public bool IsNewVersion { get; init; }
 
-    /// <summary>As of the entry: under the ballot's promises no version born later counts.</summary>
+    /// <summary>
+    /// See RegisterEntry.ExcludesYounger: under the promises for this ballot, no younger live version wins.
+    /// </summary>
     public bool ExcludesYounger { get; init; }
 
-    /// <summary>As of the entry: from this ballot on nothing else was chosen in the slot.</summary>
+    /// <summary>See RegisterEntry.AloneSince: no other value was chosen in the slot from this ballot on.</summary>
     public Ballot? AloneSince { get; init; }
 
     public bool IsRemoved { get; init; }
 
-    /// <summary>This removal is not forgotten at once, because it tells the writer of a value that it outbids who has lost.</summary>
+    /// <summary>
+    /// The tombstone is not collected at once, because the writer of a value that it outbids needs it to learn that the
+    /// value lost.
+    /// </summary>
     public bool IsKept { get; init; }
 
     public ReadOnlyMemory<byte> Body { get; init; }
 
     public IReadOnlyList<DataId> Data { get; init; } = [];
 
-    /// <summary>k of the weakest piece; 0 without data.</summary>
+    /// <summary>The highest number of data shards (k) of any piece, or 0 if the value has no data.</summary>
     public int DataShards { get; init; }
 
-    /// <summary>Shards that travel along, by position.</summary>
+    /// <summary>The shards that are sent with the accept, by position.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>>? InlineShards { get; init; }
 
-    /// <summary>Positions that are sent their inline shard; the others have their data already.</summary>
+    /// <summary>The positions that are sent their inline shard. The others already have their data.</summary>
     public PositionSet InlinePositions { get; init; }
 
-    /// <summary>Positions that have the data, or get it inline: only they may be asked.</summary>
+    /// <summary>The positions that have the data or receive it inline. Only these may be asked to accept.</summary>
     public required PositionSet Positions { get; init; }
 
-    /// <summary>The value of a draft under a ballot.</summary>
+    /// <summary>Creates the proposal for a draft.</summary>
     /// <param name="key">The register.</param>
-    /// <param name="draft">What the caller wants.</param>
-    /// <param name="ballot">Fresh.</param>
-    /// <param name="keptBirth">Of the null version, where it is another one than the ballot.</param>
+    /// <param name="draft">The value that the caller wants to write.</param>
+    /// <param name="ballot">A ballot that has not been used for another proposal.</param>
+    /// <param name="keptBirth">The birth of the null version, if it differs from the ballot.</param>
     public static Proposal Of(RegisterKey key, RegisterDraft draft, Ballot ballot, Ballot? keptBirth = null)
     {
         VersionId slot = draft.Slot ?? new VersionId(ballot);
@@ -79,7 +87,10 @@ internal sealed record Proposal
         };
     }
 
-    /// <summary>A value that drives hold, under its ballot or another one. Those that lack its data refuse.</summary>
+    /// <summary>
+    /// Proposes a value that drives already hold, under the same ballot or another one. Drives that lack its data
+    /// refuse it.
+    /// </summary>
     public static Proposal Again(RegisterKey key, RegisterEntry entry, int dataShards, Ballot ballot) => new()
     {
         Key = key,
@@ -95,13 +106,13 @@ internal sealed record Proposal
         Positions = new PositionSet(uint.MaxValue),
     };
 
-    /// <summary>The same slot, emptied under another ballot.</summary>
+    /// <summary>Creates a proposal that empties the same slot under another ballot.</summary>
     /// <remarks>
-    /// The null version is emptied anew: with the birth of a delete that is cleared away, this could not be told from it,
-    /// and whoever asks for the delete's fate would find it done.
+    /// A removal of the null version gets a new birth. If it kept the birth of a delete that it clears away, the two
+    /// would be indistinguishable, and the writer of that delete would conclude that it had succeeded.
     /// </remarks>
-    /// <param name="ballot">Promised.</param>
-    /// <param name="aloneSince">Of the removal; null when not known.</param>
+    /// <param name="ballot">A ballot that a read quorum has promised.</param>
+    /// <param name="aloneSince">The AloneSince of the removal, or null if it is unknown.</param>
     public Proposal AsRemoval(Ballot ballot, Ballot? aloneSince = null) => new()
     {
         Key = Key,
@@ -113,12 +124,13 @@ internal sealed record Proposal
         Positions = new PositionSet(uint.MaxValue),
     };
 
-    /// <summary>Whether the entry is this value, under this ballot or raised to another.</summary>
+    /// <summary>Whether the entry is this proposal, under its own ballot or accepted again under another.</summary>
     public bool IsHeldAs(RegisterEntry entry) =>
         entry.Slot == Slot && (entry.Ballot == Ballot || (IsNewVersion && IsSameValue(entry)));
 
     /// <summary>
-    /// Whether the entry has the same bytes. Where the birth is kept, it may be another one's write all the same.
+    /// Whether the entry has the same contents. If the proposal keeps an existing birth, a matching entry may still be
+    /// another writer's.
     /// </summary>
     public bool IsSameValue(RegisterEntry entry) =>
         entry.Slot == Slot && entry.Birth == Birth && entry.IsRemoved == IsRemoved

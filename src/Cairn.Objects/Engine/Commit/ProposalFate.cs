@@ -1,14 +1,14 @@
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>What became of a proposal that did not reach its quorum at once.</summary>
+/// <summary>The outcome of a proposal that did not reach its quorum at once.</summary>
 internal enum ProposalFate
 {
-    /// <summary>It took effect.</summary>
+    /// <summary>The proposal took effect.</summary>
     Chosen,
 
-    /// <summary>It did not and never will: it may be repeated as a new proposal.</summary>
+    /// <summary>The proposal did not take effect and never will. The write may be repeated as a new proposal.</summary>
     Dead,
 
-    /// <summary>It may have taken effect, or may still.</summary>
+    /// <summary>The proposal may have taken effect, or may still do so.</summary>
     Unknown,
 }

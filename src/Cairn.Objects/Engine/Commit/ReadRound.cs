@@ -5,7 +5,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>Asks as many drives as a read needs; others when one fails, does not vote, or is late.</summary>
+/// <summary>Asks as many drives as a read needs, and asks others if one fails, does not vote, or is late.</summary>
 internal sealed class ReadRound(
     Partition partition, RegisterKey key, VersionId? slot, bool withInline, int votes, StoreEngine engine)
     : DriveRound<RegisterView>(partition, engine)
@@ -14,24 +14,27 @@ internal sealed class ReadRound(
     private PositionSet _others;
     private PositionSet _late;
 
-    /// <summary>Waits for its votes up to the deadline, not just for the straggler delay.</summary>
+    /// <summary>The round waits for its votes up to the deadline, not just for the straggler delay.</summary>
     public bool IsPatient { get; init; } = true;
 
-    /// <summary>Enough voting drives answered.</summary>
+    /// <summary>Enough voting drives have responded.</summary>
     public bool HasVotes { get; private set; }
 
-    /// <summary>The same question once more, for whoever answers in reasonable time.</summary>
+    /// <summary>Creates a round for the same read that waits only for the straggler delay.</summary>
     public ReadRound Again(int wanted) => new(Partition, key, slot, withInline, wanted, _engine) { IsPatient = false };
 
-    /// <param name="first">Asked at once.</param>
-    /// <param name="others">May be asked instead.</param>
+    /// <param name="first">The drives to ask at once.</param>
+    /// <param name="others">The drives that may be asked as substitutes.</param>
     public void Start(PositionSet first, PositionSet others)
     {
         _others = others;
         Ask(first);
     }
 
-    /// <summary>Drives are late: asks as many others as votes are missing. To be repeated: those may be late, or fail, too.</summary>
+    /// <summary>
+    /// Marks the outstanding drives as late, and asks one more drive for each missing vote. Call this repeatedly,
+    /// because the substitutes may also be late or fail.
+    /// </summary>
     public void Hedge()
     {
         PositionSet more = default;

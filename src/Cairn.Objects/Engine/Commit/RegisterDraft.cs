@@ -3,41 +3,47 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>A value to be accepted.</summary>
+/// <summary>A value that a caller wants to write, before it has a ballot.</summary>
 internal sealed record RegisterDraft
 {
     /// <summary>
-    /// Null: a new version, whose id becomes the ballot. VersionId.Null: a new null version. Another id (only inside a
-    /// mutation that asked for this slot): a new value for that existing version, which keeps its birth; or a new
-    /// version whose id the caller drew from the clock, because it had to know the id before writing.
+    /// The slot to write. Null creates a version whose ID is the ballot. VersionId.Null creates a new null version.
+    /// Any other ID is allowed only in a mutation that asked for this slot. It either gives an existing version a new
+    /// value and keeps its birth, or creates a version whose ID the caller drew from the clock because it needed the ID
+    /// before writing.
     /// </summary>
     public VersionId? Slot { get; init; }
 
-    /// <summary>Removes the slot (tombstone) instead of giving it a value.</summary>
+    /// <summary>Removes the slot by writing a tombstone instead of a value.</summary>
     public bool IsRemoval { get; init; }
 
     /// <summary>
-    /// A new value for an existing null version that keeps its birth (tags), instead of a new null version.
+    /// The draft changes an existing null version (for example its tags) and keeps its birth, instead of creating a new
+    /// null version.
     /// </summary>
     public bool KeepsBirth { get; init; }
 
     /// <summary>
-    /// The version was made in another store, at this time by its clock: it takes its place among the others by that, below
-    /// younger ones. Never above the ballot. Slot is VersionId.Null, or the version that is called by it.
+    /// The time at which another store created the version, by that store's clock. This birth orders the version among
+    /// the others, so it can be below existing versions. It is never above the ballot. Slot must be VersionId.Null or
+    /// the ID that corresponds to this birth.
     /// </summary>
     public Ballot? OwnBirth { get; init; }
 
     public ReadOnlyMemory<byte> Body { get; init; }
 
-    /// <summary>New data that becomes the value's.</summary>
+    /// <summary>Newly staged data that the value will own.</summary>
     public StagedData? Staged { get; init; }
 
     /// <summary>
-    /// Data that the value owns and that is on the drives already: of the value it replaces (tags changed), or of parts
-    /// that change owner (completion).
+    /// Data that the value owns and that is already on the drives. It comes from the value being replaced (when tags
+    /// change) or from the parts of an upload (when the upload is completed).
     /// </summary>
     public IReadOnlyList<DataId> Data { get; init; } = [];
 
-    /// <summary>The most data shards (k) of any piece of Data: the write quorum is never below it. 0 without data.</summary>
+    /// <summary>
+    /// The highest number of data shards (k) of any piece in Data, or 0 without data. The write quorum is never below
+    /// it.
+    /// </summary>
     public int DataShards { get; init; }
 }

@@ -3,14 +3,20 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>What the answers of a quorum say about a register: its state, or what must happen before it can be told.</summary>
-/// <param name="Current">The newest live value, when nothing is open.</param>
-/// <param name="Asked">The live value of the slot asked for, when nothing is open.</param>
-/// <param name="Open">A slot that must be made certain first.</param>
-/// <param name="OpenVerdict">Its verdict.</param>
-/// <param name="TooShallow">Drives that may hide older versions which matter now.</param>
-/// <param name="IsTorn">The answers are of different times, and together tell of a state that may never have been.</param>
-/// <param name="Unbacked">Drives whose live value others may have forgotten the removal of: to be asked again.</param>
+/// <summary>
+/// The conclusion from a quorum's responses: the state of a register, or what must happen before the state is certain.
+/// </summary>
+/// <param name="Current">The newest live value, if no slot is open.</param>
+/// <param name="Asked">The live value of the requested slot, if no slot is open.</param>
+/// <param name="Open">A slot that must be settled first.</param>
+/// <param name="OpenVerdict">The verdict on the open slot.</param>
+/// <param name="TooShallow">The drives that may hide older versions on which the result depends.</param>
+/// <param name="IsTorn">
+/// The responses date from different times, and together they describe a state that may never have existed.
+/// </param>
+/// <param name="Unbacked">
+/// The drives that must be asked again, because they hold a live value whose tombstone the others may have collected.
+/// </param>
 internal readonly record struct RegisterJudgement(
     ValueGroup? Current,
     ValueGroup? Asked,
@@ -22,15 +28,16 @@ internal readonly record struct RegisterJudgement(
 {
     public bool IsCertain => Open is null && TooShallow.IsEmpty && !IsTorn && Unbacked.IsEmpty;
 
-    /// <summary>Judges the current version, and a slot if one is asked for.</summary>
+    /// <summary>Determines the current version and, if a slot is requested, the value of that slot.</summary>
     /// <remarks>
-    /// From the youngest slot down to the first live one. Each drive shows its entries only down to its own newest live
-    /// version (its horizon); when that one turns out to be removed, its silence about older ones says nothing: neither that
-    /// it lacks a value, nor that it lacks what has superseded one.
-    /// Torn: drive 1 answers, then a version is put that misses drive 2, then the one before it is removed (or gets other
-    /// tags), then drive 2 answers. Nobody shows the new version, and the removal lets an older one come to light that
-    /// was never current. A change younger than the version that counts is therefore only believed when a read quorum
-    /// answered that knew it: one of them has what was acknowledged before.
+    /// The search goes from the youngest slot down to the first live one. Each drive shows its entries only down to its
+    /// horizon, which is its own newest live version. If that version turns out to be removed, the absence of older
+    /// entries proves nothing. The drive may hold an older value, and it may also hold what superseded that value.
+    /// Responses can be torn. Drive 1 responds. Then a client writes a version that misses drive 2, and the previous
+    /// version is removed (or gets other tags). Then drive 2 responds. Neither response shows the new version, and the
+    /// removal exposes an older version that was never current. A change that is younger than the winning version is
+    /// therefore trusted only if a read quorum knew its ballot when it responded. One of those drives holds whatever
+    /// was acknowledged before the change.
     /// </remarks>
     public static RegisterJudgement Of(ReplicaViews views, VersionId? asked)
     {
@@ -59,7 +66,7 @@ internal readonly record struct RegisterJudgement(
             }
         }
 
-        // Last, since an open version above it has to be settled first.
+        // Judge the requested slot last, because a younger open version must be settled first.
         ValueGroup? askedValue = null;
         if (asked is { } wanted)
         {

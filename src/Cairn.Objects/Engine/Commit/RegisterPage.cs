@@ -1,6 +1,8 @@
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>A run of resolved registers.</summary>
-/// <param name="Rows">In key order; at least one unless IsEnd, so that there is a name to go on behind.</param>
+/// <summary>A page of resolved registers.</summary>
+/// <param name="Rows">
+/// The rows in key order. There is at least one unless IsEnd is set, so the next page has a name to start after.
+/// </param>
 /// <param name="IsEnd">Nothing follows the last row.</param>
 internal sealed record RegisterPage(IReadOnlyList<RegisterRow> Rows, bool IsEnd);

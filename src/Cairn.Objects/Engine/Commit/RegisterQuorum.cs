@@ -7,11 +7,12 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>The commit protocol: registers that are linearizable over the drives of their partition.</summary>
+/// <summary>The commit protocol, which makes each register linearizable across the drives of its partition.</summary>
 /// <remarks>
-/// Purpose: one entry per kind of operation; the phases are in AcceptRound, PrepareRound, ReadRound, what follows from
-/// answers in ReplicaViews and RegisterJudgement, doubtful outcomes in FateFinder.
-/// Concurrency: any caller; writers of one register queue up here so that they do not outbid each other.
+/// Purpose: this class has one entry point for each kind of operation. AcceptRound, PrepareRound and ReadRound run the
+/// phases. ReplicaViews and RegisterJudgement draw conclusions from the responses. FateFinder resolves uncertain
+/// outcomes.
+/// Concurrency: any caller. Writers of the same register queue here, so that they do not outbid each other.
 /// See: docs/concepts/guarantees.md.
 /// </remarks>
 internal sealed class RegisterQuorum
@@ -37,17 +38,20 @@ internal sealed class RegisterQuorum
 
     private FateFinder Fates { get; }
 
-    /// <summary>A blind write: one round trip. On success the value is durable at its write quorum.</summary>
+    /// <summary>
+    /// Writes a value without reading the register first, in one round trip. On success, the value is durable on a
+    /// write quorum.
+    /// </summary>
     /// <returns>
-    /// The value; or WriteQuorumLost / StorageFull / NoSuchBucket (closed) / Conflict: surely not written; or
-    /// OutcomeUnknown.
+    /// The value or an error. WriteQuorumLost, StorageFull, NoSuchBucket (the bucket is closed) and Conflict mean that
+    /// the value was certainly not written. OutcomeUnknown means that it may have been.
     /// </returns>
     public ValueTask<ObjectResult<RegisterValue>> WriteAsync(RegisterKey key, RegisterDraft draft, CancellationToken cancellationToken) =>
         WriteAsync(key, draft, amend: null, cancellationToken);
 
     /// <summary>
-    /// The same, with a draft that is amended first, by a step that may read the register. Only writers of this process are kept
-    /// from coming in between, so it serves a store of one node, and saves it the sync of a promise.
+    /// Writes a draft after a callback has amended it. The callback may read the register. Only writers in this process
+    /// are kept from intervening, so this suits a single-node store, where it saves the sync that a promise would cost.
     /// </summary>
     public async ValueTask<ObjectResult<RegisterValue>> WriteAsync(
         RegisterKey key,
@@ -106,12 +110,15 @@ internal sealed class RegisterQuorum
         return ObjectError.Conflict;
     }
 
-    /// <summary>An atomic read-modify-write (prepare, resolve, make certain, decide, accept).</summary>
+    /// <summary>Runs an atomic read-modify-write: prepare, resolve, settle, decide and accept.</summary>
     /// <param name="key">The register.</param>
-    /// <param name="slot">A slot to resolve besides the current version.</param>
-    /// <param name="decide">Pure; may be called again with a newer state after a lost race.</param>
-    /// <param name="cancellationToken">The mutation may or may not take effect.</param>
-    /// <returns>The accepted value (null for nothing or a removal), or the decision's or the quorum's error.</returns>
+    /// <param name="slot">A slot to resolve in addition to the current version.</param>
+    /// <param name="decide">A pure function. After a lost race, it may be called again with a newer state.</param>
+    /// <param name="cancellationToken">After cancellation, the mutation may or may not take effect.</param>
+    /// <returns>
+    /// The accepted value, or the error of the decision or the quorum. The value is null for a removal, or if nothing
+    /// was written.
+    /// </returns>
     public ValueTask<ObjectResult<RegisterValue?>> MutateAsync(
         RegisterKey key,
         VersionId? slot,
@@ -119,12 +126,13 @@ internal sealed class RegisterQuorum
         CancellationToken cancellationToken) =>
         MutateAsync(key, slot, (state, _) => new ValueTask<MutationDecision>(decide(state)), cancellationToken);
 
-    /// <summary>As above, with a decision that may read other registers.</summary>
+    /// <summary>Runs an atomic read-modify-write whose decision may read other registers.</summary>
     /// <remarks>
-    /// The decision runs while a read quorum has promised this attempt's ballot, and again for each new ballot. So a
-    /// writer that first changes what the decision reads, and then writes to this register, either is seen by the
-    /// decision or makes the attempt lose: a fence between two registers. An attempt that may have taken root is only
-    /// made certain; its draft is never accepted as a new write without a new decision.
+    /// The decision runs after a read quorum has promised this attempt's ballot, and runs again for each new ballot.
+    /// This makes a fence between two registers possible. Suppose that another writer first changes what the decision
+    /// reads, and then writes to this register. Then either the decision sees the change, or the attempt loses.
+    /// An attempt that may have been chosen is only settled. Its draft is never proposed as a new write without a new
+    /// decision.
     /// </remarks>
     public async ValueTask<ObjectResult<RegisterValue?>> MutateAsync(
         RegisterKey key,
@@ -156,7 +164,7 @@ internal sealed class RegisterQuorum
                 return new ObjectResult<RegisterValue?>(decision.Error, null);
             }
 
-            // Never another one: drives that promised in one layout are not those that accept in a later one.
+            // Use the partition that gave the promises. A later layout may assign other drives, which promised nothing.
             Partition partition = prepared.Views!.Partition;
             Proposal proposal = ProposalOf(key, draft, prepared);
             if (!CanBeChosen(partition, proposal))
@@ -191,7 +199,7 @@ internal sealed class RegisterQuorum
         return ObjectError.Conflict;
     }
 
-    /// <summary>A linearizable read.</summary>
+    /// <summary>Reads a register linearizably.</summary>
     /// <returns>The state, or ReadQuorumLost.</returns>
     public async ValueTask<ObjectResult<ResolvedRegister>> ReadAsync(
         RegisterKey key, VersionId? slot, bool withInline, CancellationToken cancellationToken)
@@ -207,12 +215,13 @@ internal sealed class RegisterQuorum
         }
     }
 
-    /// <summary>A run of registers in key order, each resolved, merged from enough drives to see every commit.</summary>
+    /// <summary>Lists resolved registers in key order, merged from enough drives to see every commit.</summary>
     /// <remarks>
-    /// With a delimiter, a name below a common prefix is evidence that the prefix is not empty; the rest of the prefix is
-    /// skipped. Registers without a live version are left out (with AllVersions: with no version at all).
+    /// With a delimiter, one name inside a common prefix proves that the prefix is not empty, and the rest of the
+    /// prefix is skipped. Registers without a live version are omitted. With AllVersions, only those with no version at
+    /// all are omitted.
     /// </remarks>
-    /// <returns>Rows up to the limit (of entries), or ReadQuorumLost.</returns>
+    /// <returns>Rows with at most the requested number of entries, or ReadQuorumLost.</returns>
     public async ValueTask<ObjectResult<RegisterPage>> ListAsync(
         ListRequest request, CancellationToken cancellationToken)
     {
@@ -235,8 +244,9 @@ internal sealed class RegisterQuorum
             keptBirth = NullVersionOf(prepared)?.Entry.Birth;
         }
 
-        // A version whose id was drawn before is new although its birth is below the ballot. One of another store is rather a
-        // change of the past: it may stand below versions that were acknowledged long ago.
+        // A version whose ID was drawn in advance is new, although its birth is below the ballot. A version from
+        // another store is treated as a change to the past instead, because it may be older than versions that were
+        // acknowledged long ago.
         Proposal proposal = Proposal.Of(key, draft, prepared.Ballot, keptBirth);
         Check.Invariant(draft.OwnBirth is null || proposal.Birth < proposal.Ballot);
         bool isNew = !draft.IsRemoval && draft.OwnBirth is null && FindLive(prepared.Judgement, proposal.Slot) is null;
@@ -246,7 +256,8 @@ internal sealed class RegisterQuorum
             IsAmendment = draft.KeepsBirth && FindLive(prepared.Judgement, proposal.Slot) is { IsCommitted: true },
             ExcludesYounger = prepared.Views!.HasNothingYounger(proposal.Birth),
 
-            // A removal tells nothing, so that drives that forget it remember all of it: its writer may ask for it, too.
+            // A requested removal has no AloneSince, so a drive that collects it raises its floor to the removal's own
+            // ballot. That is necessary because its writer may still need to determine its outcome.
             AloneSince = draft is { IsRemoval: false, Slot: { } slot } ? prepared.Views.NothingChosenSince(slot) : null,
         };
     }
@@ -261,16 +272,21 @@ internal sealed class RegisterQuorum
         : prepared.Judgement.Current is { Entry.Slot.IsNull: true } current ? current
         : null;
 
-    // The promises that a proposal rests on may have been lost with a replaced drive, which votes again by the time that
-    // one sent from now on arrives.
+    // A proposal relies on promises, which are lost if a drive is replaced. After this much time, the replacement could
+    // be voting before a proposal that is sent now arrives.
     private bool IsTooLateFor(long prepared) =>
         _engine.Environment.Time.GetElapsedTime(prepared) > _engine.Options.DriveDeadline;
 
-    /// <summary>Sends a proposal; drives that lack data it names get it first if they are needed.</summary>
+    /// <summary>
+    /// Sends a proposal. If it misses its quorum and some drives lack its data, restores their shards and sends it
+    /// again.
+    /// </summary>
     /// <param name="partition">The drives.</param>
     /// <param name="proposal">The proposal.</param>
-    /// <param name="prepared">When the promises were asked for that it rests on, if it rests on any.</param>
-    /// <param name="cancellationToken">Leaves the fate open.</param>
+    /// <param name="prepared">
+    /// The timestamp at which the promises were requested, or null if the proposal relies on none.
+    /// </param>
+    /// <param name="cancellationToken">After cancellation, the outcome of the proposal is unknown.</param>
     private async ValueTask<AcceptRound> ProposeWithDataAsync(
         Partition partition, Proposal proposal, long? prepared, CancellationToken cancellationToken)
     {
@@ -292,7 +308,8 @@ internal sealed class RegisterQuorum
     }
 
     /// <summary>
-    /// Enough drives are there, set aside or not; asked before the first of them is, so that a refusal leaves nothing behind.
+    /// Whether enough drives are available, including quarantined ones. This is checked before any drive is called, so
+    /// that a rejected write leaves nothing behind.
     /// </summary>
     private static bool CanBeChosen(Partition partition, Proposal proposal)
     {
@@ -305,7 +322,9 @@ internal sealed class RegisterQuorum
         return votes >= partition.WriteQuorumFor(proposal.DataShards);
     }
 
-    /// <summary>Why a proposal that is surely dead failed; None when it may be tried again under a higher ballot.</summary>
+    /// <summary>
+    /// Returns why a dead proposal failed, or None if the write may be retried under a higher ballot.
+    /// </summary>
     private ObjectError ReasonOf(AcceptRound round)
     {
         if (round.IsBucketClosed)

@@ -5,16 +5,23 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>Linearizable reads: one round trip where the newest value is known to be committed, settling it otherwise.</summary>
+/// <summary>
+/// Reads registers linearizably. A read takes one round trip if the newest value is known to be committed, and may have
+/// to settle the register otherwise.
+/// </summary>
 /// <remarks>
-/// Steps: (1) ask R drives; when what counts is committed somewhere, or held by W drives under one ballot, it is chosen:
-/// serve it. (2) Where only the silence of a drive that may have forgotten a removal speaks for it, ask its holders once
-/// more. (3) Ask the others too. (4) Settle the register, then serve. A value that is merely pending is never served: a
-/// later read could miss it.
+/// Steps:
+/// (1) Ask R drives. The winning value is chosen if any drive has committed it, or if W drives hold it under one
+/// ballot. In that case, return it.
+/// (2) If the value wins only because of an empty response from a drive that may have collected its tombstone, ask the
+/// holders of the value again.
+/// (3) If the state is still uncertain, ask the other drives too.
+/// (4) If that does not help, settle the register and return the result.
+/// Invariants: a value that is merely pending is never returned, because a later read could miss it.
 /// </remarks>
 internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler)
 {
-    // A pending value this old has lost its coordinator; younger ones are about to be committed by theirs.
+    // A pending value of this age has lost its coordinator. A younger one is about to be committed by its coordinator.
     private static readonly TimeSpan OrphanAge = TimeSpan.FromSeconds(2);
 
     public async ValueTask<ObjectResult<ResolvedRegister>> ReadAsync(
@@ -67,8 +74,8 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
             return ToResolved(views, judgement);
         }
 
-        // (4) Outbid again and again, it is no conflict to a reader, who asked for nothing that others could be in the
-        // way of: the state cannot be told now, and may be asked for again.
+        // (4) If settling is outbid repeatedly, do not report a conflict, because a read cannot conflict with anything.
+        // Report that the state is unavailable for now, so that the caller can retry.
         PreparedRegister prepared = await settler.PrepareAsync(key, slot, cancellationToken);
         return prepared.Error switch
         {
@@ -78,7 +85,8 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         };
     }
 
-    // The others count only with what they had answered before: a later silence would have to be doubted again.
+    // Keep the earlier responses of the other drives. A new empty response from one of them would raise the same doubt
+    // again.
     private static async ValueTask<ReplicaViews> AskAgainAsync(
         ReadRound round, ReplicaViews earlier, PositionSet holders, CancellationToken cancellationToken)
     {
@@ -100,10 +108,10 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         return views;
     }
 
-    /// <summary>The drives to ask: the nearest ones, late ones last.</summary>
+    /// <summary>Selects the drives to ask: the nearest ones first, and late ones last.</summary>
     /// <remarks>
-    /// A call to another node costs more than to compute a small data shard from a parity shard that is here, and calls to
-    /// one node cost less than as many to several.
+    /// A call to another node costs more than computing a small data shard from a local parity shard. Several calls to
+    /// one node cost less than the same number of calls to different nodes.
     /// </remarks>
     private (PositionSet First, PositionSet Others) Choose(Partition partition, bool withInline)
     {
@@ -149,7 +157,10 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         }
     }
 
-    /// <summary>The usual case, without building anything: all hold the same single entry, and it is committed.</summary>
+    /// <summary>
+    /// The fast path for the usual case, which builds no views: all drives hold the same single entry and it is
+    /// committed, or all hold nothing. Returns null in any other case.
+    /// </summary>
     private static ResolvedRegister? Unanimous(ReadRound round, VersionId? slot)
     {
         RegisterEntry? entry = null;

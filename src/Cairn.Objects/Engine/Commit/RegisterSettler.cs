@@ -6,17 +6,22 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>Makes the state of a register certain: phase 1, resolve, and the write-back of what may have been chosen.</summary>
+/// <summary>
+/// Makes the state of a register certain. It runs phase 1, resolves the responses, and writes back any value that may
+/// have been chosen.
+/// </summary>
 /// <remarks>
-/// Steps: (1) prepare with a fresh ballot until R voting drives promise; (2) judge what they hold; drives that were slow or
-/// are set aside are heard too before a value counts as too thin; (3) a value that may have been chosen is accepted again
-/// under the ballot by W drives, its shards restored where they lack, and the search starts over, so that no two slots
-/// are ever written under one ballot.
-/// Failure: nothing is decided by giving up in between; the next one who cares begins again.
+/// Steps:
+/// (1) Prepare with a fresh ballot until R voting drives promise.
+/// (2) Judge their entries. Before concluding that a value has too few shards (TooThin), also wait for the slow and the
+/// quarantined drives.
+/// (3) If a value may have been chosen, have W drives accept it again under the ballot, and restore its shards on
+/// drives that lack them. Then start over, so that no two slots are ever written under one ballot.
+/// Failure: giving up between steps decides nothing. The next operation that needs the register starts again.
 /// </remarks>
 internal sealed class RegisterSettler(StoreEngine engine)
 {
-    // Enough to go below a handful of removed versions in one call.
+    // This many entries are enough to get past a handful of removed versions in one call.
     private const int DeepLimit = 64;
 
     private readonly ShardRestorer _restorer = new(engine);
@@ -84,15 +89,16 @@ internal sealed class RegisterSettler(StoreEngine engine)
     }
 
     /// <summary>
-    /// Makes one slot certain and clears away values that were never chosen: what counts, or a tombstone where nothing
-    /// does, is accepted again under a new ballot. What is open above it comes first.
+    /// Makes one slot certain and clears away values that were never chosen. The drives accept the winning value again
+    /// under a new ballot, or a tombstone if there is no winning value. Younger open versions are settled first.
     /// </summary>
     /// <remarks>
-    /// Below its newest live version a drive shows what waits for its commit, and of what is committed only the slot that
-    /// it is asked for. So each slot is judged by answers to a question about it: others may be told of a version by the
-    /// one drive that missed its removal, which lies hidden on the rest.
+    /// Below its newest live version, a drive shows its uncommitted entries, but shows committed entries only for the
+    /// requested slot. Each slot must therefore be judged from responses to a request for that slot. In other
+    /// responses, the one drive that missed a removal may report the version, while the tombstone stays hidden on the
+    /// other drives.
     /// </remarks>
-    /// <returns>False when it could not be done now.</returns>
+    /// <returns>False if the slot cannot be cleared at the moment.</returns>
     public async ValueTask<bool> ClearAsync(RegisterKey key, VersionId slot, CancellationToken cancellationToken)
     {
         Partition partition = engine.PartitionOf(key);
@@ -149,12 +155,18 @@ internal sealed class RegisterSettler(StoreEngine engine)
         return false;
     }
 
-    /// <summary>Judges, looking deeper into drives whose view hides what turns out to matter.</summary>
+    /// <summary>
+    /// Judges the views, and fetches older entries from drives whose horizon hides something relevant.
+    /// </summary>
     /// <remarks>
-    /// A look below what a drive has shown comes later than that. Where the register has changed in between, what is seen
-    /// below may have come to light by a removal whose successors are above: then the answers are torn.
+    /// The older entries are fetched later than the drive's first response. If the register has changed in between, a
+    /// removal may have exposed them, while the versions written before that removal are missing from the first
+    /// response. The responses are then torn.
     /// </remarks>
-    /// <returns>Certain, or with an open slot, or torn, or (too shallow) not to be told for want of answers.</returns>
+    /// <returns>
+    /// A judgment that is certain, has an open slot, or is torn. If a drive does not respond, the judgment remains too
+    /// shallow.
+    /// </returns>
     public static async ValueTask<RegisterJudgement> JudgeAsync(ReplicaViews views, VersionId? slot)
     {
         while (true)
@@ -185,7 +197,10 @@ internal sealed class RegisterSettler(StoreEngine engine)
         }
     }
 
-    /// <summary>Accepts a value again under a ballot that its quorum promised, restoring shards where they lack.</summary>
+    /// <summary>
+    /// Has the drives accept a value again under a ballot that a quorum promised, and restores shards on drives that
+    /// lack them.
+    /// </summary>
     public async ValueTask<AcceptRound> WriteBackAsync(
         ReplicaViews views, ValueGroup group, Ballot ballot, CancellationToken cancellationToken)
     {
@@ -221,7 +236,10 @@ internal sealed class RegisterSettler(StoreEngine engine)
         return round;
     }
 
-    /// <summary>Lets a competitor finish: longer from attempt to attempt, and never in step with it.</summary>
+    /// <summary>
+    /// Backs off so that a competing coordinator can finish. The delay grows with the attempts, and is random so that
+    /// the two do not retry in step.
+    /// </summary>
     public async ValueTask PauseAsync(int attempt, CancellationToken cancellationToken)
     {
         if (attempt <= 0)
@@ -252,7 +270,8 @@ internal sealed class RegisterSettler(StoreEngine engine)
         return (again.IsChosen, again.Highest);
     }
 
-    // A fresh ballot may do better. A drive that has forgotten a removal since its promise refuses even the ballot that it promised.
+    // Whether a fresh ballot may succeed. An equal ballot counts as outbid, because a drive that has collected a
+    // tombstone since its promise refuses even the ballot that it promised.
     private bool WasOutbid(Ballot highest, Ballot ballot) => highest >= ballot && engine.Follow(highest);
 
     private static ValueTask<DriveResult<ListReply>> LookBelowAsync(ReplicaViews views, int position)

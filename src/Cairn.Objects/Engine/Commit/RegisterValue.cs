@@ -3,25 +3,25 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>A value that is certain: committed, or made so before it was handed out.</summary>
+/// <summary>A value that is certain: it was known to be chosen, or was settled, before it was returned.</summary>
 internal sealed record RegisterValue
 {
     public required VersionId Slot { get; init; }
 
-    /// <summary>When the version was made.</summary>
+    /// <summary>The time at which the version was created.</summary>
     public required Ballot Birth { get; init; }
 
-    /// <summary>When this value of the version was accepted.</summary>
+    /// <summary>The ballot under which this value of the version was accepted.</summary>
     public required Ballot Ballot { get; init; }
 
     public ReadOnlyMemory<byte> Body { get; init; }
 
     public IReadOnlyList<DataId> Data { get; init; } = [];
 
-    /// <summary>Inline shards by shard index, as far as they were read; empty when not asked for.</summary>
+    /// <summary>The inline shards that were read, by shard index. It is empty if they were not requested.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>?> InlineShards { get; init; } = [];
 
-    /// <summary>The value of an entry that is known to be chosen.</summary>
+    /// <summary>Returns the value of an entry that is known to be chosen.</summary>
     public static RegisterValue Of(RegisterEntry entry) => new()
     {
         Slot = entry.Slot,

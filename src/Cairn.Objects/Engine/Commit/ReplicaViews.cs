@@ -5,16 +5,20 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>What several drives hold of one register, and what follows from it.</summary>
+/// <summary>
+/// The entries that several drives reported for one register, and the conclusions that follow from them.
+/// </summary>
 /// <remarks>
-/// Purpose: the decision which value of a slot counts (resolve). Pure: no calls, no clock.
-/// Rule, from the highest ballot down: a value that is committed anywhere counts; one that W voting drives hold under
-/// one ballot is chosen; one that c heard drives hold while u voting drives are unheard may have been chosen when
-/// c + u >= W; otherwise it was not, and under the promises of the heard drives cannot be any more, so the next lower
-/// one is looked at. Without promises (plain reads) the last step is not available, and nothing below an open question
-/// may be used.
-/// Across slots: an entry that excludes younger versions tells of those below its ballot that they were not chosen. They
-/// may have been decided on another state than the one that has been seen since.
+/// Purpose: this class resolves a slot, which means that it decides which value wins. It is pure: it calls no drive and
+/// reads no clock.
+/// Rule: examine the values from the highest ballot down. A value wins if any drive has committed it. A value is chosen
+/// if W voting drives hold it under one ballot. If c voting drives report the value and u drives gave no voting
+/// response, the value may have been chosen if c + u >= W. Otherwise it was not chosen, and the promises of the
+/// responding drives ensure that it never will be, so the next lower value is examined. A plain read has no promises
+/// and cannot take this last step. It must not use any value below one that is open.
+/// Across slots: an entry with ExcludesYounger proves that younger versions with a lower ballot were not chosen. They
+/// must not be settled, because their writers may have based them on another state than the one that readers have seen
+/// since.
 /// See: docs/concepts/guarantees.md.
 /// </remarks>
 internal sealed class ReplicaViews(
@@ -28,16 +32,18 @@ internal sealed class ReplicaViews(
 
     public Partition Partition => partition;
 
-    /// <summary>Drives that answered, voting or not.</summary>
+    /// <summary>The drives that responded, whether or not they vote.</summary>
     public PositionSet Heard { get; private set; }
 
-    /// <summary>Drives whose silence about a value means that they do not hold it.</summary>
+    /// <summary>
+    /// The responding drives that vote. If such a drive does not report a value, it does not hold it.
+    /// </summary>
     public PositionSet Voting { get; private set; }
 
-    /// <summary>The heard drives promised to accept nothing below the ballot of the question.</summary>
+    /// <summary>The responding drives promised to accept nothing below the ballot of the request.</summary>
     public bool IsPromised { get; init; }
 
-    /// <summary>Drives that were asked again after all others had answered.</summary>
+    /// <summary>The drives that were asked again after all others had responded.</summary>
     public PositionSet AskedAgain { get; init; }
 
     public bool HasQuorum => Voting.Count >= partition.ReadQuorum;
@@ -57,7 +63,9 @@ internal sealed class ReplicaViews(
         }
     }
 
-    /// <summary>Adds entries below a drive's horizon, which then lies at <paramref name="horizon"/>.</summary>
+    /// <summary>
+    /// Adds entries from below a drive's horizon, and lowers the horizon to <paramref name="horizon"/>.
+    /// </summary>
     public void AddDeeper(int position, IReadOnlyList<RegisterEntry> entries, Ballot horizon)
     {
         bool isVoting = Voting.Contains(position);
@@ -66,7 +74,7 @@ internal sealed class ReplicaViews(
             if (!_held.Exists(held => held.Position == position
                 && held.Entry.Slot == entry.Slot && held.Entry.Ballot == entry.Ballot))
             {
-                // What two drives of a moving position hold deep down is not told apart.
+                // A listing does not say which drive of a joint position holds an entry, so assume that only one does.
                 _held.Add(new HeldEntry(position, isVoting, partition.Drives[position].IsJoint, entry));
             }
         }
@@ -74,14 +82,19 @@ internal sealed class ReplicaViews(
         _horizons[position] = horizon;
     }
 
-    /// <summary>The drive has taken nothing for the register since it was heard.</summary>
+    /// <summary>Whether the drive has accepted nothing for the register since its first response.</summary>
     public bool IsStillTrue(int position, RegisterView later) => _views[position]!.IsStillTrueIn(later);
 
-    /// <summary>Entries of this drive are known down to this birth; older versions may be hidden.</summary>
+    /// <summary>The birth down to which the entries of this drive are known. Older versions may be hidden.</summary>
     public Ballot HorizonOf(int position) => _horizons[position];
 
-    /// <summary>Voting drives that show nothing of a slot, and may have something committed in it below their horizon.</summary>
-    /// <remarks>A drive that shows what is open in a slot shows what is committed in it, too; of a joint position each drive.</remarks>
+    /// <summary>
+    /// The voting drives that show nothing for a slot but may hold a committed entry for it below their horizon.
+    /// </summary>
+    /// <remarks>
+    /// A drive that shows an uncommitted entry of a slot also shows the slot's committed entry. In a joint position,
+    /// this holds only for each drive separately, so the position may still hide something.
+    /// </remarks>
     public PositionSet MayHide(VersionId slot)
     {
         // The null version may have been born at any time.
@@ -98,7 +111,9 @@ internal sealed class ReplicaViews(
         return hiding;
     }
 
-    /// <summary>What was heard, to be completed with new answers of some of the drives.</summary>
+    /// <summary>
+    /// Returns a copy without the responses of some drives, so that their new responses can be added.
+    /// </summary>
     public ReplicaViews AskingAgain(PositionSet again)
     {
         ReplicaViews rest = new(key, asked, partition, records) { AskedAgain = again };
@@ -111,8 +126,8 @@ internal sealed class ReplicaViews(
     }
 
     /// <summary>
-    /// A read quorum of voting drives answered when the ballot was known to them: it shows whatever was acknowledged
-    /// before the ballot was drawn.
+    /// Whether a read quorum of voting drives already knew the ballot when they responded. If so, the responses include
+    /// every write that was acknowledged before the ballot was drawn.
     /// </summary>
     public bool HasQuorumSince(Ballot ballot)
     {
@@ -126,13 +141,14 @@ internal sealed class ReplicaViews(
     }
 
     /// <summary>
-    /// Whether a live value is not left over from before a removal that the other drives have forgotten already.
+    /// Whether a live value is backed: it cannot be a stale value whose tombstone the other drives have already
+    /// collected.
     /// </summary>
     /// <remarks>
-    /// Drives answer at different times, and a removal is forgotten once all of them hold it. So the silence of a drive
-    /// that may have forgotten something younger says nothing about what was written since, and a read quorum must not
-    /// be made of it; unless a holder of the value was asked after it: had the removal been forgotten by then, the holder
-    /// would have had it before.
+    /// Drives respond at different times, and a tombstone is collected once all of them hold it. If a drive may have
+    /// collected a tombstone that is younger than the value, its empty response says nothing about later writes. Such a
+    /// drive must not count toward the read quorum. The exception is when a holder of the value was asked after that
+    /// drive. If the tombstone had been collected by then, the holder would already have received it.
     /// </remarks>
     public bool IsBacked(ValueGroup value)
     {
@@ -151,7 +167,7 @@ internal sealed class ReplicaViews(
         return backing >= partition.ReadQuorum;
     }
 
-    /// <summary>The highest birth in any slot, chosen or not.</summary>
+    /// <summary>The highest birth of any entry in any slot, whether or not the entry is chosen.</summary>
     public Ballot HighestBirth()
     {
         Ballot highest = default;
@@ -163,7 +179,7 @@ internal sealed class ReplicaViews(
         return highest;
     }
 
-    /// <summary>The slots that any heard drive holds, the one with the youngest entry first.</summary>
+    /// <summary>The slots that any responding drive holds, ordered by their youngest entry, youngest first.</summary>
     public List<VersionId> Slots()
     {
         List<(VersionId Slot, Ballot Birth)> slots = [];
@@ -197,8 +213,8 @@ internal sealed class ReplicaViews(
 
     /// <summary>The values of a slot, highest ballot first.</summary>
     /// <remarks>
-    /// The same bytes on both sides of another value (tags set, changed, and set back) are two values, or the older
-    /// one's commit would vouch for the younger.
+    /// Identical contents before and after another value (tags that were set, changed and set back) are two separate
+    /// values. Otherwise the commit of the older one would make the younger one look chosen.
     /// </remarks>
     public List<ValueGroup> GroupsOf(VersionId slot)
     {
@@ -256,8 +272,10 @@ internal sealed class ReplicaViews(
         return new SlotVerdict(SlotCertainty.Certain, null, hasLeftovers);
     }
 
-    /// <summary>The youngest version above this slot that is not certain: to be settled before anything is made of the slot.</summary>
-    /// <remarks>Or it could still come to count when somebody has seen what is below it as the current version.</remarks>
+    /// <summary>
+    /// Returns the youngest open version above this slot. It must be settled before the slot is used or changed.
+    /// </summary>
+    /// <remarks>Otherwise that version could still win after a reader has seen an older one as current.</remarks>
     public VersionId? OpenAbove(VersionId slot)
     {
         foreach (VersionId other in Slots())
@@ -276,7 +294,10 @@ internal sealed class ReplicaViews(
         return null;
     }
 
-    /// <summary>Under the promises: no live version born later counts, and none can by what was accepted so far.</summary>
+    /// <summary>
+    /// Whether the promises prove that no live version with a later birth wins, and that none can win on the basis of
+    /// what the drives have accepted so far.
+    /// </summary>
     public bool HasNothingYounger(Ballot birth)
     {
         if (!IsPromised || !HasQuorum)
@@ -286,7 +307,7 @@ internal sealed class ReplicaViews(
 
         foreach (int position in Voting)
         {
-            // Below a removed version that the drive still shows as live it may hide one that counts.
+            // The drive may still show a removed version as live, and hide a winning version below it.
             if (_horizons[position] > birth)
             {
                 return false;
@@ -312,13 +333,13 @@ internal sealed class ReplicaViews(
     }
 
     /// <summary>
-    /// From this ballot on nothing that somebody wrote was chosen in the slot, be it a removal, under the promises; null
-    /// when that cannot be told. What cleared away a leftover does not count.
+    /// Returns the ballot from which on no writer's value or removal was chosen in the slot, as the promises prove.
+    /// Returns null if that cannot be determined. Tombstones that only cleared away a leftover are ignored.
     /// </summary>
     /// <remarks>
-    /// What is chosen stays until it is superseded, and a removal until all drives have forgotten it. So where nothing
-    /// counts there may have been something up to where the drives forgot last; but a drive that shows anything of the slot
-    /// has dropped nothing for a removal above that.
+    /// A chosen value stays until it is superseded, and a tombstone stays until all drives collect it. A slot without a
+    /// winning value may therefore have had one at any ballot up to the drives' floors. However, if a drive shows an
+    /// entry of the slot, it has not committed a removal above that entry, because it would have dropped the entry.
     /// </remarks>
     public Ballot? NothingChosenSince(VersionId slot)
     {
@@ -348,19 +369,23 @@ internal sealed class ReplicaViews(
         return lowest;
     }
 
-    /// <summary>A drive shows the proposal, under its own ballot, and another version that tells that it was not chosen.</summary>
+    /// <summary>
+    /// Whether a drive shows the proposal under its own ballot, and an entry of another version proves that it was not
+    /// chosen.
+    /// </summary>
     public bool Excludes(Proposal proposal) => _held.Exists(held =>
         held.Entry.Slot == proposal.Slot && held.Entry.Ballot == proposal.Ballot && IsExcluded(held.Entry));
 
-    // Proposed above its ballot under the promises of a read quorum: one of those drives would have shown it.
+    // The excluding entry was proposed under a higher ballot, with promises from a read quorum. If this entry had been
+    // chosen, one of those drives would have reported it.
     private bool IsExcluded(RegisterEntry entry) => _held.Exists(held => held.Entry.Excludes(entry));
 
-    /// <summary>Voting drives that hold the value, or may have held it under its ballot.</summary>
+    /// <summary>The voting drives that hold the value, or that may have held it under its ballot.</summary>
     /// <remarks>
-    /// A drive that accepts a pending value again under a higher ballot no longer shows the lower one. When that attempt
-    /// to make it certain failed, and another value lies between the two ballots, the same value stands in two groups:
-    /// the drives of the higher one may have been among those that chose it under the lower one. And one that has forgotten a
-    /// removal shows nothing, or what came later.
+    /// A drive that accepts a pending value again under a higher ballot no longer shows the lower ballot. If that
+    /// attempt to settle the value failed, and another value lies between the two ballots, the same value appears in
+    /// two groups. The drives of the higher group may have helped to choose the value under the lower ballot. Likewise,
+    /// a drive that has collected a tombstone shows either nothing or only later entries.
     /// </remarks>
     private PositionSet PossibleVotersOf(ValueGroup group, List<ValueGroup> groups)
     {
@@ -370,8 +395,9 @@ internal sealed class ReplicaViews(
             voters = other.Ballot > group.Ballot && other.IsSameValue(group.Entry) ? voters | other.Voters : voters;
         }
 
-        // A drive that promised early shows a removal that waits for its commit; it came, and all drives forgot it, before
-        // the next one promised. Somebody may have begun to accept it again under a higher ballot since.
+        // One drive may promise early and show a removal as uncommitted. The commit may then arrive, and all drives may
+        // collect the tombstone, before the next drive promises. Another coordinator may since have begun to settle the
+        // removal under a higher ballot, so compare with the lowest ballot.
         foreach (int position in group.Entry.IsRemoved ? Voting : default)
         {
             voters = _views[position]!.MayHaveForgotten(group.Entry.Slot, group.LowestBallot) ? voters.With(position) : voters;
@@ -380,7 +406,7 @@ internal sealed class ReplicaViews(
         return voters;
     }
 
-    /// <summary>Drives that hold all data of the value, be it under an older value of the slot.</summary>
+    /// <summary>The drives that hold all data of the value, even if only through an older value of the slot.</summary>
     public PositionSet HoldersOfData(ValueGroup group)
     {
         PositionSet holders = group.Holders;
@@ -414,10 +440,14 @@ internal sealed class ReplicaViews(
         return weakest;
     }
 
-    /// <summary>Whether this drive never held the proposal's value, under its ballot or a higher one, and never will.</summary>
+    /// <summary>
+    /// Whether this drive never held the proposal's value under its ballot or a higher one, and never will.
+    /// </summary>
     /// <param name="position">The drive.</param>
     /// <param name="proposal">The proposal.</param>
-    /// <param name="since">What came to the drive since a time when it was without is not below this ballot.</param>
+    /// <param name="since">
+    /// A lower bound on the ballots that the drive has accepted since it was last known not to hold the value.
+    /// </param>
     public bool IsSurelyWithout(int position, Proposal proposal, Ballot since)
     {
         if (!IsPromised || !Voting.Contains(position))
@@ -432,23 +462,27 @@ internal sealed class ReplicaViews(
                 continue;
             }
 
-            // A committed successor may have dropped it; what is pending drops nothing.
+            // A committed successor may have made the drive drop the value. A pending entry drops nothing.
             if (entry.Ballot >= proposal.Ballot && (entry.IsCommitted || proposal.IsSameValue(entry)))
             {
                 return false;
             }
         }
 
-        // It may have held the value, and its removal, and have forgotten both, and hold something else by now; unless nothing
-        // has come to it since that could have been either, or a drive shows what the commit of that removal would have
-        // dropped: all drives commit a removal before the first one forgets it.
+        // The drive may have held the value and then its tombstone, collected both, and accepted something else since.
+        // Two things rule that out. Either its floor shows that it has received nothing that could have been the value
+        // or the tombstone. Or some drive still shows an entry that the commit of the tombstone would have dropped: all
+        // drives commit a tombstone before the first one collects it.
         Ballot own = proposal.IsRemoved ? proposal.Ballot : proposal.Ballot.Next;
         Ballot floor = _views[position]!.Floor;
         return floor < proposal.Ballot || floor < since || IsAnyKeptBelow(since > own ? since : own, proposal, position);
     }
 
-    /// <summary>The value under the ballot that the drives have promised.</summary>
-    /// <remarks>It counts, so nothing was chosen above it. It says so, and a write that it has outbid can be begun again.</remarks>
+    /// <summary>Creates a proposal for the winning value under the ballot that the drives have promised.</summary>
+    /// <remarks>
+    /// The value wins, so nothing was chosen above it. The proposal records this in AloneSince, so that a writer whom
+    /// it outbids can safely start again.
+    /// </remarks>
     public Proposal ToProposal(ValueGroup group, Ballot ballot) =>
         Proposal.Again(key, group.Entry, DataShardsOf(group.Entry), ballot) with
         {
@@ -458,7 +492,7 @@ internal sealed class ReplicaViews(
                 held.Entry is { IsRemoved: false, Slot.IsNull: true } && held.Entry.Birth > group.Entry.Birth),
         };
 
-    /// <summary>The value with the inline shards that came along with the views.</summary>
+    /// <summary>Returns the value with the inline shards that arrived in the views.</summary>
     public RegisterValue ToValue(ValueGroup group)
     {
         RegisterEntry entry = group.Entry;
@@ -470,7 +504,8 @@ internal sealed class ReplicaViews(
         ReadOnlyMemory<byte>?[]? shards = null;
         foreach (int position in group.Holders)
         {
-            // A drive sends the shard of its own idea of the current version (or of the slot asked for).
+            // A drive sends the shard of the version that it considers current, or of the requested slot. That may be
+            // another value than this one.
             if (_views[position] is { HasInline: true } view && Owns(view, entry))
             {
                 shards ??= new ReadOnlyMemory<byte>?[partition.Width];
@@ -481,7 +516,8 @@ internal sealed class ReplicaViews(
         return RegisterValue.Of(entry) with { InlineShards = shards ?? [] };
     }
 
-    // Another drive may have shown it before the commit of a removal that it held already.
+    // Whether a drive still shows an entry of the slot below the ballot. Another drive's entry is no evidence if that
+    // drive also holds a pending removal, because it may have committed the removal after it responded.
     private bool IsAnyKeptBelow(Ballot ballot, Proposal proposal, int asked) => _held.Exists(held =>
         held.Entry.Slot == proposal.Slot
         && held.Entry.Ballot < ballot
@@ -491,7 +527,7 @@ internal sealed class ReplicaViews(
             && other.Entry.Slot == proposal.Slot
             && other.Entry.Ballot >= proposal.Ballot)));
 
-    // For a position that moves, it is not known which of the two drives has it.
+    // A joint position is excluded, because it is unknown which of its two drives holds the value.
     private bool IsShownDeeper(int position, ValueGroup value) =>
         value.Holders.Contains(position) && !partition.Drives[position].IsJoint;
 

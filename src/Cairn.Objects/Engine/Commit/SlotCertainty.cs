@@ -1,14 +1,14 @@
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>How far a slot's value can be relied on.</summary>
+/// <summary>How certain the winning value of a slot is.</summary>
 internal enum SlotCertainty
 {
-    /// <summary>The winner is chosen (or there is none, and none can become chosen).</summary>
+    /// <summary>The winner is chosen, or there is no winner and no accepted value can become chosen.</summary>
     Certain,
 
-    /// <summary>The winner may have been chosen: accept it again before relying on it.</summary>
+    /// <summary>The winner may have been chosen. Drives must accept it again before a caller relies on it.</summary>
     MaybeChosen,
 
-    /// <summary>The winner may have been chosen, but too few of its shards were heard to restore it.</summary>
+    /// <summary>The winner may have been chosen, but the responding drives hold too few shards to restore it.</summary>
     TooThin,
 }

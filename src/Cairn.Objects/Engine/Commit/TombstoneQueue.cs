@@ -5,7 +5,9 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>Delays the collection of a tombstone until no snapshot can silently take the tombstone from a drive.</summary>
+/// <summary>
+/// Delays the collection of a tombstone until a drive cannot lose it unnoticed by a snapshot restore.
+/// </summary>
 /// <remarks>
 /// Purpose: a drive that is restored to a time before a delete holds the deleted value as committed. Once the other drives have
 /// collected the tombstone, only their memory of the drive's mark keeps that value from coming back.
@@ -22,7 +24,7 @@ internal sealed class TombstoneQueue(StoreEngine engine)
     // Well below the number of calls that a drive accepts from other nodes at once.
     private const int MaxConcurrent = 256;
 
-    // A drive that fails this many rounds without going offline is not waited for.
+    // Stop waiting for a drive that fails this many rounds without going offline.
     private const int MaxRounds = 60;
 
     private readonly Lock _gate = new();
@@ -37,7 +39,7 @@ internal sealed class TombstoneQueue(StoreEngine engine)
 
     private bool IsClosing => engine.Background.Stopping.IsCancellationRequested;
 
-    /// <summary>Collects a tombstone that every drive of the partition has committed, now or soon.</summary>
+    /// <summary>Collects a tombstone that every drive of the partition has committed, either at once or soon.</summary>
     public ValueTask AddAsync(Partition partition, RegisterKey key, VersionId slot, Ballot ballot)
     {
         if (ExchangeMarksAsync is null || partition.Width == 1)

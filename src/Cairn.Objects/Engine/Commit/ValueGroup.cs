@@ -4,10 +4,11 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
 
-/// <summary>One value of a slot, and who was heard to hold it, under whatever ballot.</summary>
+/// <summary>One value of a slot, and the drives that reported it under any ballot.</summary>
 /// <remarks>
 /// Entries are added from the highest ballot down. A value that was accepted again under a higher ballot is still the
-/// same value: drives that hold it under the lower one count for it, or a chosen value could look as if too few had it.
+/// same value. Drives that hold it under the lower ballot therefore count as its holders. Otherwise a chosen value
+/// could appear to be on too few drives.
 /// </remarks>
 internal sealed class ValueGroup(RegisterEntry entry)
 {
@@ -19,7 +20,9 @@ internal sealed class ValueGroup(RegisterEntry entry)
     /// <summary>The lowest ballot under which a drive holds the value.</summary>
     public Ballot LowestBallot { get; private set; } = entry.Ballot;
 
-    /// <summary>The value under the highest ballot under which a drive knows that it was chosen; null when none does.</summary>
+    /// <summary>
+    /// The committed entry of the value with the highest ballot, or null if no drive has committed the value.
+    /// </summary>
     public RegisterEntry? Committed { get; private set; }
 
     public bool IsCommitted => Committed is not null;

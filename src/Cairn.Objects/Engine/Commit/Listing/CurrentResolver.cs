@@ -5,13 +5,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>Tells the current version of the register at which a merge stands from what the heard drives hold.</summary>
-/// <remarks>Pure. Where the answers do not suffice, the register must be read.</remarks>
+/// <summary>
+/// Determines the current version of the merge's current register from the rows that the drives listed.
+/// </summary>
+/// <remarks>This class is pure. If the rows are not enough to decide, the caller must read the register.</remarks>
 internal sealed class CurrentResolver(IRecordPieces records)
 {
-    /// <summary>False when the register must be read.</summary>
-    /// <param name="merge">Stands at the register.</param>
-    /// <param name="current">The live version that counts, or null when there is none.</param>
+    /// <summary>Returns false if the caller must read the register.</summary>
+    /// <param name="merge">The merge, positioned at the register.</param>
+    /// <param name="current">The current live version, or null if there is none.</param>
     public bool TryResolve(RegisterMerge merge, out RegisterValue? current)
     {
         RegisterEntry? winner = null;
@@ -39,9 +41,10 @@ internal sealed class CurrentResolver(IRecordPieces records)
             }
         }
 
-        // The usual case: all that is held are values of one slot, and the highest of them is chosen. A drive shows
-        // nothing older than its newest live version, which must not hide what comes to light when that one is gone.
-        // Nor must it be left over from before a removal that the drives without the register have forgotten.
+        // The usual case is that all entries belong to one slot and the highest of them is chosen. Two exceptions need
+        // a full judgment. A drive shows nothing older than its newest live version, so if that version was removed,
+        // the drive may hide the version that is current now. And a live winner may predate a removal whose tombstone
+        // was collected by the drives that lack the register.
         bool isLive = winner is { IsRemoved: false };
         if (winner is { IsCommitted: false }
             || (isLive && merge.Holders.Count < merge.Streams.Count && !merge.IsBacked(winner!.Slot, winner.Ballot))
@@ -55,7 +58,8 @@ internal sealed class CurrentResolver(IRecordPieces records)
         return true;
     }
 
-    // A removal that others do not show yet may hide a version that was put before it: RegisterJudgement tells.
+    // A removal that other drives do not show yet may hide a version that was written before the removal.
+    // RegisterJudgement decides that case.
     private static bool IsKnownToQuorum(RegisterMerge merge, Ballot removal)
     {
         Partition partition = merge.Placement.PartitionOf(merge.Key);
@@ -103,7 +107,7 @@ internal sealed class CurrentResolver(IRecordPieces records)
         return judgement.IsCertain;
     }
 
-    // Null when the listing does not hear the drive.
+    // Returns null if the drive takes no part in the listing.
     private static RegisterView? ViewOf(RegisterMerge merge, DriveHandle drive)
     {
         foreach (DriveStream stream in merge.Streams)

@@ -1,9 +1,9 @@
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>Counts, for every group of drives, how many of its positions a listing hears.</summary>
+/// <summary>Counts, for each group of drives, how many of its positions take part in a listing.</summary>
 /// <remarks>
-/// Invariants: when complete, every partition has at least its read quorum among the heard positions, so that every value
-/// that was chosen before they answered is on one of them.
+/// Invariants: when the coverage is complete, at least a read quorum of each partition takes part. Every value that was
+/// chosen before these positions responded is therefore on at least one of them.
 /// </remarks>
 internal sealed class DriveCoverage(DriveGroups groups, int readQuorum)
 {
@@ -13,7 +13,7 @@ internal sealed class DriveCoverage(DriveGroups groups, int readQuorum)
 
     public bool IsComplete => _lacking == 0;
 
-    /// <summary>A partition of this drive lacks a position.</summary>
+    /// <summary>Whether this drive belongs to a partition that has no read quorum in the listing yet.</summary>
     public bool Needs(int drive)
     {
         foreach (int group in groups.Of(drive))

@@ -2,11 +2,12 @@ using Cairn.Objects.Engine.Quorum;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>The different sets of drives that hold partitions. Immutable.</summary>
+/// <summary>The distinct sets of drives that hold partitions. Immutable.</summary>
 /// <remarks>
-/// Purpose: partitions on the same drives ask the same of a listing. With as many drives as a partition is wide there
-/// is one group, however many partitions there are.
-/// A position that moves is heard when both of its drives are: in the groups its drives are named with their partners.
+/// Purpose: partitions on the same drives need the same drives in a listing, so they form one group. If the number of
+/// drives equals the partition width, there is a single group, however many partitions there are.
+/// A joint position takes part in a listing only if both of its drives do, so each of them is recorded with its
+/// partner.
 /// </remarks>
 internal sealed class DriveGroups
 {
@@ -50,12 +51,14 @@ internal sealed class DriveGroups
 
     public int Count { get; }
 
-    /// <summary>How many drives hold partitions.</summary>
+    /// <summary>The number of drives that hold partitions.</summary>
     public int Drives { get; }
 
-    /// <summary>The groups that a drive belongs to alone in a position, by its number in the layout.</summary>
+    /// <summary>
+    /// The groups in which a drive has a position to itself. The argument is its number in the layout.
+    /// </summary>
     public ReadOnlySpan<int> Of(int drive) => _groupsOf[drive];
 
-    /// <summary>The groups in which a drive shares a position with another one.</summary>
+    /// <summary>The groups in which a drive shares a joint position, each with the other drive.</summary>
     public ReadOnlySpan<(int Group, int Partner)> JointOf(int drive) => _jointGroupsOf[drive];
 }

@@ -8,9 +8,10 @@ namespace Cairn.Objects.Engine.Commit.Listing;
 
 /// <summary>The order in which drives are asked to take part in a listing.</summary>
 /// <remarks>
-/// Drives that answer come first, fast ones before slow ones. Among equals the page decides: different pages go to
-/// different drives, so that all carry the load, but the same page goes to the same ones again, which hold it in memory.
-/// Only online drives: a recovering one does not know what it lacks.
+/// Responsive drives come first, and fast ones before slow ones. A hash of the request breaks ties. Different pages
+/// therefore go to different drives, which spreads the load. A repeated page goes to the same drives, which have it
+/// cached.
+/// Only online drives are included, because a recovering drive does not know what it lacks.
 /// </remarks>
 internal static class DrivePreference
 {
@@ -31,7 +32,7 @@ internal static class DrivePreference
         return [.. online.OrderBy(drive => (drive.Timing.IsAside, drive.Timing.IsLate, SpeedClass(drive)))];
     }
 
-    // Powers of four: what differs by less is noise.
+    // The classes are powers of four, because smaller differences are noise.
     private static int SpeedClass(DriveHandle drive) =>
         BitOperations.Log2((uint)Math.Max(1, drive.Timing.HedgeDelayOf(DriveCall.Read).TotalSeconds * 1_000_000)) / 2;
 }

@@ -5,15 +5,16 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>One drive's part in a listing.</summary>
+/// <summary>The rows that one drive contributes to a listing.</summary>
 /// <remarks>
-/// Where the evidence of a common prefix does not hold, the drive is asked for every register behind it within the
-/// prefix (inside); the rows behind the prefix, which it has sent already, wait meanwhile.
+/// A drive sends one register as evidence that a common prefix is not empty. If that register turns out to have no live
+/// version, an inner run asks the drive for all later registers within the prefix. The rows after the prefix, which the
+/// drive has already sent, wait until the inner run ends.
 /// Concurrency: one listing.
 /// </remarks>
 internal sealed class DriveStream(DriveHandle drive, ListRequest request, long epoch)
 {
-    // Most pages come first and suffice; more than one says that many rows lead to nothing.
+    // The first page is usually enough. A refill means that many rows yield no result, so refills grow.
     private const int FirstRefill = 16;
     private const int MostRefill = 1_000;
 
@@ -24,15 +25,15 @@ internal sealed class DriveStream(DriveHandle drive, ListRequest request, long e
 
     public DriveHandle Drive => drive;
 
-    /// <summary>Under way, or answered and not taken yet.</summary>
+    /// <summary>The call that is in flight, or whose response has not been consumed yet.</summary>
     public Task<DriveResult<ListReply>>? Call { get; private set; }
 
-    /// <summary>The answer did not come in time; the listing no longer counts on it.</summary>
+    /// <summary>The drive did not respond in time, so the listing no longer relies on it.</summary>
     public bool IsLate { get; set; }
 
     public ListRow? Current => Run.Current;
 
-    /// <summary>RegisterView.Floor for registers that the drive has not shown so far.</summary>
+    /// <summary>The RegisterView.Floor that applies to registers for which the drive has sent no row so far.</summary>
     public Ballot Floor { get; private set; }
 
     public bool IsStarved => Run.IsStarved;
@@ -41,7 +42,7 @@ internal sealed class DriveStream(DriveHandle drive, ListRequest request, long e
 
     private RowRun Run => _inner ?? _outer;
 
-    /// <param name="wanted">Entries that the listing lacks.</param>
+    /// <param name="wanted">The number of entries that the listing still needs.</param>
     public void Ask(int wanted)
     {
         int limit = wanted;
@@ -55,7 +56,10 @@ internal sealed class DriveStream(DriveHandle drive, ListRequest request, long e
         Call = drive.ListAsync(Run.Rest(limit), epoch).AsTask();
     }
 
-    /// <summary>Takes the answer; false when the drive failed, or its silence proves nothing.</summary>
+    /// <summary>
+    /// Consumes the response. Returns false if the drive failed, or if it does not vote, so that a missing row proves
+    /// nothing.
+    /// </summary>
     public bool TryTake(DriveResult<ListReply> reply)
     {
         Call = null;
@@ -71,17 +75,19 @@ internal sealed class DriveStream(DriveHandle drive, ListRequest request, long e
         LeaveIfDone();
     }
 
-    /// <summary>Leaves out everything below a name that lies behind the current common prefix; null: everything.</summary>
+    /// <summary>
+    /// Skips all rows before a name, which must lie after the current common prefix. Null skips all rows.
+    /// </summary>
     public void SkipTo(byte[]? name)
     {
         _inner = null;
         _outer.SkipTo(name);
     }
 
-    /// <summary>Goes on register by register within a common prefix.</summary>
+    /// <summary>Continues within a common prefix, one register at a time.</summary>
     /// <param name="prefix">The prefix.</param>
-    /// <param name="from">First name to look at.</param>
-    /// <param name="behind">First name behind the prefix; null: there is none.</param>
+    /// <param name="from">The first name to list.</param>
+    /// <param name="behind">The first name after the prefix, or null if there is none.</param>
     public void LookInside(ReadOnlyMemory<byte> prefix, byte[] from, byte[]? behind)
     {
         if (_inner is null)

@@ -1,11 +1,11 @@
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>Limits of walking registers.</summary>
+/// <summary>Limits for listing registers.</summary>
 internal static class ListLimits
 {
-    /// <summary>Most entries to ask drives for at once; the drive contract takes no more.</summary>
+    /// <summary>The maximum number of entries in one request to a drive. The drive contract allows no more.</summary>
     public const int MostEntries = 10_000;
 
-    /// <summary>Entries to read at once when a walk wants everything: a page's worth.</summary>
+    /// <summary>The page size for a caller that walks through all registers.</summary>
     public const int WalkEntries = 1_000;
 }

@@ -1,12 +1,17 @@
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>Where a page of names begins, and which common prefix a name rolls up into.</summary>
+/// <summary>Computes where a page of names begins, and which common prefix a name rolls up into.</summary>
 internal static class ListStart
 {
-    /// <summary>The first name of a page that comes behind a key or a common prefix; null: nothing can.</summary>
-    /// <param name="prefix">Of the listing.</param>
-    /// <param name="delimiter">Empty: none.</param>
-    /// <param name="after">Empty: from the beginning. Inside or equal to a common prefix: that prefix is behind us.</param>
+    /// <summary>
+    /// Returns the first possible name after a key or a common prefix, or null if no name can follow.
+    /// </summary>
+    /// <param name="prefix">The prefix of the listing.</param>
+    /// <param name="delimiter">The delimiter, or empty for none.</param>
+    /// <param name="after">
+    /// The name after which the page begins, or empty to start at the beginning. If it equals or lies inside a common
+    /// prefix, that whole prefix is skipped.
+    /// </param>
     public static byte[]? Behind(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> delimiter, ReadOnlySpan<byte> after)
     {
         if (after.IsEmpty)
@@ -19,7 +24,9 @@ internal static class ListStart
         return from is not null && from.AsSpan().SequenceCompareTo(prefix) < 0 ? [] : from;
     }
 
-    /// <summary>Bytes of the common prefix that a name rolls up into; 0 when it stands for itself.</summary>
+    /// <summary>
+    /// Returns the size in bytes of the common prefix that a name rolls up into, or 0 if there is none.
+    /// </summary>
     public static int CommonPrefixSize(
         ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> delimiter, ReadOnlySpan<byte> name)
     {

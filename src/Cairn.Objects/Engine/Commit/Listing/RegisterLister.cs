@@ -3,21 +3,21 @@ using Cairn.Objects.Engine.Quorum;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>Lists registers in key order, each resolved as a read would.</summary>
+/// <summary>Lists registers in key order, and resolves each one as a read would.</summary>
 /// <remarks>
-/// Why a listing shows what was written before it: a chosen value is on a write quorum of its partition's drives, the
-/// merge hears a read quorum of each partition, and asks the drives after the listing has begun. What is shown is as
-/// certain as with a read: a value is committed somewhere and nothing above it is held by the drives that were heard,
-/// or the register is read.
+/// A listing shows every write that finished before it began. A chosen value is on a write quorum of its partition's
+/// drives. The merge includes a read quorum of each partition, and asks the drives only after the listing has begun.
+/// A listed value is as certain as one that was read. Either a drive has committed the value and no responding drive
+/// holds a higher one, or the lister reads the register.
 /// See: docs/concepts/guarantees.md.
 /// </remarks>
 internal sealed class RegisterLister(StoreEngine engine, RegisterReader reader)
 {
     private readonly CurrentResolver _current = new(engine.Records);
 
-    /// <param name="request">What is wanted.</param>
-    /// <param name="placement">All drives are asked in the name of one layout.</param>
-    /// <param name="cancellationToken">There is no page.</param>
+    /// <param name="request">The range and the options of the listing.</param>
+    /// <param name="placement">The one layout under which all drives are called.</param>
+    /// <param name="cancellationToken">Cancels the listing. No partial page is returned.</param>
     public async ValueTask<ObjectResult<RegisterPage>> ListAsync(
         ListRequest request, StorePlacement placement, CancellationToken cancellationToken)
     {
@@ -104,7 +104,7 @@ internal sealed class RegisterLister(StoreEngine engine, RegisterReader reader)
         VersionResolver versions,
         CancellationToken cancellationToken)
     {
-        // One version is evidence enough for a common prefix.
+        // One live version is enough to prove that a common prefix is not empty.
         ReadOnlyMemory<byte> name = merge.Name;
         int rolled = ListStart.CommonPrefixSize(request.Prefix.Span, request.Delimiter.Span, name.Span);
         ObjectResult<RegisterRow> row = await versions.ResolveAsync(rolled > 0 ? 1 : page.Room, cancellationToken);

@@ -4,14 +4,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>The registers of enough drives, in key order, with what each drive holds of them.</summary>
+/// <summary>Merges the listings of enough drives into one sequence of registers, with each drive's entries.</summary>
 /// <remarks>
-/// Purpose: a k-way merge whose inputs come and go. Each step shows the lowest name that any heard drive holds; a heard
-/// drive that is not at it does not hold it.
-/// Invariants: while not starved, the heard drives cover every partition (DriveCoverage), and each of them has a row or
-/// is at its end. A drive that joins later begins where the merge stands.
-/// Failure: a drive that fails or does not vote is replaced by another, if the rest does not suffice; one that is late
-/// is given up for another, unless it answers first.
+/// Purpose: this is a k-way merge whose inputs can join and leave. Each step yields the lowest name that any
+/// participating drive holds. A participating drive whose current row has another name does not hold that register.
+/// Invariants: unless the merge is starved (it needs more rows), the participating drives cover every partition
+/// (DriveCoverage), and each of them has a current row or has reached its end. A drive that joins later starts at the
+/// merge's current position.
+/// Failure: a drive that fails or does not vote is replaced if the remaining drives are too few. A late drive is
+/// replaced too, unless it responds before its replacement does.
 /// Concurrency: one listing.
 /// </remarks>
 internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement, ListRequest request)
@@ -25,24 +26,28 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     private ReadOnlyMemory<byte> _position = request.From;
     private bool _isBehindPosition;
 
-    /// <summary>The lowest name; valid after MoveNext.</summary>
+    /// <summary>The name of the current register. It is valid after MoveNext.</summary>
     public ReadOnlyMemory<byte> Name { get; private set; }
 
-    /// <summary>The merge wants only versions of the current register that were born before this.</summary>
+    /// <summary>
+    /// If set, the merge needs only those versions of the current register that were born before this.
+    /// </summary>
     public Ballot? OlderThan { get; private set; } = request.OlderThan;
 
-    /// <summary>All heard drives.</summary>
+    /// <summary>All participating drives.</summary>
     public IReadOnlyList<DriveStream> Streams => _streams;
 
-    /// <summary>The heard drives that hold the register called Name, if they are of its partition.</summary>
+    /// <summary>The participating drives that hold the current register and belong to its partition.</summary>
     public IReadOnlyList<DriveStream> Holders => _at;
 
     public bool Holds(DriveStream stream) => _at.Contains(stream);
 
-    /// <summary>RegisterView.Floor for what the drive does not show of the register called Name.</summary>
+    /// <summary>
+    /// The RegisterView.Floor that applies to entries of the current register that the drive does not show.
+    /// </summary>
     public Ballot FloorOf(DriveStream stream) => Holds(stream) ? stream.Current!.Floor : stream.Floor;
 
-    /// <summary>As ReplicaViews.IsBacked, of a live value of the register called Name.</summary>
+    /// <summary>Applies the test of ReplicaViews.IsBacked to a live value of the current register.</summary>
     public bool IsBacked(VersionId slot, Ballot ballot)
     {
         Partition partition = placement.PartitionOf(Key);
@@ -59,15 +64,15 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
 
     public bool IsEnd => !IsStarved && _streams.TrueForAll(static stream => stream.IsEnd);
 
-    /// <summary>The layout in whose name all drives are asked.</summary>
+    /// <summary>The layout under which all drives are called.</summary>
     public StorePlacement Placement => placement;
 
     public RegisterKey Key => RegisterKey.Of(request.Space, request.Bucket, Name.Span);
 
-    /// <summary>Gets rows where they lack.</summary>
-    /// <param name="wanted">Entries that the listing lacks.</param>
-    /// <param name="cancellationToken">The merge is of no more use.</param>
-    /// <returns>False when too few drives answer.</returns>
+    /// <summary>Fetches more rows from the drives that have run out, and adds drives if necessary.</summary>
+    /// <param name="wanted">The number of entries that the listing still needs.</param>
+    /// <param name="cancellationToken">Cancels the wait. The merge cannot be used afterward.</param>
+    /// <returns>False if too few drives respond.</returns>
     public async ValueTask<bool> FillAsync(int wanted, CancellationToken cancellationToken)
     {
         while (true)
@@ -106,7 +111,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
         }
     }
 
-    /// <summary>Goes to the lowest name; false at the end.</summary>
+    /// <summary>Moves to the lowest remaining name. Returns false at the end.</summary>
     public bool MoveNext()
     {
         _at.Clear();
@@ -140,7 +145,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
         return true;
     }
 
-    /// <summary>Leaves the register called Name behind.</summary>
+    /// <summary>Advances past the current register.</summary>
     public void Pass()
     {
         foreach (DriveStream stream in _streams)
@@ -156,7 +161,9 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
         OlderThan = null;
     }
 
-    /// <summary>Leaves the versions of the register called Name behind that were born at or after a time.</summary>
+    /// <summary>
+    /// Advances past those versions of the current register that were born at or after the given birth.
+    /// </summary>
     public void PassVersions(Ballot birth)
     {
         foreach (DriveStream stream in _streams)
@@ -170,7 +177,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
         OlderThan = birth;
     }
 
-    /// <summary>Leaves everything below a name behind; null: everything.</summary>
+    /// <summary>Skips all registers before a name. Null skips all registers.</summary>
     public void SkipTo(byte[]? name)
     {
         foreach (DriveStream stream in _streams)
@@ -184,10 +191,10 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     }
 
     /// <summary>
-    /// A register below a common prefix was no evidence for it: the drives that took it for such are asked for what lies
-    /// between it and the end of the prefix.
+    /// Continues inside a common prefix after a register turned out not to prove that the prefix has a live version.
+    /// Drives that sent the register as such evidence skipped the rest of the prefix, so they are asked for that rest.
     /// </summary>
-    /// <param name="name">The register; the merge then stands behind it.</param>
+    /// <param name="name">The name of the register. The merge continues after it.</param>
     /// <param name="prefix">The common prefix.</param>
     public void LookInside(ReadOnlyMemory<byte> name, ReadOnlyMemory<byte> prefix)
     {
@@ -195,7 +202,8 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
         byte[]? behind = RegisterNames.Behind(prefix.Span);
         foreach (DriveStream stream in _streams)
         {
-            // With versions a drive may have cut or left out what made it take the register for evidence.
+            // In a listing of all versions, the row may be truncated or may omit the entry that the drive used as
+            // evidence. So every drive is asked again.
             if (request.AllVersions || IsEvidence(stream.Current, name))
             {
                 stream.LookInside(prefix, from, behind);
@@ -322,7 +330,8 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
         }
     }
 
-    // With more drives than a partition is wide, each holds only a part of the rows; an eighth more for chance.
+    // With more drives than the partition width, each drive holds only a share of the rows. Ask for an eighth more than
+    // that share, because keys are distributed randomly.
     private int ShareOf(int wanted)
     {
         int width = placement.Layout.Width;

@@ -2,21 +2,21 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>Collects the rows of a page; rows whose value is still being read keep their place.</summary>
+/// <summary>Collects the rows of a page. A row whose value is still being read keeps its place.</summary>
 /// <remarks>
-/// Purpose: registers in doubt are read side by side, because after a crash there may be a page full of them.
+/// Purpose: uncertain registers are read concurrently, because a whole page may be uncertain after a crash.
 /// Concurrency: one listing.
 /// </remarks>
 internal sealed class RegisterPageBuilder(RegisterReader reader, int limit)
 {
-    // More at once would only queue up before the drives.
+    // More concurrent reads would only queue at the drives.
     private const int ReadsAtOnce = 32;
 
     private readonly List<RegisterRow?> _rows = new(Math.Min(limit, 1024));
     private readonly List<(int Index, ReadOnlyMemory<byte> Name, Task<ObjectResult<ResolvedRegister>> Read)> _reads = [];
     private int _count;
 
-    /// <summary>Entries that the page still takes.</summary>
+    /// <summary>The number of entries that still fit on the page.</summary>
     public int Room => limit - _count;
 
     public bool HasReads => _reads.Count > 0;
@@ -29,7 +29,7 @@ internal sealed class RegisterPageBuilder(RegisterReader reader, int limit)
         _count += row.Values.Count;
     }
 
-    /// <summary>Reads a register in doubt, taking it for live until that is told.</summary>
+    /// <summary>Starts to read an uncertain register. The register is counted as live until the read ends.</summary>
     public void Read(RegisterKey key, ReadOnlyMemory<byte> name, CancellationToken cancellationToken)
     {
         _reads.Add((_rows.Count, name, reader.ReadAsync(key, null, withInline: false, cancellationToken).AsTask()));
@@ -37,7 +37,7 @@ internal sealed class RegisterPageBuilder(RegisterReader reader, int limit)
         _count++;
     }
 
-    /// <summary>Waits for the reads; registers that turn out to be dead make room again.</summary>
+    /// <summary>Waits for the reads. A register that has no live version gives up its place on the page.</summary>
     public async ValueTask<ObjectError> FinishReadsAsync()
     {
         ObjectError error = ObjectError.None;

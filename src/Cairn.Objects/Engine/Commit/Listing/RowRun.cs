@@ -2,10 +2,11 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>The rows of one drive for one request, a page at a time; and what to ask for next.</summary>
+/// <summary>Holds one drive's rows for one request, a page at a time, and tracks what to request next.</summary>
 /// <remarks>
-/// Invariants: the drive holds no register between two rows that follow each other here, nor between the last row and
-/// the name that the rest begins with, apart from what a common prefix hides behind its evidence.
+/// Invariants: the drive holds no register between two consecutive rows, or between the last row and the start of the
+/// next request. The exception is a common prefix: the drive skips the rest of it after the register that proves it is
+/// not empty.
 /// </remarks>
 internal sealed class RowRun(ListRequest request)
 {
@@ -16,15 +17,15 @@ internal sealed class RowRun(ListRequest request)
 
     public ListRow? Current => _next < _rows.Count ? _rows[_next] : null;
 
-    /// <summary>The next row must be asked for.</summary>
+    /// <summary>All fetched rows are consumed, and the drive must be asked for more.</summary>
     public bool IsStarved => _next == _rows.Count && !_isLast;
 
     public bool IsEnd => _next == _rows.Count && _isLast;
 
-    /// <summary>Asks for what follows the rows that were taken.</summary>
+    /// <summary>Returns the request for the rows that follow those already received.</summary>
     public ListRequest Rest(int limit) => _rest with { Limit = limit };
 
-    /// <summary>False when the answer leads nowhere.</summary>
+    /// <summary>Stores a page. Returns false if the page makes no progress: it is empty but not the last.</summary>
     public bool TryTake(ListReply reply)
     {
         if (reply.Rows.Count == 0 && !reply.IsEnd)
@@ -48,7 +49,7 @@ internal sealed class RowRun(ListRequest request)
 
     public void Advance() => _next++;
 
-    /// <summary>Leaves out everything below a name; null: everything.</summary>
+    /// <summary>Skips all rows before a name. Null skips all rows.</summary>
     public void SkipTo(byte[]? name)
     {
         if (name is null)

@@ -4,14 +4,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
-/// <summary>Tells all live versions of the register at which a merge stands, newest first.</summary>
+/// <summary>Determines all live versions of the merge's current register, newest first.</summary>
 /// <remarks>
-/// Drives show a register's entries by birth, and may cut it. So the versions are told in windows of births that all
-/// heard drives show in full, from the newest down. In a window the entry of a slot with the highest ballot counts when
-/// it is committed; otherwise the slot is read.
-/// The null version alone can be born anew, and at an earlier time than before if another store made it. So a drive that missed
-/// that shows another birth of it, perhaps in another window or on another page: it is read unless one window shows the whole
-/// register, and once it is told it is not told again.
+/// Drives list the entries of a register by birth, and may truncate the list. The resolver therefore works in windows,
+/// from the newest down. A window is a range of births that all participating drives show completely. Within a window,
+/// the entry with the highest ballot wins its slot if it is committed. Otherwise the resolver reads the slot.
+/// Only the null version can get a new birth, which can even be earlier than the old one if another store created the
+/// version. A drive that missed that write shows the old birth, possibly in another window or on another page. The
+/// resolver therefore reads the null version unless one window covers the whole register, and returns it only once.
 /// </remarks>
 internal sealed class VersionResolver(RegisterReader reader, RegisterMerge merge)
 {
@@ -20,11 +20,11 @@ internal sealed class VersionResolver(RegisterReader reader, RegisterMerge merge
     private bool _isNullKnown;
     private RegisterValue? _nullVersion;
 
-    /// <param name="room">Most versions to tell.</param>
-    /// <param name="cancellationToken">The merge is of no more use.</param>
+    /// <param name="room">The maximum number of versions to return.</param>
+    /// <param name="cancellationToken">Cancels the call. The merge cannot be used afterward.</param>
     /// <returns>
-    /// The register, without values when it has no live version; or ReadQuorumLost. Where it is cut, the merge still
-    /// stands at it; otherwise the merge has passed it.
+    /// The register's row, which has no values if there is no live version, or ReadQuorumLost. If the row is truncated,
+    /// the merge stays at the register. Otherwise the merge has advanced past it.
     /// </returns>
     public async ValueTask<ObjectResult<RegisterRow>> ResolveAsync(int room, CancellationToken cancellationToken)
     {
@@ -93,7 +93,7 @@ internal sealed class VersionResolver(RegisterReader reader, RegisterMerge merge
                     continue;
                 }
 
-                // The entries of one version follow each other; those of a null version may lie apart.
+                // The entries of one version are adjacent, except for those of the null version.
                 ref int holders = ref CollectionsMarshal.GetValueRefOrAddDefault(_holders, entry.Slot, out _);
                 holders += entry.Slot == last ? 0 : 1;
                 last = entry.Slot;
