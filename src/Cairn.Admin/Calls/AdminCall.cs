@@ -19,42 +19,47 @@ using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Admin.Calls;
 
-/// <summary>An authorised request to the admin API.</summary>
+/// <summary>An authorized request to the admin API.</summary>
 /// <param name="request">The request, with its signature.</param>
-/// <param name="services">What operations work on.</param>
-/// <param name="action">IAM action that the caller needs.</param>
+/// <param name="services">The services on which operations act.</param>
+/// <param name="action">The IAM action that the caller must be allowed.</param>
 public sealed class AdminCall(S3Call request, AdminServices services, string action)
 {
     public AdminServices Services => services;
 
-    /// <summary>The request itself, for what no other operation needs.</summary>
+    /// <summary>The underlying request, for operations that need something that this class does not offer.</summary>
     public S3Call Request => request;
 
-    /// <summary>Who asks. Reading the body brings his rights up to date.</summary>
+    /// <summary>The caller. Reading the body refreshes the caller's permissions.</summary>
     public Signer Author => request.Signature.Signer!;
 
     /// <summary>Users, groups, keys and policies of the caller's account.</summary>
     public IdentityStore Identities => services.FindIdentities(Author.Identity.Account)
         ?? throw new S3Exception(S3Error.NotImplemented.Because("This server has only the root user."));
 
-    /// <summary>The rest of the path, for an operation whose row has a parameter.</summary>
+    /// <summary>The rest of the path, for an operation whose route has a parameter.</summary>
     public string Subject =>
         Uri.UnescapeDataString(request.Target.Path[(AdminPaths.Root.Length + AdminOperation.Of(request).Path.Length)..]);
 
-    /// <summary>The caller lacks the action, and was let in only to manage their own access keys.</summary>
+    /// <summary>The caller is not allowed the action, and was admitted only to manage their own access keys.</summary>
     public bool IsLimitedToOwnKeys { get; private set; } = request.Decision.Reason == AccessReason.OwnKeys;
 
     public CancellationToken Cancellation => request.Cancellation;
 
-    /// <summary>Asks for the action of the request's operation.</summary>
+    /// <summary>Checks that the caller is allowed the action of the request's operation.</summary>
     public static S3Error? Authorize(S3Call call, string action) => call.Authorize(
         action,
         bucket: "",
         key: "",
         new AccessSubject(IsNamed: true) { IsAboutOwnKeys = call.Row is AdminOperation { IsSelfService: true } });
 
-    /// <summary>What a bucket and an object say of who may use them; null where they say nothing, or are not there.</summary>
-    /// <exception cref="S3Exception">Nobody can know it now, or it is not for the caller to know.</exception>
+    /// <summary>
+    /// Reads the access rules of a bucket and the ACL of an object. Each is null if there are no rules or the resource
+    /// does not exist.
+    /// </summary>
+    /// <exception cref="S3Exception">
+    /// The rules cannot be read at the moment, or the caller may not see them.
+    /// </exception>
     public async ValueTask<(BucketAccess? Bucket, AccessControlList? Object)> ReadAccessAsync(string bucket, string key)
     {
         Account caller = Author.Identity.Account;
@@ -80,8 +85,10 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         return (stored.Open(model.Access), stored.Acl);
     }
 
-    /// <summary>Asks for a further right, where what a request says makes it another operation.</summary>
-    /// <exception cref="S3Exception">The caller does not have it.</exception>
+    /// <summary>
+    /// Requires an additional permission, for a request whose contents make it a different operation.
+    /// </summary>
+    /// <exception cref="S3Exception">The caller lacks the permission.</exception>
     public void Demand(string action)
     {
         if (request.Authorize(action, bucket: "", key: "") is { } denied)
@@ -90,8 +97,10 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         }
     }
 
-    /// <summary>Asks for rights on a bucket, which its policy may give or deny.</summary>
-    /// <exception cref="S3Exception">The caller does not have them, or nobody can know it now, or the bucket is missing.</exception>
+    /// <summary>Requires permissions on a bucket, which the bucket's policy may grant or deny.</summary>
+    /// <exception cref="S3Exception">
+    /// The caller lacks a permission, the policy cannot be read at the moment, or the bucket does not exist.
+    /// </exception>
     public async ValueTask<BucketRef> DemandAsync(string bucket, params string[] actions)
     {
         request.OtherBucket = (bucket, await BucketLookup.LoadAsync(request, bucket));
@@ -106,8 +115,10 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         return Locate(bucket);
     }
 
-    /// <summary>Asks for a right on an object, which its bucket's policy may give or deny.</summary>
-    /// <exception cref="S3Exception">The caller does not have it, or nobody can know it now, or the bucket is missing.</exception>
+    /// <summary>Requires a permission on an object, which the bucket's policy may grant or deny.</summary>
+    /// <exception cref="S3Exception">
+    /// The caller lacks the permission, the policy cannot be read at the moment, or the bucket does not exist.
+    /// </exception>
     public async ValueTask<BucketRef> DemandAsync(string bucket, string key, VersionId? version, string wanted)
     {
         request.OtherBucket = (bucket, await BucketLookup.LoadAsync(request, bucket));
@@ -119,10 +130,10 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         return Locate(bucket);
     }
 
-    /// <summary>A parameter of the query; null when absent or empty.</summary>
+    /// <summary>Returns a query parameter, or null if it is absent or empty.</summary>
     public string? Query(string name) => request.Query.FindText(name);
 
-    /// <summary>All values of a parameter that may come several times, or with commas between them.</summary>
+    /// <summary>Returns all values of a query parameter that may be repeated or hold a comma-separated list.</summary>
     public string[] QueryAll(string name) =>
     [
         .. request.Query.Parameters.ToArray()
@@ -130,8 +141,10 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
             .SelectMany(parameter => parameter.Value.Split(',', StringSplitOptions.RemoveEmptyEntries)),
     ];
 
-    /// <summary>The request's document.</summary>
-    /// <exception cref="S3Exception">There is none, it is damaged, or it is not what the operation takes.</exception>
+    /// <summary>Reads the request's body as a JSON document.</summary>
+    /// <exception cref="S3Exception">
+    /// The document is missing, is malformed, or does not have the type that the operation expects.
+    /// </exception>
     public async Task<T> ReadAsync<T>(JsonTypeInfo<T> type)
     {
         ReadOnlyMemory<byte> body = await BufferedBody.ReadUncheckedAsync(request, BufferedBody.MaxSize);
@@ -150,7 +163,7 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         }
     }
 
-    /// <summary>The request's body, whatever it is.</summary>
+    /// <summary>Reads the request's body as raw bytes.</summary>
     public async Task<ReadOnlyMemory<byte>> ReadAsync()
     {
         ReadOnlyMemory<byte> body = await BufferedBody.ReadUncheckedAsync(request, BufferedBody.MaxSize);
@@ -158,26 +171,28 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         return body;
     }
 
-    /// <summary>Has the audit log say what a document asks for that was not read by this class; without secrets.</summary>
+    /// <summary>
+    /// Adds a document to the audit record, for a body that this class did not parse. The audit log omits secrets.
+    /// </summary>
     public void Record(ReadOnlyMemory<byte> document) => request.Audit?.Document = document;
 
-    /// <summary>Answers with a document.</summary>
+    /// <summary>Responds with a JSON document.</summary>
     public async Task<S3Error?> AnswerAsync<T>(T document, JsonTypeInfo<T> type, int status = StatusCodes.Status200OK)
     {
         await WriteAsync(request, document, type, status);
         return null;
     }
 
-    /// <summary>Answers 200 with a body that is there already.</summary>
-    /// <param name="body">May be empty.</param>
-    /// <param name="contentType">Null where it is.</param>
+    /// <summary>Responds with status 200 and a body that is already in memory.</summary>
+    /// <param name="body">The body, which may be empty.</param>
+    /// <param name="contentType">The content type, or null if the body is empty.</param>
     public async Task<S3Error?> AnswerAsync(ReadOnlyMemory<byte> body, string? contentType)
     {
         await WriteAsync(request, body, contentType, StatusCodes.Status200OK);
         return null;
     }
 
-    /// <summary>Answers that it was done.</summary>
+    /// <summary>Responds with status 204 and no body.</summary>
     public void AnswerNothing() => request.Response.StatusCode = StatusCodes.Status204NoContent;
 
     internal static async Task WriteAsync<T>(S3Call request, T document, JsonTypeInfo<T> type, int status)
@@ -194,7 +209,7 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         await request.Response.Body.WriteAsync(body, request.Cancellation);
     }
 
-    /// <summary>Gives a request the current policies of its caller.</summary>
+    /// <summary>Updates a request with the current policies of its caller.</summary>
     /// <exception cref="S3Exception">The caller's credential is no longer valid.</exception>
     internal static async Task RefreshSignerAsync(S3Call request, AdminServices services)
     {
@@ -212,7 +227,10 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         request.Signature = request.Signature with { Identity = signer.Identity, Signer = signer };
     }
 
-    /// <summary>A body or a stream can take hours, in which the caller may have lost the action, or the key.</summary>
+    /// <summary>
+    /// Checks the caller's permission again. A body or a stream can take hours, during which the caller may lose the
+    /// permission or the access key.
+    /// </summary>
     public async Task AuthorizeAgainAsync()
     {
         await RefreshSignerAsync(request, services);

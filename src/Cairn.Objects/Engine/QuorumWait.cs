@@ -6,15 +6,18 @@ namespace Cairn.Objects.Engine;
 
 /// <summary>Tells jobs when to wait for a quorum instead of failing, which is normal while a cluster starts.</summary>
 /// <remarks>
-/// Purpose: every step of every job asks, so the partitions are counted only after the layout or a drive has changed.
-/// Full drives are no reason to wait, because they do not recover by waiting.
+/// Purpose: every step of every job calls this class, so it recounts the partitions only after the layout or a drive
+/// has changed. Full drives are no reason to wait, because waiting does not free any space.
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class QuorumWait(StoreEngine engine)
 {
     private volatile Count? _last;
 
-    /// <summary>Whether a missing quorum can cause an exception. A damaged record or a failing file has another cause.</summary>
+    /// <summary>
+    /// Whether a missing quorum can be the cause of this exception. A damaged record or a failing file has another
+    /// cause.
+    /// </summary>
     public static bool CanCause(Exception failure) =>
         failure is IOException and not (RecordFormatException or DriveIoException);
 

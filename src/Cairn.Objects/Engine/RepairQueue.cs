@@ -1,10 +1,11 @@
 namespace Cairn.Objects.Engine;
 
-/// <summary>Versions that were found damaged while they were read, until they are repaired.</summary>
+/// <summary>Holds the versions in which a read found damage, until they are repaired.</summary>
 /// <remarks>
-/// Purpose: a read serves the right bytes and goes on; the repair is somebody else's. One that could not be repaired yet stays
-/// here, however often it is read meanwhile. Bounded: what does not fit is found again by the next read, or by the scrub; those
-/// that cannot be repaired take nothing from the others.
+/// Purpose: a read returns the correct bytes and leaves the repair to a background job. A version that could not be
+/// repaired yet stays here, and further reads do not queue it again.
+/// Bounds: a version that does not fit is found again by the next read or by the scrub. Versions whose repair has
+/// failed have a separate limit, so they do not crowd out the others.
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class RepairQueue
@@ -15,10 +16,12 @@ internal sealed class RepairQueue
     private readonly Dictionary<RepairTicket, int> _failures = [];
     private readonly Queue<RepairTicket> _order = [];
 
-    /// <summary>Called when there is something to take.</summary>
+    /// <summary>Called when a ticket becomes available.</summary>
     public Action? Added { get; set; }
 
-    /// <summary>Not repaired yet: waiting, under way, or to be tried again.</summary>
+    /// <summary>
+    /// The number of versions that are not repaired yet: queued, in progress, or waiting for a retry.
+    /// </summary>
     public int Count
     {
         get
@@ -30,7 +33,7 @@ internal sealed class RepairQueue
         }
     }
 
-    /// <summary>There is something to take: what has failed before waits elsewhere.</summary>
+    /// <summary>A ticket can be taken. Tickets that have failed do not count until Retry queues them again.</summary>
     public bool IsReady
     {
         get
@@ -66,7 +69,7 @@ internal sealed class RepairQueue
         }
     }
 
-    /// <summary>Repaired: from now on damage is news again.</summary>
+    /// <summary>Removes the ticket of a repaired version, so that new damage queues the version again.</summary>
     public void End(RepairTicket ticket)
     {
         lock (_gate)
@@ -75,8 +78,10 @@ internal sealed class RepairQueue
         }
     }
 
-    /// <summary>Not repaired; to be followed by Retry unless it is to be forgotten.</summary>
-    /// <returns>How often by now; 0: too many have failed to remember this one.</returns>
+    /// <summary>Records a failed repair. Call Retry later, unless the ticket was dropped.</summary>
+    /// <returns>
+    /// The number of failures so far, or 0 if the ticket was dropped because too many tickets have failed.
+    /// </returns>
     public int Fail(RepairTicket ticket)
     {
         lock (_gate)
@@ -91,7 +96,7 @@ internal sealed class RepairQueue
         }
     }
 
-    /// <summary>It is time for another attempt.</summary>
+    /// <summary>Queues a failed ticket for another attempt.</summary>
     public void Retry(RepairTicket ticket)
     {
         lock (_gate)

@@ -3,5 +3,5 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine;
 
-/// <summary>A version of which some drive lacks something.</summary>
+/// <summary>Identifies a version that is missing or damaged on some drive.</summary>
 internal readonly record struct RepairTicket(RegisterKey Key, VersionId Slot);

@@ -12,10 +12,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cairn.Objects.Engine;
 
-/// <summary>The drives of a store, put together: what the namespace above is built on.</summary>
+/// <summary>
+/// Combines the drives of a store into the registers and data storage on which buckets and objects are built.
+/// </summary>
 /// <remarks>
-/// Purpose: the one composition of layout, drives, clock and limits. Built with new, in production and in the
-/// simulator alike. Ownership: the engine disposes the drives that are attached when it is disposed.
+/// Purpose: this is the only place that assembles the layout, the drives, the clock and the limits. Production and the
+/// simulator both construct it directly.
+/// Ownership: disposing the engine disposes the drives that are attached at that time.
 /// </remarks>
 internal sealed class StoreEngine : IAsyncDisposable
 {
@@ -23,12 +26,12 @@ internal sealed class StoreEngine : IAsyncDisposable
     private volatile StorePlacement _placement;
     private TaskCompletionSource _taken = NewSignal();
 
-    /// <param name="layout">Which drives hold what.</param>
-    /// <param name="drives">Those of the layout that are there; the others may be attached later.</param>
-    /// <param name="records">Knows the bodies of values.</param>
-    /// <param name="environment">Time, chance and work.</param>
-    /// <param name="options">Limits.</param>
-    /// <param name="logger">Told when background work fails; null: nobody is.</param>
+    /// <param name="layout">Assigns the partitions to drives.</param>
+    /// <param name="drives">The layout's drives that are available. The others may be attached later.</param>
+    /// <param name="records">Parses the bodies of values.</param>
+    /// <param name="environment">Provides time, randomness and scheduling.</param>
+    /// <param name="options">The time and size limits.</param>
+    /// <param name="logger">Logs failures of background work. If null, they are not logged.</param>
     /// <exception cref="ArgumentException">A drive is not part of the layout.</exception>
     public StoreEngine(
         StoreLayout layout,
@@ -61,15 +64,18 @@ internal sealed class StoreEngine : IAsyncDisposable
         Jobs.CanOutageCause = QuorumWait.CanCause;
     }
 
-    /// <summary>The newest layout that was taken, and what follows from it.</summary>
+    /// <summary>The newest layout that this node has applied, with its partitions.</summary>
     public StorePlacement Placement => _placement;
 
     public StoreLayout Layout => _placement.Layout;
 
-    /// <summary>By number in the layout.</summary>
+    /// <summary>The drives, by their number in the layout.</summary>
     public IReadOnlyList<DriveHandle> Drives => _placement.Drives;
 
-    /// <summary>For calls that decide nothing. Nodes of the first release do not know any while the layout is theirs.</summary>
+    /// <summary>
+    /// The epoch for calls that decide nothing and are valid under any layout. It is 0 while the layout's call epoch is
+    /// 0, because nodes of the first release do not understand epochs.
+    /// </summary>
     public long EveryEpoch => Layout.CallEpoch == 0 ? 0 : IDrive.EveryEpoch;
 
     public IRecordPieces Records { get; }
@@ -84,7 +90,7 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public BackgroundWork Background { get; }
 
-    /// <summary>What goes on in the background, and how it stands.</summary>
+    /// <summary>The background jobs and their status.</summary>
     public JobList Jobs { get; }
 
     public RoundWatch Watch { get; }
@@ -93,7 +99,7 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public TombstoneQueue Tombstones { get; }
 
-    /// <summary>What reads found damaged.</summary>
+    /// <summary>The versions in which reads found damage.</summary>
     public RepairQueue Repairs { get; } = new();
 
     public RegisterQuorum Quorum { get; }
@@ -102,19 +108,24 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public UsageSurvey Usages { get; }
 
-    /// <summary>Called when a drive refused a call because the call was made by a layout that is over.</summary>
+    /// <summary>Called when a drive refused a call because the call was made under an outdated layout.</summary>
     public Action Outdated { get; set; } = static () => { };
 
-    /// <summary>Called when a drive was set aside, and with None when it answers in time again; must return at once.</summary>
+    /// <summary>
+    /// Called when a drive is quarantined, and with None when it responds in time again. It must return at once.
+    /// </summary>
     public Action<DriveId, AsideReason> AsideChanged { get; set; } = static (_, _) => { };
 
-    /// <summary>Called with a drive that got back what it had lost of an object, and with that object; must return at once.</summary>
+    /// <summary>
+    /// Called with a drive and a description of an object after the object was repaired on that drive. It must return
+    /// at once.
+    /// </summary>
     public Action<DriveId, string> Repaired { get; set; } = static (_, _) => { };
 
     public async ValueTask TellRepairedAsync(DriveHandle drive, RegisterKey key) =>
         Repaired(drive.Id, await Jobs.DescribeAsync(key));
 
-    /// <summary>An operation begins, which makes all its calls by the newest layout.</summary>
+    /// <summary>Registers an operation with the newest layout, under which it must make all its calls.</summary>
     public StorePlacement.Use Enter()
     {
         while (true)
@@ -122,7 +133,8 @@ internal sealed class StoreEngine : IAsyncDisposable
             StorePlacement placement = _placement;
             StorePlacement.Use use = placement.Enter();
 
-            // A newer one came in between: whoever waits for the former one to be left may not have seen this operation.
+            // Retry if a newer layout arrived in between. A task that waits for the operations of the former layout to
+            // end may have missed this one.
             if (placement == _placement)
             {
                 return use;
@@ -132,8 +144,8 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits a while for a newer layout than the one by which drives were asked in vain.</summary>
-    /// <returns>Whether there is one.</returns>
+    /// <summary>Waits a limited time for a layout that is newer than the one that the drives refused.</summary>
+    /// <returns>Whether a newer layout is available.</returns>
     public async ValueTask<bool> TryAwaitNewerAsync(StorePlacement outdated, CancellationToken cancellationToken)
     {
         Outdated();
@@ -163,15 +175,21 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public IReadOnlyList<Partition> Partitions => _placement.Partitions;
 
-    /// <exception cref="ArgumentException">Not part of the layout.</exception>
+    /// <exception cref="ArgumentException">The drive is not part of the layout.</exception>
     public DriveHandle HandleOf(DriveId id) => Drives.FirstOrDefault(drive => drive.Id == id)
         ?? throw new ArgumentException($"Drive {id} is not part of this store.", nameof(id));
 
-    /// <summary>Works by a newer layout from now on; operations under way end by theirs.</summary>
-    /// <param name="next">Made from the present one, perhaps over several that were skipped.</param>
-    /// <param name="arrived">The drives that are new in it.</param>
-    /// <returns>The former placement, and the drives that left, for the caller to dispose.</returns>
-    /// <exception cref="ArgumentException">Something else than drives and placement has changed, or a drive was not given.</exception>
+    /// <summary>
+    /// Switches to a newer layout. Operations in progress finish under the layout with which they began.
+    /// </summary>
+    /// <param name="next">
+    /// A layout derived from the current one, possibly through several that this node skipped.
+    /// </param>
+    /// <param name="arrived">The drives that are new in that layout.</param>
+    /// <returns>The former placement, and the drives that have left. The caller must dispose those drives.</returns>
+    /// <exception cref="ArgumentException">
+    /// The layout has fewer drives or another width than the current one, or a new drive was not provided.
+    /// </exception>
     public (StorePlacement Former, IReadOnlyList<IDrive> Left) TakeLayout(
         StoreLayout next, IReadOnlyList<IDrive> arrived)
     {
@@ -211,7 +229,8 @@ internal sealed class StoreEngine : IAsyncDisposable
         return (former, left);
     }
 
-    // Completed outside the lock; who waits with a limit must not be sent to another thread first.
+    // Continuations run inline, so that a waiter with a timeout is not sent to another thread first. This is safe
+    // because the task is completed outside the lock.
     private static TaskCompletionSource NewSignal() => new();
 
     private DriveHandle NewHandle(int number, DriveId id)
@@ -225,7 +244,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         return handle;
     }
 
-    /// <returns>The drive that was in the place and is no longer.</returns>
+    /// <returns>The drive that was removed from the place, or null.</returns>
     private static IDrive? Fill(DriveHandle place, LayoutDrive drive, bool isNew, IReadOnlyList<IDrive> arrived)
     {
         if (drive.Duty == LayoutDuty.Left)
@@ -245,7 +264,9 @@ internal sealed class StoreEngine : IAsyncDisposable
         return place.Replace(given);
     }
 
-    /// <summary>The pieces of a value, with the ids of their shards, which records leave to the entry.</summary>
+    /// <summary>
+    /// Returns the pieces of a value with their data IDs. The record omits the IDs, because the entry stores them.
+    /// </summary>
     public IReadOnlyList<DataPiece> PiecesOf(RegisterKey key, ReadOnlyMemory<byte> body, IReadOnlyList<DataId> data)
     {
         if (data.Count == 0)
@@ -263,12 +284,14 @@ internal sealed class StoreEngine : IAsyncDisposable
         return named;
     }
 
-    /// <summary>Follows a ballot that a drive named, unless its clock is absurd.</summary>
+    /// <summary>
+    /// Advances this node's clock past a ballot that a drive reported, unless the ballot is implausibly far ahead.
+    /// </summary>
     /// <remarks>
-    /// Where all drives are this node's own, so are their ballots: its clock was ahead before it was set right, and not to
-    /// follow would refuse writes until that time has come.
+    /// If all drives belong to this node, every ballot is followed. The node issued the ballot itself, while its clock
+    /// was ahead. If it did not follow, it would refuse writes until the corrected clock reached that time.
     /// </remarks>
-    /// <returns>False when it is too far ahead to be followed.</returns>
+    /// <returns>False if the ballot is too far ahead to be followed.</returns>
     public bool Follow(Ballot seen)
     {
         if (Clock.LeadOf(seen) > Options.MaxClockLead && Drives.Any(drive => !drive.IsOwn))
@@ -280,7 +303,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         return true;
     }
 
-    /// <summary>Ends background work (commits on their way are finished) and closes the drives.</summary>
+    /// <summary>Stops background work, lets the commits in flight finish, and closes the drives.</summary>
     public async ValueTask DisposeAsync()
     {
         await Background.DisposeAsync();
@@ -293,7 +316,7 @@ internal sealed class StoreEngine : IAsyncDisposable
             }
             catch (IOException failure)
             {
-                // The other drives are to be closed all the same.
+                // Continue, because the other drives must still be closed.
                 Background.NoteFailure(failure);
             }
         }

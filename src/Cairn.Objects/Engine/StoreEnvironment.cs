@@ -5,7 +5,9 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine;
 
-/// <summary>What the store takes from outside instead of from the system, so that a simulator can stand in.</summary>
+/// <summary>
+/// The dependencies that the store receives instead of using the system directly, so that a simulator can replace them.
+/// </summary>
 public sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, IWorkScheduler Work)
 {
     /// <summary>The memory budget of the node.</summary>

@@ -5,28 +5,35 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine;
 
-/// <summary>Allows records of a new kind once every node knows them, and keeps older programs out from then on.</summary>
+/// <summary>
+/// Allows a new kind of record once every node understands it, and keeps older binaries out of the cluster from then
+/// on.
+/// </summary>
 /// <remarks>
-/// Purpose: a program that does not know a kind of record passes over it. A drive that it rebuilds, or fills with a partition that
-/// moves, would count in quorums without these records, and some of them would be lost.
-/// Steps: (1) the layout says what a program must know: where that is enough, there is nothing to do; (2) every node of the
-/// layout says what it knows; (3) the demand is agreed on in the layout, and programs that do not meet it refuse to start.
-/// Not noticed: a node whose program is exchanged for an older one in the milliseconds between (2) and (3).
-/// Concurrency: any caller. Only one at a time changes the layout. On slow drives, the consensus rounds of many concurrent writes
-/// would keep aborting each other.
+/// Purpose: a binary skips the kinds of records that it does not know. If it rebuilt a drive or moved a partition to
+/// one, that drive would count toward quorums without these records, and some of them would be lost.
+/// Steps:
+/// (1) The layout states the minimum wire version. If that is high enough, there is nothing to do.
+/// (2) Every node in the layout reports the version that it supports.
+/// (3) The nodes agree on a layout with the new minimum. Binaries that do not meet it refuse to start.
+/// Limits: a downgrade of a node in the milliseconds between (2) and (3) is not detected.
+/// Concurrency: any caller. Only one at a time changes the layout. On slow drives, the consensus rounds of many
+/// concurrent writes would keep aborting each other.
 /// </remarks>
-/// <param name="engine">Has the layout that this node works by.</param>
-/// <param name="register">Null: the store has this process alone, and its layout never changes.</param>
+/// <param name="engine">Provides the layout that this node currently uses.</param>
+/// <param name="register">
+/// The layout register, or null if this process is the store's only node and its layout never changes.
+/// </param>
 internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? register)
 {
-    /// <summary>Steps of movers may come in between.</summary>
+    /// <summary>Partition moves also change the layout, so an attempt can lose to one of their steps.</summary>
     private const int MostAttempts = 10;
 
     private const string NoMajority = "Too few nodes are responding to agree on the layout. Start the nodes that are offline.";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A node looks for a new layout as soon as it is asked.</summary>
+    /// <summary>This is enough, because a node looks for a new layout as soon as it is asked for its status.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly AsyncLock _changing = new();
@@ -36,13 +43,17 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
 
     private ILayoutRegister? Register => register;
 
-    /// <summary>Whether every node knows a version of the messages, by the layout that this node works by. A look into memory.</summary>
+    /// <summary>
+    /// Whether this node's current layout guarantees that every node supports a wire version. This does no I/O.
+    /// </summary>
     [MemberNotNullWhen(false, nameof(Register))]
     public bool IsMet(byte version) => Register is null || engine.Layout.LeastVersion >= version;
 
-    /// <param name="version">Of the messages between nodes: the first one whose programs know the records.</param>
-    /// <param name="cancellationToken">The demand may have been agreed on.</param>
-    /// <returns>Null when such records may be written; otherwise, in a sentence, what is in the way and what to do.</returns>
+    /// <param name="version">The first wire version whose binaries understand the records.</param>
+    /// <param name="cancellationToken">After cancellation, the new minimum may or may not have been agreed on.</param>
+    /// <returns>
+    /// Null if such records may be written. Otherwise, a sentence that names the obstacle and the remedy.
+    /// </returns>
     public async ValueTask<string?> EnsureAsync(byte version, CancellationToken cancellationToken)
     {
         if (IsMet(version)) // (1)
@@ -52,7 +63,7 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
 
         for (int attempt = 0; attempt < MostAttempts; attempt++)
         {
-            // A read that meets a slow change would start a competing round.
+            // Wait for a change in progress, because a read that overlaps a slow change would start a competing round.
             (await _changing.AcquireAsync(cancellationToken)).Dispose();
             if (await Register.ReadAsync(cancellationToken) is not { } layout)
             {
@@ -80,7 +91,10 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
         return NoMajority;
     }
 
-    /// <summary>As EnsureAsync, and every node works by a layout that says so: from now on none does without.</summary>
+    /// <summary>
+    /// Does what EnsureAsync does, and then waits until every node has applied a layout with the new minimum. From then
+    /// on, no node uses a layout without it.
+    /// </summary>
     public async ValueTask<string?> EnsureEverywhereAsync(byte version, CancellationToken cancellationToken)
     {
         if (await EnsureAsync(version, cancellationToken) is { } problem)
@@ -119,14 +133,14 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
         }
     }
 
-    /// <summary>The same, and demands nothing: steps (1) and (2).</summary>
+    /// <summary>Runs only steps (1) and (2): returns the obstacle, if any, without raising the minimum.</summary>
     public async ValueTask<string?> FindObstacleAsync(byte version, CancellationToken cancellationToken) =>
         IsMet(version) ? null
             : await Register.ReadAsync(cancellationToken) is not { } layout ? NoMajority
             : layout.LeastVersion >= version ? null
             : FindObstacle(layout, await Register.AskAsync(cancellationToken), version);
 
-    /// <summary>Whether versions and uploads may have fields.</summary>
+    /// <summary>Whether versions and uploads may have fields. Raises the minimum wire version if necessary.</summary>
     public async ValueTask<bool> AllowsFieldsAsync(CancellationToken cancellationToken) =>
         await EnsureAsync(ProtocolRange.WithFields, cancellationToken) is null;
 

@@ -2,23 +2,26 @@ using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Engine;
 
-/// <summary>Background work that runs when somebody wants it, and never twice at once.</summary>
+/// <summary>Background work that runs on request, and never runs twice at the same time.</summary>
 /// <remarks>
-/// Invariant: after every wish a step begins that sees what there was at the wish. So a wish during a step has it followed by
-/// another one.
-/// Failure: a step that fails is tried again, as Job says. A store that is closing runs nothing; its next start has to ask again.
+/// Invariant: after every call of Want, a step begins that sees the state as of that call. A call during a step
+/// therefore causes another step.
+/// Failure: a failed step is retried as Job describes. A store that is closing runs nothing, so the work must be
+/// requested again after the next start.
 /// Concurrency: any caller.
 /// </remarks>
-/// <param name="background">Runs it.</param>
-/// <param name="job">Says how it stands.</param>
-/// <param name="step">Returns the pause before the next step; null: nothing is left until somebody wants it again.</param>
+/// <param name="background">Runs the job.</param>
+/// <param name="job">Reports the status of the job.</param>
+/// <param name="step">
+/// Returns the delay before the next step, or null if there is nothing to do until the next request.
+/// </param>
 internal sealed class WantedJob(BackgroundWork background, Job job, Func<CancellationToken, ValueTask<TimeSpan?>> step)
 {
     private readonly Lock _gate = new();
     private bool _isRunning;
     private bool _isWanted;
 
-    /// <summary>It may find nothing to do.</summary>
+    /// <summary>The job is running, although it may find nothing to do.</summary>
     public bool IsRunning
     {
         get
@@ -56,7 +59,7 @@ internal sealed class WantedJob(BackgroundWork background, Job job, Func<Cancell
             return null;
         }
 
-        bool isLeft = true; // Also when the step fails.
+        bool isLeft = true; // Work remains if the step throws.
         try
         {
             TimeSpan? pause = await step(stopping);

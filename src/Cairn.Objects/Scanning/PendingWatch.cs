@@ -9,22 +9,25 @@ namespace Cairn.Objects.Scanning;
 
 /// <summary>Finishes the writes whose coordinator has died or given up.</summary>
 /// <remarks>
-/// Purpose: a crash between accept and commit leaves values that are chosen but not committed, that no journal names for
-/// the drives that missed them, or that can no longer be chosen. Reads cope with each of them at a price, and only on the
-/// keys that are read; here it is paid once: what counts is accepted again by all drives, committed, and journaled for
-/// those that lack it; what does not is cleared away.
-/// Steps: (1) every second ask this node's drives what has waited for its commit for two seconds; (2) settle it, in turn:
-/// a second later for each drive of the partition that comes before and is on another node, which then does it first.
-/// Failure: what cannot be decided for want of drives stays as it is and is tried less and less often. Nothing is
-/// remembered: drives find what is pending again after a crash. What a recovering drive holds is its rebuild's, which
-/// commits it when it was read back; others hold what has really lost its coordinator.
-/// Concurrency: beside clients; one value at a time.
+/// Purpose: a crash between accept and commit leaves pending values. Such a value may be chosen but uncommitted, may be
+/// missing from the journals for the drives that lack it, or may have no chance of being chosen. Reads handle each
+/// case, but at a cost, and only for the keys that are read. This job pays that cost once. The winning value is
+/// accepted again, committed, and journaled for the drives that lack it. Other values are cleared away.
+/// Steps:
+/// (1) Every second, ask this node's drives for values that have been pending for two seconds.
+/// (2) Settle each value. The nodes take turns: this node waits one more second for each online drive of another node
+/// that comes earlier in the partition, so that the other node goes first.
+/// Failure: a value that cannot be settled because too few drives respond stays as it is, and is retried with a growing
+/// backoff. The job stores nothing, because drives find their pending values again after a crash. Recovering drives are
+/// skipped: the rebuild commits their values after reading them back, and a value that has really lost its coordinator
+/// is also found on other drives.
+/// Concurrency: the job runs alongside client requests and settles one value at a time.
 /// </remarks>
 internal sealed class PendingWatch(StoreEngine engine)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    // A coordinator that is alive finishes within it.
+    // A live coordinator finishes a write within this time.
     private static readonly TimeSpan OrphanAge = TimeSpan.FromSeconds(2);
     private static readonly Backoff Retries = new(OrphanAge, TimeSpan.FromMinutes(1));
 
@@ -32,7 +35,7 @@ internal sealed class PendingWatch(StoreEngine engine)
     private readonly Job _job = engine.Jobs.Add("settle");
 
     /// <summary>Whether a drive of this node holds an abandoned write. Reading its key may need a write quorum.</summary>
-    /// <remarks>Any caller may ask.</remarks>
+    /// <remarks>This property is safe to read from any thread.</remarks>
     public bool HasAbandonedWrites => engine.Drives.Any(drive => FindPending(drive)
         .Any(pending => engine.PartitionOf(pending.Key).PositionOf(drive) >= 0));
 
@@ -48,7 +51,7 @@ internal sealed class PendingWatch(StoreEngine engine)
             stopping);
     }
 
-    /// <summary>Looks once, and settles what is due.</summary>
+    /// <summary>Checks this node's drives once, and settles the values that are due.</summary>
     public async ValueTask PassAsync(CancellationToken stopping)
     {
         HashSet<PendingSlot> seen = [];
@@ -63,7 +66,8 @@ internal sealed class PendingWatch(StoreEngine engine)
             }
         }
 
-        // A failed attempt may replace the value with a removal, which has a new age, so the attempt is not forgotten at once.
+        // A failed attempt may replace the value with a removal, which resets its age and hides it for a while. So keep
+        // its backoff until the maximum delay has passed.
         foreach ((PendingSlot pending, Attempt attempt) in _attempts.ToArray())
         {
             if (!seen.Contains(pending) && engine.Environment.Time.GetElapsedTime(attempt.Since) > Retries.Max)
@@ -79,7 +83,8 @@ internal sealed class PendingWatch(StoreEngine engine)
     // (2)
     private async ValueTask SettleAsync(DriveHandle drive, PendingSlot pending, CancellationToken stopping)
     {
-        // What a partition has left behind on a drive counts nowhere any more, and is dropped with the rest of it.
+        // Skip the leftovers of a partition that has moved off this drive. They count toward no quorum, and are dropped
+        // with the rest of the partition.
         if (engine.PartitionOf(pending.Key).PositionOf(drive) < 0)
         {
             return;
@@ -97,7 +102,7 @@ internal sealed class PendingWatch(StoreEngine engine)
             return;
         }
 
-        // Where it is settled its commit is on the way, and it is not seen again.
+        // If this settles the value, its commit is on the way, and the next pass does not find it again.
         using StorePlacement.Use use = engine.Enter();
         await _job.TryAsync(
             pending.Key, async () => await engine.Quorum.Settler.ClearAsync(pending.Key, pending.Slot, stopping), stopping);
@@ -120,6 +125,6 @@ internal sealed class PendingWatch(StoreEngine engine)
         return turn;
     }
 
-    /// <summary>When it was last looked at, and for how long it is left alone after that.</summary>
+    /// <summary>When the value was first seen or last tried, and how long to wait after that.</summary>
     private readonly record struct Attempt(long Since, TimeSpan Pause);
 }

@@ -29,7 +29,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     public Proposal Proposal { get; }
 
-    /// <summary>The timestamp at which this round was created to send the proposal.</summary>
+    /// <summary>The timestamp at which this round began.</summary>
     public long Began { get; }
 
     /// <summary>

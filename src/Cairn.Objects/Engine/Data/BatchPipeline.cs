@@ -9,13 +9,15 @@ namespace Cairn.Objects.Engine.Data;
 /// Ownership: the pipeline creates every batch and is the only one to dispose it, after both chains are done with it.
 /// </remarks>
 /// <param name="work">Runs the hashing and the encoding on other threads.</param>
-/// <param name="body">Takes the bytes into its digests.</param>
+/// <param name="body">The body, whose digests are computed from the batches.</param>
 /// <param name="shardCount">The number of data and parity shards.</param>
 /// <param name="createBatch">Creates the batch with the given index.</param>
 internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int shardCount, Func<long, StripeBatch> createBatch)
     : IAsyncDisposable
 {
-    /// <summary>One more than overlap needs: a stage that was held up catches up instead of holding up the others.</summary>
+    /// <summary>
+    /// This is one more than overlapping requires, so that a delayed stage catches up instead of delaying the others.
+    /// </summary>
     public const int MaxInFlight = 2;
 
     private readonly Queue<(StripeBatch Batch, Task Hashing, Task Writing)> _inFlight = new(MaxInFlight + 1);
@@ -27,7 +29,9 @@ internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int s
     /// <summary>The batch that the caller fills next. It must not be used after <see cref="Submit"/>.</summary>
     public StripeBatch Filling => _filling ??= createBatch(_created++);
 
-    /// <summary>What each drive must find for its shard; complete after <see cref="FinishAsync"/>.</summary>
+    /// <summary>
+    /// The checksum that each drive must compute for its shard. They are complete after <see cref="FinishAsync"/>.
+    /// </summary>
     public ShardChecksum[] Checksums { get; } = new ShardChecksum[shardCount];
 
     /// <summary>Starts to hash and write the batch that was filled.</summary>
@@ -44,7 +48,7 @@ internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int s
     public Task WaitForSpaceAsync() => _inFlight.Count < MaxInFlight ? Task.CompletedTask : FinishOldestAsync();
 
     /// <summary>Waits for all batches, even if one of them fails.</summary>
-    /// <exception cref="BufferCorruptedException">A batch did not stay as it arrived.</exception>
+    /// <exception cref="BufferCorruptedException">A batch changed in memory after it arrived.</exception>
     public async Task FinishAsync()
     {
         if (_inFlight.Count == 0)
@@ -74,7 +78,7 @@ internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int s
         (StripeBatch batch, Task hashing, Task writing) = _inFlight.Dequeue();
         using (batch)
         {
-            // Not WhenAll: its continuation would leave the scheduler.
+            // Task.WhenAll is avoided, because its continuation would leave the scheduler.
             try
             {
                 await hashing;

@@ -8,24 +8,27 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Takes one body in: coded and held in memory when it is small, streamed to the drives when it is not.</summary>
+/// <summary>
+/// Receives and encodes one body. A small body stays in memory, and a large one is streamed to the drives.
+/// </summary>
 /// <remarks>
-/// Purpose: the three things that take time (reading the client, hashing, coding and writing) overlap: while batches are
-/// hashed on one thread and written from another, the next one is read. A few are in memory, whatever the body's size.
-/// Failure: an exception of the body, or cancellation, leaves nothing on the drives once their calls have ended.
+/// Purpose: the three slow stages overlap: reading from the client, hashing, and encoding with writing. While one
+/// thread hashes batches and another writes them, the next batch is read. Only a few batches are in memory, whatever
+/// the size of the body.
+/// Failure: if the body throws or the request is canceled, nothing remains on the drives once their calls have ended.
 /// </remarks>
-/// <param name="engine">The drives.</param>
-/// <param name="partition">Those of the key.</param>
-/// <param name="code">How the body is cut.</param>
-/// <param name="seal">Encrypts it; null: it stays as it is.</param>
-/// <param name="body">The bytes.</param>
+/// <param name="engine">The store's engine.</param>
+/// <param name="partition">The partition of the key.</param>
+/// <param name="code">The erasure code for the body.</param>
+/// <param name="seal">Encrypts the body. If null, the body is stored unencrypted.</param>
+/// <param name="body">The bytes to store.</param>
 internal sealed class BodyStager(StoreEngine engine, Partition partition, ErasureCode code, PieceSeal? seal, IObjectBody body)
     : IDisposable
 {
     private DataId _id;
     private PieceCipher? _cipher;
 
-    /// <summary>False: the shards go into files, however small they are.</summary>
+    /// <summary>If false, the shards are written as files, however small they are.</summary>
     public bool MayInline { get; init; } = true;
 
     public async ValueTask<ObjectResult<StagedData>> RunAsync(CancellationToken cancellationToken)
@@ -64,7 +67,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
         return MayInline && geometry.StripeCount <= 1 && geometry.ShardLength <= engine.Options.InlineShardLimit;
     }
 
-    // Not cleared as a whole: payload and parity fill it but for the end of the last data shard.
+    // Only the padding of the data shards is cleared, because payload and parity overwrite everything else.
     private byte[] NewCoded(int size)
     {
         int shardLength = (int)new StripeGeometry(size, code.DataShards).ShardLength;
@@ -73,7 +76,9 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
         return coded;
     }
 
-    /// <summary>Reads a small body of known length, where it can be into the place where it is coded.</summary>
+    /// <summary>
+    /// Reads a small body of known length. An unencrypted body is read directly into the buffer in which it is encoded.
+    /// </summary>
     private async ValueTask<ObjectResult<StagedData>> StageInlineAsync(int size, CancellationToken cancellationToken)
     {
         byte[] coded = NewCoded((int)StoredSizeOf(size));
@@ -85,7 +90,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
             length += read;
         }
 
-        // The body learns that nobody wants more, and judges itself whether it had more or less than it announced.
+        // Read once more, so that the body reaches its end and checks its length against the one that it announced.
         byte[] more = new byte[1];
         bool isLonger = length == size && await body.ReadAsync(more, cancellationToken) > 0;
         ObjectResult<StagedData> staged = await FinishInlineAsync(coded, content.AsMemory(0, length), cancellationToken);
@@ -122,9 +127,9 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
         };
     }
 
-    /// <param name="batches">Its first batch is filled.</param>
-    /// <param name="isEnd">The body ended with it.</param>
-    /// <param name="cancellationToken">Nothing is left behind.</param>
+    /// <param name="batches">The pipeline, whose first batch is already filled.</param>
+    /// <param name="isEnd">The body ended with the first batch.</param>
+    /// <param name="cancellationToken">Cancellation leaves nothing on the drives.</param>
     private async ValueTask<ObjectResult<StagedData>> StreamAsync(BatchPipeline batches, bool isEnd, CancellationToken cancellationToken)
     {
         await using ShardSetWriter writer = new(engine, partition, _id, partition.WriteQuorumFor(code.DataShards));

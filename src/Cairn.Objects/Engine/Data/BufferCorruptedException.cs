@@ -1,6 +1,6 @@
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Bytes changed in memory on their way to the drives. The write that they belong to must fail.</summary>
+/// <summary>Bytes changed in memory on their way to the drives. The write to which they belong must fail.</summary>
 /// <remarks>It is not an IOException, because callers retry those without logging them.</remarks>
 /// <param name="step">Where the change was noticed.</param>
 public sealed class BufferCorruptedException(string step) : Exception(

@@ -2,10 +2,13 @@ using Cairn.Primitives.Memory;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Pooled buffers that have one owner, who lends them to calls that may outlive it, such as those to a slow drive.</summary>
+/// <summary>
+/// Pooled buffers with one owner, which lends them to calls that may outlive it, such as calls to a slow drive.
+/// </summary>
 /// <remarks>
-/// Invariants: the buffers return to the pool when the owner and every loan have been disposed, and no loan is made after that.
-/// Each of them counts once, however often it is disposed. A loan that never ends costs memory, but not safety.
+/// Invariants: the buffers return to the pool when the owner and every loan have been disposed, and no loan is granted
+/// after that. The owner and each loan release the buffers only once, however often they are disposed. A loan that
+/// never ends wastes memory but is safe.
 /// Concurrency: any thread.
 /// </remarks>
 internal sealed class BufferGroup : IDisposable

@@ -14,10 +14,15 @@ namespace Cairn.Objects.Engine.Data;
 /// <param name="onBytes">Called after each chunk.</param>
 internal sealed class CachedChunks(IShardReader[] readers, StripeGeometry geometry, Func<Task> onBytes)
 {
-    /// <summary>As much as a run of stripes. Each flush changes threads, so smaller ones cost noticeably more.</summary>
+    /// <summary>
+    /// This equals the size of a run of stripes. Each flush switches threads, so smaller flushes cost noticeably more.
+    /// </summary>
     private const int FlushBytes = 512 << 10;
 
-    /// <summary>Writes the range up to the first chunk that it covers only in part, or that cannot be read this way.</summary>
+    /// <summary>
+    /// Writes the range, but stops at the first chunk that the range covers only partly or that cannot be read from the
+    /// cache.
+    /// </summary>
     /// <returns>The number of bytes written; null if the reader of the pipe has gone away.</returns>
     public async ValueTask<long?> CopyToAsync(PipeWriter destination, long offset, long count, CancellationToken cancellationToken)
     {

@@ -44,17 +44,21 @@ public sealed class CopyPipe : PipeWriter
         ReadOnlySequence<byte> run = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, destination.Length));
         run.CopyTo(destination.Span);
 
-        // Taken before the advance, which gives the run's segments back to the pipe.
+        // Read the length before advancing, because advancing returns the run's segments to the pipe.
         int length = (int)run.Length;
         _pipe.Reader.AdvanceTo(run.End);
         return length;
     }
 
-    /// <summary>Takes the next bytes that the store hashes, from the store's own buffer.</summary>
+    /// <summary>
+    /// Adds the next bytes that the store hashes to the checksum. They must come from the store's own buffer.
+    /// </summary>
     public void NoteStored(ReadOnlySpan<byte> bytes) => _stored.Append(bytes);
 
-    /// <summary>Checks at the end of the copy that the store got what was written.</summary>
-    /// <exception cref="BufferCorruptedException">It got other bytes.</exception>
+    /// <summary>
+    /// Checks at the end of the copy that the store received the bytes that were written to the pipe.
+    /// </summary>
+    /// <exception cref="BufferCorruptedException">The store received different bytes.</exception>
     public void Verify()
     {
         if (_stored.Value != _written.Value)

@@ -6,27 +6,33 @@ using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Cuts bodies into shards on the drives of a key's partition, and puts them together again.</summary>
+/// <summary>Splits bodies into shards on the drives of a key's partition, and reassembles them.</summary>
 internal sealed class DataStore(StoreEngine engine)
 {
     private readonly StoreEngine _engine = engine;
 
-    /// <summary>Reads a body to its end, codes it, and makes it durable on at least the write quorum of drives.</summary>
+    /// <summary>
+    /// Reads a body to its end, encodes it, and makes it durable on at least a write quorum of drives.
+    /// </summary>
     /// <remarks>
-    /// Small data stays in memory (StagedData.InlineShards). Parity is raised when drives are missing. Exceptions of the
-    /// body pass through after what was written has been removed.
+    /// Small data stays in memory instead (StagedData.InlineShards). If drives are missing, the data gets more parity
+    /// shards. If the body throws, the shards that were written are removed and the exception propagates.
     /// </remarks>
-    /// <returns>WriteQuorumLost, StorageFull or InvalidStorageClass when it cannot be placed.</returns>
-    /// <param name="key">Locates the partition.</param>
-    /// <param name="storageClass">Says how the data is cut.</param>
-    /// <param name="seal">Encrypts the data; null: it stays as it is.</param>
-    /// <param name="body">The bytes.</param>
-    /// <param name="cancellationToken">Nothing is left behind.</param>
+    /// <returns>
+    /// The staged data, or WriteQuorumLost, StorageFull or InvalidStorageClass if it cannot be stored.
+    /// </returns>
+    /// <param name="key">The key, which selects the partition.</param>
+    /// <param name="storageClass">The storage class, which selects the erasure code.</param>
+    /// <param name="seal">Encrypts the data. If null, the data is stored unencrypted.</param>
+    /// <param name="body">The bytes to store.</param>
+    /// <param name="cancellationToken">Cancellation leaves nothing on the drives.</param>
     public ValueTask<ObjectResult<StagedData>> StageAsync(
         RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, CancellationToken cancellationToken) =>
         StageAsync(key, storageClass, seal, body, mayInline: true, cancellationToken);
 
-    /// <summary>The same; without <paramref name="mayInline"/> small data goes to the drives at once, too.</summary>
+    /// <summary>
+    /// Stages a body. If <paramref name="mayInline"/> is false, even small data is written to the drives at once.
+    /// </summary>
     public async ValueTask<ObjectResult<StagedData>> StageAsync(
         RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, bool mayInline, CancellationToken cancellationToken)
     {
@@ -35,7 +41,8 @@ internal sealed class DataStore(StoreEngine engine)
             return ObjectError.InvalidStorageClass;
         }
 
-        // The data shards do not count here: with parity raised there are no more of them than drives, whatever the class.
+        // The number of data shards does not raise the quorum here. Whatever the storage class, adding parity leaves no
+        // more data shards than there are writable drives.
         Partition partition = _engine.PartitionOf(key);
         int writable = partition.Writable().Count;
         if (writable < partition.WriteQuorum)
@@ -50,7 +57,10 @@ internal sealed class DataStore(StoreEngine engine)
         return await stager.RunAsync(cancellationToken);
     }
 
-    /// <summary>Removes staged data that will not be committed. Never throws; what cannot be removed now is swept later.</summary>
+    /// <summary>
+    /// Removes staged data that will not be committed. It never throws: a later sweep removes whatever cannot be
+    /// removed now.
+    /// </summary>
     public ValueTask DiscardAsync(StagedData staged)
     {
         foreach (int position in new PositionSet(staged.SealedPositions))
@@ -61,18 +71,20 @@ internal sealed class DataStore(StoreEngine engine)
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Opens the pieces of a version, one behind the other.</summary>
-    /// <param name="key">Locates the partition.</param>
-    /// <param name="value">The version, as read; holds inline shards if it was read with them.</param>
-    /// <param name="pieces">From the version's record, in order.</param>
-    /// <param name="encryption">Of the version; null: it is not encrypted. Opened before anything is read.</param>
+    /// <summary>Opens the pieces of a version as one sequence of bytes.</summary>
+    /// <param name="key">The key, which selects the partition.</param>
+    /// <param name="value">The version as it was read, including its inline shards if they were requested.</param>
+    /// <param name="pieces">The pieces that the version's record lists, in order.</param>
+    /// <param name="encryption">
+    /// The version's encryption, or null if it is not encrypted. Its key must be unsealed before any data is read.
+    /// </param>
     public ObjectDataReader Open(
         RegisterKey key, RegisterValue value, IReadOnlyList<DataPiece> pieces, ObjectEncryption? encryption) =>
         new(_engine, key, value, pieces, encryption);
 
     /// <summary>
-    /// Cuts into fewer data shards, so that what is written now survives as many further losses as if all drives were
-    /// there.
+    /// Replaces one data shard with a parity shard for each missing drive. The new data then survives as many further
+    /// drive losses as if all drives were online.
     /// </summary>
     private static ErasureCode WithParityFor(ErasureCode code, int missing)
     {

@@ -1,4 +1,4 @@
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Too few good shards of an object answer. Nothing wrong was handed out.</summary>
+/// <summary>Too few intact shards of an object are available. No incorrect bytes were returned.</summary>
 public sealed class DataUnavailableException(string message) : IOException(message);

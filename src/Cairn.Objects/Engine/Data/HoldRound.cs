@@ -4,11 +4,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Asks all drives of a partition to keep the shards of some pieces while a version is read.</summary>
+/// <summary>
+/// Asks the reachable drives of a partition to keep the shards of some pieces while a version is read.
+/// </summary>
 /// <remarks>
-/// Purpose: a version that is replaced while it is read stays readable, to its last piece, and with the same drives to
-/// fall back on. So all drives are asked, though it is decided when any k of them hold each piece.
-/// Ownership: holds belong to the round until it is disposed; one that comes after that is given back at once.
+/// Purpose: a version that is replaced during a read must stay readable to its last piece, with the same redundancy.
+/// The round therefore asks all reachable drives, although it is decided as soon as any k of them hold each piece.
+/// Ownership: the round owns the holds until it is disposed. A hold that arrives after that is released at once.
 /// </remarks>
 internal sealed class HoldRound(Partition partition, StoreEngine engine, IReadOnlyList<DataPiece> pieces)
     : DriveRound<IShardHold>(partition, engine), IAsyncDisposable
@@ -79,7 +81,7 @@ internal sealed class HoldRound(Partition partition, StoreEngine engine, IReadOn
 
     protected override void OnLateAnswer(int position, DriveResult<IShardHold> reply) => GiveBack(reply, isOver: true);
 
-    // Disposing twice is harmless: the round's own disposal may have come between the answer and this.
+    // The round's own disposal may have released this hold since the response arrived. Releasing it twice is harmless.
     private static void GiveBack(DriveResult<IShardHold> reply, bool isOver)
     {
         if (isOver && reply.IsOk)

@@ -1,17 +1,17 @@
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>How many still use something that is shared; once nobody does, nobody can begin to.</summary>
+/// <summary>A reference count that cannot rise again after it has reached zero.</summary>
 /// <remarks>
-/// A plain counter could rise again from zero: a drive that is asked outside the round's lock may come when the round
-/// was decided, its result used, and the memory given back to the pool. It would then write into somebody else's
-/// memory, and give it back a second time.
+/// A plain counter could rise again from zero. Drives are called outside the round's lock, so a call may start after
+/// the round was decided, its result was used, and its memory was returned to the pool. The call would then write into
+/// memory that has another owner, and return that memory a second time.
 /// Concurrency: any thread.
 /// </remarks>
 internal sealed class HolderCount
 {
     private int _count = 1;
 
-    /// <summary>False when the last holder has let go.</summary>
+    /// <summary>Adds a holder. Returns false if the last holder has already released the count.</summary>
     public bool TryAdd()
     {
         int count = Volatile.Read(ref _count);
@@ -29,6 +29,6 @@ internal sealed class HolderCount
         return false;
     }
 
-    /// <summary>True for the last one.</summary>
+    /// <summary>Removes a holder. Returns true if it was the last one.</summary>
     public bool Release() => Interlocked.Decrement(ref _count) == 0;
 }

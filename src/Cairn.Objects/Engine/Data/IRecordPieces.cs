@@ -3,15 +3,18 @@ using Cairn.Objects.Engine.Commit;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Reads out of a value's body how its data is cut. Only the writer of the body understands the rest of it.</summary>
+/// <summary>
+/// Extracts from a value's body how its data is split and encoded. The rest of the body is opaque to the engine.
+/// </summary>
 /// <remarks>
-/// The commit protocol needs k to know whether a value that few drives hold can be restored; repair needs size and code
-/// to restore it.
+/// The commit protocol needs k to decide whether a value that few drives hold can be restored. Repair needs the size
+/// and the erasure code to restore it.
 /// </remarks>
 internal interface IRecordPieces
 {
     /// <summary>
-    /// The pieces of a value's data, in the order of its data ids (which need not be filled in); empty when it has none.
+    /// Returns the pieces of a value's data in the order of its data IDs, or an empty list if it has no data. The Id of
+    /// the returned pieces need not be set.
     /// </summary>
     IReadOnlyList<DataPiece> GetPieces(RegisterSpace space, ReadOnlyMemory<byte> body);
 

@@ -5,12 +5,12 @@ using Cairn.Primitives.Erasure;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>The shards of small data that came along with its record.</summary>
+/// <summary>Completes the inline shards of small data, which arrive together with its record.</summary>
 internal static class InlineShards
 {
     /// <summary>
-    /// The same shards with the missing data shards computed, where enough others are there; otherwise as they are. The
-    /// drives verified them.
+    /// Returns the shards with the missing data shards reconstructed, or unchanged if too few shards are present. The
+    /// drives have already verified the given shards.
     /// </summary>
     public static IReadOnlyList<ReadOnlyMemory<byte>?> Complete(
         IReadOnlyList<ReadOnlyMemory<byte>?> inline, DataPiece piece)
@@ -34,7 +34,7 @@ internal static class InlineShards
         foreach (int shard in present)
         {
             complete[shard] = inline[shard];
-            shards[shard] = MemoryMarshal.AsMemory(inline[shard]!.Value); // Only read.
+            shards[shard] = MemoryMarshal.AsMemory(inline[shard]!.Value); // This is only read.
         }
 
         foreach (int shard in missing)

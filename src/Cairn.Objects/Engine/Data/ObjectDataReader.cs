@@ -8,14 +8,19 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Reads ranges over the pieces of one version: hedged, verified, reconstructed where shards are missing.</summary>
+/// <summary>
+/// Reads byte ranges from the pieces of one version. Reads are hedged and verified, and missing shards are
+/// reconstructed.
+/// </summary>
 /// <remarks>
-/// Purpose: bytes from drives to a client. While one run of stripes is sent the next one is read.
-/// Shard bytes are copied once, into the pipe: a drive that was given up may still write into the memory it was given,
-/// which therefore must not be the pipe's. Only <see cref="CachedChunks"/> avoids that copy.
-/// Invariants: only the shards of the piece that is read are open, since a node opens only so many for another one.
-/// Failure: a drive that failed is left out, until too few others answer: then all are asked again, for a while. Each node
-/// may restart during a long read, and many clients cannot go on with a body that broke off.
+/// Purpose: this class streams bytes from the drives to a client. It reads the next run of stripes while it sends the
+/// current one.
+/// Shard bytes are copied once, into the pipe. Drives cannot read directly into the pipe's memory, because an abandoned
+/// call may still write into its buffer later. Only <see cref="CachedChunks"/> avoids that copy.
+/// Invariants: only the shards of the current piece are open, because a node limits how many shards another node may
+/// open.
+/// Failure: a drive that has failed is skipped. If too few others respond, all drives are retried for a limited time.
+/// Every node may restart during a long read, and many clients cannot resume a truncated body.
 /// Concurrency: one CopyToAsync at a time.
 /// </remarks>
 internal sealed class ObjectDataReader(
@@ -24,7 +29,7 @@ internal sealed class ObjectDataReader(
 {
     private static readonly TimeSpan ReturnPause = TimeSpan.FromMilliseconds(250);
 
-    // It may take a few seconds to connect to a node that is back.
+    // It may take a few seconds to reconnect to a node that has restarted.
     private static readonly TimeSpan ReturnPatience = TimeSpan.FromSeconds(5);
 
     private readonly Partition _partition = engine.PartitionOf(key);
@@ -40,8 +45,10 @@ internal sealed class ObjectDataReader(
     /// <inheritdoc cref="Versions.ObjectReader.WhenStreaming"/>
     public Func<Task>? OnStreaming { get; set; }
 
-    /// <summary>Takes hold of the pieces: drives may drop their shards as soon as the version is superseded.</summary>
-    /// <returns>False when they cannot be had, perhaps because that has happened already.</returns>
+    /// <summary>
+    /// Asks the drives to keep the pieces. Otherwise they may drop the shards as soon as the version is superseded.
+    /// </summary>
+    /// <returns>False if too few drives hold the pieces, possibly because they have already dropped them.</returns>
     public async ValueTask<bool> TryHoldAsync(CancellationToken cancellationToken)
     {
         bool isFirstHere = pieces[0].Size == 0
@@ -137,7 +144,10 @@ internal sealed class ObjectDataReader(
             ? _inline ??= InlineShards.Complete(value.InlineShards, pieces[0])
             : [];
 
-    /// <summary>Small data whose data shards came along with the record. Without a destination: only whether it is so.</summary>
+    /// <summary>
+    /// Copies small data from the data shards that arrived with the record, and returns false if they are not all
+    /// there. Without a destination, it only checks whether the copy is possible.
+    /// </summary>
     private bool TryCopyInline(PipeWriter? destination, int index, int offset, int count, PieceOpening? opening)
     {
         IReadOnlyList<ReadOnlyMemory<byte>?> inline = InlineOf(index);
@@ -219,7 +229,7 @@ internal sealed class ObjectDataReader(
                     await StartAsync();
                 }
 
-                // Decrypting takes about as long as sending, so that the first stripes go while the next ones are decrypted.
+                // Decrypting takes about as long as sending, so send each stripe while the next one is decrypted.
                 int sent = 0;
                 for (; opening is not null && sent < current.StripeCount - 1; sent++)
                 {

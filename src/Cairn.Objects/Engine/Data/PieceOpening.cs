@@ -4,10 +4,10 @@ using Cairn.Primitives.Memory;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Decrypts a range of a piece on its way from the drives to a reader.</summary>
+/// <summary>Decrypts ("opens") a range of a piece on its way from the drives to a reader.</summary>
 /// <remarks>
-/// Invariants: nothing is handed out before its block was verified. A block that comes in one run is decrypted from where it lies into
-/// the reader's memory.
+/// Invariants: no bytes are returned before their block has been verified. A block that arrives contiguously is
+/// decrypted directly into the reader's memory.
 /// Concurrency: one call at a time.
 /// </remarks>
 internal sealed class PieceOpening : IDisposable
@@ -20,10 +20,10 @@ internal sealed class PieceOpening : IDisposable
     private PooledBuffer<byte>? _parts;
     private int _gathered;
 
-    /// <param name="cipher">Of the piece; disposed with this.</param>
-    /// <param name="piece">Its size is that of the encrypted bytes.</param>
-    /// <param name="offset">Of the range, in the content.</param>
-    /// <param name="length">Of the range; not 0.</param>
+    /// <param name="cipher">The cipher of the piece. This object disposes it.</param>
+    /// <param name="piece">The piece. Its size is that of the encrypted bytes.</param>
+    /// <param name="offset">The start of the range in the plaintext.</param>
+    /// <param name="length">The length of the range. It must not be 0.</param>
     public PieceOpening(PieceCipher cipher, DataPiece piece, long offset, long length)
     {
         _cipher = cipher;
@@ -33,20 +33,21 @@ internal sealed class PieceOpening : IDisposable
         _left = length;
         Offset = _block * SealedSizes.Block;
 
-        // A range that reaches the end takes in the last block even if that is empty: it tells that nothing was cut off.
+        // A range that reaches the end includes the last block even if that block is empty, because the block proves
+        // that the data was not truncated.
         long end = offset + length;
         long blocks = (end + SealedSizes.Content - 1) / SealedSizes.Content;
         Length = (end == SealedSizes.ContentOf(piece.Size) ? piece.Size : Math.Min(piece.Size, blocks * SealedSizes.Block)) - Offset;
     }
 
-    /// <summary>Of the blocks that hold the range, in the piece.</summary>
+    /// <summary>The offset, in the encrypted piece, of the blocks that contain the range.</summary>
     public long Offset { get; }
 
-    /// <summary>Of these blocks.</summary>
+    /// <summary>The total length of those blocks.</summary>
     public long Length { get; }
 
-    /// <summary>Takes the next bytes of the blocks, and hands on what they hold of the range.</summary>
-    /// <exception cref="DataUnavailableException">They are not what was encrypted.</exception>
+    /// <summary>Consumes the next encrypted bytes, and writes the plaintext that lies within the range.</summary>
+    /// <exception cref="DataUnavailableException">A block is not the one that was encrypted.</exception>
     public void Append(IBufferWriter<byte> destination, ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
@@ -59,7 +60,7 @@ internal sealed class PieceOpening : IDisposable
                 continue;
             }
 
-            // The chunks of a last stripe are shorter than a block.
+            // Gather the block from several chunks, because the chunks of the last stripe are shorter than a block.
             _parts ??= BufferPool.Rent(SealedSizes.Block);
             int taken = Math.Min(size - _gathered, bytes.Length);
             bytes[..taken].CopyTo(_parts.Span[_gathered..]);

@@ -6,11 +6,14 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>The shards of one piece, opened as they are needed, and computed from others where they are missing.</summary>
+/// <summary>
+/// The shards of one piece. They are opened on demand, and missing ones are reconstructed from the others.
+/// </summary>
 /// <remarks>
-/// Invariants: bytes are handed out only as the drive verified them, or computed from such. Failure: a drive that failed
-/// once is not asked any more; whoever hopes that it is back opens the shards anew. Concurrency: one ReadAsync at
-/// a time; calls to drives that were given up may still be under way and are waited for before their readers are closed.
+/// Invariants: all returned bytes were verified by a drive, or were computed from verified bytes.
+/// Failure: a drive that has failed once is not asked again. To retry it, create a new instance.
+/// Concurrency: one ReadAsync at a time. Abandoned calls to drives may still be in flight, and the readers are closed
+/// only after those calls have ended.
 /// </remarks>
 internal sealed class PieceShards : IAsyncDisposable
 {
@@ -24,9 +27,9 @@ internal sealed class PieceShards : IAsyncDisposable
     private readonly HolderCount _holders = new();
 
     /// <param name="engine">The store.</param>
-    /// <param name="partition">Where the shards lie.</param>
-    /// <param name="piece">What they are of.</param>
-    /// <param name="inline">Shards that are in memory already, by index; may be empty.</param>
+    /// <param name="partition">The partition that holds the shards.</param>
+    /// <param name="piece">The piece to which the shards belong.</param>
+    /// <param name="inline">The shards that are already in memory, by index. It may be empty.</param>
     public PieceShards(
         StoreEngine engine, Partition partition, DataPiece piece, IReadOnlyList<ReadOnlyMemory<byte>?> inline)
     {
@@ -45,20 +48,24 @@ internal sealed class PieceShards : IAsyncDisposable
 
     public StripeGeometry Geometry { get; }
 
-    /// <summary>Shards that turned out to be missing or damaged on drives that answer.</summary>
+    /// <summary>The shards that responding drives reported as missing or damaged.</summary>
     public PositionSet Damaged { get; private set; }
 
-    /// <summary>More of them than parity covers: waiting does not help.</summary>
+    /// <summary>More shards are damaged than the parity can replace, so waiting does not help.</summary>
     public bool IsLost => Damaged.Count > Code.ParityShards;
 
-    /// <summary>Never asked: the position whose shard is to be computed.</summary>
+    /// <summary>The positions that are never read, because their shards are to be reconstructed.</summary>
     public PositionSet Excluded { get; init; }
 
-    /// <summary>What is read will be stored again, so its runs get checksums. See <see cref="StripeRun.Verify"/>.</summary>
+    /// <summary>
+    /// The data will be stored again, so each run gets checksums. See <see cref="StripeRun.Verify"/>.
+    /// </summary>
     public bool IsChecked { get; init; }
 
-    /// <summary>The columns of the wanted shards, read or computed. Dispose the run.</summary>
-    /// <returns>Null when too few shards answer.</returns>
+    /// <summary>
+    /// Reads or reconstructs the same byte range of each wanted shard. The caller must dispose the run.
+    /// </summary>
+    /// <returns>Null if too few shards are available.</returns>
     public async ValueTask<StripeRun?> ReadAsync(
         long offset, int length, PositionSet wanted, CancellationToken cancellationToken)
     {
@@ -92,7 +99,9 @@ internal sealed class PieceShards : IAsyncDisposable
         }
     }
 
-    /// <summary>Fills one shard's place in the run. OK only with all of its bytes.</summary>
+    /// <summary>
+    /// Reads one shard's range into its buffer in the run. The read succeeds only if it returns all bytes.
+    /// </summary>
     public async ValueTask<DriveResult<bool>> ReadAsync(int position, StripeRun run)
     {
         if (position < _inline.Count && _inline[position] is { } shard && shard.Length == _shardLength)
@@ -102,7 +111,7 @@ internal sealed class PieceShards : IAsyncDisposable
             return true;
         }
 
-        // The last holder has let go: the readers are being closed.
+        // This fails if the last holder has released the readers, which are then being closed.
         if (!_holders.TryAdd())
         {
             return DriveFault.Busy;
@@ -138,7 +147,10 @@ internal sealed class PieceShards : IAsyncDisposable
     }
 
     /// <summary>Opens the data shards, if all of them are on responsive drives of this node. The caller must not dispose them.</summary>
-    /// <returns>Null otherwise. Nothing is concluded from a failure here, because a read meets it again.</returns>
+    /// <returns>
+    /// The readers, or null otherwise. A failure is not recorded here, because the regular read will encounter it
+    /// again.
+    /// </returns>
     public async ValueTask<IShardReader[]?> TryOpenLocalAsync()
     {
         PositionSet positions = PositionSet.First(Code.DataShards);
@@ -183,7 +195,7 @@ internal sealed class PieceShards : IAsyncDisposable
             delay = late > delay ? late : delay;
         }
 
-        // Again and again: the substitute may be late too.
+        // The timer repeats, because the substitute may be late too.
         using ITimer timer = _engine.Environment.Time.CreateTimer(
             static state => ((ShardReadRound)state!).Hedge(), round, delay, delay);
         await round.WaitAsync(cancellationToken);
@@ -233,8 +245,9 @@ internal sealed class PieceShards : IAsyncDisposable
 
     private async ValueTask ReleaseAsync()
     {
-        // A drive may take long to open what nobody wants any more. A store that is closing takes no more work in the
-        // background and waits for its callers instead, and its drives are not closed before their files.
+        // Close in the background, because a drive may take long to open a shard that is no longer needed. A store that
+        // is closing accepts no background work and waits for its callers instead. In that case close here, so that the
+        // files are closed before their drives.
         if (_holders.Release() && !_engine.Background.Start(_ => CloseAsync()))
         {
             await CloseAsync();

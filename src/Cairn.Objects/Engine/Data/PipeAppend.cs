@@ -2,10 +2,11 @@ using System.Buffers;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Appends bytes to a pipe in one run.</summary>
+/// <summary>Appends bytes to a pipe as one contiguous segment.</summary>
 /// <remarks>
-/// Purpose: asking for the length makes one segment of a chunk, where BuffersExtensions.Write takes whatever the pipe
-/// offers unasked: many small segments, or nothing at all from a pool that takes "no size" for zero.
+/// Purpose: requesting the full length puts a chunk into one segment. BuffersExtensions.Write gives no size hint and
+/// takes whatever the pipe offers. That yields many small segments, or no memory at all from a pool that treats a
+/// missing hint as zero.
 /// </remarks>
 internal static class PipeAppend
 {
@@ -15,7 +16,7 @@ internal static class PipeAppend
         pipe.Advance(bytes.Length);
     }
 
-    /// <summary>The same for bytes that may be encrypted.</summary>
+    /// <summary>Appends bytes, and decrypts them first if an opening is given.</summary>
     public static void Append(this IBufferWriter<byte> pipe, ReadOnlySpan<byte> bytes, PieceOpening? opening)
     {
         if (opening is null)

@@ -3,7 +3,10 @@ using Cairn.Objects.Engine.Quorum;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>The same step of writing shards on several drives: waits for all, but not for ever for the slow ones.</summary>
+/// <summary>
+/// Runs one step of a shard write on several drives. It waits for all of them, but only for a limited time for slow
+/// ones.
+/// </summary>
 internal sealed class ShardCallRound(
     Partition partition,
     StoreEngine engine,
@@ -13,10 +16,10 @@ internal sealed class ShardCallRound(
 {
     private readonly TimeSpan _patience = engine.Options.ShardWritePatience;
 
-    // What the caller has seen of Succeeded must not grow behind its back.
+    // Set when the round stops waiting for slow drives. Succeeded must not grow after the caller has seen it.
     private bool _isClosed;
 
-    /// <summary>Drives that did it in time.</summary>
+    /// <summary>The drives that completed the step in time.</summary>
     public PositionSet Succeeded { get; private set; }
 
     public bool IsFull { get; private set; }
@@ -53,7 +56,7 @@ internal sealed class ShardCallRound(
         return _isClosed;
     }
 
-    // The next write leaves out a drive that is set aside anyway, so do not wait for it.
+    // Do not wait for a quarantined drive, because the next write skips it anyway.
     private bool IsRestAside()
     {
         foreach (int position in Outstanding)
@@ -71,7 +74,7 @@ internal sealed class ShardCallRound(
 
     protected override void OnLateAnswer(int position, DriveResult<bool> reply) => onLate?.Invoke(position, reply.Fault);
 
-    // One that was given up has not come back from its call yet, and tells when it has.
+    // A drive that was given up at the deadline is still in its call. OnLateAnswer reports it when the call returns.
     private void TellIfLate(int position, DriveFault fault)
     {
         if (_isClosed && !Succeeded.Contains(position) && !GivenUp.Contains(position))

@@ -3,10 +3,13 @@ using Cairn.Objects.Engine.Quorum;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Reads columns of the wanted shards, or of any k others when those are local or a wanted one fails or is late.</summary>
+/// <summary>
+/// Reads a byte range of the wanted shards. It reads any k shards instead if those are local, or if a wanted shard
+/// fails or is late.
+/// </summary>
 /// <remarks>
-/// Invariants: at most one other shard is asked for each that failed or is late; decided when the wanted shards are
-/// there, or any k, or when nobody is left to ask.
+/// Invariants: substitutes are requested only until k shards are present or expected in time. The round is decided when
+/// the wanted shards or any k shards have arrived, or when no drive is left to ask.
 /// </remarks>
 internal sealed class ShardReadRound : DriveRound<bool>
 {
@@ -26,10 +29,13 @@ internal sealed class ShardReadRound : DriveRound<bool>
         _usable = usable;
     }
 
-    /// <summary>Shards whose columns are in the run. Not to grow once decided: their buffers may be in other hands.</summary>
+    /// <summary>
+    /// The shards whose bytes are in the run. The set must not grow after the round is decided, because other code may
+    /// be using the buffers by then.
+    /// </summary>
     public PositionSet Present { get; private set; }
 
-    /// <summary>Shards whose drives answered without the bytes.</summary>
+    /// <summary>The shards whose drives responded with a failure.</summary>
     public PositionSet Failed { get; private set; }
 
     public bool IsServed => (_wanted - Present).IsEmpty || Present.Count >= _shards.Code.DataShards;
@@ -46,7 +52,7 @@ internal sealed class ShardReadRound : DriveRound<bool>
         Ask(first | Substitutes(_wanted.Count - first.Count == 0 ? 0 : _shards.Code.DataShards - first.Count, first));
     }
 
-    /// <summary>The outstanding shards are late: asks for as many others.</summary>
+    /// <summary>Marks the outstanding shards as late, and requests substitutes for them.</summary>
     public void Hedge()
     {
         PositionSet more;
@@ -73,7 +79,8 @@ internal sealed class ShardReadRound : DriveRound<bool>
 
     protected override async ValueTask<DriveResult<bool>> CallAsync(int position)
     {
-        // Asked outside the lock: the round may have been decided, and the run given back, since this drive was chosen.
+        // This runs outside the lock. Since this drive was selected, the round may have been decided and the run
+        // released.
         using IDisposable? loan = _run.TryLend();
         return loan is null ? DriveFault.Busy : await _shards.ReadAsync(position, _run);
     }
@@ -95,7 +102,8 @@ internal sealed class ShardReadRound : DriveRound<bool>
         return IsServed;
     }
 
-    // With one wanted shard lost it takes k others to compute it; with none lost nobody else is needed.
+    // If a wanted shard has failed or is late, k shards are needed to reconstruct it. Otherwise no other shard is
+    // needed.
     protected override PositionSet NextToAsk()
     {
         PositionSet hoped = Present | (Outstanding - _late);

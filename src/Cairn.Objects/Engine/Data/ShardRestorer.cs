@@ -6,20 +6,24 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Computes lost shards of a value from those that are left, and brings them to the drives that lack them.</summary>
+/// <summary>
+/// Reconstructs lost shards of a value from the remaining ones, and writes them to the drives that lack them.
+/// </summary>
 /// <remarks>
-/// Failure: a drive that fails on the way is left out; its half-written shard goes away. Sealed shards that no accept
-/// names in the end are removed by the drive's next start.
+/// Failure: a drive that fails during the restore is skipped, and its partial shard is discarded. If no accept ever
+/// refers to a sealed shard, the drive removes that shard at its next start.
 /// </remarks>
 /// <param name="engine">The store.</param>
-/// <param name="pace">Of a worker that is to leave clients their share; null where somebody waits for the shards.</param>
+/// <param name="pace">
+/// Throttles a background worker in favor of clients. It is null if a request is waiting for the shards.
+/// </param>
 internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = null)
 {
-    // Memory per restoration: this many bytes of k + 1 shards or more.
+    // A restore holds this many bytes in memory for each of at least k + 1 shards.
     private const int StepLength = 4 * StripeGeometry.ChunkSize;
 
     /// <summary>Restores the shards of all data of a value on the drives at these positions.</summary>
-    /// <returns>Where it succeeded; nothing when too few shards are left.</returns>
+    /// <returns>The positions that were restored. There are none if too few shards are left.</returns>
     public async ValueTask<RestoredShards> RestoreAsync(
         Partition partition, Proposal value, PositionSet targets, CancellationToken cancellationToken)
     {
@@ -40,10 +44,12 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
     }
 
     /// <summary>
-    /// Writes a shard anew that a drive has, but not whole. What is good of it stays until then, and helps to compute it.
+    /// Rewrites a damaged shard on a drive. The old file stays until the new one is complete, and its intact parts help
+    /// with the reconstruction.
     /// </summary>
     /// <returns>
-    /// None; NotFound: the drive has no file to replace; Corrupt: too few shards are left for good; or why not now.
+    /// None on success, NotFound if the drive has no file to replace, or Corrupt if too many shards are permanently
+    /// lost. Any other fault says why the shard cannot be replaced at the moment.
     /// </returns>
     public async ValueTask<DriveFault> ReplaceAsync(
         Partition partition, DataPiece piece, DriveReplica drive, CancellationToken cancellationToken)
@@ -67,10 +73,10 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
     }
 
     /// <summary>
-    /// Has a drive hold a value of which too few shards are left, as if those had been damaged there: it knows the value, and
-    /// can say so. What can be restored of the data is.
+    /// Prepares a drive to accept a value that has too few shards left. Pieces that can be restored are restored. For
+    /// the others, the drive records its shard as damaged. The drive can then hold the value and report it to readers.
     /// </summary>
-    /// <returns>Whether an accept may name all data of the value there now.</returns>
+    /// <returns>Whether the drive can now accept an entry that refers to all data of the value.</returns>
     public async ValueTask<bool> TryGiveUpAsync(
         Partition partition, Proposal value, DriveReplica drive, CancellationToken cancellationToken)
     {
@@ -95,7 +101,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         return geometry.StripeCount <= 1 && geometry.ShardLength <= engine.Options.InlineShardLimit;
     }
 
-    /// <summary>Computes shards of small data; nowhere when too few are left.</summary>
+    /// <summary>Reconstructs inline shards. The result has no positions if too few shards are left.</summary>
     private async ValueTask<RestoredShards> RestoreInlineAsync(
         Partition partition, DataPiece piece, PositionSet targets, CancellationToken cancellationToken)
     {
@@ -129,12 +135,12 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         return new RestoredShards((targets - lacking.Positions) | restored, null) { IsLost = lacking.IsLost };
     }
 
-    /// <summary>Computes the shards that drives lack, and writes them there.</summary>
+    /// <summary>Reconstructs the shards that drives lack, and writes them to those drives.</summary>
     /// <param name="partition">The drives.</param>
-    /// <param name="piece">Of which data.</param>
-    /// <param name="lacking">Where.</param>
-    /// <param name="begin">Begins a shard of so many bytes on a drive.</param>
-    /// <param name="cancellationToken">Leaves nothing behind.</param>
+    /// <param name="piece">The piece to which the shards belong.</param>
+    /// <param name="lacking">The drives that lack their shard.</param>
+    /// <param name="begin">Starts to write a shard of the given length on a drive.</param>
+    /// <param name="cancellationToken">Cancellation leaves nothing on the drives.</param>
     /// <returns>Positions whose shards are sealed.</returns>
     private async ValueTask<PositionSet> FillAsync(
         Partition partition,
@@ -200,7 +206,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
 
     private async ValueTask<PositionSet> SealAsync(Lacking lacking, IShardWriter?[] writers, ShardChecksum[] checksums, PositionSet live)
     {
-        // To wait for the device takes nothing from clients.
+        // Time spent on the sync does not count against the rebuild's share.
         TimeSpan began = engine.Clients.Served;
         PositionSet done = default;
         foreach (int position in live)
@@ -218,7 +224,8 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         return done;
     }
 
-    // Shards that are damaged elsewhere may be good here; those that are to be replaced, too.
+    // Retry with all shards. A shard that is damaged in another range may be intact in this one, and so may a shard
+    // that is being replaced.
     private async ValueTask<StripeRun?> ReadAnewAsync(
         Partition partition,
         DataPiece piece,
@@ -232,9 +239,9 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         return run;
     }
 
-    // What an upload left behind whose drive failed before the record, and even at the removal, is in the way of the
-    // shard that takes its place. The value is chosen, so nobody writes it any more, but perhaps another who restores it:
-    // then the drive is busy.
+    // An upload may have left a file behind, if the drive failed before the record was written and also failed to
+    // remove the file. That file blocks the new shard, so drop it and try again. The value is chosen, so the upload no
+    // longer writes the file. Another restorer might, but then the drive responds with Busy.
     private static async ValueTask<DriveResult<IShardWriter>> CreateAsync(Replica drive, DataId data, long length)
     {
         DriveResult<IShardWriter> created = await drive.CreateShardAsync(data, length);
@@ -243,7 +250,8 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
             : created;
     }
 
-    // What a position lacks is computed from the others. Of one that moves, one drive may have what the other lacks.
+    // A missing shard is reconstructed from the other positions. A joint position stays a source, because one of its
+    // drives may have the shard that the other lacks.
     private PieceShards SourcesFor(Partition partition, DataPiece piece, PositionSet targets)
     {
         PositionSet excluded = targets;
@@ -255,7 +263,8 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         return new PieceShards(engine, partition, piece, []) { Excluded = excluded, IsChecked = true };
     }
 
-    // Present although nothing names it: a sealed shard whose upload was interrupted between the data and the record.
+    // A drive may have the shard although no entry refers to it, if an upload was interrupted after sealing the data
+    // and before writing the record.
     private static async ValueTask<Lacking> FindLackingAsync(
         Partition partition, DataPiece piece, PositionSet targets, long length)
     {
@@ -292,13 +301,18 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
     /// <summary>The drives that lack a shard.</summary>
     private sealed class Lacking(int width)
     {
-        /// <summary>Where the shard is to be written.</summary>
+        /// <summary>The positions to which the shard must be written.</summary>
         public PositionSet Positions { get; set; }
 
-        /// <summary>By position: where exactly.</summary>
+        /// <summary>
+        /// The target for each position: the whole position, or the one drive of a joint position that lacks the shard.
+        /// </summary>
         public Replica?[] Drives { get; } = new Replica?[width];
 
-        /// <summary>It cannot be computed, and waiting does not help: drives that answer have lost too many.</summary>
+        /// <summary>
+        /// The shard cannot be reconstructed, and waiting does not help: the responding drives have lost too many
+        /// shards.
+        /// </summary>
         public bool IsLost { get; set; }
     }
 }

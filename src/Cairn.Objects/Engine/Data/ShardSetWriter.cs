@@ -4,11 +4,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Writes one piece of data to the drives of a partition, a shard each, and drops drives that fail or lag.</summary>
+/// <summary>
+/// Writes one piece to the drives of a partition, one shard per drive, and drops drives that fail or lag.
+/// </summary>
 /// <remarks>
-/// Invariants: a dropped drive is never written to again; its shard is removed by itself once its last call has ended.
-/// Calls are not cancelled by the request, or nobody would know when a writer is free; they are bounded in time.
-/// Concurrency: one caller. Failure: disposing without a seal leaves nothing behind, as far as the drives answer.
+/// Invariants: a dropped drive is never written to again, and its shard is removed automatically once its last call has
+/// ended. Calls have a deadline, but canceling the request does not cancel them. Otherwise it would be unknown when a
+/// writer is no longer in use.
+/// Concurrency: one caller.
+/// Failure: disposing without sealing leaves nothing behind on the drives that respond.
 /// </remarks>
 internal sealed class ShardSetWriter(
     StoreEngine engine, Partition partition, DataId data, int enough) : IAsyncDisposable
@@ -16,14 +20,14 @@ internal sealed class ShardSetWriter(
     private readonly IShardWriter?[] _writers = new IShardWriter?[partition.Width];
     private bool _isSealed;
 
-    /// <summary>Drives that have everything so far.</summary>
+    /// <summary>The drives that have received all bytes so far.</summary>
     public PositionSet Live { get; private set; }
 
     public bool IsEnough => Live.Count >= enough;
 
     public bool IsFull { get; private set; }
 
-    /// <summary>Begins the shards; again with other drives when they were too few.</summary>
+    /// <summary>Creates the shards. Call this again with other drives if too few succeeded.</summary>
     public async ValueTask OpenAsync(PositionSet positions, long sizeHint)
     {
         ShardCallRound round = new(partition, engine, enough, position => CreateAsync(position, sizeHint), DisposeLate);
@@ -33,7 +37,10 @@ internal sealed class ShardSetWriter(
         IsFull |= round.IsFull;
     }
 
-    /// <summary>Writes a batch to all live drives. The batch is held until the last of them, dropped ones too, lets go.</summary>
+    /// <summary>
+    /// Writes a batch to all live drives. The batch's memory is kept until every call has ended, including those to
+    /// dropped drives.
+    /// </summary>
     public async ValueTask WriteAsync(StripeBatch batch)
     {
         ShardCallRound round = new(partition, engine, enough, position => WriteAsync(position, batch), DisposeLate);
@@ -43,8 +50,8 @@ internal sealed class ShardSetWriter(
     }
 
     /// <summary>Makes the shards durable.</summary>
-    /// <param name="checksums">What each drive must have received.</param>
-    /// <exception cref="BufferCorruptedException">One of them has received something else.</exception>
+    /// <param name="checksums">The checksum of the bytes that each drive must have received.</param>
+    /// <exception cref="BufferCorruptedException">A drive has received different bytes.</exception>
     public async ValueTask SealAsync(ShardChecksum[] checksums)
     {
         ShardCallRound round = new(partition, engine, enough, position => SealAsync(position, checksums[position]), DropLate);
@@ -59,7 +66,9 @@ internal sealed class ShardSetWriter(
         _isSealed = IsEnough;
     }
 
-    /// <summary>Lets go of the shards, and removes them when they were not all sealed. Goes on in the background.</summary>
+    /// <summary>
+    /// Releases the shards, and removes them unless enough were sealed. The work continues in the background.
+    /// </summary>
     public ValueTask DisposeAsync()
     {
         foreach (int position in Live)
@@ -76,7 +85,7 @@ internal sealed class ShardSetWriter(
         await _writers[position]!.DisposeAsync();
         if (!_isSealed)
         {
-            // Some drives may have sealed before it was clear that too few would.
+            // Some drives may have sealed their shard before it became clear that too few would.
             _ = await partition.Drives[position].DropShardAsync(data);
         }
     }
@@ -111,7 +120,7 @@ internal sealed class ShardSetWriter(
         IsFull |= round.IsFull;
     }
 
-    // A drive that was given up has come back from its last call: only now may its writer be touched.
+    // An abandoned drive has returned from its last call. Only now is it safe to dispose its writer.
     private void DisposeLate(int position, DriveFault fault)
     {
         if (_writers[position] is { } writer)

@@ -7,16 +7,22 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>A few stripes in memory: payload in one run, so that it is read and hashed as it comes, and parity beside it.</summary>
+/// <summary>
+/// A few stripes in memory. The payload is contiguous, so it can be read and hashed as it arrives. The parity has its
+/// own buffer.
+/// </summary>
 /// <remarks>
-/// With a cipher, the content lies beside the payload, which is made from it when the batch is encoded: the content is hashed meanwhile.
-/// Invariants: every 64 KiB of content get a checksum when they arrive. For whole stripes of unencrypted data these are the very
-/// checksums that the drives must find for the chunks of the data shards. See docs/design/integrity.md.
-/// Ownership: one owner disposes the batch. Calls to drives borrow it, since a drive that was given up may still be reading.
+/// The content is the bytes of the body, and the payload is the bytes that are stored. With a cipher they have separate
+/// buffers: encoding the batch encrypts the content into the payload, while the content is hashed concurrently.
+/// Invariants: each 64 KiB of content gets a checksum on arrival. For whole stripes of unencrypted data, the drives
+/// must compute these same checksums for the chunks of the data shards. See docs/design/integrity.md.
+/// Ownership: one owner disposes the batch. Calls to drives borrow it, because an abandoned call may still be reading
+/// it.
 /// </remarks>
 internal sealed class StripeBatch : IDisposable
 {
-    // Enough for the hash to run without pauses between batches; a few of them per request stay small.
+    // This is large enough for hashing to run without gaps between batches, and small enough for each request to hold a
+    // few.
     private const int TargetPayload = 512 * 1024;
 
     private const int ChunkSize = StripeGeometry.ChunkSize;
@@ -35,8 +41,8 @@ internal sealed class StripeBatch : IDisposable
 
     /// <param name="data">The piece that the batch belongs to.</param>
     /// <param name="index">How many batches of the piece come before this one.</param>
-    /// <param name="code">How the payload is cut.</param>
-    /// <param name="cipher">Makes the payload from the content; null: they are the same bytes.</param>
+    /// <param name="code">The erasure code for the payload.</param>
+    /// <param name="cipher">Encrypts the content into the payload. If null, they are the same bytes.</param>
     public StripeBatch(DataId data, long index, ErasureCode code, PieceCipher? cipher)
     {
         int stripes = StripesFor(code);
@@ -55,10 +61,12 @@ internal sealed class StripeBatch : IDisposable
         }
     }
 
-    /// <summary>Stripes of a batch.</summary>
+    /// <summary>Returns the number of stripes in a full batch.</summary>
     public static int StripesFor(ErasureCode code) => Math.Max(1, TargetPayload / (code.DataShards * ChunkSize));
 
-    /// <summary>Bytes of payload; known once the batch is full or has the end of the body.</summary>
+    /// <summary>
+    /// The size of the payload in bytes. It is final once the batch is full or contains the end of the body.
+    /// </summary>
     public int Length => _cipher is null ? _filled
         : _isEnded ? (int)SealedSizes.OfContent(_filled)
         : _filled / SealedSizes.Content * SealedSizes.Block;
@@ -74,7 +82,7 @@ internal sealed class StripeBatch : IDisposable
 
     private int StripeCount => (Length + StripeSize - 1) / StripeSize;
 
-    /// <summary>Takes bytes that have just arrived in <see cref="Free"/>, and their checksums.</summary>
+    /// <summary>Adds the bytes that were just written to <see cref="Free"/>, and updates their checksums.</summary>
     public void Advance(int count)
     {
         int end = _filled + count;
@@ -86,11 +94,13 @@ internal sealed class StripeBatch : IDisposable
         }
     }
 
-    /// <summary>The body ends with this batch.</summary>
+    /// <summary>Marks this batch as the last one of the body.</summary>
     public void End() => _isEnded = true;
 
-    /// <summary>Checks that the content still is what arrived. Call this after the last step that reads it.</summary>
-    /// <exception cref="BufferCorruptedException">It is not.</exception>
+    /// <summary>
+    /// Checks that the content has not changed since it arrived. Call this after the last step that reads it.
+    /// </summary>
+    /// <exception cref="BufferCorruptedException">The content has changed.</exception>
     public void Verify()
     {
         for (int start = 0; start < _filled; start += ChunkSize)
@@ -139,7 +149,7 @@ internal sealed class StripeBatch : IDisposable
         }
     }
 
-    /// <summary>What goes to a shard, one chunk for each stripe; after Encode.</summary>
+    /// <summary>Returns the chunks of a shard, one for each stripe. Call this after Encode.</summary>
     public ReadOnlyMemory<byte>[] ChunksOf(int shard)
     {
         ReadOnlyMemory<byte>[] chunks = new ReadOnlyMemory<byte>[StripeCount];

@@ -4,9 +4,13 @@ using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Part of a range of a piece: the stripes that are read at once, and which of their columns and shards.</summary>
+/// <summary>
+/// One step in reading a range of a piece: the stripes that are read together, and the shards and columns needed from
+/// them.
+/// </summary>
 /// <remarks>
-/// A range inside one chunk needs only those columns of that shard; inside one stripe only the shards it touches.
+/// A column is a byte offset that is the same in every shard. A range inside one chunk needs only those columns of one
+/// shard. A range inside one stripe needs only the shards that it touches.
 /// </remarks>
 internal readonly record struct StripeRange
 {
@@ -56,7 +60,7 @@ internal readonly record struct StripeRange
 
     public int StripeCount => _stripes;
 
-    /// <summary>First byte of the columns in each shard.</summary>
+    /// <summary>The offset of the first column in each shard.</summary>
     public long ColumnOffset { get; private init; }
 
     public int ColumnLength { get; private init; }
@@ -81,10 +85,10 @@ internal readonly record struct StripeRange
     }
 
     /// <summary>Writes the payload of some stripes of the range, in order.</summary>
-    /// <param name="run">What was read of the range.</param>
-    /// <param name="stripes">Which; 0 is the first one of the range.</param>
-    /// <param name="destination">Takes the payload.</param>
-    /// <param name="opening">Decrypts it; null: it is not encrypted.</param>
+    /// <param name="run">The shards that were read for this range.</param>
+    /// <param name="stripes">The stripes to write, where 0 is the first stripe of this range.</param>
+    /// <param name="destination">Receives the payload.</param>
+    /// <param name="opening">Decrypts the payload. It is null if the payload is not encrypted.</param>
     public void CopyTo(StripeRun run, Range stripes, IBufferWriter<byte> destination, PieceOpening? opening)
     {
         (int first, int count) = stripes.GetOffsetAndLength(_stripes);

@@ -3,11 +3,13 @@ using Cairn.Primitives.Checksums;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>The same columns of all shards of a few stripes, in memory while they are read.</summary>
-/// <remarks>Ownership: one owner disposes the run. Calls to drives borrow it, since a drive that was given up may still fill it.</remarks>
-/// <param name="offset">First byte of the columns in every shard.</param>
-/// <param name="length">Bytes of each shard.</param>
-/// <param name="total">k + m.</param>
+/// <summary>The buffers for reading a few stripes: the same byte range ("columns") of each shard.</summary>
+/// <remarks>
+/// Ownership: one owner disposes the run. Calls to drives borrow it, because an abandoned call may still write to it.
+/// </remarks>
+/// <param name="offset">The offset of the range in each shard.</param>
+/// <param name="length">The length of the range in each shard, in bytes.</param>
+/// <param name="total">The number of shards (k + m).</param>
 internal sealed class StripeRun(long offset, int length, int total) : IDisposable
 {
     private readonly BufferGroup _buffers = new();
@@ -23,18 +25,21 @@ internal sealed class StripeRun(long offset, int length, int total) : IDisposabl
     /// <summary>The columns will be stored again, so <see cref="Verify"/> must be able to check them.</summary>
     public bool IsChecked { get; init; }
 
-    /// <summary>The place a drive fills with its shard's columns. One caller per shard.</summary>
+    /// <summary>
+    /// Returns the buffer that a drive fills with its shard's columns. Each shard may have only one caller.
+    /// </summary>
     public Memory<byte> PlaceOf(int index) => _shards[index] ??= _buffers.Rent(length);
 
     /// <summary>
-    /// A place of its own for columns that are computed: a late drive may still be filling the other one.
+    /// Returns a separate buffer for reconstructed columns, because a late drive may still be filling the shard's other
+    /// buffer.
     /// </summary>
     public Memory<byte> ComputedPlaceOf(int index) => _computed[index] ??= _buffers.Rent(length);
 
     /// <summary>The columns of a shard, read or computed.</summary>
     public ReadOnlyMemory<byte> this[int index] => _computed[index] ?? _shards[index] ?? default;
 
-    /// <summary>The same chunk by chunk, which a drive writes from where they are.</summary>
+    /// <summary>Returns the columns of a shard as chunks, which a drive can write without copying them.</summary>
     public ReadOnlyMemory<byte>[] ChunksOf(int index)
     {
         ReadOnlyMemory<byte> columns = this[index];
@@ -49,14 +54,17 @@ internal sealed class StripeRun(long offset, int length, int total) : IDisposabl
         return chunks;
     }
 
-    /// <summary>Takes the checksum of columns that a drive has just delivered.</summary>
+    /// <summary>Records the checksum of columns that a drive has just delivered.</summary>
     public void NoteArrived(int index) => Note(_arrived, _shards, index);
 
-    /// <summary>Takes the checksum of columns that have just been computed.</summary>
+    /// <summary>Records the checksum of columns that have just been reconstructed.</summary>
     public void NoteComputed(int index) => Note(_asComputed, _computed, index);
 
-    /// <summary>Checks that a checked run is still as it was read and computed. Call this after the last step that reads it.</summary>
-    /// <exception cref="BufferCorruptedException">It is not.</exception>
+    /// <summary>
+    /// If IsChecked is set, checks that the columns have not changed since they were read or reconstructed. Call this
+    /// after the last step that reads them.
+    /// </summary>
+    /// <exception cref="BufferCorruptedException">The columns have changed.</exception>
     public void Verify()
     {
         for (int index = 0; IsChecked && index < total; index++)
@@ -69,14 +77,15 @@ internal sealed class StripeRun(long offset, int length, int total) : IDisposabl
     }
 
     /// <summary>
-    /// Keeps the memory for a drive that is about to fill it. Null when nobody holds the run any more: a substitute
-    /// that was chosen while the round was being decided comes too late, and the memory may be somebody else's.
+    /// Keeps the memory for a drive that is about to fill it. Returns null if the run has already been released, so
+    /// that the memory may have another owner. This happens to a substitute that was selected while the round was being
+    /// decided.
     /// </summary>
     public IDisposable? TryLend() => _buffers.TryLend();
 
     public void Dispose() => _buffers.Dispose();
 
-    // A late drive may note its checksum while the run is verified.
+    // A late drive may record its checksum while the run is being verified.
     private static bool HasChanged(ulong?[] checksums, Memory<byte>?[] places, int index)
     {
         ulong? expected;

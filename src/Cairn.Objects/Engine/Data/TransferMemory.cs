@@ -4,12 +4,15 @@ namespace Cairn.Objects.Engine.Data;
 
 /// <summary>Estimates how much memory a transfer holds at its peak, so that a request can reserve it first.</summary>
 /// <remarks>
-/// In a cluster, a request also reserves what its shards take on the other nodes. When all nodes are equally busy, each one then holds
-/// as much for the others as it has reserved for them. If one is less busy, it has that much to spare.
+/// In a cluster, a request also reserves the memory that its shards use on the other nodes. If all nodes are equally
+/// busy, each node then uses as much memory for the others as it has reserved on their behalf. A node that is less busy
+/// has correspondingly more to spare.
 /// </remarks>
 public sealed class TransferMemory
 {
-    /// <summary>How much of its source a copy reads ahead: enough to keep the next batch coming while this one is coded.</summary>
+    /// <summary>
+    /// How far a copy reads ahead in its source. It is enough to fill the next batch while the current one is encoded.
+    /// </summary>
     internal const int CopyReadAheadBytes = 1 << 20;
 
     /// <summary>The largest buffer that a drive keeps for one open shard.</summary>
@@ -26,13 +29,15 @@ public sealed class TransferMemory
         _shardBytes = DriveBufferBytes + (hasOtherNodes ? engine.Environment.Memory.ShardWindowBytes : 0);
     }
 
-    /// <summary>For opening an object of unknown size: small ones come along with their record.</summary>
+    /// <summary>
+    /// The estimate for opening an object of unknown size. A small object arrives together with its record.
+    /// </summary>
     public long Opening => (long)Code.Total * _engine.Options.InlineShardLimit;
 
-    /// <summary>For writing the largest object that travels with its record.</summary>
+    /// <summary>The estimate for writing the largest object that is stored inline with its record.</summary>
     public long LargestInlineWrite => EstimateWrite((long)Code.DataShards * _engine.Options.InlineShardLimit);
 
-    /// <summary>For a copy of any size.</summary>
+    /// <summary>The estimate for a copy of any size.</summary>
     public long Copying => EstimateRead(long.MaxValue) + CopyReadAheadBytes + EstimateWrite(null);
 
     private ErasureCode Code => _engine.Layout.Standard;
@@ -45,7 +50,8 @@ public sealed class TransferMemory
         long size = sizeBytes ?? long.MaxValue;
         if (IsInline(size))
         {
-            // The shards, the rows of the index that hold them, and the records of its log.
+            // The data exists three times: as shards, as the index rows that hold them, and as records in the index's
+            // log.
             return 3 * size * Code.Total / Code.DataShards;
         }
 

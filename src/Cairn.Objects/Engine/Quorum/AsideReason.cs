@@ -1,20 +1,24 @@
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Why a drive is asked only where the others are too few.</summary>
+/// <summary>
+/// Why a drive is quarantined ("aside"). A quarantined drive is asked only if the other drives are too few.
+/// </summary>
 public enum AsideReason
 {
-    /// <summary>It is not set aside.</summary>
+    /// <summary>The drive is not quarantined.</summary>
     None,
 
-    /// <summary>Its node was found silent, or is about to go.</summary>
+    /// <summary>The drive's node is unresponsive or is about to shut down.</summary>
     Node,
 
-    /// <summary>A call went unanswered to its deadline.</summary>
+    /// <summary>A call to the drive got no response before its deadline.</summary>
     Silent,
 
-    /// <summary>It answered nothing for a while in which the others did.</summary>
+    /// <summary>The drive did not respond for a while, although the other drives did.</summary>
     Lagging,
 
-    /// <summary>It is asked like the others again, and has yet to answer in time.</summary>
+    /// <summary>
+    /// The quarantine has expired and the drive is asked again, but it has not yet responded in time.
+    /// </summary>
     OnTrial,
 }

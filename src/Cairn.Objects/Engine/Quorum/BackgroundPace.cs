@@ -1,17 +1,20 @@
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Lets one worker in the background rest while clients are served.</summary>
+/// <summary>Throttles one background worker while the node serves clients.</summary>
 /// <remarks>
-/// It rests between small pieces of its work and not after whole values, which may be of many gigabytes. A drive that
-/// pauses for seconds has cost clients no more than one that answers: a rest is never longer than a short piece of work is
-/// worth, and ends when nobody is served any more.
-/// Concurrency: the worker alone.
+/// The worker rests between small pieces of work, not after whole values, which may have many gigabytes. A drive that
+/// stalls for seconds costs clients no more than one that responds, so the work that counts toward one rest is capped.
+/// A rest also ends as soon as no client is being served.
+/// Concurrency: only the worker calls this class.
 /// </remarks>
-/// <param name="engine">Knows of the clients.</param>
-/// <param name="busyShare">Of the time in which clients are served, how much to work: above 0; 1 or more is all of it.</param>
+/// <param name="engine">The store's engine, which tracks the time spent on clients.</param>
+/// <param name="busyShare">
+/// Returns the fraction of the time to work while clients are served. It must be above 0. With 1 or more, the worker
+/// never rests.
+/// </param>
 internal sealed class BackgroundPace(StoreEngine engine, Func<double> busyShare)
 {
-    // Less at a time would be spent on timers.
+    // With shorter stretches of work, the timers would cost more than the work.
     private static readonly TimeSpan Stretch = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan LongestStretch = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
@@ -19,13 +22,15 @@ internal sealed class BackgroundPace(StoreEngine engine, Func<double> busyShare)
     private TimeSpan _worked;
     private TimeSpan _since;
 
-    /// <summary>Work begins now; what was before it was none.</summary>
+    /// <summary>Marks the start of work. Earlier time does not count as work.</summary>
     public void Begin() => _since = engine.Clients.Served;
 
-    /// <summary>So much of the time in which clients were served was no work either.</summary>
+    /// <summary>Excludes this much client time from the time that counts as work.</summary>
     public void Excuse(TimeSpan served) => _since += served;
 
-    /// <summary>After a piece of work: rests if enough was done beside clients since the last rest.</summary>
+    /// <summary>
+    /// Rests if enough work has overlapped with clients since the last rest. Call this after each piece of work.
+    /// </summary>
     public async ValueTask RestAsync(CancellationToken cancellationToken)
     {
         TimeSpan served = engine.Clients.Served;

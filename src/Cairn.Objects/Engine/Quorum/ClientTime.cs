@@ -2,9 +2,10 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>The time during which this node has served clients, so that work in the background can leave them their share.</summary>
+/// <summary>Measures how long this node has served clients, so that background work can yield to them.</summary>
 /// <remarks>
-/// It counts while at least one request is under way, however many there are. Not known: what other nodes serve.
+/// The time advances while at least one request is in progress, however many there are. Requests on other nodes are not
+/// included.
 /// Concurrency: any caller.
 /// </remarks>
 public sealed class ClientTime(TimeProvider time, IWorkScheduler? work = null)
@@ -14,7 +15,7 @@ public sealed class ClientTime(TimeProvider time, IWorkScheduler? work = null)
     private long _since;
     private TimeSpan _past;
 
-    /// <summary>Since the store was opened, up to now. Never decreases.</summary>
+    /// <summary>The total since the store was opened. It never decreases.</summary>
     public TimeSpan Served
     {
         get
@@ -26,7 +27,7 @@ public sealed class ClientTime(TimeProvider time, IWorkScheduler? work = null)
         }
     }
 
-    /// <summary>A client is served until the use is disposed.</summary>
+    /// <summary>Marks the start of a client request, which lasts until the result is disposed.</summary>
     public Use Enter()
     {
         work?.NoteRequest();
@@ -52,10 +53,10 @@ public sealed class ClientTime(TimeProvider time, IWorkScheduler? work = null)
         }
     }
 
-    /// <summary>One request; the default is of nobody who counts.</summary>
+    /// <summary>One request in progress. The default value stands for a request that is not counted.</summary>
     public readonly struct Use(ClientTime? clients) : IDisposable
     {
-        /// <summary>The request is over; to be called once.</summary>
+        /// <summary>Ends the request. Call this only once.</summary>
         public void Dispose() => clients?.Exit();
     }
 }

@@ -1,6 +1,6 @@
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Calls of one kind are comparable in time.</summary>
+/// <summary>The kinds of drive calls. Calls of the same kind have comparable latencies.</summary>
 internal enum DriveCall
 {
     Read,

@@ -2,27 +2,35 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Sets a drive aside that keeps silent when the others that were asked the same have answered.</summary>
+/// <summary>
+/// Quarantines a drive ("sets it aside") that stays silent after the other drives have responded to the same request.
+/// </summary>
 /// <remarks>
-/// Purpose: a drive or node that hangs must not be waited for again and again. One that is slow goes on to be asked: nobody
-/// waits for it where the others are enough, and to bring it later what it missed would make a busy node busier still.
-/// Steps: (1) five observations of silence, apart from each other and without any answer between them; (2) aside
-/// for half a minute; (3) late again soon after that: aside for twice as long, up to ten minutes;
-/// (4) back once it has answered in time, after its pause, what it was late with. A node that has just come back is late
-/// for a moment while it compiles: that is not counted.
-/// Invariants: it is a preference: what a quorum needs is asked of a drive that is set aside, too. Reads and writes are
-/// counted apart: a device that hangs in every write may go on to answer reads from memory.
-/// Concurrency: any caller. See: Envoy, "Outlier detection".
+/// Purpose: operations must not wait repeatedly for a drive or node that hangs. A drive that is merely slow is still
+/// asked. No operation waits for it if the others are enough, and healing its missed writes later would make a busy
+/// node even busier.
+/// Steps:
+/// (1) Observe five separate silences with no response between them.
+/// (2) Quarantine the drive for half a minute.
+/// (3) If the drive is late again soon afterward, double the quarantine, up to ten minutes.
+/// (4) After the quarantine, the drive is healthy again once it responds in time to the kind of call with which it was
+/// late.
+/// A node that has just restarted is briefly slow while it compiles code, so that period is ignored.
+/// Invariants: quarantine is only a preference: a quarantined drive is still asked if a quorum needs it. Reads and
+/// writes are counted separately, because a device that hangs on every write may still serve reads from memory.
+/// Concurrency: any caller.
+/// See: Envoy, "Outlier detection".
 /// </remarks>
 internal sealed class DriveEjection(TimeProvider time)
 {
     private const int LatesBeforeAside = 5;
 
-    // One pause of a device makes all calls late that are under way: they are one observation.
+    // One stall of a device makes all calls in flight late, so they count as one observation.
     private static readonly TimeSpan ObservationGap = TimeSpan.FromMilliseconds(100);
     private static readonly Backoff Ejections = new(TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(10));
 
-    // Set aside at once, it would miss writes for half a minute, and a rolling restart would wait for that at each node.
+    // A restarted node that was quarantined at once would miss writes for half a minute, and a rolling restart would
+    // have to wait for that at each node.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
@@ -37,12 +45,12 @@ internal sealed class DriveEjection(TimeProvider time)
     /// <summary>Called after IsOut changed, perhaps under the lock of a round, so it must return at once.</summary>
     public Action OutChanged { get; set; } = static () => { };
 
-    /// <summary>From being set aside until it has answered in time after it.</summary>
+    /// <summary>True from the start of a quarantine until the drive has responded in time after its end.</summary>
     public bool IsOut => _isOut;
 
     public bool IsAside => Volatile.Read(ref _asideUntil) is var until && until != 0 && time.GetTimestamp() < until;
 
-    /// <summary>How long it stays aside; zero when it is not.</summary>
+    /// <summary>The remaining time of the quarantine, or zero if the drive is not quarantined.</summary>
     public TimeSpan Rest
     {
         get
@@ -53,8 +61,8 @@ internal sealed class DriveEjection(TimeProvider time)
         }
     }
 
-    /// <param name="isWrite">What it answered.</param>
-    /// <param name="isLate">Much later than others did.</param>
+    /// <param name="isWrite">Whether the drive responded to a write or to a read.</param>
+    /// <param name="isLate">The drive responded much later than the others.</param>
     public void NoteAnswer(bool isWrite, bool isLate)
     {
         (isWrite ? _writes : _reads).End();
@@ -64,7 +72,7 @@ internal sealed class DriveEjection(TimeProvider time)
         }
     }
 
-    /// <summary>Others have answered long ago, and it has not yet.</summary>
+    /// <summary>Records that the drive has not responded yet, although others did long ago.</summary>
     public void NoteLate(bool isWrite)
     {
         long now = time.GetTimestamp();
@@ -94,7 +102,7 @@ internal sealed class DriveEjection(TimeProvider time)
         }
     }
 
-    /// <summary>Its node has come back.</summary>
+    /// <summary>Ignores lateness for a while, because the drive's node has just restarted.</summary>
     public void BeginWarmUp()
     {
         lock (_gate)
@@ -133,7 +141,7 @@ internal sealed class DriveEjection(TimeProvider time)
 
     private void SetAside(long now)
     {
-        // (3) Well for as long as it was aside: the past is forgotten.
+        // (3) Start over with the shortest quarantine if the drive has been healthy for as long as the last one took.
         bool isRelapse = _pause > TimeSpan.Zero && time.GetElapsedTime(_asideUntil, now) < _pause;
         _pause = isRelapse ? Ejections.Next(_pause) : Ejections.First;
         _reads.End();
@@ -143,7 +151,7 @@ internal sealed class DriveEjection(TimeProvider time)
 
     private long After(long now, TimeSpan span) => now + (long)(span.TotalSeconds * time.TimestampFrequency);
 
-    // An answer ends it without a lock: a lateness that is lost to it costs one observation.
+    // A response ends the streak without taking the lock. If that races with a late call, only one observation is lost.
     private sealed class Streak
     {
         private int _lates;

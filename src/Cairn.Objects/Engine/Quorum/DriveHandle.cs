@@ -4,11 +4,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>A place in the layout and the drive that is in it now, if any; every call to a drive passes here.</summary>
+/// <summary>
+/// A place in the layout and the drive that currently occupies it, if any. Every call to a drive goes through this
+/// class.
+/// </summary>
 /// <remarks>
-/// Purpose: one place for the deadline of drive calls, for what is learnt from their times, and for a drive that comes
-/// and goes. Invariants: a call never throws for the deadline, it answers Timeout; a drive that keeps silent is skipped
-/// for a while (DriveTiming.IsSilent).
+/// Purpose: this class applies the deadline to drive calls, records their latencies, and lets drives be attached and
+/// detached.
+/// Invariants: a call that misses its deadline returns Timeout and never throws. A drive that does not respond is
+/// skipped for a while (DriveTiming.IsSilent).
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, PromiseRest rest)
@@ -16,16 +20,21 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     private volatile IDrive? _drive;
     private volatile bool _isRested;
 
-    /// <summary>Number in the layout.</summary>
+    /// <summary>The drive's number in the layout.</summary>
     public int Index => index;
 
-    /// <summary>The id of the drive that the layout has at this place, whether or not the drive is there.</summary>
+    /// <summary>
+    /// The ID of the drive that the layout assigns to this place, whether or not the drive is attached.
+    /// </summary>
     public DriveId Id { get; private set; } = id;
 
-    /// <summary>0 where it is in this node; else how many nodes come before its own when there is a choice (Nearness).</summary>
+    /// <summary>
+    /// 0 for a drive of this node. Otherwise, the rank of the drive's node in this node's order of preference
+    /// (Nearness).
+    /// </summary>
     public int Distance { get; set; }
 
-    /// <summary>Its healing is this node's business.</summary>
+    /// <summary>The drive belongs to this node, which is therefore responsible for healing it.</summary>
     public bool IsOwn => Distance == 0;
 
     public DriveTiming Timing => timing;
@@ -33,29 +42,37 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     public DriveState State => _drive?.State ?? DriveState.Offline;
 
     /// <summary>
-    /// Its accepts count: it votes, or it is recovering and nothing is under way any more that could rest on a promise
-    /// of its predecessor. Its silence about a value still proves nothing until it is rebuilt.
+    /// Whether the drive's accepts count toward a write quorum. They do if the drive votes. They also do if it is
+    /// recovering and its rest is over, which means that every operation that could rely on a promise of its
+    /// predecessor has ended. Until the drive is rebuilt, the absence of a value on it still proves nothing.
     /// </summary>
     /// <remarks>
-    /// Without this, a value that may have been chosen could not be made certain when more drives were replaced than a
-    /// write quorum can do without, and the rebuild would wait for it for ever.
+    /// Without this rule, a value that may have been chosen could not be settled if more drives were replaced than a
+    /// write quorum can spare. The rebuild would then wait for that value forever.
     /// </remarks>
     public bool IsAcceptor => State == DriveState.Online || (State == DriveState.Recovering && _isRested);
 
     /// <summary>
-    /// An accept that the drive answered without a vote counts: it is recovering, or has lost the register's row, and
-    /// nothing is under way any more that could rest on a promise which was lost.
+    /// Whether an accept counts although the drive responded that it does not vote. Such a drive is recovering or has
+    /// lost the register's row. The accept counts once every operation that could rely on a lost promise has ended.
     /// </summary>
     public bool IsRestedFor(RegisterKey key) =>
         State == DriveState.Recovering ? IsAcceptor : State == DriveState.Online && rest.IsOver(key);
 
-    /// <summary>Everything that began before the drive took its place is over.</summary>
+    /// <summary>
+    /// Ends the rest. Call this when every operation that began before the drive took its place has ended.
+    /// </summary>
     public void EndRest() => _isRested = true;
 
-    /// <summary>The drive has just been found recovering, or recovers no more: the next loss is another one.</summary>
+    /// <summary>
+    /// Resets the rest when the drive is found to be recovering or has finished recovering. Each loss of promises needs
+    /// its own rest.
+    /// </summary>
     public void BeginRest() => _isRested = false;
 
-    /// <summary>Puts a drive into its place, or (null) takes it out. The former one is not disposed.</summary>
+    /// <summary>
+    /// Attaches a drive to this place, or detaches it if the argument is null. The former drive is not disposed.
+    /// </summary>
     public void Attach(IDrive? drive)
     {
         _drive = drive;
@@ -64,8 +81,8 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
         rest.Clear();
     }
 
-    /// <summary>Another drive has the place by the layout from now on.</summary>
-    /// <returns>The former one.</returns>
+    /// <summary>Attaches a different drive, to which the layout now assigns this place.</summary>
+    /// <returns>The former drive.</returns>
     public IDrive? Replace(IDrive next)
     {
         IDrive? former = _drive;
@@ -161,7 +178,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     public ValueTask<DriveFault> ClearMissedAsync(IReadOnlyList<MissedWrite> repaired)
     {
-        // Before the rows vote again: whatever they lose after that is another loss.
+        // End the rests before the rows vote again, so that any later loss starts a new rest.
         foreach (MissedWrite line in repaired)
         {
             if (line.Drive == Id)
@@ -187,7 +204,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     public ValueTask<DriveFault> EndRecoveryAsync() =>
         _drive is { } drive ? Guard(drive.EndRecoveryAsync(timing.Deadline()), DriveCall.Write) : Absent();
 
-    // Not as a read: what a file system knows by heart says nothing about how fast the device reads.
+    // This is not timed as a read: the file system responds from memory, which says nothing about the device's speed.
     public ValueTask<DriveResult<DriveUsage>> StatAsync() =>
         _drive is { } drive ? Guard(drive.StatAsync(timing.Deadline()), DriveCall.List) : Absent<DriveUsage>();
 
@@ -195,7 +212,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     private static ValueTask<DriveFault> Absent() => new(DriveFault.Offline);
 
-    // A call that was answered at once says nothing about the device's latency and costs no clock reading.
+    // A call that completed at once says nothing about the device's latency, so the clock is not read for it.
     private ValueTask<DriveResult<T>> Guard<T>(ValueTask<DriveResult<T>> call, DriveCall kind) =>
         call.IsCompletedSuccessfully ? call : AwaitAsync(call, kind);
 

@@ -4,7 +4,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>A drive at a position of a partition, called in the name of one layout.</summary>
+/// <summary>A drive at a position of a partition. Its calls carry the epoch of one layout.</summary>
 internal sealed class DriveReplica : Replica
 {
     private readonly long _epoch;

@@ -3,12 +3,16 @@ using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>One question to several drives of a partition, answered as soon as enough of them have.</summary>
+/// <summary>
+/// Sends one request to several drives of a partition, and is decided as soon as enough of them have responded.
+/// </summary>
 /// <remarks>
-/// Purpose: the shape that all quorum calls share: ask, count, decide early, let the rest finish unobserved.
-/// Invariants: IsDecided never goes back. Every asked drive is answered or, at the deadline, given up exactly once; an
-/// answer after that is handed to OnLateAnswer.
-/// Concurrency: answers arrive on any thread; all state is under one lock, and hooks that may call out run outside it.
+/// Purpose: all quorum calls share this pattern: ask the drives, count the responses, decide early, and let the
+/// remaining calls finish in the background.
+/// Invariants: once IsDecided is true, it stays true. Each drive that is asked gets exactly one result: its response,
+/// or Timeout at the deadline. A response after the deadline is passed to OnLateAnswer.
+/// Concurrency: responses arrive on any thread. One lock guards all state, and hooks that may call other code run
+/// outside it.
 /// </remarks>
 internal abstract class DriveRound<TReply> : WatchedRound
 {
@@ -33,7 +37,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
 
     protected Lock Gate { get; } = new();
 
-    /// <summary>By position; meaningful where Answered.</summary>
+    /// <summary>The responses by position. Only those of the positions in Answered are valid.</summary>
     public DriveResult<TReply>[] Replies { get; }
 
     public PositionSet Asked { get; private set; }
@@ -42,7 +46,9 @@ internal abstract class DriveRound<TReply> : WatchedRound
 
     public PositionSet Outstanding => Asked - Answered;
 
-    /// <summary>Answered in their stead when the deadline passed; their calls may still be under way.</summary>
+    /// <summary>
+    /// The drives for which the round recorded Timeout at the deadline. Their calls may still be in flight.
+    /// </summary>
     public PositionSet GivenUp { get; private set; }
 
     public bool IsDecided { get; private set; }
@@ -79,13 +85,15 @@ internal abstract class DriveRound<TReply> : WatchedRound
         if (!isIdle)
         {
             _watch.Add(this);
-            // The last answer may have come between the look and the addition.
+            // The last response may have arrived between the check above and the call of Add.
             LeaveWatchIfIdle();
         }
     }
 
-    /// <summary>Returns when the round is decided; at once when it is.</summary>
-    /// <exception cref="OperationCanceledException">The caller gives up; the round goes on without it.</exception>
+    /// <summary>Waits until the round is decided. Returns at once if it already is.</summary>
+    /// <exception cref="OperationCanceledException">
+    /// The caller canceled the wait. The round continues without it.
+    /// </exception>
     public ValueTask WaitAsync(CancellationToken cancellationToken)
     {
         TaskCompletionSource waiter;
@@ -96,7 +104,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
                 return ValueTask.CompletedTask;
             }
 
-            // Answers come on the drives' threads, which have other things to do than run our caller.
+            // Responses arrive on the drives' threads, which must not be held up by running the caller's continuation.
             waiter = _waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
@@ -121,43 +129,55 @@ internal abstract class DriveRound<TReply> : WatchedRound
         }
     }
 
-    /// <summary>The drive must make something durable before it answers.</summary>
+    /// <summary>The drive must make something durable before it responds.</summary>
     private bool IsWrite => Step is DriveStep.Prepare or DriveStep.WriteRecord or DriveStep.WriteShard;
 
     protected abstract DriveStep Step { get; }
 
     protected abstract ValueTask<DriveResult<TReply>> CallAsync(int position);
 
-    /// <summary>Under the lock, after every answer: whether the caller need not wait any more.</summary>
+    /// <summary>
+    /// Returns whether the caller can stop waiting. It is called under the lock after every response.
+    /// </summary>
     protected abstract bool Assess();
 
-    /// <summary>Under the lock, after an answer that did not decide: drives to ask instead.</summary>
+    /// <summary>
+    /// Returns the drives to ask as substitutes. It is called under the lock after a response that did not decide the
+    /// round.
+    /// </summary>
     protected virtual PositionSet NextToAsk() => default;
 
-    /// <summary>Under the lock, after the straggler delay: whether to go on without the rest.</summary>
+    /// <summary>
+    /// Returns whether to continue without the outstanding drives. It is called under the lock, repeatedly, once the
+    /// straggler delay has passed.
+    /// </summary>
     protected abstract bool AssessLate(TimeSpan age);
 
-    /// <summary>Outside the lock: the last answer is in.</summary>
+    /// <summary>Called outside the lock when the last response has arrived.</summary>
     protected virtual void OnFinished()
     {
     }
 
-    /// <summary>Outside the lock: decided, and the straggler delay has passed without the rest.</summary>
+    /// <summary>
+    /// Called outside the lock when the round is decided and drives are still outstanding after the straggler delay.
+    /// </summary>
     protected virtual void OnStraggling()
     {
     }
 
-    /// <summary>Outside the lock: an answer in time.</summary>
+    /// <summary>
+    /// Called outside the lock with each drive's result: its response, or Timeout if it was given up at the deadline.
+    /// </summary>
     protected virtual void OnAnswer(int position, DriveResult<TReply> reply)
     {
     }
 
-    /// <summary>Outside the lock: an answer after the drive had been given up.</summary>
+    /// <summary>Called outside the lock for a response that arrives after the drive was given up.</summary>
     protected virtual void OnLateAnswer(int position, DriveResult<TReply> reply)
     {
     }
 
-    /// <exception cref="OperationCanceledException">The caller gives up.</exception>
+    /// <exception cref="OperationCanceledException">The caller canceled the wait.</exception>
     protected static async ValueTask WaitAsync(TaskCompletionSource waiter, CancellationToken cancellationToken)
     {
         await using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(
@@ -172,7 +192,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
         {
             reply = await CallAsync(position);
         }
-#pragma warning disable CA1031 // Nobody awaits this call: a bug in a drive is kept for the end, and costs that drive.
+#pragma warning disable CA1031 // No caller awaits this call. A bug is recorded, and fails only this drive's call.
         catch (Exception failure)
 #pragma warning restore CA1031
         {

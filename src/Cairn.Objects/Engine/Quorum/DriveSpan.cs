@@ -8,7 +8,7 @@ namespace Cairn.Objects.Engine.Quorum;
 /// <param name="Start">When the first call began.</param>
 public sealed record DriveSpan(DriveStep Step, DriveId Drive, TimeSpan Start)
 {
-    /// <summary>When the last call ended, or the request if that came first.</summary>
+    /// <summary>When the last call ended, or when the request ended if that was earlier.</summary>
     public TimeSpan End { get; internal set; }
 
     public int Calls { get; internal set; }

@@ -7,11 +7,13 @@ namespace Cairn.Objects.Engine.Quorum;
 /// <remarks>
 /// Purpose: the timeline flows with the request's execution context, so no signature between the API and the drives carries it.
 /// Invariant: nothing is recorded after <see cref="Close"/>, although work that the request began may go on.
-/// Concurrency: drives answer on any thread.
+/// Concurrency: drives respond on any thread.
 /// </remarks>
 public sealed class DriveTimeline
 {
-    /// <summary>Four steps on the widest partition. A request for many keys touches more drives; those are left out.</summary>
+    /// <summary>
+    /// This covers four steps on the widest partition. A request for many keys touches more drives, which are omitted.
+    /// </summary>
     private const int MaxSpans = 64;
 
     private static readonly AsyncLocal<DriveTimeline?> Ambient = new();
@@ -61,7 +63,8 @@ public sealed class DriveTimeline
                 _spans.Add(span);
             }
 
-            // The sum of the ends minus the sum of the starts: no answer has to be matched with its call.
+            // Total is the sum of the end times minus the sum of the start times, so no response has to be matched with
+            // its call.
             span?.Total -= now;
             span?.Calls += 1;
             span?.Unanswered += 1;

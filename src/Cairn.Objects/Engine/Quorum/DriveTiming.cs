@@ -3,26 +3,30 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>What the times of a drive's answers say: how long to wait before asking another, and whether it is silent.</summary>
+/// <summary>
+/// Tracks a drive's response times to decide when to ask another drive (hedging), and whether the drive is
+/// unresponsive.
+/// </summary>
 /// <remarks>
-/// Invariants: HedgeDelayOf lies in [MinHedgeDelay, MaxHedgeDelay]. A drive is silent after a call went unanswered to its
-/// deadline, until any call is answered or the pause is over; each further silence doubles the pause.
+/// Invariants: HedgeDelayOf lies in [MinHedgeDelay, MaxHedgeDelay]. A drive is silent after a call has timed out, until
+/// any call gets a response or the backoff expires. Each further timeout doubles the backoff.
 /// Concurrency: any caller.
 /// See: Dean and Barroso, "The Tail at Scale", 2013.
 /// </remarks>
 internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
 {
-    // A busy node's threads pause for as long, all its answers are late together, and the node asked instead has other
-    // work as well: with 2 ms a sixth of all small reads were asked twice, for nothing (docs/performance.md).
+    // The threads of a busy node stall for about this long. All its responses are then late together, and the
+    // substitute node has other work too. With 2 ms, a sixth of all small reads were sent twice for no gain
+    // (docs/internals/hot-code.md).
     private static readonly TimeSpan MinHedgeDelay = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxHedgeDelay = TimeSpan.FromSeconds(1);
     private static readonly Backoff Silences = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan AvoidanceTime = TimeSpan.FromSeconds(5);
 
-    // A node that was doubted for less was overloaded, not away: that it is late goes on to count.
+    // A node that was suspected for less than this was overloaded and did not restart, so its lateness still counts.
     private static readonly TimeSpan ShortestRestart = TimeSpan.FromSeconds(2);
 
-    // Deadlines are shared by the calls of a short while: one timer for all of them instead of one each.
+    // Calls that start close together share a deadline, so they need one timer instead of one each.
     private const int DeadlineSlices = 8;
 
     private const int LatesBeforeAvoided = 3;
@@ -43,8 +47,8 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
     private long _waitedTicks;
 
     /// <summary>
-    /// Told once when the drive itself is the reason to set it aside, and once (None) when it has answered in time again.
-    /// Perhaps under the lock of a round: must return at once.
+    /// Called once when the drive is quarantined because of its own behavior, and once with None when it responds in
+    /// time again. It may run under the lock of a round, so it must return at once.
     /// </summary>
     public Action<AsideReason> AsideChanged
     {
@@ -56,7 +60,9 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         }
     } = static _ => { };
 
-    /// <summary>Membership found its node silent, or it is about to go.</summary>
+    /// <summary>
+    /// The drive's node is suspect: the membership protocol found it unresponsive, or it is about to shut down.
+    /// </summary>
     public bool IsDoubted
     {
         get => _isDoubted;
@@ -75,13 +81,18 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         }
     }
 
-    /// <summary>What it did compared with others that were asked the same.</summary>
+    /// <summary>
+    /// Tracks how the drive's response times compare with those of other drives for the same requests.
+    /// </summary>
     public DriveEjection Ejection { get; } = new(time);
 
-    /// <summary>Asked only where the others are too few; a write that has its quorum without it counts as missed.</summary>
+    /// <summary>
+    /// The drive is quarantined: it is asked only if the others are too few. A write that reaches its quorum without
+    /// the drive is recorded as missed.
+    /// </summary>
     public bool IsAside => _isDoubted || IsSilent || Ejection.IsAside;
 
-    /// <summary>Why that is so, or was until a moment ago.</summary>
+    /// <summary>Why the drive is quarantined, or OnTrial if its quarantine has just expired.</summary>
     public AsideReason AsideReason =>
         _isDoubted ? AsideReason.Node
         : IsSilent ? AsideReason.Silent
@@ -89,7 +100,9 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         : Ejection.IsOut ? AsideReason.OnTrial
         : AsideReason.None;
 
-    /// <summary>A token that ends after the deadline at the latest, and not before 7/8 of it.</summary>
+    /// <summary>
+    /// Returns a token that is canceled after at least 7/8 of the deadline, and at most the whole deadline.
+    /// </summary>
     public CancellationToken Deadline()
     {
         SharedDeadline? shared = Volatile.Read(ref _shared);
@@ -103,21 +116,26 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         return shared.Token;
     }
 
-    /// <summary>Nothing is expected of it for now.</summary>
+    /// <summary>A call has timed out, and the drive is not expected to respond until its backoff expires.</summary>
     public bool IsSilent => Volatile.Read(ref _silences) > 0 && time.GetTimestamp() < Volatile.Read(ref _silentUntil);
 
-    /// <summary>After so long a call of this kind (a read) is late, as far as this drive's past goes.</summary>
+    /// <summary>
+    /// Returns the time after which a read of this kind is late, based on the drive's past latencies.
+    /// </summary>
     public TimeSpan HedgeDelayOf(DriveCall call)
     {
         TimeSpan late = (call == DriveCall.ReadShard ? _readShard : _read).Late;
         return late < MinHedgeDelay ? MinHedgeDelay : late > MaxHedgeDelay ? MaxHedgeDelay : late;
     }
 
-    /// <summary>Several reads in a row were late and nothing was answered since: others are asked first for a while.</summary>
+    /// <summary>
+    /// Several consecutive reads were late and no response has arrived since, so other drives are asked first for a
+    /// while.
+    /// </summary>
     public bool IsLate =>
         Volatile.Read(ref _lates) >= LatesBeforeAvoided && time.GetTimestamp() < Volatile.Read(ref _avoidedUntil);
 
-    /// <summary>Somebody gave up waiting for a read of this drive.</summary>
+    /// <summary>Records that a caller stopped waiting for a read from this drive.</summary>
     public void NoteLate()
     {
         if (Interlocked.Increment(ref _lates) >= LatesBeforeAvoided)
@@ -175,7 +193,7 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         Volatile.Write(ref _isToldOut, 0);
     }
 
-    // One story, however many reasons there are at once.
+    // Report one start and one end of the quarantine, however many reasons overlap.
     private void TellAside()
     {
         bool isOut = Ejection.IsOut || Volatile.Read(ref _silences) != 0;
@@ -192,7 +210,7 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         public SharedDeadline(TimeProvider time, TimeSpan deadline)
         {
             Started = time.GetTimestamp();
-            // Not disposed: it is collected once its timer has fired and the last call has ended.
+            // The source is not disposed. It is garbage-collected once its timer has fired and the last call has ended.
             Token = new CancellationTokenSource(deadline, time).Token;
         }
 

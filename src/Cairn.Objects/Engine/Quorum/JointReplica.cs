@@ -4,11 +4,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>A position that moves: the drive that has it and the one that is to have it, as one.</summary>
+/// <summary>
+/// A position that is moving between two drives. The leaving and the arriving drive act as one replica.
+/// </summary>
 /// <remarks>
-/// Invariants: an accept or promise counts as given only when both gave it, and only as surely not given when neither did;
-/// a view shows what either holds. So quorums that count the one drive or the other meet those that count both.
-/// Data is read from the drive that leaves, which has all of it; the other one helps out.
+/// Invariants: an accept or a promise is given only if both drives gave it, and is certainly refused only if neither
+/// did. A view shows what either drive holds. Quorums that count only one of the two drives therefore overlap with
+/// quorums that count both.
+/// Data is read from the leaving drive, which has all of it. The arriving drive is the fallback.
 /// See: docs/design/elastic-layout.md.
 /// </remarks>
 internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) : Replica
@@ -31,7 +34,7 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
 
     public override IReadOnlyList<DriveReplica> Members { get; } = [leaving, arriving];
 
-    // Each drive's rest is counted where its answer is taken.
+    // AcceptAsync has already applied the rest of each drive to its vote (see IsVote).
     public override bool IsRestedFor(RegisterKey key) => false;
 
     public override async ValueTask<DriveResult<AcceptReply>> AcceptAsync(AcceptRequest request)
@@ -49,7 +52,8 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
                     left.Value.IsBucketClosed || right.Value.IsBucketClosed);
         }
 
-        // That data lacks is of use to the caller even where the other drive has taken the value (AcceptRound knows).
+        // The caller needs to know that data is missing, even if the other drive has accepted the value. AcceptRound
+        // allows for that case.
         if (left.Fault == DriveFault.NotFound || right.Fault == DriveFault.NotFound)
         {
             return DriveFault.NotFound;
@@ -146,7 +150,7 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
     public override ValueTask<DriveResult<int>> ReadShardAsync(
         IShardReader reader, long offset, Memory<byte> destination) => leaving.ReadShardAsync(reader, offset, destination);
 
-    // The two drives' own times are kept by the writer.
+    // The writer records the response times of the two drives separately.
     public override ValueTask<DriveFault> WriteShardAsync(
         IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs) =>
         ((JointShardWriter)writer).WriteAsync(runs, CancellationToken.None);
@@ -173,7 +177,8 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
     private static ListRow? RowOf(ListReply reply, ListRequest request) =>
         reply.Rows.Count > 0 && reply.Rows[0].Name.Span.SequenceEqual(request.From.Span) ? reply.Rows[0] : null;
 
-    // What one list was cut off at, the other may not go below: it would look as if the first one had nothing there.
+    // If one list is truncated, drop the entries of the other below that point. Otherwise the first drive would appear
+    // to hold nothing there.
     private static ListRow? Merge(ListRow? left, ListRow? right)
     {
         if (left is null || right is null)
@@ -197,7 +202,7 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
 
     private static async ValueTask<(T Left, T Right)> BothAsync<T>(ValueTask<T> left, ValueTask<T> right)
     {
-        // Started both before the first is awaited; drives answer faults instead of throwing.
+        // Both calls started before the first is awaited. Drives return faults instead of throwing.
         T first = await left;
         return (first, await right);
     }

@@ -3,7 +3,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Keeps shards on both drives of a position that moves.</summary>
+/// <summary>Keeps shards on both drives of a joint position.</summary>
 internal sealed class JointShardHold(IShardHold left, IShardHold right) : IShardHold
 {
     public bool Holds(DataId data) => left.Holds(data) || right.Holds(data);

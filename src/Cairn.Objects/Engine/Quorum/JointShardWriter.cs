@@ -2,8 +2,10 @@ using Cairn.Drives;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Writes the same shard on both drives of a position that moves.</summary>
-/// <remarks>Failure: what fails on one drive fails; disposed without a seal, nothing stays on either.</remarks>
+/// <summary>Writes the same shard to both drives of a joint position.</summary>
+/// <remarks>
+/// Failure: a call fails if it fails on either drive. Disposing without sealing leaves nothing on either drive.
+/// </remarks>
 internal sealed class JointShardWriter(
     DriveReplica leaving, IShardWriter left, DriveReplica arriving, IShardWriter right) : IShardWriter
 {

@@ -3,11 +3,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>What the two drives of a position that moves hold of a register, as one view.</summary>
+/// <summary>Combines the views that the two drives of a joint position have of a register.</summary>
 /// <remarks>
-/// Purpose: a value on either drive may have been chosen, in an epoch that counted that drive alone, so the view shows
-/// what any of them holds. Whether it is chosen now takes both: HalfHeld says which entries only one of them has.
-/// Invariants: as RegisterView; complete down to the younger one of the two newest committed live entries.
+/// Purpose: a value on either drive may have been chosen in an epoch in which that drive had the position alone, so the
+/// view shows what either drive holds. To vote for a value now, both drives must hold it. IsHalfHeld identifies the
+/// entries that only one of them holds.
+/// Invariants: those of RegisterView. Each drive has a newest committed live entry, and the view is complete down to
+/// the younger of the two.
 /// </remarks>
 internal sealed record JointView : RegisterView
 {
@@ -54,7 +56,7 @@ internal sealed record JointView : RegisterView
         return new JointView(view, half, leaving, arriving);
     }
 
-    /// <summary>Entries that any of two lists has, in the order of a view.</summary>
+    /// <summary>Returns the union of two lists of entries, in the order of a view.</summary>
     public static List<RegisterEntry> Merge(IReadOnlyList<RegisterEntry> left, IReadOnlyList<RegisterEntry> right)
     {
         List<RegisterEntry> merged = [.. left];
@@ -89,7 +91,7 @@ internal sealed record JointView : RegisterView
         return false;
     }
 
-    // A drive sends the shard of its own idea of the current version, which need not be that of both together.
+    // A drive sends the shard of the version that it considers current, which may not be current in the combined view.
     private static bool IsInlineOf(RegisterView view, RegisterEntry? shown, VersionId? slot) =>
         view.HasInline
         && shown is { Data.Count: > 0 }

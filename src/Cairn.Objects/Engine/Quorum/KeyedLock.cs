@@ -2,11 +2,13 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>One lock per register that is being written, first come first served.</summary>
+/// <summary>One lock for each register that is being written. Waiters are served in order of arrival.</summary>
 /// <remarks>
-/// Purpose: writers of one process would otherwise outbid each other's ballots. Nothing depends on it for correctness:
-/// other nodes do not see it. A lock per key and not per stripe, so that a hung drive holds up only keys it is asked
-/// about. Concurrency: an uncontended acquire is one dictionary insert; waiters resume on their own context.
+/// Purpose: writers in the same process would otherwise outbid each other's ballots. Other nodes do not see the lock,
+/// so in a cluster nothing depends on it for correctness. Only the amending write of a single-node store does
+/// (RegisterQuorum.WriteAsync). Each key has its own lock, rather than sharing one per stripe, so that a hung drive
+/// delays only the keys for which it is called.
+/// Concurrency: an uncontended acquire is one dictionary insert. Waiters resume on their own context.
 /// </remarks>
 internal sealed class KeyedLock
 {
@@ -14,7 +16,9 @@ internal sealed class KeyedLock
 
     private readonly Stripe[] _stripes = [.. Enumerable.Range(0, StripeCount).Select(_ => new Stripe())];
 
-    /// <exception cref="OperationCanceledException">Cancelled before the lock was taken; it is not held.</exception>
+    /// <exception cref="OperationCanceledException">
+    /// The wait was canceled, and the caller does not hold the lock.
+    /// </exception>
     public ValueTask<Holder> AcquireAsync(RegisterKey key, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -49,7 +53,7 @@ internal sealed class KeyedLock
     {
         lock (stripe.Gate)
         {
-            // A node without a list has been handed the lock already: the waiter owns it and must go on.
+            // A node that is no longer in the list has already been granted the lock, so its waiter must continue.
             if (node.List is not { } waiters)
             {
                 return;
@@ -61,7 +65,7 @@ internal sealed class KeyedLock
         node.Value.TrySetCanceled(cancellationToken);
     }
 
-    /// <summary>Proof of the lock; disposed once.</summary>
+    /// <summary>Represents the held lock. Dispose it exactly once.</summary>
     public readonly struct Holder : IDisposable
     {
         private readonly Stripe _stripe;

@@ -1,6 +1,6 @@
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Mean and spread of times, with more weight on the recent ones.</summary>
+/// <summary>Estimates the mean and the deviation of a latency, with more weight on recent samples.</summary>
 /// <remarks>
 /// Concurrency: any caller; a lost update costs one sample.
 /// See: Jacobson, "Congestion Avoidance and Control", 1988, with its gains of 1/8 and 1/4.

@@ -3,17 +3,17 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>How near the drives are to this node, for reads that can choose whom to ask.</summary>
+/// <summary>Ranks the drives by their distance from this node, for reads that can choose which drives to ask.</summary>
 /// <remarks>
-/// Purpose: what a node asks always of the same few others reaches them together, and wakes them once for several reads.
-/// So each node has the others in an order of its own: those of its zone first, and by name from its own name on, so that
-/// everybody is the nearest of somebody.
+/// Purpose: if a node always asks the same few nodes, its calls arrive in batches, and one wakeup serves several reads.
+/// Each node therefore orders the other nodes in its own way. Nodes in the same zone come first. Within that, the order
+/// is by name, starting after the node's own name, so that every node is the nearest for some other node.
 /// </remarks>
 internal static class Nearness
 {
-    /// <summary>Notes the distance of each drive of a store.</summary>
-    /// <param name="engine">Of the store.</param>
-    /// <param name="own">The drives of this node; null: all.</param>
+    /// <summary>Sets the distance of each drive of a store.</summary>
+    /// <param name="engine">The store's engine.</param>
+    /// <param name="own">The drives of this node, or null if all drives are its own.</param>
     public static void Measure(StoreEngine engine, IReadOnlyCollection<DriveId>? own)
     {
         int[] distances = DistancesOf(engine.Layout.Drives, own);
@@ -23,7 +23,9 @@ internal static class Nearness
         }
     }
 
-    /// <returns>By number of the drive: 0 of this node's, and more the farther.</returns>
+    /// <returns>
+    /// The distances by drive number: 0 for the drives of this node, and higher for drives that are farther away.
+    /// </returns>
     public static int[] DistancesOf(IReadOnlyList<LayoutDrive> drives, IReadOnlyCollection<DriveId>? own)
     {
         if (own is null)

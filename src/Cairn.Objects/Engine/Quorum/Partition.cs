@@ -3,18 +3,19 @@ using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>The drives that hold a share of the keys, in order: the position of a drive is the index of its shards.</summary>
+/// <summary>The ordered drives that hold a share of the keys. A drive's position is the index of its shards.</summary>
 /// <remarks>
-/// As one layout has it. An operation takes the partition once and makes all its calls through it, so that they are all
-/// of one epoch: what was promised to it in one layout is never used in a later one.
+/// An instance describes the partition in one layout. An operation gets the partition once and makes all its calls
+/// through it, so they all carry the same epoch. A promise that it obtained under one layout is thus never used under a
+/// later one.
 /// </remarks>
 internal sealed class Partition
 {
     private Partition? _asLeaving;
 
-    /// <param name="index">Which partition.</param>
-    /// <param name="layout">Says who holds it.</param>
-    /// <param name="drives">By number of the layout's drives, called in its name.</param>
+    /// <param name="index">The number of the partition.</param>
+    /// <param name="layout">The layout that assigns drives to the partition.</param>
+    /// <param name="drives">The layout's drives by number, bound to its epoch.</param>
     public Partition(int index, StoreLayout layout, IReadOnlyList<DriveReplica> drives)
     {
         Index = index;
@@ -44,7 +45,7 @@ internal sealed class Partition
 
     public int Index { get; }
 
-    /// <summary>In whose name its drives are called.</summary>
+    /// <summary>The epoch that calls to the partition's drives carry.</summary>
     public long Epoch { get; }
 
     public Replica[] Drives { get; }
@@ -52,47 +53,54 @@ internal sealed class Partition
     /// <summary>A node with an older layout may still ask a drive that no longer holds the partition.</summary>
     public bool HasFormerDrive { get; init; }
 
-    /// <summary>n.</summary>
+    /// <summary>The number of positions (n).</summary>
     public int Width => Drives.Length;
 
-    /// <summary>W, where the data does not ask for more.</summary>
+    /// <summary>The write quorum (W). A value with more data shards needs more: see WriteQuorumFor.</summary>
     public int WriteQuorum { get; }
 
-    /// <summary>R.</summary>
+    /// <summary>The read quorum (R).</summary>
     public int ReadQuorum { get; }
 
     public PositionSet All => PositionSet.First(Width);
 
     /// <summary>
-    /// With the drive that leaves alone in the position that moves. What it tells is what counted before and counts while
-    /// the position is joint; it takes no part in decisions.
+    /// The partition with only the leaving drive in each joint position. Reads from it show what was chosen before the
+    /// move and while the position is joint. It must not be used to choose values.
     /// </summary>
     public Partition AsLeaving => _asLeaving ??= new Partition(this);
 
-    /// <summary>The position of a drive; -1 when the partition is not on it.</summary>
+    /// <summary>Returns the position of a drive, or -1 if the drive does not hold the partition.</summary>
     public int PositionOf(DriveHandle drive) => Array.FindIndex(Drives, replica => MemberOf(replica, drive) is not null);
 
-    /// <summary>A drive of the position, by itself.</summary>
+    /// <summary>Returns the replica for a single drive of a position, even if the position is joint.</summary>
     public DriveReplica MemberAt(int position, DriveHandle drive) => MemberOf(Drives[position], drive)
         ?? throw new ArgumentException($"Drive {drive.Id} is not at position {position} of partition {Index}.", nameof(drive));
 
-    /// <summary>The drive takes over the position but does not have it alone yet.</summary>
+    /// <summary>Whether the drive is taking over the position and still shares it with the leaving drive.</summary>
     public bool IsArriving(int position, DriveHandle drive) =>
         Drives[position].IsJoint && Drives[position].Members[1].Drive == drive;
 
-    /// <summary>Drives worth asking: there, and not set aside unless the others are too few.</summary>
+    /// <summary>
+    /// The drives to ask first: those that are not offline, without the quarantined ones unless too few would remain.
+    /// </summary>
     public PositionSet Reachable() => Preferred(ReachableAtAll());
 
-    /// <summary>The same with those that are set aside, for when one of the others fails.</summary>
+    /// <summary>
+    /// The drives that are not offline, including quarantined ones, for use when another drive fails.
+    /// </summary>
     public PositionSet ReachableAtAll() => Find(static drive => drive.State != DriveState.Offline);
 
-    /// <summary>Drives that should take a new value now.</summary>
+    /// <summary>The drives to which a new value is sent first.</summary>
     public PositionSet Writable() => Preferred(WritableAtAll());
 
-    /// <summary>The same with those that are set aside, for when one of the others fails.</summary>
+    /// <summary>The drives that accept writes, including quarantined ones, for use when another drive fails.</summary>
     public PositionSet WritableAtAll() => Find(static drive => drive.State is DriveState.Online or DriveState.Recovering);
 
-    /// <summary>Up to so many of them, the nearest first, and of those that are as near the ones with data shards.</summary>
+    /// <summary>
+    /// Selects up to the given number of positions, nearest first. At equal distance, positions with data shards come
+    /// first.
+    /// </summary>
     public PositionSet NearestOf(PositionSet among, int count)
     {
         PositionSet chosen = default;
@@ -110,7 +118,10 @@ internal sealed class Partition
         return chosen;
     }
 
-    /// <summary>Accepts that make a value with so many data shards chosen: never fewer than restore its data.</summary>
+    /// <summary>
+    /// Returns how many accepts choose a value with this many data shards. It is never fewer than are needed to restore
+    /// its data.
+    /// </summary>
     public int WriteQuorumFor(int dataShards) => Math.Max(WriteQuorum, dataShards);
 
     private static DriveReplica? MemberOf(Replica replica, DriveHandle drive)
@@ -126,7 +137,7 @@ internal sealed class Partition
         return null;
     }
 
-    /// <summary>Leaves out the drives that are set aside, unless too few would remain.</summary>
+    /// <summary>Omits the quarantined drives, unless too few would remain.</summary>
     public PositionSet Preferred(PositionSet usable)
     {
         PositionSet preferred = usable;

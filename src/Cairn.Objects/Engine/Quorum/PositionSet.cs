@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>A set of positions in a partition (which are shard indexes too), as bits.</summary>
+/// <summary>A bit set of positions in a partition. Positions are also shard indexes.</summary>
 internal readonly record struct PositionSet(uint Bits)
 {
     public static PositionSet None => default;

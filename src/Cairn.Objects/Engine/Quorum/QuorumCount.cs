@@ -3,15 +3,16 @@ using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Counts, for every partition, the drives that reads and writes could have now.</summary>
+/// <summary>Counts, for every partition, the drives that are currently available for reads and for writes.</summary>
 /// <remarks>
-/// A drive whose node is doubted does not count: it is asked, and does not answer. What is merely slow counts. A full drive
-/// counts for reads only, and for writes in telling whether room is all that they lack.
+/// A drive whose node is suspect is not counted, because it would not respond if asked. A drive that is merely slow is
+/// counted. A full drive is counted for reads. For writes, it is counted only to determine whether free space is all
+/// that they lack.
 /// </remarks>
 internal static class QuorumCount
 {
     /// <param name="engine">The store.</param>
-    /// <param name="withoutOwn">As if this node's drives were gone.</param>
+    /// <param name="withoutOwn">Count as if this node's drives were offline.</param>
     public static QuorumStatus Of(StoreEngine engine, bool withoutOwn)
     {
         StorePlacement placement = engine.Placement;
@@ -25,7 +26,7 @@ internal static class QuorumCount
     }
 
     /// <param name="placement">The partitions.</param>
-    /// <param name="drives">By the number of a drive in the layout.</param>
+    /// <param name="drives">The state of each drive, by its number in the layout.</param>
     public static QuorumStatus Of(StorePlacement placement, DriveView[] drives)
     {
         StoreLayout layout = placement.Layout;
@@ -49,7 +50,8 @@ internal static class QuorumCount
             unreadable += isReadable ? 0 : 1;
             if (isReadable && taking >= layout.WriteQuorum)
             {
-                // Where even all drives bear no failure, that is how the store was made.
+                // A partition whose quorum is all of its drives is not reported as at risk: the store was created that
+                // way.
                 atRisk += (taking == layout.WriteQuorum && layout.WriteQuorum < layout.Width)
                     || (voting == readQuorum && readQuorum < layout.Width) ? 1 : 0;
             }
@@ -88,7 +90,7 @@ internal static class QuorumCount
     private static bool IsThere(DriveHandle drive) =>
         drive.State is DriveState.Online or DriveState.Recovering && drive.Timing is { IsDoubted: false, IsSilent: false };
 
-    // Also one that takes no writes at all because not even the room for deletes is left.
+    // This includes a drive that refuses all writes because it lacks even the space for deletes.
     private static bool IsFull(StoreEngine engine, DriveHandle drive) =>
         drive.Timing is { IsDoubted: false, IsSilent: false } && engine.Usages.Find(drive) is { IsFull: true };
 }

@@ -1,54 +1,60 @@
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Time and size limits of the object layer over its drives.</summary>
+/// <summary>The time and size limits for the object layer's calls to drives.</summary>
 public sealed record QuorumOptions
 {
-    /// <summary>A drive that has not answered by then has not answered. Also how long a message may live.</summary>
+    /// <summary>The timeout of a call to a drive. It is also the maximum lifetime of a message.</summary>
     public TimeSpan DriveDeadline { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long an operation that has its quorum, or can no longer get it, waits for the other drives to answer.
+    /// The time from the start of a round after which it stops waiting for the remaining drives, if it has its quorum
+    /// or can no longer reach it.
     /// </summary>
     public TimeSpan StragglerDelay { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Longest pause between two attempts at a contended register; the pause is drawn below it.</summary>
+    /// <summary>
+    /// The maximum backoff between two attempts on a contended register. The actual delay is random and shorter.
+    /// </summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Attempts at one register before the operation gives up with Conflict.</summary>
+    /// <summary>The number of attempts on one register before the operation fails with Conflict.</summary>
     public int MaxAttempts { get; init; } = 16;
 
-    /// <summary>A ballot further ahead of this node's wall clock than this is not followed.</summary>
+    /// <summary>
+    /// A ballot that is further ahead of this node's wall clock than this does not advance the node's logical clock.
+    /// </summary>
     public TimeSpan MaxClockLead { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// Longest shard that travels inside the record. Above it a file of its own is cheaper than rewriting the bytes in
-    /// the index's compactions.
+    /// The maximum size in bytes of a shard that is stored inline with its record. For a larger shard, a separate file
+    /// is cheaper than rewriting the bytes in the index's compactions.
     /// </summary>
     public int InlineShardLimit { get; init; } = 64 * 1024;
 
     /// <summary>
-    /// How long a drive may take longer than the others to write a stripe or to make a shard durable before the upload
-    /// goes on without it. Above the pauses that a disk makes while it writes back its cache.
+    /// How long an upload waits for a drive to write a batch of stripes or to make a shard durable, if enough other
+    /// drives have done so. It is longer than the stalls of a disk that is writing back its cache.
     /// </summary>
     public TimeSpan ShardWritePatience { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long an operation whose layout is over waits for the newer one, and how long a node that has a newer one waits
-    /// for its operations under way to end by the older.
+    /// How long an operation with an outdated layout waits for the newer one. It is also how long a node with a newer
+    /// layout waits for its operations under the older one to end.
     /// </summary>
     public TimeSpan NewerLayoutPatience { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Commits on their way; writes wait when there are more.</summary>
+    /// <summary>The maximum number of commits in flight. New writes wait while the limit is reached.</summary>
     public int CommitBacklog { get; init; } = 4096;
 
     /// <summary>
-    /// Nothing that began before it can still be under way: a replaced drive may count on it.
+    /// The time after which no operation can still rely on a drive's earlier responses. A replacement drive waits this
+    /// long before its accepts count.
     /// </summary>
     internal TimeSpan OperationDeadline => 2 * DriveDeadline;
 
     /// <summary>
-    /// Returns the defaults with a percentage of the drive deadline. The wait of a replaced drive is only safe while it outlasts
-    /// every operation, so the two shrink together.
+    /// Returns the defaults with the drive deadline scaled to a percentage. The wait of a replacement drive is safe
+    /// only if it outlasts every operation, so the two shrink together.
     /// </summary>
     public static QuorumOptions WithWaitsOf(int percent)
     {

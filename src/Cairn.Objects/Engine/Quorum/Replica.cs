@@ -4,22 +4,24 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>What is at one position of a partition, called in the name of one layout: a drive, or two while it moves.</summary>
+/// <summary>
+/// One position of a partition under one layout: a single drive, or two drives while the position moves.
+/// </summary>
 /// <remarks>
-/// Purpose: rounds and judgements count positions and need not know of moves.
+/// Purpose: rounds and judgments count positions, so they need not know about moves.
 /// Concurrency: any caller. Immutable.
 /// </remarks>
 internal abstract class Replica
 {
-    /// <summary>The id of the drive that the table of the layout names.</summary>
+    /// <summary>The ID of the drive that the layout's partition table names for this position.</summary>
     public abstract DriveId Id { get; }
 
     public abstract DriveState State { get; }
 
-    /// <summary>Answer times of the drive from which the position is read.</summary>
+    /// <summary>The response times of the drive from which the position is read.</summary>
     public abstract DriveTiming Timing { get; }
 
-    /// <summary>Distance of the drive that is farthest away; 0: asking takes no message to another node.</summary>
+    /// <summary>The distance of the farthest drive. It is 0 if a call needs no message to another node.</summary>
     public int Distance
     {
         get
@@ -34,19 +36,26 @@ internal abstract class Replica
         }
     }
 
-    /// <summary>The drive is asked only where the others are too few (DriveTiming.IsAside).</summary>
+    /// <summary>
+    /// The position is quarantined: it is asked only if the others are too few (DriveTiming.IsAside).
+    /// </summary>
     public abstract bool IsAside { get; }
 
-    /// <summary>Its accepts count (DriveHandle.IsAcceptor).</summary>
+    /// <summary>The position's accepts count toward a write quorum (DriveHandle.IsAcceptor).</summary>
     public abstract bool IsAcceptor { get; }
 
-    /// <summary>One, or two while the position moves.</summary>
+    /// <summary>The drives of the position: one, or two while the position moves.</summary>
     public abstract IReadOnlyList<DriveReplica> Members { get; }
 
-    /// <summary>An answer takes two drives. One of them may have done what the answer does not say.</summary>
+    /// <summary>
+    /// The position has two drives, and each response combines both. One drive may have carried out a call that the
+    /// response reports as failed.
+    /// </summary>
     public bool IsJoint => Members.Count > 1;
 
-    /// <summary>An accept that was answered without a vote counts (DriveHandle.IsRestedFor).</summary>
+    /// <summary>
+    /// Whether an accept counts although the drive responded that it does not vote (DriveHandle.IsRestedFor).
+    /// </summary>
     public abstract bool IsRestedFor(RegisterKey key);
 
     public abstract ValueTask<DriveResult<AcceptReply>> AcceptAsync(AcceptRequest request);
@@ -55,8 +64,8 @@ internal abstract class Replica
 
     public abstract ValueTask<DriveResult<RegisterView>> ReadAsync(RegisterKey key, VersionId? slot, bool withInline);
 
-    /// <summary>What is held of one register, older than what a view shows.</summary>
-    /// <param name="request">Of one name.</param>
+    /// <summary>Lists the entries of one register that are older than those that a view shows.</summary>
+    /// <param name="request">A request for a single register.</param>
     public abstract ValueTask<DriveResult<ListReply>> ListAsync(ListRequest request);
 
     public abstract ValueTask<DriveFault> CommitAsync(CommitRequest request);

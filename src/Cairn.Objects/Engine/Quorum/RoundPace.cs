@@ -1,15 +1,18 @@
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Compares the drives of one round: whoever keeps silent for much longer than half of them took is noted.</summary>
+/// <summary>
+/// Compares the drives of one round, and reports as late any drive that takes much longer than the faster half did.
+/// </summary>
 /// <remarks>
-/// Only drives that were asked at the beginning take part, and only good answers count: a drive that is gone answers at
-/// once. When all are slow, nobody is late. Concurrency: under the round's lock, but for NoteWaiting.
+/// Only the drives that were asked at the start take part. Only successful responses count, because a call to an
+/// offline drive fails at once. If all drives are slow, none is late.
+/// Concurrency: all methods except NoteWaiting run under the round's lock.
 /// </remarks>
 internal struct RoundPace(Partition partition, TimeProvider time)
 {
     private const int LateFactor = 4;
 
-    // Below it lies what garbage collections, flushes and schedulers do to anybody.
+    // Garbage collections, flushes and scheduling can delay any drive by up to this much.
     private static readonly TimeSpan LateFloor = TimeSpan.FromMilliseconds(20);
 
     private PositionSet _asked;
@@ -18,8 +21,8 @@ internal struct RoundPace(Partition partition, TimeProvider time)
     private long _started;
     private long _boundTicks;
 
-    /// <param name="asked">At the beginning.</param>
-    /// <param name="isWrite">Drives may be late with writes alone.</param>
+    /// <param name="asked">The drives that are asked at the start.</param>
+    /// <param name="isWrite">Whether the round writes. A drive may be late only with writes.</param>
     public void Begin(PositionSet asked, bool isWrite)
     {
         _isWrite = isWrite;
@@ -45,7 +48,7 @@ internal struct RoundPace(Partition partition, TimeProvider time)
         partition.Drives[position].Timing.Ejection.NoteAnswer(_isWrite, isLate);
     }
 
-    /// <summary>The round has gone on for so long without them.</summary>
+    /// <summary>Reports the outstanding drives as late if the round has waited too long for them.</summary>
     public void NoteWaiting(PositionSet outstanding, TimeSpan age)
     {
         long bound = Volatile.Read(ref _boundTicks);

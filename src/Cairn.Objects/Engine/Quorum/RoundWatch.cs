@@ -1,9 +1,11 @@
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Tells rounds how long they have been under way.</summary>
+/// <summary>Periodically notifies rounds of how long they have been running.</summary>
 /// <remarks>
-/// Purpose: a timer per round would cost more than most rounds; one timer serves all, and only while there are any.
-/// Concurrency: any caller. Rounds are called outside the lock, so a round may be told once more after it left.
+/// Purpose: a timer for each round would cost more than most rounds do. One timer serves all rounds, and runs only
+/// while there are any.
+/// Concurrency: any caller. Rounds are called outside the lock, so a round may be notified once more after it was
+/// removed.
 /// </remarks>
 internal sealed class RoundWatch : IDisposable
 {
@@ -18,7 +20,7 @@ internal sealed class RoundWatch : IDisposable
     private bool _isTicking;
 
     /// <param name="time">The clock.</param>
-    /// <param name="quiet">Rounds younger than this are not told.</param>
+    /// <param name="quiet">Rounds younger than this are not notified.</param>
     public RoundWatch(TimeProvider time, TimeSpan quiet)
     {
         _time = time;

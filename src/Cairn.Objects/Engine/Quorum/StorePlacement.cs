@@ -4,8 +4,8 @@ using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>All partitions as one layout has them, and who still works by it.</summary>
-/// <remarks>Concurrency: any caller; everything but the count of users is immutable.</remarks>
+/// <summary>All partitions of one layout, and the number of operations that still use that layout.</summary>
+/// <remarks>Concurrency: any caller. Everything except the count of users is immutable.</remarks>
 internal sealed class StorePlacement
 {
     private readonly Lock _gate = new();
@@ -15,7 +15,7 @@ internal sealed class StorePlacement
     private TaskCompletionSource? _left;
 
     /// <param name="layout">The layout.</param>
-    /// <param name="drives">By number of the layout's drives.</param>
+    /// <param name="drives">The drives, by their number in the layout.</param>
     public StorePlacement(StoreLayout layout, IReadOnlyList<DriveHandle> drives)
     {
         Layout = layout;
@@ -32,7 +32,7 @@ internal sealed class StorePlacement
 
     public StoreLayout Layout { get; }
 
-    /// <summary>By number of the layout's drives.</summary>
+    /// <summary>The drives, by their number in the layout.</summary>
     public IReadOnlyList<DriveHandle> Drives { get; }
 
     public IReadOnlyList<Partition> Partitions => _partitions;
@@ -41,7 +41,7 @@ internal sealed class StorePlacement
 
     public Partition PartitionOf(RegisterKey key) => _partitions[StoreLayout.PartitionOf(key)];
 
-    /// <summary>An operation works by this layout until the use is disposed.</summary>
+    /// <summary>Registers an operation that uses this layout until the result is disposed.</summary>
     public Use Enter()
     {
         lock (_gate)
@@ -52,7 +52,10 @@ internal sealed class StorePlacement
         return new Use(this);
     }
 
-    /// <summary>Ends when nobody works by this layout any more. To be asked once newer ones are used.</summary>
+    /// <summary>
+    /// Completes when no operation uses this layout any more. Call this only after new operations have switched to a
+    /// newer one.
+    /// </summary>
     public Task LeftAsync()
     {
         lock (_gate)
@@ -62,7 +65,8 @@ internal sealed class StorePlacement
                 return Task.CompletedTask;
             }
 
-            // Completed outside the lock; who waits with a limit must not be sent to another thread first.
+            // Continuations run inline, so that a waiter with a timeout is not sent to another thread first. This is
+            // safe because the task is completed outside the lock.
             _left ??= new TaskCompletionSource();
             return _left.Task;
         }

@@ -5,24 +5,27 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>The room on each drive, as the drive said last.</summary>
+/// <summary>The space usage that each drive last reported.</summary>
 /// <remarks>
-/// Purpose: health and status can say that drives are full, also through a node that had no write refused itself.
-/// Concurrency: any caller. A drive is asked once at a time, so that calls do not gather at one that hangs.
+/// Purpose: health and status can report full drives, even on a node that has not had a write refused.
+/// Concurrency: any caller. Each drive has at most one call in flight, so that calls do not pile up at a drive that
+/// hangs.
 /// </remarks>
 internal sealed class UsageSurvey(StoreEngine engine)
 {
-    // Balancers ask every node for its health every second: drives of other nodes are not asked each time.
+    // Load balancers check every node's health every second, so the usage of other nodes' drives is cached.
     private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<DriveId, Reading> _readings = new();
 
-    /// <returns>Null for a drive that is away, or has never answered.</returns>
+    /// <returns>Null for a drive that is offline or has never responded.</returns>
     public DriveUsage? Find(DriveHandle drive) =>
         drive.State != DriveState.Offline && _readings.TryGetValue(drive.Id, out Reading? reading) ? reading.Usage?.Value : null;
 
-    /// <summary>Asks the drives, and waits half a second at most: for those that are late, the last answer holds.</summary>
+    /// <summary>
+    /// Asks the drives, and waits at most half a second. A drive that is late keeps its previous reading.
+    /// </summary>
     public async ValueTask RefreshAsync(CancellationToken cancellationToken)
     {
         Task[] calls = [.. engine.Drives.Where(drive => drive.State != DriveState.Offline).Select(AskAsync)];
@@ -32,7 +35,7 @@ internal sealed class UsageSurvey(StoreEngine engine)
         }
         catch (TimeoutException)
         {
-            // The calls go on, and leave their answers to the next caller.
+            // The calls continue, and the next caller sees their results.
         }
     }
 
@@ -43,7 +46,7 @@ internal sealed class UsageSurvey(StoreEngine engine)
             && engine.Environment.Time.GetElapsedTime(Volatile.Read(ref reading.AskedAt)) < Freshness;
         if (isFresh || Interlocked.Exchange(ref reading.IsUnderWay, 1) != 0)
         {
-            // Before the first call has ended there is no last answer to go by.
+            // There is no previous reading until the first call has ended, so wait for that call.
             await reading.FirstCall.Task;
             return;
         }

@@ -1,6 +1,6 @@
 namespace Cairn.Objects.Engine.Quorum;
 
-/// <summary>Something with drives to wait for, which RoundWatch reminds of the time.</summary>
+/// <summary>A round that waits for drives. RoundWatch periodically notifies it of its age.</summary>
 internal abstract class WatchedRound
 {
     internal WatchedRound? Previous { get; set; }
@@ -11,6 +11,9 @@ internal abstract class WatchedRound
 
     internal long WatchedSince { get; set; }
 
-    /// <summary>Called about every half straggler delay while watched. Short, and takes no lock of RoundWatch.</summary>
+    /// <summary>
+    /// Called about twice per straggler delay while the round is watched. It must be quick, and runs outside the lock
+    /// of RoundWatch.
+    /// </summary>
     public abstract void OnTime(TimeSpan age);
 }
