@@ -3,8 +3,8 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives;
 
-/// <summary>A drive that hands everything on to another one, for others to change one thing.</summary>
-/// <param name="inner">Disposed with this one.</param>
+/// <summary>Forwards every call to another drive, so that a subclass overrides only what it changes.</summary>
+/// <param name="inner">The wrapped drive. It is disposed with this one.</param>
 public abstract class DelegatingDrive(IDrive inner) : IDrive
 {
     protected IDrive Inner { get; } = inner;

@@ -1,15 +1,17 @@
 namespace Cairn.Drives;
 
-/// <summary>Why a drive did not do what it was asked. A value, not an exception: a missing drive is an ordinary day.</summary>
+/// <summary>
+/// The reason why a drive operation failed. It is a value, not an exception, because drive failures are routine.
+/// </summary>
 public enum DriveFault
 {
     /// <summary>No fault.</summary>
     None = 0,
 
-    /// <summary>The drive is not there: unmounted, removed, closed, or its node is unreachable.</summary>
+    /// <summary>The drive is unmounted, removed or closed, or its node is unreachable.</summary>
     Offline,
 
-    /// <summary>No answer within the deadline. The operation may or may not have happened.</summary>
+    /// <summary>No response arrived before the deadline. The operation may or may not have happened.</summary>
     Timeout,
 
     /// <summary>Too few bytes or inodes are free; deletes still work.</summary>
@@ -24,18 +26,18 @@ public enum DriveFault
     /// <summary>An fsync failed earlier: nothing written since is trusted until the drive is reopened.</summary>
     Poisoned,
 
-    /// <summary>The named shard is not on this drive.</summary>
+    /// <summary>The requested shard is not on this drive.</summary>
     NotFound,
 
     /// <summary>Too much is queued; try again later.</summary>
     Busy,
 
-    /// <summary>Written by a newer release than this one: neither read nor overwritten.</summary>
+    /// <summary>A newer release wrote the data, so this release neither reads nor overwrites it.</summary>
     NewerFormat,
 
-    /// <summary>A later order of the same kind was carried out before.</summary>
+    /// <summary>The drive has already applied a later request of the same kind.</summary>
     Superseded,
 
-    /// <summary>Asked in the name of a layout that is over. Surely nothing happened.</summary>
+    /// <summary>The call belongs to the epoch of an obsolete layout. It is guaranteed to have had no effect.</summary>
     Fenced,
 }

@@ -1,6 +1,6 @@
 namespace Cairn.Drives;
 
-/// <summary>A value, or the fault that kept it away.</summary>
+/// <summary>A value, or the fault that prevented the drive from returning it.</summary>
 public readonly record struct DriveResult<T>(DriveFault Fault, T Value)
 {
     public bool IsOk => Fault == DriveFault.None;

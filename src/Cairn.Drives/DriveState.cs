@@ -1,20 +1,20 @@
 namespace Cairn.Drives;
 
-/// <summary>What a drive is good for right now.</summary>
+/// <summary>The current state of a drive, which determines what it can be used for.</summary>
 public enum DriveState
 {
-    /// <summary>Serves and votes.</summary>
+    /// <summary>The drive serves requests and counts toward quorums.</summary>
     Online,
 
     /// <summary>
-    /// Was empty when it took its place: it stores and serves what it is given, but lost the promises of its
-    /// predecessor and therefore does not count in any quorum until it is rebuilt.
+    /// The drive was empty when it took its position. It stores and serves what it receives, but it lacks the promises
+    /// of its predecessor, so it does not count toward any quorum until it is rebuilt.
     /// </summary>
     Recovering,
 
-    /// <summary>Not there.</summary>
+    /// <summary>The drive is absent or unreachable.</summary>
     Offline,
 
-    /// <summary>Refuses writes after a failed fsync.</summary>
+    /// <summary>The drive refuses writes because an fsync failed.</summary>
     Poisoned,
 }

@@ -19,7 +19,7 @@ public readonly record struct DriveUsage(long TotalBytes, long FreeBytes)
     /// </remarks>
     public long ReservedInodes => Math.Clamp(TotalInodes / 100, 24, 4096);
 
-    /// <summary>Hardly more inodes are free than are reserved, so the next write may be refused.</summary>
+    /// <summary>True if the free inodes barely exceed the reserve, so that the next write may be refused.</summary>
     public bool IsOutOfInodes => !HasInodes(ReservedInodes + (ReservedInodes / 8));
 
     /// <summary>Whether the file system can create this many files.</summary>

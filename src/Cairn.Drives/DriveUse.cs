@@ -1,15 +1,15 @@
 namespace Cairn.Drives;
 
-/// <summary>Counts calls under way, so that a drive closes its index under none of them.</summary>
+/// <summary>Counts the calls in progress, so that a drive never closes its index while a call uses it.</summary>
 /// <remarks>Concurrency: any thread.</remarks>
 internal sealed class DriveUse
 {
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // The drive itself is one user, until it is ended.
+    // The drive itself counts as one user until EndAsync is called.
     private int _users = 1;
 
-    /// <summary>False when no call may begin any more.</summary>
+    /// <summary>Registers a call. Returns false once the drive and all earlier calls have exited.</summary>
     public bool TryEnter()
     {
         int users = Volatile.Read(ref _users);
@@ -35,7 +35,7 @@ internal sealed class DriveUse
         }
     }
 
-    /// <summary>Lets no call begin, and ends when those under way have. To be called once.</summary>
+    /// <summary>Releases the drive's own use, and completes when the last call has exited. Call it only once.</summary>
     public Task EndAsync()
     {
         Exit();

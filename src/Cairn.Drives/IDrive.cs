@@ -3,14 +3,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives;
 
-/// <summary>One drive, here or on another node: registers with per-key order, and shards.</summary>
+/// <summary>A local or remote drive. It stores shards, and registers whose operations are ordered per key.</summary>
 /// <remarks>
-/// Purpose: the narrow waist between the object layer and hardware. The register operations are those of the commit
-/// protocol (docs/concepts/guarantees.md); a drive knows nothing of quorums, erasure codes or S3.
-/// Failure: every operation answers with a DriveFault instead of throwing; only cancellation throws. After Timeout or
-/// cancellation a write may or may not have happened.
-/// Concurrency: any caller, any number at once; operations on one register take effect in one order.
-/// Ownership: buffers passed in are not retained after the call completes; buffers handed out belong to the caller.
+/// Purpose: this is the only interface between the object layer and the hardware. The register operations are those of
+/// the commit protocol (docs/concepts/guarantees.md). A drive knows nothing of quorums, erasure codes or S3.
+/// Failure: every operation returns a DriveFault instead of throwing; only cancellation throws. After a Timeout or a
+/// cancellation, a write may or may not have happened.
+/// Concurrency: any number of callers may call at once. Operations on one register take effect in a single order.
+/// Ownership: the drive does not keep a caller's buffer after the call completes. Returned buffers belong to the
+/// caller.
 /// </remarks>
 public interface IDrive : IAsyncDisposable
 {
@@ -18,103 +19,125 @@ public interface IDrive : IAsyncDisposable
 
     DriveState State { get; }
 
-    /// <summary>Raised after its state, or what else it tells of itself, changed; the handler must return at once.</summary>
-    /// <remarks>Of a drive whose state changes only when its owner closes it: never.</remarks>
+    /// <summary>
+    /// Raised after the drive's state, or anything else that it reports about itself, has changed. The handler must
+    /// return at once.
+    /// </summary>
+    /// <remarks>A drive whose state changes only when its owner closes it never raises this event.</remarks>
     event Action<IDrive>? Changed
     {
         add { }
         remove { }
     }
 
-    /// <summary>Slots whose value has waited for its commit for so long that its coordinator may be gone.</summary>
-    /// <remarks>From memory, and of a drive of this node only: others are looked after by the nodes that have them.</remarks>
+    /// <summary>
+    /// Returns the slots whose value has been pending for so long that its coordinator may have failed.
+    /// </summary>
+    /// <remarks>
+    /// The result comes from memory and is empty for a remote drive, because each node watches its own drives.
+    /// </remarks>
     IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => [];
 
-    /// <summary>The same drive, called in the name of the layout of an epoch.</summary>
+    /// <summary>Returns a view of this drive whose calls carry the given layout epoch.</summary>
     /// <remarks>
-    /// Behind a fence (EpochFence) accepts, prepares, reads, listings and evictions of epochs that are over answer Fenced. Called
-    /// without, they are of epoch 0: of a layout that never changed. What decides nothing is in the name of EveryEpoch.
-    /// Not to be disposed.
+    /// Behind a fence (EpochFence), accepts, prepares, reads, listings and evictions from an obsolete epoch return
+    /// Fenced. Calls made without this method carry epoch 0, which stands for a layout that has never changed. Calls
+    /// that decide nothing use EveryEpoch. Do not dispose the returned view.
     /// </remarks>
     IDrive At(long epoch) => this;
 
-    /// <summary>In the name of whichever layout counts: for walks over what a drive holds.</summary>
+    /// <summary>An epoch that is valid under every layout. Use it to scan what a drive holds.</summary>
     const long EveryEpoch = long.MaxValue;
 
     /// <summary>
-    /// Accepts a value as pending if its ballot is neither below a promise nor below another accepted ballot of the
-    /// register (phase 2 of Paxos). Durable on success. NotFound when it names data whose shards are neither inline in
-    /// the request nor on this drive (sealed, or owned by another entry, of whatever register).
+    /// Accepts a value as pending, unless its ballot is below a promise or below another accepted ballot of the
+    /// register (phase 2 of Paxos). The value is durable on success. Returns NotFound if the value refers to a shard
+    /// that is neither inline in the request nor on this drive. A shard is on the drive if it is sealed, or if an entry
+    /// of any register refers to it.
     /// </summary>
     /// <remarks>
-    /// The same slot and ballot again is a repetition and succeeds. The same value of a slot (birth, body, data, removal)
-    /// under a higher ballot replaces it as long as it is pending. All other entries stay until a commit drops them: a
-    /// lower pending one may have been chosen, and the commit of a lower one vouches for nothing above it.
+    /// Repeating an accept with the same slot and ballot succeeds. If a slot's value is still pending, the same value
+    /// (birth, body, data and tombstone flag) under a higher ballot replaces it. All other entries stay until a commit
+    /// drops them, because a pending entry with a lower ballot may have been chosen, and the commit of a lower ballot
+    /// says nothing about higher ones.
     /// </remarks>
     ValueTask<DriveResult<AcceptReply>> AcceptAsync(AcceptRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Promises to accept nothing below the ballot (phase 1). Durable on success.</summary>
+    /// <summary>
+    /// Promises to accept nothing below the ballot (phase 1 of Paxos). The promise is durable on success.
+    /// </summary>
     /// <param name="key">The register.</param>
-    /// <param name="ballot">Must be above every ballot promised or accepted, or it is refused.</param>
-    /// <param name="slot">A slot whose entries the view must contain besides the usual ones.</param>
-    /// <param name="cancellationToken">May or may not have promised.</param>
+    /// <param name="ballot">Must be above every ballot that was promised or accepted; otherwise the drive
+    /// refuses.</param>
+    /// <param name="slot">A slot whose entries the returned view must contain in addition to the usual ones.</param>
+    /// <param name="cancellationToken">After a cancellation, the drive may or may not have promised.</param>
     ValueTask<DriveResult<PrepareReply>> PrepareAsync(
         RegisterKey key, Ballot ballot, VersionId? slot, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Marks a value committed, drops lower ballots of its slot with their shards, and journals the drives that missed
-    /// it. Durable on completion; unknown entries are ignored (except for the journal). Idempotent.
+    /// Marks a value as committed, drops the slot's entries with lower ballots together with their shards, and records
+    /// in the journal which drives missed the value. The call is idempotent, and durable on completion. If the drive
+    /// does not hold the entry, it only updates the journal.
     /// </summary>
     ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Drops a committed tombstone that all drives are known to hold durably.</summary>
+    /// <summary>Purges ("forgets") a committed tombstone that all drives are known to hold durably.</summary>
     /// <remarks>
-    /// When the register's last entry goes, its promise goes with it, into the drive's floor: an accept or prepare at or
-    /// below the floor (the highest such ballot or promise) for a register without a row is refused.
+    /// When the register's last entry is purged, its row is deleted and its promise raises the drive's floor. The floor
+    /// is the highest ballot or promise dropped in this way. For a register without a row, the drive refuses an accept
+    /// or prepare at or below the floor.
     /// </remarks>
     ValueTask<DriveFault> ForgetAsync(
         RegisterKey key, VersionId slot, Ballot ballot, CancellationToken cancellationToken);
 
-    /// <summary>Drops everything of a register, its promise too, because the drive's layout has no place for it any more.</summary>
-    /// <remarks>Durable on success. Data that no other register refers to goes with it. Unknown registers are ignored.</remarks>
+    /// <summary>
+    /// Drops a whole register, including its promise, because the layout has moved it off this drive.
+    /// </summary>
+    /// <remarks>
+    /// The eviction is durable on success. It also drops data that no other register refers to. Unknown registers are
+    /// ignored.
+    /// </remarks>
     ValueTask<DriveFault> EvictAsync(RegisterKey key, CancellationToken cancellationToken);
 
-    /// <summary>What the drive holds of a register.</summary>
+    /// <summary>Reads what the drive holds for a register.</summary>
     ValueTask<DriveResult<RegisterView>> ReadAsync(
         RegisterKey key, VersionId? slot, bool withInline, CancellationToken cancellationToken);
 
-    /// <summary>A run of registers in key order, from one consistent view.</summary>
+    /// <summary>Lists a range of registers in key order, from one consistent snapshot.</summary>
     ValueTask<DriveResult<ListReply>> ListAsync(ListRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Begins a shard of a new data id.</summary>
-    /// <param name="data">Not yet on this drive.</param>
-    /// <param name="sizeHint">Expected length in bytes, to refuse early when there is no room; 0 when unknown.</param>
-    /// <param name="cancellationToken">Nothing is left behind.</param>
+    /// <summary>Starts writing the shard of a new data ID.</summary>
+    /// <param name="data">An ID that is not yet on this drive.</param>
+    /// <param name="sizeHint">The expected length in bytes, or 0 if unknown. It lets a full drive refuse early.</param>
+    /// <param name="cancellationToken">A canceled call leaves nothing behind.</param>
     ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
         DataId data, long sizeHint, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Begins a shard that is to take the place of a lost or damaged one in a file. That one stays, and is read as it was,
-    /// until the new one is sealed: then the new one is in its place, durably.
+    /// Starts writing a replacement for a lost or damaged shard file. The old file stays readable and unchanged until
+    /// the new one is sealed. Sealing puts the new file in its place durably.
     /// </summary>
     /// <remarks>
-    /// Nodes of the release before know no such call: there the damaged shard is dropped first, and the new one has to be
-    /// named by an accept, as after CreateShardAsync. So an accept of an entry that names it should follow in any case.
+    /// Nodes of the previous release do not support this call. On those nodes the damaged shard is dropped first, and
+    /// an accept must then refer to the new one, as after CreateShardAsync. So always follow this call with an accept
+    /// of an entry that refers to the shard.
     /// </remarks>
-    /// <param name="data">Named by an entry that the drive holds; otherwise NotFound, now or by the seal.</param>
-    /// <param name="size">Exact length in bytes; another one cannot be sealed.</param>
-    /// <param name="cancellationToken">Nothing is left behind.</param>
-    /// <returns>Busy while somebody else replaces or removes it.</returns>
+    /// <param name="data">An entry on the drive must refer to this ID. Otherwise this call or the seal returns
+    /// NotFound.</param>
+    /// <param name="size">The exact length in bytes. A shard of any other length cannot be sealed.</param>
+    /// <param name="cancellationToken">A canceled call leaves nothing behind.</param>
+    /// <returns>Busy while another caller is replacing or removing the shard.</returns>
     ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(DataId data, long size, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Lets an accept name a shard of which nothing is left anywhere, as if its file had been lost on this drive: the drive
-    /// can hold the entry, and tells of the damage whenever the shard is asked for.
+    /// Allows an accept to refer to a shard whose data is lost everywhere, as if only its file on this drive had been
+    /// lost. The drive can then hold the entry, and it reports the damage whenever the shard is requested.
     /// </summary>
-    /// <param name="data">Not on this drive.</param>
-    /// <param name="size">In bytes, for the day on which it can be replaced.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <returns>NotFound where the drive does not know how: drives of other nodes, which these look after themselves.</returns>
+    /// <param name="data">An ID that is not on this drive.</param>
+    /// <param name="size">The shard's length in bytes, kept so that the shard can be replaced later.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>NotFound if the drive does not support this. Remote drives do not, because their own nodes handle
+    /// it.</returns>
     ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken) =>
         new(DriveFault.NotFound);
 
@@ -122,8 +145,9 @@ public interface IDrive : IAsyncDisposable
     ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Keeps those of the shards that are on the drive, so that they can be opened until the hold is disposed, whatever
-    /// becomes of the entries that name them. This is the only way to read a sealed shard that no entry names yet.
+    /// Pins those of the given shards that are on the drive. They can be opened until the hold is disposed, whatever
+    /// happens to the entries that refer to them. This is the only way to read a sealed shard that no entry refers to
+    /// yet.
     /// </summary>
     ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data, CancellationToken cancellationToken);
 
@@ -132,51 +156,60 @@ public interface IDrive : IAsyncDisposable
         RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Removes a shard that is of no use: sealed but named by no entry (an aborted upload), in the way of one that is to
-    /// be written, or lost (the drive itself reads it and finds it damaged). A good shard that entries name stays, whoever
-    /// asks, so that a call that comes late does no harm.
+    /// Removes a useless shard: one that is sealed but has no entry (an aborted upload), one that blocks a shard that
+    /// is about to be written, or one that is lost (the drive itself reads it and finds it damaged). The drive always
+    /// keeps an intact shard that an entry refers to, so a delayed call does no harm.
     /// </summary>
-    /// <returns>None: the shard is gone, or good. Busy: it is being written.</returns>
+    /// <returns>None if the shard is gone or intact. Busy if it is being written.</returns>
     ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken);
 
-    /// <summary>Closes a bucket for accepts, or opens it again. Durable on success; reads and removals go on.</summary>
-    /// <returns>Superseded when a later order was carried out before.</returns>
+    /// <summary>
+    /// Closes a bucket to accepts, or reopens it. The change is durable on success. Reads and deletes still work in a
+    /// closed bucket.
+    /// </summary>
+    /// <returns>Superseded if the drive has already applied a later gate request.</returns>
     ValueTask<DriveFault> SetBucketGateAsync(BucketGate gate, CancellationToken cancellationToken);
 
-    /// <summary>The last orders about buckets that this drive has carried out, by bucket.</summary>
-    /// <param name="after">Only of buckets behind this one; null: from the first on.</param>
+    /// <summary>Lists the latest gate request that this drive has applied for each bucket, in bucket order.</summary>
+    /// <param name="after">The listing starts after this bucket, or at the first bucket if null.</param>
     /// <param name="limit">
-    /// How many to return. It may be fewer, or all from nodes of the release before: the end is where there are none.
+    /// How many gates to return. A page may be shorter, and nodes of the previous release return all gates. Only an
+    /// empty page marks the end.
     /// </param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     ValueTask<DriveResult<IReadOnlyList<BucketGate>>> ListBucketGatesAsync(
         BucketId? after, int limit, CancellationToken cancellationToken);
 
-    /// <summary>What this drive's journal knows the other drive to lack, in key order behind <paramref name="after"/>.</summary>
+    /// <summary>
+    /// Lists the writes that another drive has missed according to this drive's journal, in key order after
+    /// <paramref name="after"/>.
+    /// </summary>
     /// <remarks>A page ends inside a register only if it has <see cref="MissedWrite.MaxPageLines"/> lines.</remarks>
     ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListMissedAsync(
         DriveId missing, RegisterKey? after, int limit, CancellationToken cancellationToken);
 
-    /// <summary>Strikes lines from the journal that have been repaired and verified.</summary>
+    /// <summary>Removes journal lines for writes that have been repaired and verified.</summary>
     ValueTask<DriveFault> ClearMissedAsync(IReadOnlyList<MissedWrite> repaired, CancellationToken cancellationToken);
 
-    /// <summary>Changes that were committed here and that the change log may lack, by their ballots.</summary>
-    /// <param name="after">Only those behind it; zero: from the first on.</param>
-    /// <param name="limit">How many to return at most. There are no more only where none are returned.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <returns>NotFound from a node whose release knows no change log.</returns>
+    /// <summary>
+    /// Lists, in ballot order, the changes that were committed here and that the change log may lack.
+    /// </summary>
+    /// <param name="after">The listing starts after this ballot, or at the first note if zero.</param>
+    /// <param name="limit">The maximum number of notes. Only an empty page marks the end.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>NotFound from a node whose release has no change log.</returns>
     ValueTask<DriveResult<IReadOnlyList<ChangeNote>>> ListNotesAsync(
         Ballot after, int limit, CancellationToken cancellationToken);
 
-    /// <summary>Notes what other drives have noted. Durable on success.</summary>
+    /// <summary>Stores change notes that were copied from other drives. They are durable on success.</summary>
     ValueTask<DriveFault> AddNotesAsync(IReadOnlyList<ChangeNote> notes, CancellationToken cancellationToken);
 
-    /// <summary>Drops the notes of changes that the change log has.</summary>
+    /// <summary>Drops the notes of changes that the change log already contains.</summary>
     ValueTask<DriveFault> ClearNotesAsync(IReadOnlyList<Ballot> changes, CancellationToken cancellationToken);
 
-    /// <summary>Ends recovery: from now on the drive votes. Durable on success.</summary>
+    /// <summary>Ends recovery, so that the drive counts toward quorums. The change is durable on success.</summary>
     ValueTask<DriveFault> EndRecoveryAsync(CancellationToken cancellationToken);
 
-    /// <summary>The room on the drive, and whether it takes data.</summary>
+    /// <summary>Returns the drive's size and free space, and whether it accepts data.</summary>
     ValueTask<DriveResult<DriveUsage>> StatAsync(CancellationToken cancellationToken);
 }

@@ -2,10 +2,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives;
 
-/// <summary>Keeps shards on a drive for a reader, also when the last entry that names them goes. Ends with its disposal.</summary>
-/// <remarks>Lost when the drive is closed or goes away. A shard that is dropped to be repaired goes all the same.</remarks>
+/// <summary>
+/// Pins shards on a drive for a reader until it is disposed, even if the last entry that refers to them is dropped.
+/// </summary>
+/// <remarks>
+/// The hold is lost when the drive is closed or goes offline. It does not protect a shard that is dropped for a repair.
+/// </remarks>
 public interface IShardHold : IAsyncDisposable
 {
-    /// <summary>The shard was on the drive and is kept.</summary>
+    /// <summary>Whether the shard was on the drive and is pinned by this hold.</summary>
     bool Holds(DataId data);
 }

@@ -1,12 +1,14 @@
 namespace Cairn.Drives;
 
-/// <summary>Writes one shard, front to back. Disposing without a seal removes what was written.</summary>
+/// <summary>Writes one shard sequentially. Disposing the writer without sealing removes what was written.</summary>
 public interface IShardWriter : IAsyncDisposable
 {
-    /// <summary>Appends bytes; the buffer may be reused when the call completes. Not durable yet.</summary>
+    /// <summary>
+    /// Appends bytes, which are not durable until the seal. The caller may reuse the buffer when the call completes.
+    /// </summary>
     ValueTask<DriveFault> WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken);
 
-    /// <summary>Appends runs of bytes one behind the other; each counts as by a call of its own.</summary>
+    /// <summary>Appends several buffers in order, with the same effect as one call for each.</summary>
     async ValueTask<DriveFault> WriteAsync(
         IReadOnlyList<ReadOnlyMemory<byte>> runs, CancellationToken cancellationToken)
     {
@@ -23,11 +25,12 @@ public interface IShardWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Makes the shard durable (file data, then the directory entry). It stays invisible until an accept names its data
-    /// id, and is removed by the next start if none did.
+    /// Makes the shard durable: first the file's data, then its directory entry. The shard stays invisible until an
+    /// accept refers to its data ID. If none does, the next start removes it.
     /// </summary>
-    /// <param name="checksum">The <see cref="ShardChecksum"/> of what was to be written. Older nodes send none.</param>
-    /// <param name="cancellationToken">The shard may or may not be sealed.</param>
+    /// <param name="checksum">The <see cref="ShardChecksum"/> of the bytes that the sender meant to write. Older nodes
+    /// send none.</param>
+    /// <param name="cancellationToken">After a cancellation, the shard may or may not be sealed.</param>
     /// <returns>Corrupt if the drive has received other bytes than the checksum describes. The shard is then not sealed.</returns>
     ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken);
 }

@@ -1,35 +1,43 @@
 namespace Cairn.Drives;
 
-/// <summary>Bounds of one drive. The defaults suit production; tests make them small.</summary>
+/// <summary>The limits of one drive. The defaults suit production; tests lower them.</summary>
 public sealed record LocalDriveOptions
 {
-    /// <summary>Room kept for deletes: the larger of this many bytes and <see cref="ReservePercent"/>.</summary>
+    /// <summary>
+    /// The free space reserved for deletes is the larger of this many bytes and <see cref="ReservePercent"/>.
+    /// </summary>
     public long ReserveBytes { get; init; } = 256L << 20;
 
-    /// <summary>Room kept for deletes, in percent of the file system; 0 for none.</summary>
+    /// <summary>The free space reserved for deletes, in percent of the file system; 0 for none.</summary>
     public int ReservePercent { get; init; } = 1;
 
-    /// <summary>Operations that may wait for the committer; further ones are answered Busy.</summary>
+    /// <summary>The maximum number of operations that wait for the committer. Further ones return Busy.</summary>
     public int MaxQueuedOperations { get; init; } = 8192;
 
-    /// <summary>Bytes that may wait for the committer; further operations are answered Busy.</summary>
+    /// <summary>The maximum number of bytes that wait for the committer. Further operations return Busy.</summary>
     public long MaxQueuedBytes { get; init; } = 64L << 20;
 
-    /// <summary>Operations made durable by one sync. Bounds how long the first of them waits for the last.</summary>
+    /// <summary>
+    /// The maximum number of operations that one sync makes durable. It limits how long the first of them waits for the
+    /// last.
+    /// </summary>
     public int MaxBatchOperations { get; init; } = 1024;
 
-    /// <summary>Bytes made durable by one sync.</summary>
+    /// <summary>A batch takes no more operations once it has this many bytes to make durable with one sync.</summary>
     public long MaxBatchBytes { get; init; } = 4L << 20;
 
-    /// <summary>Heads of registers kept in memory, at most; each takes up to a kilobyte.</summary>
+    /// <summary>The maximum number of register heads cached in memory. Each takes up to a kilobyte.</summary>
     public int CachedHeads { get; init; } = 16 << 10;
 
-    /// <summary>The room that a drive of this size keeps for deletes, in bytes.</summary>
+    /// <summary>The number of bytes that a drive of this size reserves for deletes.</summary>
     public long ReserveOf(long totalBytes) => Math.Max(ReserveBytes, totalBytes / 100 * ReservePercent);
 
-    /// <summary>Hardly more bytes or inodes are free than are kept for deletes, so a write may be refused.</summary>
+    /// <summary>
+    /// Whether the free bytes or inodes barely exceed the reserve for deletes, so that a write may be refused.
+    /// </summary>
     /// <remarks>
-    /// A full drive counts as full until it is out of this zone. Judging by the same limit, every node says the same of it.
+    /// A full drive stays full until it is above this threshold. All nodes use the same threshold, so they agree on the
+    /// drive's state.
     /// </remarks>
     public bool IsNearlyFull(DriveUsage usage)
     {

@@ -15,7 +15,10 @@ public struct ShardChecksum
 
     public readonly ulong Value => _ofChunks.Value;
 
-    /// <summary>Begins the checksum of a chunk, to which its bytes are then appended. It is valid only at this place.</summary>
+    /// <summary>
+    /// Starts the checksum of a chunk; the caller then appends the chunk's bytes. The checksum includes the data ID and
+    /// the chunk number, so it is valid only at that position.
+    /// </summary>
     public static Crc64Nvme BeginChunk(DataId data, long chunk)
     {
         Span<byte> place = stackalloc byte[DataId.Size + sizeof(long)];

@@ -5,10 +5,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Phase 2 of the commit protocol: holds a value as pending.</summary>
+/// <summary>Phase 2 of the commit protocol: stores a value as pending.</summary>
 /// <remarks>
-/// Concurrency: the constructor runs on the caller and does the encoding, so that callers' processors share that work
-/// and the caller's buffers are not needed once the operation is queued.
+/// Concurrency: the constructor does the encoding on the caller's thread. This spreads the work over the callers'
+/// processors, and the caller's buffers are not needed once the operation is queued.
 /// </remarks>
 internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
 {
@@ -83,7 +83,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         Decide(new AcceptReply(true, isVoting, _ballot));
     }
 
-    // A ballot belongs to one value of one version; a second value under it can only come from a defect.
+    // A ballot belongs to one value of one version. Only a bug can produce a second value under it.
     private bool IsTaken(RegisterEdit register)
     {
         foreach (StoredEntry entry in register.Entries)
@@ -99,8 +99,9 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
 
     private async ValueTask<bool> HoldAsync(BatchScope scope, RegisterEdit register)
     {
-        // A repetition, or a pending value whose ballot is raised. A committed one stays under its ballot, beside: the
-        // same bytes may be a new write (tags changed, and changed back) that nobody has chosen yet.
+        // Look for a repetition, or for a pending value whose ballot is being raised. A committed value keeps its
+        // ballot beside the new entry, because the same bytes may be a new write that is not chosen yet (tags that were
+        // changed and then changed back).
         StoredEntry? same = register.Entries.FirstOrDefault(
             entry => entry.Value.IsSameAs(_value) && (!entry.IsCommitted || entry.Ballot == _ballot));
         bool hasInline = false;
@@ -138,7 +139,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         bool isOffered = position == 0 && _inlineRow is not null;
         byte[] key = isOffered ? _inlineKey! : ShardRow.Key(data);
 
-        // A corrupt row is as good as none: the offered bytes, or a file that was written again, take its place.
+        // A corrupt row is treated as absent. The inline bytes of the request, or a rewritten file, replace it.
         byte[]? row = await scope.GetIntactAsync(IndexFamily.Shards, key);
         if (row is null)
         {
@@ -151,7 +152,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
             scope.Put(IndexFamily.Shards, key, shard.With(Referrer).Encode(key));
         }
 
-        // Its file was lost and written again: from now on the row keeps that one as well.
+        // The shard's file was lost and has been rewritten. From here on, the existing row keeps the new file alive.
         if (!shard.IsInline && scope.Files.TryGetSealed(data, out _))
         {
             scope.NameFile(data);

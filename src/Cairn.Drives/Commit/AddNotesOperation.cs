@@ -2,7 +2,7 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Takes over what other drives have noted for the change log.</summary>
+/// <summary>Stores change log notes that were copied from other drives.</summary>
 internal sealed class AddNotesOperation(IReadOnlyList<ChangeNote> notes) : FaultOperation
 {
     public override ValueTask EvaluateAsync(BatchScope scope)

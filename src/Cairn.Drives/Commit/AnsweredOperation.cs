@@ -1,9 +1,9 @@
 namespace Cairn.Drives.Commit;
 
-/// <summary>An operation that somebody waits for.</summary>
+/// <summary>An operation whose caller waits for the response.</summary>
 /// <remarks>
-/// Concurrency: whoever waits goes on within the call that answers: a batch answers many, and a change of thread for each
-/// of them would cost more than most of them have left to do.
+/// Concurrency: the caller's continuation runs inline, within the call that completes the operation. A batch completes
+/// many operations, and a thread switch for each would cost more than the work that most callers have left.
 /// </remarks>
 internal abstract class AnsweredOperation<TAnswer> : DriveOperation
 {
@@ -11,8 +11,10 @@ internal abstract class AnsweredOperation<TAnswer> : DriveOperation
     private CancellationTokenRegistration _cancellation;
 
     /// <summary>Queues the operation.</summary>
-    /// <returns>Its answer, or the caller's cancellation; then the operation itself goes on.</returns>
-    /// <remarks>Not Task.WaitAsync: over a source like this one it resumes on the thread pool, whatever the context.</remarks>
+    /// <returns>The response. A cancellation ends the wait, but the operation itself continues.</returns>
+    /// <remarks>
+    /// This avoids Task.WaitAsync, which for such a source resumes on the thread pool regardless of the context.
+    /// </remarks>
     public ValueTask<TAnswer> SubmitTo(Committer committer, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
@@ -20,7 +22,7 @@ internal abstract class AnsweredOperation<TAnswer> : DriveOperation
             return ValueTask.FromCanceled<TAnswer>(cancellationToken);
         }
 
-        // Before the operation is queued: it may be answered at any time after.
+        // Register first, because the operation may complete at any time after it is queued.
         _cancellation = cancellationToken.UnsafeRegister(
             static (answer, token) => ((TaskCompletionSource<TAnswer>)answer!).TrySetCanceled(token), _answer);
         committer.Submit(this);

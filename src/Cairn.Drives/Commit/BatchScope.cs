@@ -8,12 +8,12 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>The index as it will be once the batch that is being gathered is durable.</summary>
+/// <summary>A view of the index as it will be once the current batch is durable.</summary>
 /// <remarks>
-/// Purpose: operations of one batch see each other's changes, so that each is evaluated against the state it will meet,
-/// and check-and-set needs no lock.
-/// Invariants: an operation changes all it means to change or, after <see cref="Rollback"/>, nothing.
-/// Concurrency: the committer alone.
+/// Purpose: the operations of one batch see each other's changes. Each is therefore evaluated against the state to
+/// which it will be applied, and check-and-set needs no lock.
+/// Invariants: an operation makes all of its changes or, after <see cref="Rollback"/>, none.
+/// Concurrency: only the committer uses it.
 /// </remarks>
 internal sealed class BatchScope(
     IDriveIndex index, HeadCache cache, DriveStanding standing, ShardFiles files, PendingSlots pending, ChangeNotes notes)
@@ -30,13 +30,13 @@ internal sealed class BatchScope(
 
     public ShardFiles Files => files;
 
-    /// <summary>Rough size of what has been gathered, in bytes.</summary>
+    /// <summary>The approximate size of the batch so far, in bytes.</summary>
     public long SizeBytes { get; private set; }
 
-    /// <summary>Shard files without a referrer once the batch is durable.</summary>
+    /// <summary>The shard files that will have no referrer once the batch is durable.</summary>
     public List<DataId> DroppedFiles { get; } = [];
 
-    /// <summary>Sealed shards that the batch gives their first referrer.</summary>
+    /// <summary>The sealed shards that get their first referrer in this batch.</summary>
     public List<DataId> NamedFiles { get; } = [];
 
     public bool IsEmpty => _changedHeads.Count == 0 && _rows.Count == 0 && !notes.Bundles.HasChanges;
@@ -55,7 +55,9 @@ internal sealed class BatchScope(
         notes.Bundles.BeginBatch();
     }
 
-    /// <summary>Reads what operations are about to look at: together, because that takes a fraction of the time.</summary>
+    /// <summary>
+    /// Reads the rows that the operations will need in one call, which is much faster than separate reads.
+    /// </summary>
     public async ValueTask PreloadAsync(IReadOnlyList<DriveOperation> operations)
     {
         _wanted.Clear();
@@ -97,7 +99,7 @@ internal sealed class BatchScope(
         }
         catch (DriveIoException)
         {
-            // Whose row it is shows when each operation reads its own.
+            // Each operation then reads its own row, so the fault reaches the operation that it concerns.
         }
     }
 
@@ -112,14 +114,16 @@ internal sealed class BatchScope(
         }
     }
 
-    /// <summary>The register's head; null when it has no row; a damaged one when its row cannot be read.</summary>
+    /// <summary>
+    /// Returns the register's head, null if it has no row, or a head marked as damaged if its row is unreadable.
+    /// </summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public ValueTask<RegisterHead?> ReadHeadAsync(RegisterKey key) =>
         _heads.TryGetValue(key, out RegisterHead? head) || (head = cache.Find(key)) is not null
             ? ValueTask.FromResult(head)
             : LoadHeadAsync(key);
 
-    /// <summary>Has the next read of a head look at its row, whatever is in memory.</summary>
+    /// <summary>Makes the next read of a head bypass the cache and read its row.</summary>
     public void ForgetCached(RegisterKey key)
     {
         cache.Remove(key);
@@ -141,7 +145,7 @@ internal sealed class BatchScope(
             ? ValueTask.FromResult(row)
             : ReadAsync(family, key);
 
-    /// <summary>As GetAsync, with nothing instead of a row that cannot be read: for rows that can be made again.</summary>
+    /// <summary>Like GetAsync, but returns null for an unreadable row. Use it for rows that can be recreated.</summary>
     public async ValueTask<byte[]?> GetIntactAsync(IndexFamily family, ReadOnlyMemory<byte> key)
     {
         try
@@ -195,12 +199,12 @@ internal sealed class BatchScope(
         return versions.Count > limit ? versions[..limit] : versions;
     }
 
-    /// <summary>Takes a referrer from data; data without one is dropped.</summary>
+    /// <summary>Removes a referrer from the data, and drops the data if that was the last one.</summary>
     public async ValueTask ReleaseAsync(DataId data, ShardReferrer referrer)
     {
         byte[] key = ShardRow.Key(data);
 
-        // An unreadable row may have other referrers: it is left to the scrub instead of being dropped on a guess.
+        // An unreadable row may have other referrers, so leave it to the scrub instead of dropping it on a guess.
         if (await GetIntactAsync(IndexFamily.Shards, key) is not { } row)
         {
             return;
@@ -222,7 +226,7 @@ internal sealed class BatchScope(
         Drop(key, data, hasFile: !shard.IsInline);
     }
 
-    /// <summary>Removes the row of a shard, and its file once that is durable.</summary>
+    /// <summary>Removes the row of a shard. Its file is removed once that is durable.</summary>
     public void Drop(byte[] key, DataId data, bool hasFile)
     {
         Delete(IndexFamily.Shards, key);
@@ -234,8 +238,8 @@ internal sealed class BatchScope(
     }
 
     /// <summary>
-    /// Journals against this very drive that it lacks something of a register, so that it gets repaired. The null slot
-    /// stands for the register as a whole.
+    /// Records in the journal that this drive itself lacks part of a register, so that the register is repaired. The
+    /// null slot stands for the whole register.
     /// </summary>
     public void JournalDamage(RegisterKey register, Ballot ballot)
     {
@@ -249,7 +253,9 @@ internal sealed class BatchScope(
         _undo.Push(UndoStep.OfList(NamedFiles));
     }
 
-    /// <summary>Notes a change for the change log. The last step of an operation: Rollback does not take notes back.</summary>
+    /// <summary>
+    /// Adds a note for the change log. This must be an operation's last step, because Rollback does not undo notes.
+    /// </summary>
     public void AddNote(ChangeNote note)
     {
         if (notes.Bundles.TryAdd(note))
@@ -273,8 +279,10 @@ internal sealed class BatchScope(
         }
     }
 
-    /// <summary>Puts all changes into a batch that is about to be written; <see cref="EndWrite"/> or
-    /// <see cref="AbandonWrite"/> has to follow.</summary>
+    /// <summary>
+    /// Puts all changes into a batch that is about to be written. The caller must then call <see cref="EndWrite"/> or
+    /// <see cref="AbandonWrite"/>.
+    /// </summary>
     public void BeginWrite(IndexBatch batch)
     {
         cache.BeginChange(_changedHeads);
@@ -316,7 +324,7 @@ internal sealed class BatchScope(
         }
     }
 
-    /// <summary>The write failed: which of the rows the index holds is unknown.</summary>
+    /// <summary>Called after a failed write, when it is unknown which of the rows the index holds.</summary>
     public void AbandonWrite() => cache.BeginChange(_changedHeads);
 
     private void Undo(in UndoStep step)
@@ -349,7 +357,7 @@ internal sealed class BatchScope(
         }
     }
 
-    // What was read for the batch stands until it is written: nobody else writes.
+    // Preloaded rows stay valid until the batch is written, because the committer is the only writer.
     private ValueTask<byte[]?> ReadAsync(IndexFamily family, ReadOnlyMemory<byte> key) =>
         _preloaded.Count != 0 && _preloaded.TryGetValue(new IndexKey(family, key), out byte[]? row)
             ? ValueTask.FromResult(row)
@@ -372,8 +380,9 @@ internal sealed class BatchScope(
         return head;
     }
 
-    // What was promised is lost with the row. The highest ballot of the whole drive is at or above it, so promising that
-    // one breaks no promise. A tombstone may be lost, too, that all other drives forget: so it counts as forgotten.
+    // The register's promise is lost with its row. The drive's highest ballot is at or above it, so promising that
+    // ballot breaks no promise. The row may also have held a tombstone that all other drives go on to purge, so the
+    // drive treats it as purged.
     private async ValueTask<RegisterHead> RebuildHeadAsync(RegisterKey key)
     {
         List<(byte[] Key, byte[] Row)> rows = await ListVersionsAsync(key, int.MaxValue);

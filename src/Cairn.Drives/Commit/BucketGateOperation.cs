@@ -4,7 +4,7 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Closes a bucket for accepts, or opens it again, unless a later order has come before.</summary>
+/// <summary>Closes a bucket to accepts, or reopens it, unless a later gate request has already been applied.</summary>
 internal sealed class BucketGateOperation(BucketGate gate) : FaultOperation
 {
     private DriveFault _outcome;

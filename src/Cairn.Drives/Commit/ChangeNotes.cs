@@ -6,34 +6,37 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>The drive's notes for the change log: those in bundles, and those with rows of their own.</summary>
+/// <summary>The drive's notes for the change log: bundled notes, and single notes, which have a row each.</summary>
 /// <remarks>
-/// Purpose: notes are asked for several times a second. A cursor over the index would have its buffer drained each time, so the
-/// oldest of the single notes are in memory.
-/// Invariants: all single notes of the index up to _bound are here. What is written during a scan is kept beside, since the scan may
-/// not have seen it. A note that was dropped during a scan may come back, and so does one that is both single and in a bundle. It is
-/// told once more: followers stand repetitions.
-/// Concurrency: changed by the committer, asked by anyone.
+/// Purpose: notes are listed several times a second. A cursor would drain the index's buffer each time, so the oldest
+/// single notes are cached in memory.
+/// Invariants: the cache holds every single note of the index up to _bound. Notes that are written during a scan are
+/// collected separately, because the scan may miss them. A note that was dropped during a scan may reappear, and so
+/// does one that is both single and bundled. Such a note is reported again, which is safe because followers tolerate
+/// duplicates.
+/// Concurrency: only the committer changes notes, and any thread may list them.
 /// </remarks>
 internal sealed class ChangeNotes(IDriveIndex index, NoteBundles bundles)
 {
-    /// <summary>Of the single notes: some MiB.</summary>
+    /// <summary>The maximum number of cached single notes. They take a few MiB.</summary>
     internal const int MostInMemory = 16_384;
 
     private static readonly Ballot Last = new(ulong.MaxValue, ulong.MaxValue);
 
     private readonly Lock _gate = new();
 
-    // In the order of their ballots.
+    // Sorted by ballot.
     private readonly List<ChangeNote> _notes = [];
     private Ballot _bound = Ballot.Zero;
 
-    // Null: nobody scans.
+    // The notes that were written during the scan that fills the cache. Null if no such scan is running.
     private List<ChangeNote>? _meanwhile;
 
     public NoteBundles Bundles => bundles;
 
-    /// <summary>A batch is durable that has written these single notes, and cleared those of the kind None.</summary>
+    /// <summary>
+    /// Called when a batch is durable, with the single notes that it wrote. The kind None marks a note that it cleared.
+    /// </summary>
     public void NoteWritten(List<ChangeNote> written)
     {
         lock (_gate)
@@ -48,7 +51,7 @@ internal sealed class ChangeNotes(IDriveIndex index, NoteBundles bundles)
                 }
                 else if (OrderedNotes.Find(_notes, note.Ballot) is >= 0 and int place)
                 {
-                    // Marked first, so that the others move once for the whole batch.
+                    // Only mark the note here, so that the list is compacted once for the whole batch.
                     _notes[place] = note;
                     areSomeCleared = true;
                 }
@@ -61,9 +64,9 @@ internal sealed class ChangeNotes(IDriveIndex index, NoteBundles bundles)
         }
     }
 
-    /// <summary>Notes in the order of their ballots.</summary>
-    /// <param name="after">Only those behind it.</param>
-    /// <param name="limit">Most notes; fewer are returned only at the end.</param>
+    /// <summary>Lists notes in ballot order.</summary>
+    /// <param name="after">The listing starts after this ballot.</param>
+    /// <param name="limit">The maximum number of notes. Only the last page has fewer.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask<IReadOnlyList<ChangeNote>> ListAsync(Ballot after, int limit)
     {
@@ -83,7 +86,7 @@ internal sealed class ChangeNotes(IDriveIndex index, NoteBundles bundles)
                 return taken;
             }
 
-            // One at a time, and from the first note on, fills the memory. Others only look.
+            // Only one scan at a time fills the cache, and it must start at the first note. Other scans only read.
             isFirst = after == Ballot.Zero && _meanwhile is null;
             _meanwhile = isFirst ? [] : _meanwhile;
         }
@@ -117,7 +120,7 @@ internal sealed class ChangeNotes(IDriveIndex index, NoteBundles bundles)
         }
     }
 
-    // The newest have to go: the oldest are asked for first.
+    // A full cache evicts the newest notes, because the oldest are requested first.
     private void Add(ChangeNote note)
     {
         if (note.Ballot > _bound)
@@ -140,7 +143,7 @@ internal sealed class ChangeNotes(IDriveIndex index, NoteBundles bundles)
         }
     }
 
-    // A note that cannot be read is passed over: other drives have the same one.
+    // An unreadable note is skipped, because other drives have the same note.
     private bool Scan(Ballot after, int limit, List<ChangeNote> found)
     {
         using IIndexCursor cursor = index.OpenCursor(IndexFamily.System, NoteRow.LowerBound(after), NoteRow.UpperBound);

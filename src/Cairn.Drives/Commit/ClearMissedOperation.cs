@@ -4,8 +4,8 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Strikes lines from the journal, unless a newer write was missed since.</summary>
-/// <remarks>Striking this drive's line about itself says that the register is whole again and votes.</remarks>
+/// <summary>Removes lines from the journal, except where a newer write has been missed since.</summary>
+/// <remarks>Removing this drive's line about itself declares the register healthy, so that it votes again.</remarks>
 internal sealed class ClearMissedOperation(IReadOnlyList<MissedWrite> repaired) : FaultOperation
 {
     public override async ValueTask EvaluateAsync(BatchScope scope)

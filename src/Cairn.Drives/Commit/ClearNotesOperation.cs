@@ -2,7 +2,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Drops notes of changes that the change log has.</summary>
+/// <summary>Drops the notes of changes that the change log already contains.</summary>
 internal sealed class ClearNotesOperation(IReadOnlyList<Ballot> changes) : FaultOperation
 {
     public override ValueTask EvaluateAsync(BatchScope scope)

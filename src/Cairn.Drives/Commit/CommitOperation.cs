@@ -5,7 +5,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Marks a value committed, drops what it supersedes, journals who missed it, and notes it for the change log.</summary>
+/// <summary>
+/// Marks a value as committed, drops the entries that it supersedes, records in the journal which drives missed it, and
+/// adds a note for the change log.
+/// </summary>
 internal sealed class CommitOperation(CommitRequest request) : FaultOperation
 {
     public override RegisterKey? Register => request.Key;
@@ -22,7 +25,8 @@ internal sealed class CommitOperation(CommitRequest request) : FaultOperation
             superseded = held.Slot == request.Slot && held.Ballot < request.Ballot ? [.. superseded, held] : superseded;
         }
 
-        // Absent: another drive's journal has it, or a newer value of the slot has taken its place. What is held stays.
+        // The entry is absent: either this drive missed it and another drive's journal says so, or a newer value of the
+        // slot has replaced it. The existing entries stay.
         if (entry is null)
         {
             return;
@@ -52,7 +56,8 @@ internal sealed class CommitOperation(CommitRequest request) : FaultOperation
         {
             byte[] key = JournalRow.Key(drive, request.Key, request.Slot);
 
-            // An unreadable line is replaced: a repair looks at the register itself, the ballot only ends it.
+            // An unreadable line is replaced. A repair reads the register itself, and needs the ballot only to clear
+            // the line.
             byte[]? row = await scope.GetIntactAsync(IndexFamily.Journal, key);
             if (row is null || JournalRow.DecodeBallot(key, row) < request.Ballot)
             {

@@ -9,15 +9,19 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>The one writer of a drive's index: gathers what is queued into a batch, makes it durable, answers all.</summary>
+/// <summary>
+/// The only writer of a drive's index. It collects queued operations into a batch, makes the batch durable, and
+/// responds to the callers.
+/// </summary>
 /// <remarks>
-/// Purpose: one order for all changes, so that check-and-set needs no lock; and one fsync for many callers.
-/// Steps: (1) take what is queued, up to a bound; (2) evaluate each operation against the index and the changes before
-/// it in the batch; (3) write the batch durably; (4) let go of shard files nobody refers to; (5) answer everyone.
-/// Concurrency: any caller may submit; one loop does the rest but (5), which goes on beside the next batch.
-/// Failure: an operation that meets a bad row fails alone. A failed write poisons the drive: what the index holds is
-/// then unknown, and everyone in the batch and behind it is told so. For want of room it is the same, but whoever comes
-/// later is told of that.
+/// Purpose: all changes have a single order, so check-and-set needs no lock, and one fsync serves many callers.
+/// Steps: (1) take queued operations, up to a limit; (2) evaluate each operation against the index and the earlier
+/// changes in the batch; (3) write the batch durably; (4) release shard files that have no referrer; (5) respond to the
+/// callers.
+/// Concurrency: any thread may submit. One loop runs steps (1) to (4), and step (5) overlaps with the next batch.
+/// Failure: an operation that reads a bad row fails alone. A failed write poisons the drive, because the content of the
+/// index is then unknown. Every operation in the batch or queued behind it fails. A write that fails for lack of space
+/// also poisons the drive, but later callers get Full instead of Poisoned.
 /// </remarks>
 internal sealed class Committer : IAsyncDisposable
 {
@@ -58,16 +62,18 @@ internal sealed class Committer : IAsyncDisposable
         });
     }
 
-    /// <summary>Registers with values that wait for their commit, as of the last batch that was written.</summary>
+    /// <summary>The registers with pending values, as of the last batch that was written.</summary>
     public PendingSlots Pending { get; }
 
     /// <summary>Changes that the change log may lack, as of the last batch that was written.</summary>
     public ChangeNotes Notes { get; }
 
-    /// <summary>Called for faults of the device, so that the bay checks whether it is still there.</summary>
+    /// <summary>Called for device faults, so that the bay checks whether the drive is still present.</summary>
     public required Action<DriveIoException> OnFault { get; init; }
 
-    /// <summary>The number of batches that have been written since the drive was opened, except those with marks alone.</summary>
+    /// <summary>
+    /// The number of batches written since the drive was opened, excluding those that contain only marks.
+    /// </summary>
     public long BatchCount { get; private set; }
 
     public void Start()
@@ -93,7 +99,7 @@ internal sealed class Committer : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes no more operations, and ends when those queued are answered.</summary>
+    /// <summary>Stops accepting operations, and completes when all queued operations have their response.</summary>
     public async ValueTask DisposeAsync()
     {
         _queue.Writer.TryComplete();
@@ -139,7 +145,7 @@ internal sealed class Committer : IAsyncDisposable
         }
     }
 
-    // Several at a time, which read together what they need.
+    // Takes several operations at a time, so that their rows can be read together.
     private bool TryTake()
     {
         long bytes = _scope.SizeBytes;
@@ -212,7 +218,8 @@ internal sealed class Committer : IAsyncDisposable
             _scope.AbandonWrite();
             foreach (DriveOperation operation in _gathered)
             {
-                // Full and Busy say that surely nothing was written. A lack of space or descriptors may leave the batch in the log.
+                // Full and Busy would guarantee that nothing was written. But a lack of space or file descriptors may
+                // leave the batch in the log, so report Poisoned.
                 operation.Fail(isFull || e.IsOutOfResources ? DriveFault.Poisoned : e.Fault);
             }
 
@@ -243,7 +250,8 @@ internal sealed class Committer : IAsyncDisposable
         }
     }
 
-    // Those who waited go on within their answers: beside the next batch, not before it, and batch after batch.
+    // The callers' continuations run inline here, one batch after another. This is a separate loop so that they overlap
+    // with the next batch instead of delaying it.
     private async Task AnswerAllAsync()
     {
         while (await _answers.Reader.WaitToReadAsync())

@@ -4,20 +4,22 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Removes the row of a shard that was found bad, and lets no accept name a sealed one any more.</summary>
-/// <remarks>Its file is removed by the caller, who sees to it that nobody makes another one meanwhile.</remarks>
+/// <summary>Removes the row of a bad shard, and prevents later accepts from referring to a sealed shard.</summary>
+/// <remarks>
+/// The caller removes the file, and ensures that no file of the same name is created in the meantime.
+/// </remarks>
 /// <param name="data">The shard.</param>
-/// <param name="isFileBad">The file of a shard that entries name was looked at and is lost.</param>
+/// <param name="isFileBad">True if entries refer to the shard, and a check found its file missing or damaged.</param>
 internal sealed class DropShardOperation(DataId data, bool isFileBad) : FaultOperation
 {
-    /// <summary>Nothing names the shard any more. Known once the operation has been answered.</summary>
+    /// <summary>True if the shard has no row any more. It is valid once the operation has completed.</summary>
     public bool IsDropped { get; private set; }
 
     public override async ValueTask EvaluateAsync(BatchScope scope)
     {
         byte[] key = ShardRow.Key(data);
 
-        // A sealed one may have been named, and an inline one restored, since it was looked at.
+        // Since the check, an accept may have referred to a sealed shard, or an inline shard may have been restored.
         byte[]? row = await scope.GetIntactAsync(IndexFamily.Shards, key);
         if (row is not null && (!isFileBad || ShardRow.Decode(key, row).IsInline))
         {

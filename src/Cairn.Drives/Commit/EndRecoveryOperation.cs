@@ -3,7 +3,7 @@ using Cairn.Drives.Records;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Lets the drive vote from now on.</summary>
+/// <summary>Ends recovery, so that the drive counts toward quorums.</summary>
 internal sealed class EndRecoveryOperation(DriveStanding standing) : FaultOperation
 {
     public override ValueTask EvaluateAsync(BatchScope scope)

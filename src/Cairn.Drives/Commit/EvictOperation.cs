@@ -4,8 +4,8 @@ namespace Cairn.Drives.Commit;
 
 /// <summary>Drops a register that the layout has moved to another drive.</summary>
 /// <remarks>
-/// The promise goes without a trace: should the register ever come back here, this drive begins as a new one that does
-/// not count alone. The journal keeps what it says of other drives.
+/// The promise is dropped without raising the floor. If the register ever moves back, this drive starts as a new holder
+/// whose response does not count on its own. The journal keeps its lines about other drives.
 /// </remarks>
 internal sealed class EvictOperation(RegisterKey key) : FaultOperation
 {

@@ -3,10 +3,12 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Looks at a register, and at one version if a birth is given; what cannot be read is journaled as damage.</summary>
+/// <summary>
+/// Checks a register, and one version if a birth is given. Unreadable rows are recorded in the journal as damage.
+/// </summary>
 internal sealed class ExamineOperation(RegisterKey key, Ballot? birth) : FaultOperation
 {
-    /// <summary>Something of the register is lost. Known once the operation has been answered.</summary>
+    /// <summary>True if part of the register is lost. It is valid once the operation has completed.</summary>
     public bool WasDamaged { get; private set; }
 
     public override async ValueTask EvaluateAsync(BatchScope scope)

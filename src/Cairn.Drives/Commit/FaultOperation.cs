@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Commit;
 
-/// <summary>An operation whose only answer is whether it was done.</summary>
+/// <summary>An operation whose response says only whether it succeeded.</summary>
 internal abstract class FaultOperation : AnsweredOperation<DriveFault>
 {
     public override void Complete() => Answer(DriveFault.None);

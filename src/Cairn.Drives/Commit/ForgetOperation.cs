@@ -4,7 +4,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Drops a committed tombstone that every drive of the register holds.</summary>
+/// <summary>Purges a committed tombstone that every drive of the register holds.</summary>
 internal sealed class ForgetOperation(RegisterKey key, VersionId slot, Ballot ballot) : FaultOperation
 {
     public override async ValueTask EvaluateAsync(BatchScope scope)

@@ -5,10 +5,10 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>What a drive stands on. The drive takes the index over, also when its opening fails.</summary>
+/// <summary>The dependencies of a drive. The drive takes ownership of the index, even if it fails to open.</summary>
 public sealed record LocalDriveParts
 {
-    /// <summary>As written in the drive's format.</summary>
+    /// <summary>The ID in the drive's format file.</summary>
     public required DriveId Id { get; init; }
 
     public required IDriveFiles Files { get; init; }
@@ -22,12 +22,12 @@ public sealed record LocalDriveParts
     public LocalDriveOptions Options { get; init; } = new();
 
     /// <summary>
-    /// Answered writes may be missing from the index: the drive becomes recovering, and stays so until it is rebuilt.
+    /// True if acknowledged writes may be missing from the index. The drive is then recovering until it is rebuilt.
     /// </summary>
     public bool LostWrites { get; init; }
 
     /// <summary>
-    /// Told about every fault of the device, on whatever thread met it; must return at once. Null: nobody.
+    /// Called for every device fault, on the thread that met it. It must return at once, and may be null.
     /// </summary>
     public Action<DriveIoException>? OnFault { get; init; }
 }

@@ -6,37 +6,42 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Fresh notes for the change log. Those of one batch share a row, their bundle.</summary>
+/// <summary>Recent notes for the change log. The notes of one batch share a row, which is called a bundle.</summary>
 /// <remarks>
 /// Purpose: writing and removing a row for each note cost a small PUT a tenth of its processor time.
-/// Invariants: all bundled notes are in memory, since the index cannot find them by their ballots. A bundle never changes: the
-/// batch that clears one of its notes removes it, and takes the others into its own.
+/// Invariants: all bundled notes are in memory, because the index cannot look them up by ballot. A bundle never
+/// changes. A batch that clears one of its notes deletes the bundle and moves the remaining notes into its own bundle.
 /// Failure: after a failed batch the drive is poisoned, and nothing more is written.
-/// Concurrency: changed by the committer; anyone may call Take.
+/// Concurrency: only the committer changes bundles, and any thread may call Take.
 /// </remarks>
 internal sealed class NoteBundles
 {
-    /// <summary>More of them wait only while the log cannot be written, and get rows of their own.</summary>
+    /// <summary>
+    /// The maximum number of bundled notes. More accumulate only while the change log cannot be written, and those get
+    /// a row each.
+    /// </summary>
     internal const int MostNotes = 16_384;
 
-    // Stands for the bundle of a note that goes with the present batch.
+    // The bundle number of a note that the current batch clears.
     private const long Leaving = 0;
 
     private readonly Lock _gate = new();
 
-    // In the order of their ballots, and at the same places the numbers of their bundles.
+    // The notes are sorted by ballot, and _bundles holds the bundle number of each at the same index.
     private readonly List<ChangeNote> _notes = [];
     private readonly List<long> _bundles = [];
     private long _last;
     private bool _isDamaged;
 
-    // Of the present batch: what its bundle gets, and the bundles that it removes.
+    // The notes that the current batch adds, and the bundles that it deletes.
     private readonly List<ChangeNote> _fresh = [];
     private readonly HashSet<long> _removed = [];
 
     public bool HasChanges => _fresh.Count > 0 || _removed.Count > 0;
 
-    /// <summary>Reads what a crash has left. A bundle that cannot be read is passed over: other drives have the same notes.</summary>
+    /// <summary>
+    /// Loads the bundles that a crash left. An unreadable bundle is skipped, because other drives have the same notes.
+    /// </summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public static async ValueTask<NoteBundles> LoadAsync(IDriveIndex index)
     {
@@ -47,7 +52,8 @@ internal sealed class NoteBundles
         }
         catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt)
         {
-            // A damaged block hides what follows it, and would hide new bundles as well. The drive opens all the same.
+            // A damaged block hides the rows after it and would hide new bundles too. The drive opens, but bundles
+            // nothing.
             bundles._isDamaged = true;
         }
 
@@ -68,7 +74,7 @@ internal sealed class NoteBundles
         _removed.Clear();
     }
 
-    /// <returns>False: it needs a row of its own.</returns>
+    /// <returns>False if the note needs a row of its own.</returns>
     public bool TryAdd(ChangeNote note)
     {
         if (_isDamaged || _notes.Count + _fresh.Count >= MostNotes)
@@ -81,7 +87,7 @@ internal sealed class NoteBundles
         return true;
     }
 
-    /// <returns>False: no bundle has this note.</returns>
+    /// <returns>False if no bundle contains this note.</returns>
     public bool TryClear(Ballot change)
     {
         int place = OrderedNotes.Find(_notes, change);
@@ -118,7 +124,7 @@ internal sealed class NoteBundles
         }
     }
 
-    /// <summary>The batch is durable.</summary>
+    /// <summary>Called when the batch is durable.</summary>
     public void EndWrite()
     {
         if (!HasChanges)
@@ -137,7 +143,9 @@ internal sealed class NoteBundles
         }
     }
 
-    /// <summary>For the last batch before closing: gives each note a row of its own, which is all that older builds read.</summary>
+    /// <summary>
+    /// Gives each note its own row in the last batch before the drive closes, because older builds cannot read bundles.
+    /// </summary>
     public void Unbundle(IndexBatch batch)
     {
         foreach (ChangeNote note in _notes)
@@ -181,7 +189,7 @@ internal sealed class NoteBundles
         _bundles.RemoveRange(kept, _bundles.Count - kept);
     }
 
-    // The last bundle may name a note twice; no two bundles have the same one.
+    // The last bundle may contain a note twice, but no two bundles contain the same note.
     private void Insert(List<ChangeNote> lastBundle)
     {
         foreach (ChangeNote note in lastBundle)

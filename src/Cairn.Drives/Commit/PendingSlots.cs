@@ -3,14 +3,14 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Which registers of the drive hold a value that waits for its commit, and since when.</summary>
+/// <summary>Tracks which registers of the drive hold a pending value, and since when.</summary>
 /// <remarks>
-/// Purpose: coordinators die between accept and commit. What they leave is found here, without a walk over the index, and
-/// its age is told by this drive's own clock instead of by the ballot of a clock that may be wrong.
-/// Invariants: of each register the pending value with the lowest ballot is noted; the age begins anew with another value,
-/// so that a register under constant writing does not look abandoned. Accepting the same value again does not reset the age,
-/// so that repeated attempts that fail to settle it do not hide it.
-/// Concurrency: noted by the committer, asked by anyone.
+/// Purpose: a coordinator can fail between accept and commit. This class finds such values without scanning the index.
+/// It measures their age with the local clock, because the clock that issued the ballot may be wrong.
+/// Invariants: for each register, the pending value with the lowest ballot is tracked. The age restarts when that value
+/// changes, so that a register under constant writes does not look abandoned. Accepting the same value again does not
+/// reset the age, so that repeated attempts that fail to settle it do not hide it.
+/// Concurrency: only the committer records values, and any thread may query them.
 /// </remarks>
 internal sealed class PendingSlots(TimeProvider time)
 {
@@ -28,7 +28,7 @@ internal sealed class PendingSlots(TimeProvider time)
         }
     }
 
-    /// <summary>A batch that changed these registers is durable.</summary>
+    /// <summary>Called when a batch that changed these registers is durable.</summary>
     public void NoteWritten(Dictionary<RegisterKey, RegisterHead?> heads)
     {
         long now = time.GetTimestamp();
@@ -48,7 +48,7 @@ internal sealed class PendingSlots(TimeProvider time)
         }
     }
 
-    /// <summary>Those that have waited for so long, in the order of their keys.</summary>
+    /// <summary>Returns the slots that have been pending for at least this long, in key order.</summary>
     public IReadOnlyList<PendingSlot> Find(TimeSpan age)
     {
         List<PendingSlot> found = [];

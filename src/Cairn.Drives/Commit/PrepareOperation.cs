@@ -4,7 +4,9 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Phase 1 of the commit protocol: promises to take nothing below a ballot, and shows what is held.</summary>
+/// <summary>
+/// Phase 1 of the commit protocol: promises to accept nothing below a ballot, and returns the register's entries.
+/// </summary>
 internal sealed class PrepareOperation(RegisterKey key, Ballot ballot, VersionId? slot) : ReplyOperation<PrepareReply>
 {
     public override RegisterKey? Register => key;

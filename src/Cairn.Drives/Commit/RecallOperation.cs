@@ -3,12 +3,14 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Writes a register with a pending value again as it is, so that it is noted as one (PendingSlots).</summary>
+/// <summary>
+/// Rewrites a register that has a pending value without changing it, so that PendingSlots tracks the value.
+/// </summary>
 internal sealed class RecallOperation(RegisterKey key) : FaultOperation
 {
     public override async ValueTask EvaluateAsync(BatchScope scope)
     {
-        // It was seen in a view of the index, and may have been committed since.
+        // The value was found in a snapshot of the index, and may have been committed since.
         RegisterHead? head = await scope.ReadHeadAsync(key);
         if (head is { HasPending: true })
         {

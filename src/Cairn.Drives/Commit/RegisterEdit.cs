@@ -6,10 +6,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>A register while one operation changes it; keeps the invariants of RegisterHead and Versions.</summary>
+/// <summary>
+/// A register that one operation is changing. It maintains the invariants of RegisterHead and Versions.
+/// </summary>
 /// <remarks>
-/// Purpose: operations add, replace and remove entries; where each entry lives (head or Versions) is settled here, once.
-/// Concurrency: the committer alone.
+/// Purpose: operations add, replace and remove entries. Only this class decides whether an entry is stored in the head
+/// or in Versions.
+/// Concurrency: only the committer uses it.
 /// </remarks>
 internal sealed class RegisterEdit
 {
@@ -37,10 +40,10 @@ internal sealed class RegisterEdit
 
     public RegisterKey Key { get; }
 
-    /// <summary>There is no row: nothing was promised or accepted, as far as the drive's floor does not tell otherwise.</summary>
+    /// <summary>True if the register has no row: nothing was promised or accepted above the drive's floor.</summary>
     public bool IsNew { get; }
 
-    /// <summary>Something of the register was lost: it does not vote on this drive until it has been repaired.</summary>
+    /// <summary>True if part of the register was lost. This drive does not vote on it until it is repaired.</summary>
     public bool IsDamaged { get; set; }
 
     public Ballot Promised { get; set; }
@@ -51,7 +54,7 @@ internal sealed class RegisterEdit
         new(scope, key, await scope.ReadHeadAsync(key));
 
     /// <summary>
-    /// Brings a slot's entry from Versions into the head, where operations look for it. Nothing moves until the save.
+    /// Brings a slot's entry from Versions into the head, where operations look for it. No row changes until the save.
     /// </summary>
     public async ValueTask PullSlotAsync(VersionId slot)
     {
@@ -84,7 +87,7 @@ internal sealed class RegisterEdit
 
     public void Replace(StoredEntry before, StoredEntry after) => _entries[_entries.IndexOf(before)] = after;
 
-    /// <summary>Removes an entry with its references to data that no other entry of its slot names.</summary>
+    /// <summary>Removes an entry, and releases its data unless another entry of the slot refers to that data.</summary>
     public async ValueTask RemoveAsync(StoredEntry entry)
     {
         _entries.Remove(entry);
@@ -98,7 +101,7 @@ internal sealed class RegisterEdit
         }
     }
 
-    /// <summary>Puts every entry where it belongs and hands the register to the batch.</summary>
+    /// <summary>Puts each entry into the head or into Versions, and adds the register to the batch.</summary>
     public async ValueTask SaveAsync()
     {
         DeletePulled();
@@ -120,7 +123,7 @@ internal sealed class RegisterEdit
         }
     }
 
-    /// <summary>Removes the register's row; its promise lives on in the drive's floor.</summary>
+    /// <summary>Removes the register's row, and preserves its promise by raising the drive's floor.</summary>
     public void Forget()
     {
         DeletePulled();
@@ -128,7 +131,7 @@ internal sealed class RegisterEdit
         _scope.PutHead(Key, null);
     }
 
-    /// <summary>Removes the register with all its entries and their references to data, and its promise.</summary>
+    /// <summary>Removes the register with its promise, all its entries and their references to data.</summary>
     public async ValueTask EvictAsync()
     {
         foreach ((byte[] key, byte[] row) in await _scope.ListVersionsAsync(Key, int.MaxValue))
@@ -145,10 +148,11 @@ internal sealed class RegisterEdit
         _scope.PutHead(Key, null);
     }
 
-    /// <summary>Nothing is left but the promise.</summary>
+    /// <summary>True if the register holds nothing but its promise.</summary>
     public bool IsBare => _entries.Count == 0 && _versionCount == 0;
 
-    // When the current entry went away, or gave way to one with a lower birth, entries of Versions may be newer now.
+    // If the current entry was removed, or replaced by one with a lower birth, an entry in Versions may have become
+    // current.
     private async ValueTask PullCurrentAsync()
     {
         // All rows of Versions are older than the former current entry. A search from the newest birth would step over

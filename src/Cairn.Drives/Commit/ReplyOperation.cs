@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Commit;
 
-/// <summary>An operation that answers with a reply.</summary>
+/// <summary>An operation whose response carries a value.</summary>
 internal abstract class ReplyOperation<TReply> : AnsweredOperation<DriveResult<TReply>>
 {
     private DriveResult<TReply> _reply = DriveFault.Io;

@@ -5,7 +5,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Puts a repaired inline shard in the place of a lost or corrupt one.</summary>
+/// <summary>Replaces a lost or corrupt inline shard with a repaired one.</summary>
 internal sealed class RestoreInlineOperation(RegisterKey key, DataId data, byte[] shard) : FaultOperation
 {
     private DriveFault _outcome;
@@ -28,7 +28,7 @@ internal sealed class RestoreInlineOperation(RegisterKey key, DataId data, byte[
 
     public override void Complete() => Fail(_outcome);
 
-    // The row that is to be replaced may be unreadable, so who refers to the data is told by the entries.
+    // The shard's row may be unreadable, so the referrers are derived from the register's entries.
     private async ValueTask<List<ShardReferrer>> FindReferrersAsync(BatchScope scope)
     {
         List<ShardReferrer> referrers = [];

@@ -6,17 +6,18 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Removes a shard that is of no use, and nothing that is.</summary>
+/// <summary>Removes a shard only if it is useless.</summary>
 /// <remarks>
-/// Purpose: whoever asks may be late (another node has repaired the shard since), so the drive finds out itself.
-/// Steps: (1) let nobody write a shard of that name; (2) a good one that entries name stays; (3) let its row go, and no
-/// accept name it; (4) remove the file.
-/// Failure: a crash between (3) and (4) leaves an orphan to the next sweep.
+/// Purpose: the request may be late, and another node may have repaired the shard since. So the drive checks the shard
+/// itself.
+/// Steps: (1) block writers of a shard with that name; (2) keep the shard if it is intact and an entry refers to it;
+/// (3) delete its row, and prevent accepts from referring to it; (4) remove the file.
+/// Failure: a crash between (3) and (4) leaves an orphan, which the next sweep removes.
 /// </remarks>
 internal sealed class ShardDrop(
     IDriveIndex index, ShardFiles files, Func<DropShardOperation, ValueTask<DriveFault>> submit)
 {
-    /// <returns>Busy when the shard is being written; None when it is gone or good.</returns>
+    /// <returns>Busy if the shard is being written. None if it is gone or intact.</returns>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask<DriveFault> RunAsync(DataId data)
     {
@@ -47,7 +48,7 @@ internal sealed class ShardDrop(
         return fault;
     }
 
-    /// <summary>Whether a row names the shard, and if so, what is wrong with it.</summary>
+    /// <summary>Checks whether the shard has a row and, if so, whether it has a fault.</summary>
     private async ValueTask<(bool IsNamed, DriveFault Fault)> LookAtAsync(DataId data)
     {
         byte[] key = ShardRow.Key(data);

@@ -5,7 +5,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>What one change to a batch replaced: a head, a row, or the end of a list. A value, since each change makes one.</summary>
+/// <summary>
+/// What one change to a batch replaced: a head, a row, or the end of a list. It is a struct because every change
+/// creates one.
+/// </summary>
 internal readonly struct UndoStep
 {
     public bool IsHead { get; private init; }
@@ -30,6 +33,6 @@ internal readonly struct UndoStep
     public static UndoStep OfRow(IndexKey row, byte[]? before, bool existed) =>
         new() { Row = row, Content = before, WasThere = existed };
 
-    /// <summary>One element was added at the end.</summary>
+    /// <summary>The undo step for an element that was appended to the list.</summary>
     public static UndoStep OfList(List<DataId> list) => new() { List = list };
 }

@@ -12,13 +12,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Local;
 
-/// <summary>A drive of this node: an index for registers and small shards, files for large ones.</summary>
+/// <summary>A drive of this node. It keeps registers and small shards in an index, and large shards in files.</summary>
 /// <remarks>
-/// Purpose: the surface. Changes go through the committer, reads go to the index beside it, shards to their files;
-/// faults of the device become values here.
-/// Failure: after a crash the index is as of its last durable batch, which holds everything that was answered; shard
-/// files that no row names are swept away in the background after the next opening.
-/// See: docs/formats/drive.md for what is on the disk, docs/concepts/guarantees.md for what it is for.
+/// Purpose: this is the drive's entry point. Changes go through the committer, reads go directly to the index, and
+/// shards go to their files. Device exceptions become DriveFault values here.
+/// Failure: after a crash, the index is at its last durable batch, which includes every acknowledged change. After the
+/// drive is reopened, a background sweep removes shard files that have no row.
+/// See: docs/formats/drive.md for the stored format, and docs/concepts/guarantees.md for the protocol that it serves.
 /// </remarks>
 public sealed class LocalDrive : IDrive
 {
@@ -53,8 +53,8 @@ public sealed class LocalDrive : IDrive
     public DriveState State => _standing.State;
 
     /// <summary>
-    /// It refuses what takes room. The room that is kept serves deletes; where that is gone as well the drive is Poisoned,
-    /// and what is on it can be read.
+    /// True if the drive refuses operations that need free space. Deletes use the reserved space. If that runs out too,
+    /// the drive is Poisoned, but its data can still be read.
     /// </summary>
     public bool IsFull => _space.IsFull;
 
@@ -66,11 +66,12 @@ public sealed class LocalDrive : IDrive
 
     public IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => _committer.Pending.Find(age);
 
-    /// <summary>What waited for its commit when the drive was opened has been found again.</summary>
+    /// <summary>True once all values that were pending when the drive was opened have been found.</summary>
     public bool IsPendingKnown => _isPendingKnown;
 
     /// <summary>Opens a formatted drive.</summary>
-    /// <exception cref="DriveIoException">Not this drive's index, corrupt, or the device failed. Nothing stays open.</exception>
+    /// <exception cref="DriveIoException">The index belongs to another drive or is corrupt, or the device failed.
+    /// Nothing stays open.</exception>
     public static async ValueTask<LocalDrive> OpenAsync(LocalDriveParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
@@ -209,7 +210,9 @@ public sealed class LocalDrive : IDrive
     public ValueTask<DriveResult<DriveUsage>> StatAsync(CancellationToken cancellationToken) =>
         UseAsync(() => _space.StatAsync(cancellationToken), cancellationToken);
 
-    /// <summary>Looks whether a full drive has room again. One that is Poisoned has to be opened anew then.</summary>
+    /// <summary>
+    /// Checks whether a full drive has free space again. If it has, a Poisoned drive must still be reopened.
+    /// </summary>
     public async ValueTask<bool> TryFindRoomAsync(CancellationToken cancellationToken)
     {
         DriveResult<bool> found = await UseAsync(
@@ -218,18 +221,21 @@ public sealed class LocalDrive : IDrive
     }
 
     /// <summary>
-    /// Reads and checks a part of the drive (see ScrubPace for all of it). Beside everything else; findings say what to repair.
+    /// Reads and verifies part of the drive, concurrently with other work. The findings say what to repair. ScrubPace
+    /// scrubs the whole drive.
     /// </summary>
-    /// <param name="from">Where to go on; the default value to begin.</param>
+    /// <param name="from">The checkpoint to resume from, or the default value to start at the beginning.</param>
     /// <param name="maxBytes">The step ends with the row or shard that reaches this many bytes.</param>
-    /// <param name="cancellationToken">The step has no result.</param>
+    /// <param name="cancellationToken">A canceled step has no result.</param>
     public ValueTask<DriveResult<ScrubStep>> ScrubAsync(
         ScrubCheckpoint from, long maxBytes, CancellationToken cancellationToken) =>
         UseAsync(
             () => new DriveScrubber(_parts.Index, _files, SubmitAsync).RunAsync(from, maxBytes, cancellationToken),
             cancellationToken);
 
-    /// <summary>A document of the layers above; null when there is none of that name.</summary>
+    /// <summary>
+    /// Reads a document that a higher layer stored on this drive. Returns null if there is none with that name.
+    /// </summary>
     public ValueTask<DriveResult<byte[]?>> ReadDocumentAsync(string name, CancellationToken cancellationToken) =>
         UseAsync(
             () => DriveDocuments.ReadAsync(_parts.Files, DriveFolders.DocumentPath(name), cancellationToken),
@@ -251,7 +257,9 @@ public sealed class LocalDrive : IDrive
         return files.IsOk && await SubmitAsync(new ClearMissedOperation([])) is DriveFault.None or DriveFault.Full;
     }
 
-    /// <summary>Whether the folder still holds the drive: somebody may have emptied it a moment ago.</summary>
+    /// <summary>
+    /// Whether the folder still holds the drive's format file. The folder may have been emptied a moment ago.
+    /// </summary>
     public async ValueTask<bool> HasFormatAsync(CancellationToken cancellationToken) =>
         await UseAsync(() => _parts.Files.ExistsAsync(DriveFormat.FileName, cancellationToken), cancellationToken)
             is { IsOk: true, Value: true };
@@ -272,7 +280,9 @@ public sealed class LocalDrive : IDrive
         return result.Fault;
     }
 
-    /// <summary>Answers what is queued, removes shards nobody named, and marks the end as orderly if it was one.</summary>
+    /// <summary>
+    /// Completes the queued operations, removes unreferenced shards, and records a clean shutdown if it was one.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -324,7 +334,7 @@ public sealed class LocalDrive : IDrive
         }
     }
 
-    // Once begun it goes on when the caller does not wait any more: half done it would leave an orphan.
+    // The drop continues even if the caller stops waiting, because stopping halfway would leave an orphan.
     private async Task<DriveFault> DropShardToItsEndAsync(DataId data)
     {
         DriveResult<DriveFault> result = await UseAsync(
@@ -362,14 +372,14 @@ public sealed class LocalDrive : IDrive
         return new LocalShardHold(_files, held);
     }
 
-    // A row that cannot be read holds nothing: the shard is as good as missing.
+    // A shard whose row is unreadable is treated as missing, and is not held.
     private async ValueTask<bool> TryHoldAsync(DataId data)
     {
         byte[]? row = null;
         _files.Holds.Register(data);
         try
         {
-            // A shard loses its seal only after it has got its row, so the seal is looked at first.
+            // A shard leaves the sealed set only after it has a row, so check the sealed set first.
             bool isSealed = _files.TryGetSealed(data, out long length);
             byte[] key = ShardRow.Key(data);
             row = await _parts.Index.GetAsync(IndexFamily.Shards, key)
@@ -398,8 +408,8 @@ public sealed class LocalDrive : IDrive
         return found!;
     }
 
-    // The mark is looked up before the listing's view is opened: whatever the drive accepted until it was closed is in
-    // the view.
+    // The gate is read before the listing's snapshot is opened, so the snapshot contains everything that the drive
+    // accepted before the bucket was closed.
     private async ValueTask<ListReply> ListCoreAsync(ListRequest request)
     {
         bool isVoting = _standing.IsVoting;
@@ -410,7 +420,7 @@ public sealed class LocalDrive : IDrive
                 && SystemRow.DecodeGate(key, row).IsClosed;
         }
 
-        // The floor after the view: it tells of every removal that was forgotten before.
+        // The floor is read after the snapshot, so that it covers every tombstone that was purged before.
         ListReply reply = await ScanAsync(new RegisterListing(_parts.Index, request, isVoting).Run);
         Ballot floor = _standing.Forgotten;
         return floor > reply.Floor ? reply with { Floor = floor } : reply;
@@ -469,7 +479,7 @@ public sealed class LocalDrive : IDrive
         }
         catch (OperationCanceledException)
         {
-            // The drive is closing: without the mark of an orderly end the next opening sweeps again.
+            // The drive is closing. It records no clean shutdown, so it sweeps again when it is next opened.
         }
         finally
         {
@@ -477,7 +487,8 @@ public sealed class LocalDrive : IDrive
         }
     }
 
-    /// <returns>False: what is left waits for a reader, or for the next opening.</returns>
+    /// <returns>False if some pending values were not registered. They wait for a reader, or until the drive is
+    /// reopened.</returns>
     private async ValueTask<bool> TryRecallPendingAsync()
     {
         bool isRecalled = true;

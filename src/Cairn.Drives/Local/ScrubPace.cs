@@ -4,19 +4,21 @@ namespace Cairn.Drives.Local;
 
 /// <summary>Runs a scrub step by step, no faster than a given rate.</summary>
 /// <remarks>
-/// Purpose: the one loop that everybody who scrubs would write. Concurrency: one run at a time per drive.
-/// Failure: a fault ends the run; it can go on from the checkpoint of the last step that was told.
+/// Purpose: all callers that scrub share this loop.
+/// Concurrency: one run at a time per drive.
+/// Failure: a fault ends the run. It can resume from the checkpoint of the last step that was reported.
 /// </remarks>
 public static class ScrubPace
 {
-    // Steps are small against a second, so that the rate is even and a cancellation is heeded soon.
+    // A step takes much less than a second, so that the rate is even and a cancellation takes effect soon.
     private const long MaxStepBytes = 1 << 20;
 
     /// <param name="drive">The drive.</param>
     /// <param name="from">Where to begin.</param>
-    /// <param name="bytesPerSecond">At most so many bytes are read in a second.</param>
-    /// <param name="time">The clock of the pace.</param>
-    /// <param name="onStep">Called after every step, awaited: keeps the checkpoint, repairs what was found.</param>
+    /// <param name="bytesPerSecond">The maximum number of bytes to read per second.</param>
+    /// <param name="time">The clock that paces the run.</param>
+    /// <param name="onStep">Called and awaited after every step, to save the checkpoint and repair the
+    /// findings.</param>
     /// <param name="cancellationToken">Ends the run between two steps.</param>
     /// <returns>None when everything has been read once.</returns>
     public static async Task<DriveFault> RunAsync(

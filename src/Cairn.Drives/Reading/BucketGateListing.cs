@@ -5,7 +5,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Reading;
 
-/// <summary>The last orders about buckets, as a drive's index has them.</summary>
+/// <summary>Lists the latest gate request for each bucket from a drive's index.</summary>
 internal static class BucketGateListing
 {
     public static IReadOnlyList<BucketGate> Run(IDriveIndex index, BucketId? after, int limit)

@@ -5,16 +5,16 @@ using Cairn.Primitives.Checksums;
 
 namespace Cairn.Drives.Reading;
 
-/// <summary>Heads of the index that are in memory: those lately read, and those that wait for their commit.</summary>
+/// <summary>Caches register heads in memory: those that were read recently, and those with a pending value.</summary>
 /// <remarks>
-/// Purpose: a read of the index costs microseconds, most of them waiting for memory. The commit of a value follows its
-/// accept at once, and what was read is often read again.
-/// Invariants: what is found equals the row as the index shows it to everybody else. A listing does not come by here:
-/// what it has seen of a batch that is being written, a later read must not miss. So nothing is kept of a register
-/// between the beginning of the batch that changes it and its end; and what a reader loaded before it may not bring in
-/// afterwards, since it cannot know which of the two rows it saw.
-/// Bounded: by number, and small heads only.
-/// Concurrency: any reader; changes by the committer alone.
+/// Purpose: a read of the index costs microseconds, mostly spent waiting for memory. A value's commit follows its
+/// accept at once, and a head that was read is often read again.
+/// Invariants: a cached head equals the row that the index shows to all other readers. Listings bypass the cache, and
+/// if one has seen part of a batch that is being written, a later read must see that too. So a register is not cached
+/// while a batch that changes it is being written. A reader also may not add a head that it began to load before the
+/// batch ended, because it cannot know whether it saw the old row or the new one.
+/// Limits: the cache holds a fixed number of heads, and only small ones.
+/// Concurrency: any thread may read. Only the committer changes heads.
 /// </remarks>
 internal sealed class HeadCache(int capacity)
 {
@@ -23,16 +23,18 @@ internal sealed class HeadCache(int capacity)
     private readonly Lock _gate = new();
     private readonly SetAssociativeCache<RegisterKey, RegisterHead> _heads = new(capacity);
 
-    // By hash: changes so far, and those that are being written.
+    // For each hash bucket, the number of changes so far and the number that are being written.
     private readonly int[] _changes = new int[capacity];
     private readonly int[] _underWay = new int[capacity];
 
     public RegisterHead? Find(RegisterKey key) => _heads.Find(key, HashOf(key));
 
-    /// <summary>Take this before a row is read, and hand it to <see cref="Offer"/> with what was read.</summary>
+    /// <summary>
+    /// Returns a stamp. Take it before reading a row, and pass it to <see cref="Offer"/> with the result.
+    /// </summary>
     public int StampOf(RegisterKey key) => Volatile.Read(ref _changes[PlaceOf(HashOf(key))]);
 
-    /// <summary>Keeps what was read, unless something changed since the stamp.</summary>
+    /// <summary>Caches a head that was read, unless the register may have changed since the stamp.</summary>
     public void Offer(RegisterKey key, RegisterHead head, int stamp)
     {
         if (head.EncodedSize > LargestHead)
@@ -51,7 +53,7 @@ internal sealed class HeadCache(int capacity)
         }
     }
 
-    /// <summary>A batch that changes these registers is about to be written.</summary>
+    /// <summary>Called before a batch that changes these registers is written.</summary>
     public void BeginChange(Dictionary<RegisterKey, RegisterHead?> heads)
     {
         lock (_gate)
@@ -63,7 +65,9 @@ internal sealed class HeadCache(int capacity)
         }
     }
 
-    /// <summary>The batch was written. Heads that wait for a commit are kept, for it needs them next.</summary>
+    /// <summary>
+    /// Called after the batch is written. Heads with a pending value are cached, because the commit needs them next.
+    /// </summary>
     public void EndChange(Dictionary<RegisterKey, RegisterHead?> heads)
     {
         lock (_gate)
@@ -80,7 +84,7 @@ internal sealed class HeadCache(int capacity)
         }
     }
 
-    /// <summary>Has the row itself read again, for whoever wants to see what is on the device.</summary>
+    /// <summary>Evicts a head, so that the next read sees the row on the device.</summary>
     public void Remove(RegisterKey key)
     {
         lock (_gate)
@@ -98,7 +102,7 @@ internal sealed class HeadCache(int capacity)
         return hash;
     }
 
-    // Not the key's own hash, which is seeded by process: a simulated run must be the same each time.
+    // The key's own hash is seeded per process, so it would make simulated runs irreproducible.
     private static uint HashOf(RegisterKey key) => Crc32C.Compute(key.Encoded.Span);
 
     private int PlaceOf(uint hash) => (int)(hash % (uint)_changes.Length);

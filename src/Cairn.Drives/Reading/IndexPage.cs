@@ -3,15 +3,17 @@ using Cairn.Drives.Records;
 
 namespace Cairn.Drives.Reading;
 
-/// <summary>Rows of one family in key order, a page at a time, for those who walk all of it beside other work.</summary>
+/// <summary>
+/// Reads the rows of one family in key order, a page at a time, for scans that run alongside other work.
+/// </summary>
 internal static class IndexPage
 {
     /// <param name="index">The index.</param>
     /// <param name="family">The family.</param>
-    /// <param name="after">Key of the last row seen; empty: from the first one.</param>
-    /// <param name="maxRows">Most rows.</param>
+    /// <param name="after">The key of the last row seen, or empty to start at the first row.</param>
+    /// <param name="maxRows">The maximum number of rows.</param>
     /// <param name="maxBytes">A page ends with the row that reaches this many bytes.</param>
-    /// <returns>No rows at the end of the family.</returns>
+    /// <returns>The rows. An empty page marks the end of the family.</returns>
     /// <exception cref="Os.DriveIoException">The device failed, or a block of the index is damaged.</exception>
     public static async ValueTask<List<(byte[] Key, byte[] Row)>> ReadAsync(
         IDriveIndex index, IndexFamily family, ReadOnlyMemory<byte> after, int maxRows, long maxBytes)

@@ -10,8 +10,8 @@ namespace Cairn.Drives.Reading;
 internal static class JournalListing
 {
     /// <remarks>
-    /// The caller continues by register, so the lines of a register come together, past the limit if need be. Only
-    /// <see cref="MissedWrite.MaxPageLines"/> cuts a register.
+    /// The caller resumes after a register, so a page includes all lines of a register, even beyond the limit. Only
+    /// <see cref="MissedWrite.MaxPageLines"/> can end a page within a register.
     /// </remarks>
     public static IReadOnlyList<MissedWrite> Run(IDriveIndex index, DriveId missing, RegisterKey? after, int limit)
     {
@@ -32,7 +32,8 @@ internal static class JournalListing
         return lines;
     }
 
-    // The key says what to repair. A ballot that cannot be read becomes the highest, so that any repair strikes the line.
+    // The key says what to repair. An unreadable ballot is reported as the highest possible one, so that any repair
+    // clears the line.
     private static MissedWrite Decode(IIndexCursor cursor)
     {
         byte[] row = cursor.Value.ToArray();

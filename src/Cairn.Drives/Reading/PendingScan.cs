@@ -5,18 +5,20 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Drives.Reading;
 
-/// <summary>Finds the registers that an earlier run has left with a pending value.</summary>
-/// <remarks>Runs once after an opening that may find some, beside everything else, page by page.</remarks>
+/// <summary>Finds the registers that an earlier run left with a pending value.</summary>
+/// <remarks>
+/// It runs once after the drive is opened, if there may be any. It reads page by page, alongside other work.
+/// </remarks>
 internal sealed class PendingScan(IDriveIndex index)
 {
     private const int PageSize = 4096;
 
     private byte[] _from = [];
 
-    /// <summary>The whole index was seen.</summary>
+    /// <summary>True once the whole index has been scanned.</summary>
     public bool IsEnd { get; private set; }
 
-    /// <summary>Those of the next page of the index.</summary>
+    /// <summary>Returns the registers with a pending value in the next page of the index.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask<IReadOnlyList<RegisterKey>> NextAsync()
     {

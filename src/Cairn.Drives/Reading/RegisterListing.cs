@@ -6,17 +6,20 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Reading;
 
-/// <summary>Walks registers in key order for one request.</summary>
+/// <summary>Lists registers in key order for one request.</summary>
 /// <remarks>
-/// Invariants: no register within the walked range is left out, except below a common prefix behind its evidence.
-/// A row that cannot be read is left out and the answer loses its vote, so that nobody takes the gap for an absence.
+/// Invariants: no register in the scanned range is omitted, except those under a common prefix that follow its evidence
+/// (see ListRequest). An unreadable row is omitted and makes the response non-voting, so that the caller does not
+/// mistake the gap for an absence.
 /// </remarks>
 internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bool isVoting)
 {
-    // Some ten milliseconds: then the caller is told how far it went, and may ask again.
+    // Skipping this many registers takes some ten milliseconds. The response then shows how far the scan got, and the
+    // caller may continue.
     private const int MostPassedBy = 20_000;
 
-    // Records of large uploads and documents have up to a megabyte each: a page of a thousand would not fit into memory.
+    // Records of large uploads and documents have up to a megabyte each, so a page of a thousand would not fit into
+    // memory.
     private const long MostBytes = 4 << 20;
 
     private readonly List<ListRow> _rows = [];
@@ -26,7 +29,7 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
     private int _passedBy;
     private bool _isVoting = isVoting;
 
-    // Of a register that holds something, but nothing that is shown, more may have gone than what the drive tells of all.
+    // The highest promise of the registers that have entries but show none. Their floor may exceed the drive-wide one.
     private Ballot _floor;
 
     /// <exception cref="DriveIoException">The device failed.</exception>
@@ -82,7 +85,7 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
                 && TryGetCommonPrefix(key, out byte[] behindPrefix)
                 && heads.Key.SequenceCompareTo(behindPrefix) < 0)
             {
-                // After a step: where the prefix holds but one key, that has spared a seek, which costs far more.
+                // The cursor stepped first. If the prefix holds only one key, that avoids a seek, which costs far more.
                 hasRow = heads.Seek(behindPrefix);
             }
         }
@@ -108,7 +111,7 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
         }
     }
 
-    /// <summary>Adds a register; false when the page has no room for it, or not for all of it.</summary>
+    /// <summary>Adds a register to the page. Returns false if it does not fit, or fits only in part.</summary>
     private bool TryAdd(byte[] key, RegisterHead head, IIndexCursor? versions)
     {
         int room = request.Limit - _entryCount;
@@ -124,7 +127,8 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
             return true;
         }
 
-        // Without versions a register has a handful of entries and is not worth cutting; the first is always whole.
+        // Without versions, a register has only a few entries and is not worth splitting. The first one is always
+        // complete.
         if (versions is null && entries.Count > room && _rows.Count > 0)
         {
             return false;
@@ -162,7 +166,7 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
         byte[] start = VersionRow.Key(register, olderThan ?? new Ballot(ulong.MaxValue, ulong.MaxValue));
         bool hasVersion = versions.Seek(start);
 
-        // One more than fits tells that the register is cut.
+        // Read one entry more than fits, to detect that the register is truncated.
         for (int taken = 0; hasVersion && taken <= room && VersionRow.IsOf(versions.Key, key); hasVersion = versions.MoveNext())
         {
             if (olderThan is { } bound && VersionRow.BirthOf(versions.Key) >= bound)
@@ -194,7 +198,7 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
         }
     }
 
-    // Entries of one birth stay together: OlderThan could not continue between them.
+    // Entries with the same birth stay together, because OlderThan could not resume between them.
     private static int CutPoint(IReadOnlyList<StoredEntry> entries, int room)
     {
         int taken = Math.Min(room, entries.Count);

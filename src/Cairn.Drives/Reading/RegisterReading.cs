@@ -9,9 +9,9 @@ namespace Cairn.Drives.Reading;
 
 /// <summary>Reads one register from the index.</summary>
 /// <remarks>
-/// Concurrency: any caller, beside the committer. A head is read in one piece; a slot that lies in Versions, or an
-/// inline shard, needs a second read, between which the entry may have moved into the head, or been superseded and
-/// dropped with its shard: then the head has changed and all is read again.
+/// Concurrency: any thread may read while the committer writes. A head is read atomically, but a slot in Versions or an
+/// inline shard needs a second read. Between the two reads, the entry may move into the head, or be superseded and
+/// dropped with its shard. The head has then changed, and everything is read again.
 /// </remarks>
 internal static class RegisterReading
 {
@@ -77,7 +77,7 @@ internal static class RegisterReading
         return entry?.Slot == asked ? entry : null;
     }
 
-    // Not whole: the shard that was asked for and should be there was not found.
+    // IsWhole is false if the requested inline shard should exist but was not found.
     private static async ValueTask<(RegisterView View, bool IsWhole)> CompleteAsync(
         IDriveIndex index,
         DriveStanding standing,
@@ -124,14 +124,14 @@ internal static class RegisterReading
         return null;
     }
 
-    // A bad shard does not spoil the register's answer: the caller opens the shard next and meets the fault there.
+    // A bad shard does not fail the read of the register. The caller opens the shard next and gets the fault there.
     private static async ValueTask<ReadOnlyMemory<byte>?> TryReadInlineAsync(IDriveIndex index, DataId data)
     {
         byte[] key = ShardRow.Key(data);
         try
         {
             byte[]? row = await index.GetAsync(IndexFamily.Shards, key);
-            // Not a conditional expression: in one, null would become empty memory, which is a shard like any other.
+            // A conditional expression would convert null to empty memory, which is a valid shard.
             if (row is not null && ShardRow.TryGetInline(key, row, out ReadOnlyMemory<byte> inline))
             {
                 return inline;

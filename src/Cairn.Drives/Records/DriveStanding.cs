@@ -5,11 +5,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>What holds for the drive as a whole: its condition, its floor, what it has forgotten, the gates of buckets.</summary>
+/// <summary>
+/// The drive-wide status: its state, its floor, the highest ballot that it has purged, and the bucket gates.
+/// </summary>
 /// <remarks>
-/// Invariants: Floor and Forgotten never fall. A poisoned or closed drive never becomes anything else; a new opening is needed.
-/// Concurrency: condition, floor and Forgotten from anywhere; they and gates are changed by the committer alone, ahead of
-/// their durability, which is sound because a batch that fails poisons the drive.
+/// Invariants: Floor and Forgotten never decrease. A poisoned or closed drive stays unusable until it is reopened.
+/// Concurrency: any thread may read the state, Floor and Forgotten. Only the committer changes the ballots and the
+/// gates. It does so before the change is durable, which is safe because a failed batch poisons the drive.
 /// </remarks>
 internal sealed class DriveStanding
 {
@@ -25,30 +27,36 @@ internal sealed class DriveStanding
 
     public required DriveId Id { get; init; }
 
-    /// <summary>For a register without a row: promises that went away with rows.</summary>
+    /// <summary>
+    /// The highest promise that was dropped with its row. It applies to every register that has no row.
+    /// </summary>
     public Ballot Floor
     {
         get => _floor.Ballot;
         private set => _floor = new Bound(value);
     }
 
-    /// <summary>Highest ballot of any removal that this drive may have purged.</summary>
-    /// <remarks>Whoever looks at it after a row tells of every removal that it has not seen.</remarks>
+    /// <summary>The highest ballot of any tombstone that this drive may have purged.</summary>
+    /// <remarks>
+    /// Read it after reading a row. It then covers every tombstone that was purged before the row was read.
+    /// </remarks>
     public Ballot Forgotten
     {
         get => _forgotten.Ballot;
         private set => _forgotten = new Bound(value);
     }
 
-    /// <summary>At or above every ballot that was promised or accepted, in whichever register.</summary>
+    /// <summary>An upper bound of every ballot that was promised or accepted in any register.</summary>
     public Ballot Highest { get; private set; }
 
     public bool IsVoting => !_isRecovering;
 
-    /// <summary>The last end was not an orderly close: sealed shards without a referrer may be lying about.</summary>
+    /// <summary>
+    /// True if the drive was not closed cleanly, so that sealed shards without a referrer may remain.
+    /// </summary>
     public bool WasUnclean { get; private init; }
 
-    /// <summary>Values may wait for their commit since before the opening.</summary>
+    /// <summary>True if the index may contain pending values from before the drive was opened.</summary>
     public bool MayHavePending { get; private init; }
 
     public DriveState State =>
@@ -81,7 +89,7 @@ internal sealed class DriveStanding
             Id = id,
             Floor = DecodeBallot(SystemRow.FloorKey, floor),
 
-            // A drive of an earlier release has forgotten removals up to its floor, and did not say which.
+            // Earlier releases did not store this row. They may have purged any tombstone up to the floor.
             Forgotten = forgotten is null
                 ? DecodeBallot(SystemRow.FloorKey, floor)
                 : SystemRow.DecodeBallot(SystemRow.ForgottenKey, forgotten),
@@ -96,7 +104,7 @@ internal sealed class DriveStanding
 
     public bool IsBucketClosed(BucketId bucket) => _gates.TryGetValue(bucket, out BucketGate gate) && gate.IsClosed;
 
-    /// <summary>The last order about a bucket; open, of no attempt, when there was none.</summary>
+    /// <summary>The latest gate request for a bucket, or an open gate with attempt 0 if there was none.</summary>
     public BucketGate GateOf(BucketId bucket) =>
         _gates.TryGetValue(bucket, out BucketGate gate) ? gate : new BucketGate(bucket, 0, IsClosed: false);
 
@@ -127,7 +135,7 @@ internal sealed class DriveStanding
         }
     }
 
-    /// <summary>Puts what was raised into the batch that it was raised for.</summary>
+    /// <summary>Adds the ballots that were raised during this batch to the batch.</summary>
     public void WriteBounds(IndexBatch batch)
     {
         Write(batch, SystemRow.FloorKey, Floor, ref _isFloorChanged);
@@ -135,7 +143,7 @@ internal sealed class DriveStanding
         Write(batch, SystemRow.HighestKey, Highest, ref _isHighestChanged);
     }
 
-    /// <summary>The drive does not vote any more, from before its first answer.</summary>
+    /// <summary>Marks the drive as recovering. Call this before its first response, so that it never votes.</summary>
     public void BeginRecovery(IndexBatch batch)
     {
         _isRecovering = true;
@@ -149,7 +157,7 @@ internal sealed class DriveStanding
 
     public void Close() => _isClosed = true;
 
-    /// <summary>Applies an order about a bucket. The caller stores it in the same batch.</summary>
+    /// <summary>Applies a gate request. The caller stores it in the same batch.</summary>
     public void SetGate(BucketGate gate) => _gates[gate.Bucket] = gate;
 
     private static void Write(IndexBatch batch, byte[] key, Ballot ballot, ref bool isChanged)
@@ -174,6 +182,6 @@ internal sealed class DriveStanding
         }
     }
 
-    // Read in one piece by any thread, which a ballot is not.
+    // Boxes a ballot, because any thread can read a reference atomically, but not a ballot.
     private sealed record Bound(Ballot Ballot);
 }

@@ -7,9 +7,9 @@ namespace Cairn.Drives.Records;
 
 /// <summary>The part of an entry that never changes once it is written: everything but its ballot and its state.</summary>
 /// <remarks>
-/// Purpose: kept encoded, so that a head is rewritten by copying, and so that "the same value again" (a repetition, or
-/// the raise of a ballot) is a comparison of bytes.
-/// Layout: flags (1: removed, 2: null slot), shard index, birth (16 bytes), count of data ids, the ids, the body.
+/// Purpose: the value stays encoded. A head can then be rewritten by copying, and comparing bytes detects that the same
+/// value has arrived again, as a repetition or under a higher ballot.
+/// Layout: flags (1: removed, 2: null slot), shard index, birth (16 bytes), count of data IDs, the IDs, the body.
 /// </remarks>
 internal sealed class EntryValue
 {

@@ -5,7 +5,9 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>A row of Journal: that drive lacks what this register holds in this slot under this ballot.</summary>
+/// <summary>
+/// A row of the Journal family. It says that a drive lacks the value with this ballot in one slot of a register.
+/// </summary>
 /// <remarks>Key: drive id (16 bytes), register key, NUL, slot (16 bytes).</remarks>
 internal static class JournalRow
 {
@@ -23,7 +25,9 @@ internal static class JournalRow
         return key;
     }
 
-    /// <summary>Where to go on behind all lines of a register; the drive's first line when there is none.</summary>
+    /// <summary>
+    /// The key that follows all lines of a register, or the start of the drive's lines if no register is given.
+    /// </summary>
     public static byte[] LowerBound(DriveId drive, RegisterKey? after)
     {
         if (after is not { } register)

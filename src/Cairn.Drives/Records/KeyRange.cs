@@ -3,8 +3,8 @@ namespace Cairn.Drives.Records;
 /// <summary>Arithmetic on keys in byte order.</summary>
 internal static class KeyRange
 {
-    /// <summary>Above every key of the index.</summary>
-    /// <remarks>Keys begin with a register space or a random id; none of them is made of 0xff bytes alone.</remarks>
+    /// <summary>A key above every key of the index.</summary>
+    /// <remarks>Keys begin with a register space or a random ID, so no key consists only of 0xff bytes.</remarks>
     public static byte[] End { get; } = [.. Enumerable.Repeat((byte)0xff, 32)];
 
     /// <summary>The lowest key that does not start with the prefix but is above all that do.</summary>

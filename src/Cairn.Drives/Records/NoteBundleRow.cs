@@ -6,7 +6,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>A row of System: several changes that the change log may lack. Key: m, a number that the drive counts up.</summary>
+/// <summary>
+/// A row of the System family that holds several changes that the change log may lack. Its key is "m" and a sequence
+/// number of the drive.
+/// </summary>
 internal static class NoteBundleRow
 {
     private const byte Layout = 1;

@@ -5,10 +5,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>A row of System: a change that the change log may lack.</summary>
+/// <summary>A row of the System family that holds one change that the change log may lack.</summary>
 /// <remarks>
-/// Key: n, ballot. Releases that know no notes pass over them, which a column family of their own would not allow: they
-/// could not open the index.
+/// The key is "n" and the ballot. Releases without notes ignore these rows. Notes have no column family of their own,
+/// because those releases could then not open the index.
 /// </remarks>
 internal static class NoteRow
 {
@@ -25,7 +25,7 @@ internal static class NoteRow
         return key;
     }
 
-    /// <summary>Where the notes behind a ballot begin.</summary>
+    /// <summary>The first possible key of a note that follows the ballot.</summary>
     public static byte[] LowerBound(Ballot after) => Key(after.Next);
 
     public static Ballot BallotOf(ReadOnlySpan<byte> key) => Ballot.Read(key[1..]);

@@ -7,12 +7,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>A row of Heads: what decides about a register without looking elsewhere. Immutable.</summary>
+/// <summary>
+/// A row of the Heads family: everything needed to decide about a register without another read. Immutable.
+/// </summary>
 /// <remarks>
-/// Invariants: Promised is at or above every accepted ballot of the register. Entries hold every uncommitted entry, the
-/// committed entry of each slot that has an uncommitted one, the newest committed live entry, and every committed entry
-/// with a higher birth than that one (tombstones); they are sorted newest first. All other committed entries are rows
-/// of Versions, <see cref="VersionCount"/> of them. A register with rows in Versions has a head.
+/// Invariants: Promised is at or above every accepted ballot of the register. Entries holds every uncommitted entry,
+/// the committed entry of each slot that has an uncommitted one, the newest committed live entry, and every committed
+/// entry with a higher birth than that one (tombstones). They are sorted newest first. All other committed entries are
+/// rows of Versions, and <see cref="VersionCount"/> counts them. A register with rows in Versions has a head.
 /// </remarks>
 internal sealed record RegisterHead
 {
@@ -24,14 +26,15 @@ internal sealed record RegisterHead
 
     public Ballot Promised { get; init; }
 
-    /// <summary>Birth of the null slot's entry in Versions; zero when it is not there.</summary>
+    /// <summary>The birth of the null slot's entry in Versions, or zero if there is no such entry.</summary>
     public Ballot NullBirth { get; init; }
 
-    /// <summary>Rows of this register in Versions.</summary>
+    /// <summary>The number of rows that this register has in Versions.</summary>
     public long VersionCount { get; init; }
 
     /// <summary>
-    /// A row of this register was unreadable and replaced: what is held is real, what is missing proves nothing.
+    /// True if a row of this register was unreadable and has been replaced. The remaining entries are valid, but the
+    /// absence of an entry proves nothing.
     /// </summary>
     public bool IsDamaged { get; init; }
 
@@ -39,11 +42,16 @@ internal sealed record RegisterHead
 
     public bool IsEmpty => Entries.Length == 0 && VersionCount == 0;
 
-    /// <summary>RegisterView.Floor, by what the drive has forgotten up to this time or later.</summary>
-    /// <remarks>What is accepted stays until its removal is forgotten, which takes a row away that has nothing else.</remarks>
+    /// <summary>
+    /// Computes RegisterView.Floor from the drive's highest purged ballot, which must be read after this head.
+    /// </summary>
+    /// <remarks>
+    /// An empty head can use the lower bound. An accepted entry stays until its tombstone is purged, and that purge
+    /// deletes a row that holds nothing else.
+    /// </remarks>
     public Ballot FloorOn(Ballot forgotten) => IsEmpty && forgotten < Promised ? forgotten : Promised;
 
-    /// <summary>An entry waits for its commit.</summary>
+    /// <summary>Whether any entry is waiting for its commit.</summary>
     public bool HasPending
     {
         get

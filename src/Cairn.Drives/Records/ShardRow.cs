@@ -5,7 +5,9 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>A row of Shards: who refers to the data, and this drive's shard of it or the length of its file.</summary>
+/// <summary>
+/// A row of the Shards family: the data's referrers, and this drive's inline shard or the length of its shard file.
+/// </summary>
 /// <remarks>
 /// Layout: version, kind (1: inline, 2: file), count of referrers, each with key length, key and slot; then the inline
 /// bytes, or the length of the shard in its file.
@@ -22,7 +24,7 @@ internal sealed record ShardRow
 
     public ReadOnlyMemory<byte> Inline { get; init; }
 
-    /// <summary>Bytes of the shard in its file, checksums not counted.</summary>
+    /// <summary>The length of the shard in its file, in bytes, excluding checksums.</summary>
     public long FileLength { get; init; }
 
     public static byte[] Key(DataId data)
@@ -84,7 +86,9 @@ internal sealed record ShardRow
             : new ShardRow { Referrers = referrers, FileLength = reader.Number() };
     }
 
-    /// <summary>The inline bytes, without decoding the referrers: the hot path of small reads.</summary>
+    /// <summary>
+    /// Gets the inline bytes without decoding the referrers, because this is the hot path of small reads.
+    /// </summary>
     /// <returns>False when the shard is in a file.</returns>
     public static bool TryGetInline(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row, out ReadOnlyMemory<byte> inline)
     {
@@ -101,7 +105,9 @@ internal sealed record ShardRow
         return isInline;
     }
 
-    /// <summary>The first referrer of a row that fails its checksum: where to look for a repair, nothing to rely on.</summary>
+    /// <summary>
+    /// Guesses the first referrer of a row that fails its checksum. The result is only a hint for the repair.
+    /// </summary>
     public static ShardReferrer? GuessReferrer(ReadOnlyMemory<byte> row)
     {
         try

@@ -4,11 +4,11 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>An entry as a drive keeps it. Immutable.</summary>
-/// <param name="Ballot">Under which the value was last accepted.</param>
-/// <param name="IsCommitted">Known to have reached its write quorum.</param>
-/// <param name="HasInline">Data[0] is inline on this drive, which spares a reader the question.</param>
-/// <param name="Value">The rest.</param>
+/// <summary>An entry as a drive stores it. Immutable.</summary>
+/// <param name="Ballot">The ballot under which the value was last accepted.</param>
+/// <param name="IsCommitted">True if the value is known to have reached its write quorum.</param>
+/// <param name="HasInline">True if Data[0] is inline on this drive. This saves a reader a lookup.</param>
+/// <param name="Value">The part of the entry that never changes.</param>
 internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInline, EntryValue Value)
 {
     private const byte CommittedFlag = 1;
@@ -16,10 +16,10 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
     private const byte ExcludingFlag = 4;
     private const byte AloneFlag = 8;
 
-    /// <summary>As in RegisterEntry: it belongs to the ballot, not to the value.</summary>
+    /// <summary>See RegisterEntry. This flag belongs to the ballot, not to the value.</summary>
     public bool ExcludesYounger { get; init; }
 
-    /// <summary>As in RegisterEntry.</summary>
+    /// <summary>See RegisterEntry.</summary>
     public Ballot? AloneSince { get; init; }
 
     public VersionId Slot => Value.Slot;

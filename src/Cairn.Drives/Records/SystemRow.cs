@@ -6,7 +6,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>Rows of System: values of the drive as a whole.</summary>
+/// <summary>The rows of the System family that hold drive-wide values.</summary>
 internal static class SystemRow
 {
     private const byte Layout = 1;
@@ -20,23 +20,25 @@ internal static class SystemRow
     /// <summary>Accepts at or below this ballot are refused for registers without a row.</summary>
     public static byte[] FloorKey { get; } = "floor"u8.ToArray();
 
-    /// <summary>Nothing that was chosen above this ballot was removed and forgotten on this drive.</summary>
+    /// <summary>The highest ballot of any tombstone that this drive may have purged.</summary>
     public static byte[] ForgottenKey { get; } = "forgotten"u8.ToArray();
 
-    /// <summary>At or above every ballot the drive promised or accepted.</summary>
+    /// <summary>An upper bound of every ballot that the drive has promised or accepted.</summary>
     public static byte[] HighestKey { get; } = "highest"u8.ToArray();
 
-    /// <summary>There only between an orderly close and the next open.</summary>
+    /// <summary>This row exists only between a clean close and the next open.</summary>
     public static byte[] CleanKey { get; } = "stopped"u8.ToArray();
 
-    /// <summary>There between an orderly close and the next open, when values still waited for their commit.</summary>
+    /// <summary>This row exists between a clean close and the next open if values were still pending.</summary>
     public static byte[] PendingKey { get; } = "pending"u8.ToArray();
 
     public static byte[] GateLower { get; } = [GatePrefix];
 
     public static byte[] GateUpper { get; } = [GatePrefix + 1];
 
-    /// <summary>Whether a bucket takes values, and which order has said so last.</summary>
+    /// <summary>
+    /// The key of the row that says whether a bucket accepts values, and which gate request last set that.
+    /// </summary>
     public static byte[] GateKey(BucketId bucket)
     {
         byte[] key = new byte[1 + sizeof(ulong)];
@@ -100,7 +102,7 @@ internal static class SystemRow
         return reader.Ballot();
     }
 
-    /// <summary>A row whose presence is all it says.</summary>
+    /// <summary>Encodes a marker row, which carries no information other than its presence.</summary>
     public static byte[] EncodeMark(ReadOnlySpan<byte> key)
     {
         byte[] row = new byte[1 + RowSeal.Size];

@@ -6,10 +6,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>A row of Versions: a committed entry that is neither current nor in dispute.</summary>
+/// <summary>
+/// A row of the Versions family: a committed entry that is not current and whose slot has no pending entry.
+/// </summary>
 /// <remarks>
-/// Key: register key, NUL, birth ballot with all bits inverted, so that a register's versions lie together, newest
-/// first. The end of the key has a fixed size, so names that hold NUL are told apart by length.
+/// The key is the register key, a NUL, and the birth ballot with all bits inverted, so that a register's versions are
+/// adjacent and sorted newest first. The suffix has a fixed size, so the key's length distinguishes names that contain
+/// a NUL.
 /// </remarks>
 internal static class VersionRow
 {
@@ -27,7 +30,7 @@ internal static class VersionRow
         return key;
     }
 
-    /// <summary>Just above the keys of all versions of a register.</summary>
+    /// <summary>The key just above the keys of all versions of a register.</summary>
     public static byte[] UpperBound(ReadOnlySpan<byte> register)
     {
         byte[] key = new byte[register.Length + 1];
@@ -36,7 +39,7 @@ internal static class VersionRow
         return key;
     }
 
-    /// <summary>Whether the key belongs to that register and not to one whose name goes on behind a NUL.</summary>
+    /// <summary>Whether the key belongs to this register, and not to one whose name continues after a NUL.</summary>
     public static bool IsOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> register) =>
         key.Length == register.Length + SuffixSize && key.StartsWith(register) && key[register.Length] == 0;
 

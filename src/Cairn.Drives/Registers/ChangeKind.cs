@@ -1,20 +1,25 @@
 namespace Cairn.Drives.Registers;
 
-/// <summary>What a change did, for followers of the change log. On disk and on the wire: never renumber.</summary>
+/// <summary>
+/// The kind of a change, for followers of the change log. The values are stored and sent, so never renumber them.
+/// </summary>
 public enum ChangeKind : byte
 {
-    /// <summary>Nobody wants to know of it.</summary>
+    /// <summary>The change is not recorded in the change log.</summary>
     None = 0,
 
-    /// <summary>A version was written, or got other tags or another list.</summary>
+    /// <summary>A version was written, or its tags or ACL changed.</summary>
     Put = 1,
 
-    /// <summary>A delete marker was put.</summary>
+    /// <summary>A delete marker was written.</summary>
     DeleteMarker = 2,
 
     /// <summary>A version was removed.</summary>
     Removal = 3,
 
-    /// <summary>A version that was committed earlier got other tags, a lock or the like. In doubt such a change is a Put.</summary>
+    /// <summary>
+    /// The tags, lock or similar metadata of an already committed version changed. If that is not certain, the change
+    /// is reported as a Put.
+    /// </summary>
     Amendment = 4,
 }

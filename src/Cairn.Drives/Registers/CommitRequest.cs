@@ -2,13 +2,17 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Registers;
 
-/// <summary>Tells a drive that a value reached its quorum.</summary>
+/// <summary>Notifies a drive that a value has reached its quorum.</summary>
 /// <param name="Key">The register.</param>
 /// <param name="Slot">The slot.</param>
-/// <param name="Ballot">The ballot under which the quorum accepted. A lower ballot of the same slot is dropped.</param>
-/// <param name="Missed">Drives that do not have the value: noted in this drive's repair journal with the commit.</param>
+/// <param name="Ballot">The ballot under which the quorum accepted. The slot's entries with lower ballots are
+/// dropped.</param>
+/// <param name="Missed">The drives that lack the value. This drive adds them to its repair journal with the
+/// commit.</param>
 public sealed record CommitRequest(RegisterKey Key, VersionId Slot, Ballot Ballot, IReadOnlyList<DriveId> Missed)
 {
-    /// <summary>Other than None: the drive notes the change for the change log, in the batch that commits the value.</summary>
+    /// <summary>
+    /// Unless this is None, the drive stores a note for the change log in the batch that commits the value.
+    /// </summary>
     public ChangeKind Noted { get; init; }
 }

@@ -2,11 +2,11 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Registers;
 
-/// <summary>Asks for a run of registers in key order.</summary>
+/// <summary>Requests one page of registers in key order.</summary>
 /// <remarks>
-/// With a delimiter a drive does not return every register below a common prefix: it returns the first one below it
-/// that has a live committed entry (and any earlier ones that have not), then seeks past the prefix. The returned
-/// register is the evidence; the caller asks again, with From inside the prefix, when the evidence does not hold.
+/// With a delimiter, a drive does not return every register under a common prefix. It returns them up to and including
+/// the first one that has a live committed entry, and then seeks past the prefix. That register is the evidence that
+/// the prefix exists. If the evidence turns out to be invalid, the caller asks again with From inside the prefix.
 /// </remarks>
 public sealed record ListRequest
 {
@@ -14,36 +14,37 @@ public sealed record ListRequest
 
     public required BucketId Bucket { get; init; }
 
-    /// <summary>Only names that start so.</summary>
+    /// <summary>Only names that start with this prefix are listed.</summary>
     public ReadOnlyMemory<byte> Prefix { get; init; }
 
-    /// <summary>First name to return (inclusive). Callers append a NUL to exclude a name itself.</summary>
+    /// <summary>The first name to return (inclusive). To start after a name, append a NUL to it.</summary>
     public ReadOnlyMemory<byte> From { get; init; }
 
-    /// <summary>Rolls names up to the first occurrence of it behind the prefix. Empty: none.</summary>
+    /// <summary>Groups names up to the delimiter's first occurrence after the prefix. Empty for no grouping.</summary>
     public ReadOnlyMemory<byte> Delimiter { get; init; }
 
     /// <summary>
-    /// Also every committed noncurrent version and tombstone. A register with more versions than fit is continued by
-    /// From = its name and OlderThan.
+    /// Also returns every committed noncurrent version and tombstone. If a register has more versions than fit in a
+    /// page, continue with From set to its name and with OlderThan.
     /// </summary>
     public bool AllVersions { get; init; }
 
-    /// <summary>With AllVersions: of the first register only versions with a lower birth.</summary>
+    /// <summary>With AllVersions, limits the register named by From to versions with a lower birth.</summary>
     public Ballot? OlderThan { get; init; }
 
     /// <summary>
-    /// A drive on which the bucket is not closed answers as one that does not vote: it may still accept what the
-    /// listing did not see.
+    /// If true, a drive on which the bucket is not closed responds as non-voting, because it could still accept a value
+    /// that the listing did not see.
     /// </summary>
     public bool OnlyIfClosed { get; init; }
 
     /// <summary>
-    /// Only registers of these partitions; null: of all. Others may come all the same: from nodes of the release before, and
-    /// to say how far a drive has come that finds none for long.
+    /// Limits the listing to these partitions; null means all. The response may still contain other registers. Nodes of
+    /// the previous release ignore the filter, and a drive that skips many registers returns one to show how far it
+    /// got.
     /// </summary>
     public PartitionFilter? Partitions { get; init; }
 
-    /// <summary>Most entries to return, 1..10,000.</summary>
+    /// <summary>The maximum number of entries to return, from 1 to 10,000.</summary>
     public required int Limit { get; init; }
 }

@@ -3,14 +3,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Registers;
 
-/// <summary>Work on lists of notes that are in the order of their ballots.</summary>
-/// <remarks>Notes come nearly in that order. A tree, a hash table, or sorting for each question, cost a small PUT 3 %.</remarks>
+/// <summary>Operations on lists of notes that are sorted by ballot.</summary>
+/// <remarks>Notes arrive nearly sorted. A tree, a hash table, or sorting for each query cost a small PUT 3 %.</remarks>
 public static class OrderedNotes
 {
-    /// <summary>Two lists as one, with each ballot once.</summary>
+    /// <summary>Merges two lists, keeping one note for each ballot.</summary>
     public static List<ChangeNote> Unite(List<ChangeNote> left, IReadOnlyList<ChangeNote> right)
     {
-        // The lists are mostly the same. With some room to spare, a page need not double into the heap of large objects.
+        // The lists mostly overlap. The spare capacity keeps the result from doubling into the large object heap.
         List<ChangeNote> both = new(Math.Max(left.Count, right.Count) * 5 / 4);
         for (int l = 0, r = 0; l < left.Count || r < right.Count;)
         {
@@ -22,12 +22,12 @@ public static class OrderedNotes
         return both;
     }
 
-    /// <returns>The place of the note; where there is none, the complement of the place that it would have.</returns>
+    /// <returns>The index of the note or, if it is absent, the bitwise complement of its insertion point.</returns>
     internal static int Find(List<ChangeNote> notes, Ballot ballot) => notes.Count == 0 || notes[^1].Ballot < ballot
         ? ~notes.Count
         : CollectionsMarshal.AsSpan(notes).BinarySearch(new Wanted(ballot));
 
-    /// <summary>A copy of the first notes behind a ballot.</summary>
+    /// <summary>Copies the first notes that follow a ballot.</summary>
     internal static List<ChangeNote> Take(List<ChangeNote> notes, Ballot after, int limit)
     {
         int place = Find(notes, after);

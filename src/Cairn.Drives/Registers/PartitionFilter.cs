@@ -2,17 +2,18 @@ using System.IO.Hashing;
 
 namespace Cairn.Drives.Registers;
 
-/// <summary>Some of the partitions: a drive leaves the registers of all others out of a listing.</summary>
+/// <summary>A set of partitions. A drive omits the registers of all other partitions from a listing.</summary>
 /// <remarks>
-/// Where a key belongs is on disks for ever and may never change: XXH64 of the bucket id (8 bytes, big endian) and the name up to
-/// its first NUL, its upper bits. Names of objects hold none, so uploads and parts lie with the object they are to become.
-/// Immutable.
+/// The mapping from keys to partitions determines where stored data is, so it must never change. The partition is the
+/// upper bits of the XXH64 of the bucket ID (8 bytes, big endian) and the name up to its first NUL. Object names
+/// contain no NUL, so uploads and parts are in the same partition as the object that they will become.
+/// Instances are immutable.
 /// </remarks>
 public sealed class PartitionFilter
 {
     public const int PartitionCount = 1 << PartitionBits;
 
-    /// <summary>Bytes of <see cref="Bits"/>.</summary>
+    /// <summary>The size of <see cref="Bits"/> in bytes.</summary>
     public const int Size = PartitionCount / 8;
 
     private const int PartitionBits = 10;
@@ -21,10 +22,10 @@ public sealed class PartitionFilter
 
     private PartitionFilter(byte[] bits) => _bits = bits;
 
-    /// <summary>One for each partition, the lowest of a byte first.</summary>
+    /// <summary>One bit for each partition, starting with the least significant bit of each byte.</summary>
     public ReadOnlyMemory<byte> Bits => _bits;
 
-    /// <param name="partitions">By their numbers.</param>
+    /// <param name="partitions">The partition numbers.</param>
     public static PartitionFilter Of(IEnumerable<int> partitions)
     {
         ArgumentNullException.ThrowIfNull(partitions);
@@ -37,21 +38,21 @@ public sealed class PartitionFilter
         return new PartitionFilter(bits);
     }
 
-    /// <param name="bits">As many as there are partitions.</param>
+    /// <param name="bits">One bit for each partition.</param>
     public static PartitionFilter OfBits(ReadOnlySpan<byte> bits) => new(bits.ToArray());
 
     /// <summary>The partition of a register.</summary>
-    /// <param name="key">As it is stored (RegisterKey.Encoded).</param>
+    /// <param name="key">The key as it is stored (RegisterKey.Encoded).</param>
     public static int PartitionOf(ReadOnlySpan<byte> key)
     {
-        // Behind the space come the bucket and the name: just what is hashed.
+        // The bucket and the name follow the space byte, and they are exactly what is hashed.
         ReadOnlySpan<byte> placed = key[1..];
         int end = key[RegisterKey.HeaderSize..].IndexOf((byte)0);
         placed = end < 0 ? placed : placed[..(RegisterKey.HeaderSize - 1 + end)];
         return (int)(XxHash64.HashToUInt64(placed) >> (64 - PartitionBits));
     }
 
-    /// <param name="key">As it is stored.</param>
+    /// <param name="key">The key as it is stored.</param>
     public bool Contains(ReadOnlySpan<byte> key)
     {
         int partition = PartitionOf(key);

@@ -3,21 +3,23 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Registers;
 
-/// <summary>Names one register: space, bucket, name. Byte order of the encoding is listing order.</summary>
+/// <summary>
+/// Identifies one register by space, bucket and name. Listings follow the byte order of the encoding.
+/// </summary>
 /// <remarks>
-/// Layout: space (1 byte), bucket id (8 bytes, big endian), name (raw bytes, UTF-8 for object keys). Names of objects
-/// hold no NUL, which therefore separates a name from what follows it.
+/// Layout: space (1 byte), bucket ID (8 bytes, big endian), name (raw bytes, UTF-8 for object keys). Object names
+/// contain no NUL, so a NUL can separate a name from what follows it.
 /// </remarks>
 public readonly struct RegisterKey : IEquatable<RegisterKey>, IComparable<RegisterKey>
 {
-    /// <summary>Bytes before the name.</summary>
+    /// <summary>The number of bytes before the name.</summary>
     public const int HeaderSize = 9;
 
     private readonly byte[]? _encoded;
 
     private readonly int _hash;
 
-    // Looked up a dozen times on every drive that an operation comes to: hashed once.
+    // The hash is computed once, because an operation looks the key up a dozen times on every drive.
     private RegisterKey(byte[] encoded)
     {
         HashCode hash = default;
@@ -26,7 +28,7 @@ public readonly struct RegisterKey : IEquatable<RegisterKey>, IComparable<Regist
         _hash = hash.ToHashCode();
     }
 
-    /// <summary>The whole key as stored. Not to be modified.</summary>
+    /// <summary>The whole key as it is stored. Callers must not modify it.</summary>
     public ReadOnlyMemory<byte> Encoded => _encoded;
 
     public RegisterSpace Space => (RegisterSpace)_encoded![0];
@@ -45,7 +47,7 @@ public readonly struct RegisterKey : IEquatable<RegisterKey>, IComparable<Regist
     }
 
     /// <summary>Takes ownership of an encoded key.</summary>
-    /// <exception cref="ArgumentException">Shorter than the header.</exception>
+    /// <exception cref="ArgumentException">The key is shorter than the header.</exception>
     public static RegisterKey FromEncoded(byte[] encoded)
     {
         ArgumentNullException.ThrowIfNull(encoded);

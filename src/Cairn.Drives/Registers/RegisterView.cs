@@ -2,19 +2,20 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Registers;
 
-/// <summary>What one drive holds of one register.</summary>
+/// <summary>What one drive holds for one register.</summary>
 /// <remarks>
-/// Entries contain at least: every entry that is not known to be committed; the committed entry of each slot it would
-/// supersede; the newest (by Birth) committed live entry; every tombstone younger than that one; and all entries of the
-/// slot that was asked for, if any. Sorted by Birth, then Ballot, highest first.
+/// Entries contains at least: every entry that is not known to be committed; the committed entry of each slot that such
+/// an entry would supersede; the newest (by Birth) committed live entry; every tombstone younger than that one; and all
+/// entries of the requested slot, if any. They are sorted by Birth and then by Ballot, highest first.
 /// </remarks>
-/// <param name="IsVoting">False on a recovering drive: absence here proves nothing.</param>
-/// <param name="Promised">Highest promise.</param>
+/// <param name="IsVoting">False on a recovering drive, where the absence of an entry proves nothing.</param>
+/// <param name="Promised">The highest ballot that the drive has promised.</param>
 /// <param name="Entries">See remarks.</param>
 /// <param name="Inline">
-/// This drive's inline shard of Data[0] of the first live entry (or of the slot asked for), when asked for and inline.
+/// This drive's shard of Data[0] of the first live entry, or of the requested slot. It is set only if the caller asked
+/// for it and the shard is inline.
 /// </param>
-/// <param name="HasInline">Inline is meant even when it is empty.</param>
+/// <param name="HasInline">True if Inline holds the shard, even if that shard is empty.</param>
 public record RegisterView(
     bool IsVoting,
     Ballot Promised,
@@ -23,21 +24,26 @@ public record RegisterView(
     bool HasInline = false)
 {
     /// <summary>
-    /// What was accepted at or below it may have been dropped again, and may have been a removal that all drives have
-    /// forgotten: the highest promise before this question; where the drive holds nothing of the register, what it has
-    /// forgotten of all registers.
+    /// An entry that was accepted at or below this ballot may have been dropped since, and may have been a tombstone
+    /// that all drives have purged. The floor is the highest promise before this request. If the drive holds no entry
+    /// of the register, it is at most the highest ballot that the drive has purged in any register.
     /// </summary>
     public Ballot Floor { get; init; }
 
-    /// <summary>Between this answer and a later one the drive has taken nothing for the register.</summary>
+    /// <summary>
+    /// Whether the drive has accepted or promised nothing for the register between this view and a later one.
+    /// </summary>
     public virtual bool IsStillTrueIn(RegisterView later)
     {
         ArgumentNullException.ThrowIfNull(later);
         return later.Promised == Promised;
     }
 
-    /// <summary>The drive shows nothing of the slot up to the ballot, and may have forgotten a removal from that ballot on.</summary>
-    /// <remarks>What it shows above the ballot may have come after the forgetting.</remarks>
+    /// <summary>
+    /// Whether the drive shows no entry of the slot at or below the ballot, and may have purged a tombstone at or above
+    /// it.
+    /// </summary>
+    /// <remarks>Entries above the ballot prove nothing, because they may have arrived after the purge.</remarks>
     public virtual bool MayHaveForgotten(VersionId slot, Ballot ballot)
     {
         if (Floor < ballot)

@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Shards;
 
-/// <summary>Reads a shard that came with its row, checked already.</summary>
+/// <summary>Reads an inline shard, which was already verified with its row.</summary>
 internal sealed class InlineShardReader(ReadOnlyMemory<byte> shard) : IShardReader
 {
     public long Length => shard.Length;

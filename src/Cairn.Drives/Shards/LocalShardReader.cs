@@ -22,8 +22,8 @@ internal sealed class LocalShardReader : IShardReader
 
     public long Length { get; }
 
-    /// <summary>Takes the file over, also when it fails.</summary>
-    /// <exception cref="DriveIoException">Not this shard, or not all of it.</exception>
+    /// <summary>Opens a reader, which takes ownership of the file even if opening fails.</summary>
+    /// <exception cref="DriveIoException">The file holds another shard or is incomplete.</exception>
     public static async ValueTask<LocalShardReader> OpenAsync(
         DataId data, IDriveFile file, long length, Action<DriveIoException> onFault, CancellationToken cancellationToken)
     {

@@ -5,13 +5,13 @@ namespace Cairn.Drives.Shards;
 
 /// <summary>Writes a shard file in whole chunks.</summary>
 /// <remarks>
-/// Purpose: whole chunks that come together go to the file from where they are, with their checksums in between; what
-/// comes otherwise is gathered in a buffer first.
-/// Concurrency: one caller at a time. Whoever has lost patience may dispose it under a call that hangs: then that call
-/// ends it when it comes back, because until then the file is in use.
-/// Failure: after any fault the shard is worthless; disposing removes its file, as long as that is this writer's own. A
-/// failed sync is told to the drive, which is poisoned by it: the operating system may have thrown the bytes away and
-/// will not say so again.
+/// Purpose: whole chunks that arrive together are written straight from the caller's buffers, with their checksums in
+/// between. Other data is collected in a buffer first.
+/// Concurrency: one caller at a time. A caller that has timed out may dispose the writer while a call hangs. That call
+/// then does the cleanup when it returns, because the file is in use until then.
+/// Failure: after any fault the shard is unusable. Disposing removes the file if this writer still owns it. A failed
+/// sync poisons the drive, because the operating system may have discarded the bytes and will not report the error
+/// again.
 /// </remarks>
 internal sealed class LocalShardWriter(
     ShardClaim claim, IDriveFile file, ShardFiles files, Action<DriveIoException, bool> onFault) : IShardWriter
@@ -187,7 +187,8 @@ internal sealed class LocalShardWriter(
                 return _fault;
             }
 
-            // Nobody waits any more for a shard whose writer was disposed meanwhile, and nobody would name it.
+            // If the writer was disposed in the meantime, no caller waits for the shard and no accept would refer to
+            // it.
             _isSealed = !_isDisposed && await files.TrySealAsync(claim, _length);
             _fault = _isSealed ? DriveFault.None : DriveFault.NotFound;
             return _fault;
@@ -204,7 +205,8 @@ internal sealed class LocalShardWriter(
         {
             _buffer = null;
 
-            // A write that hangs, or failed in an unknown way, may still read the buffer: then nobody else may have it.
+            // A write that hangs, or failed in an unknown way, may still read the buffer, so it must not return to the
+            // pool.
             if (!_isWriting)
             {
                 buffer.Dispose();
@@ -231,7 +233,7 @@ internal sealed class LocalShardWriter(
 
     private bool IsFullOfChunks => _buffered - _chunkStart == 0 && ShardBuffer.Size - _buffered < ShardLayout.FrameSize;
 
-    /// <returns>How many runs from the first on are whole chunks at the boundary of one.</returns>
+    /// <returns>The number of leading runs that are whole chunks and start at a chunk boundary.</returns>
     private int CountWholeChunks(IReadOnlyList<ReadOnlyMemory<byte>> runs)
     {
         int count = 0;
@@ -270,7 +272,7 @@ internal sealed class LocalShardWriter(
         }
     }
 
-    /// <summary>The chunks with what belongs between them in the file.</summary>
+    /// <summary>Interleaves the chunks with their checksums, after the header if the file is still empty.</summary>
     private ReadOnlyMemory<byte>[] FrameChunks(IReadOnlyList<ReadOnlyMemory<byte>> chunks, int count)
     {
         ReadOnlyMemory<byte>[] parts = new ReadOnlyMemory<byte>[1 + (2 * count)];

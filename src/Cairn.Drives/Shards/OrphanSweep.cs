@@ -5,12 +5,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Shards;
 
-/// <summary>Removes shard files of earlier runs that no row of the index names.</summary>
+/// <summary>Removes shard files from earlier runs that have no row in the index.</summary>
 /// <remarks>
-/// Purpose: a crash between the seal of a shard and the accept that names it, or between the batch that drops a row
-/// and the removal of its file, leaves a file behind. Only an unclean end can, so only then it runs, once.
-/// Concurrency: beside everything else. A file of this run is needed until its row is durable, and after that while it
-/// is held, so whoever is neither named by a row nor, after that was seen, needed is of an earlier run.
+/// Purpose: a crash leaves a file behind if it happens between a shard's seal and the accept that refers to it, or
+/// between the batch that drops a row and the removal of its file. Only an unclean shutdown can do that, so the sweep
+/// runs once after each.
+/// Concurrency: the sweep runs alongside other work. A file from this run counts as needed until its row is durable,
+/// and after that while a reader holds it. So a file that has no row, and is not needed after that was checked, is from
+/// an earlier run.
 /// </remarks>
 internal static class OrphanSweep
 {
@@ -32,15 +34,15 @@ internal static class OrphanSweep
                 }
             }
 
-            // Also where nothing was removed now: the run before may have been killed between removal and sync, and
-            // what it removed would come back with the next loss of power.
+            // Sync even if nothing was removed. The previous run may have been killed between a removal and its sync,
+            // and the removed file would then reappear after a power loss.
             await files.SyncDirectoryAsync(path, cancellationToken);
         }
 
         return removed;
     }
 
-    // A row that cannot be read is a row all the same: its file is kept for the repair, and the sweep goes on.
+    // An unreadable row still counts as a row. Its file is kept for the repair, and the sweep continues.
     public static async ValueTask<bool> HasRowAsync(IDriveIndex index, DataId data)
     {
         try

@@ -6,8 +6,8 @@ namespace Cairn.Drives.Shards;
 internal static class ShardBuffer
 {
     /// <summary>
-    /// Chunks that go to or come from a file in one call. With their checksums, they just fit a pooled buffer of 256 KiB and
-    /// its allowance for headers.
+    /// The number of chunks that one call reads or writes. With their checksums, they just fit a pooled buffer of 256
+    /// KiB and its allowance for headers.
     /// </summary>
     public const int Chunks = 4;
 

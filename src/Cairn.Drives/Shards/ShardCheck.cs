@@ -3,14 +3,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Shards;
 
-/// <summary>Reads a shard file whole, to see whether it is good.</summary>
+/// <summary>Reads a whole shard file to verify it.</summary>
 internal static class ShardCheck
 {
-    /// <param name="files">Where it is.</param>
+    /// <param name="files">The drive's shard files.</param>
     /// <param name="data">The shard.</param>
-    /// <param name="length">What its row says, in bytes.</param>
-    /// <param name="cancellationToken">Nothing was found out.</param>
-    /// <returns>The bytes read; NotFound or Corrupt when the shard is lost; another fault when that cannot be told now.</returns>
+    /// <param name="length">The shard's length in bytes, according to its row.</param>
+    /// <param name="cancellationToken">A canceled check has no result.</param>
+    /// <returns>The number of bytes read. NotFound or Corrupt means that the shard is lost, and any other fault means
+    /// that the check was inconclusive.</returns>
     public static async ValueTask<DriveResult<long>> ReadWholeAsync(
         ShardFiles files, DataId data, long length, CancellationToken cancellationToken)
     {

@@ -5,13 +5,15 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Shards;
 
-/// <summary>The shard files of a drive, and which of them no row of the index names yet.</summary>
+/// <summary>
+/// Manages the shard files of a drive, and tracks those that have no row in the index yet ("unnamed" shards).
+/// </summary>
 /// <remarks>
-/// Purpose: one place that knows where a shard's file is, and what must not be taken for an orphan.
-/// Invariants: a file without a row is in <see cref="_unnamed"/>, or held by a reader, or an orphan of an earlier run.
-/// Names do not tell one file from another that was made after it. So a file is only removed by the holder of its claim,
-/// or while nobody can make one of its name; and after the drive was closed by nobody, since its next opening may have
-/// made it.
+/// Purpose: only this class knows where a shard's file is, and which files must not be mistaken for orphans.
+/// Invariants: a file without a row is in <see cref="_unnamed"/>, is held by a reader, or is an orphan from an earlier
+/// run. A name does not distinguish a file from one that was created later under that name. So a file is removed only
+/// by the holder of its claim, or while creating a file with that name is blocked. No file is removed after the drive
+/// is closed, because the reopened drive may have created it.
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
@@ -25,7 +27,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     private readonly bool[] _hasDirectory = new bool[DirectoryCount];
     private readonly bool[] _hasUnsyncedRemoval = new bool[DirectoryCount];
 
-    // How many removals of a file are ordered or under way: nobody may make a file of that name before they are over.
+    // The number of scheduled or running removals of each file. No file with that name may be created until they end.
     private readonly Dictionary<DataId, int> _removing = [];
     private TaskCompletionSource? _removalsEnded;
     private bool _hasLeftover;
@@ -40,7 +42,8 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     public static string DirectoryOf(int directory) =>
         Root + "/" + directory.ToString("x2", CultureInfo.InvariantCulture);
 
-    // The low bits are chance; the high ones are the clock, which would put a day's files into one directory.
+    // The directory comes from the ID's random low bits. The high bits are the clock, which would put a day's files
+    // into one directory.
     public static string PathOf(DataId data) => DirectoryOf(DirectoryIndex(data)) + "/" + data;
 
     public static bool TryParseName(string name, out DataId data)
@@ -57,26 +60,27 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         return true;
     }
 
-    /// <summary>The name of a file that is to take the place of another one, and of that one the other way round.</summary>
+    /// <summary>Maps a shard's name to the name of its replacement file, and vice versa.</summary>
     /// <remarks>
-    /// A name of the same kind and in the same directory, so that the sweep of every release removes what a crash leaves. The
-    /// highest bit of the clock is that of no shard before the year 6429.
+    /// The result is an ordinary shard name in the same directory, so the sweep of every release removes a file that a
+    /// crash leaves. No real shard has the highest bit of the clock set before the year 6429.
     /// </remarks>
     public static DataId ReplacementOf(DataId data) => new(data.Clock ^ (1UL << 63), data.Random);
 
-    /// <summary>Makes the file of a new shard; it counts as unnamed until an accept names it.</summary>
+    /// <summary>Creates the file of a new shard. It is unnamed until an accept refers to it.</summary>
     /// <param name="data">The shard.</param>
-    /// <param name="expectedLength">Of the shard in bytes; 0 when unknown.</param>
-    /// <param name="cancellationToken">The file may be there or not.</param>
-    /// <exception cref="DriveIoException">
-    /// Busy while another one writes or removes it; Io when a file is in the way, be it sealed and named by nobody.
+    /// <param name="expectedLength">The shard's length in bytes, or 0 if unknown.</param>
+    /// <param name="cancellationToken">After a cancellation, the file may or may not exist.</param>
+    /// <exception cref="DriveIoException">Busy while another caller writes or removes the shard. Io if a file already
+    /// exists, even a sealed one without a referrer.
     /// </exception>
     public ValueTask<(IDriveFile File, ShardClaim Claim)> CreateAsync(
         DataId data, long expectedLength, CancellationToken cancellationToken) =>
         CreateAsync(new ShardClaim(data), expectedLength, cancellationToken);
 
-    /// <summary>Makes a file beside that of a shard, to take its place.</summary>
-    /// <exception cref="DriveIoException">Busy while another one writes, replaces or removes the shard; or the device failed.</exception>
+    /// <summary>Creates a replacement file next to a shard's file.</summary>
+    /// <exception cref="DriveIoException">Busy while another caller writes, replaces or removes the shard. Any other
+    /// fault means that the device failed.</exception>
     public ValueTask<(IDriveFile File, ShardClaim Claim)> CreateReplacementAsync(
         DataId data, long length, CancellationToken cancellationToken) =>
         CreateAsync(new ShardClaim(data, isReplacement: true), length, cancellationToken);
@@ -109,7 +113,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         {
             if (data != claim.Data)
             {
-                // A crash may have left one that the sweep has not come to yet.
+                // A crash may have left a replacement file that the sweep has not reached yet.
                 Volatile.Write(ref _hasUnsyncedRemoval[directory], true);
                 await files.DeleteAsync(PathOf(data), cancellationToken);
             }
@@ -118,7 +122,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         }
         catch
         {
-            // An orphan may be in the way, which a sweep has passed by meanwhile because it seemed to be needed.
+            // An orphan may have blocked the creation, and the sweep may have skipped it because of this claim.
             Volatile.Write(ref _hasLeftover, true);
             Forget(data);
             throw;
@@ -128,7 +132,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     public ValueTask<IDriveFile> OpenAsync(DataId data, CancellationToken cancellationToken) =>
         files.OpenAsync(PathOf(data), cancellationToken);
 
-    /// <summary>Makes the directory entry of a shard durable, and lets an accept name it.</summary>
+    /// <summary>Makes the directory entry of a shard durable, and allows an accept to refer to the shard.</summary>
     /// <returns>False when the claim was lost: the file was removed, or the drive closed.</returns>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask<bool> TrySealAsync(ShardClaim claim, long length)
@@ -145,7 +149,9 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     public ValueTask SyncDirectoryOfAsync(DataId data) =>
         files.SyncDirectoryAsync(DirectoryOf(DirectoryIndex(data)), CancellationToken.None);
 
-    /// <summary>Lets nobody make or drop a file of the shard's name until the result is disposed.</summary>
+    /// <summary>
+    /// Blocks the creation and dropping of a file with the shard's name until the result is disposed.
+    /// </summary>
     /// <returns>Null when the shard is being removed, or the claim was lost because the drive is closed.</returns>
     public ShardRemoval? TryBeginReplacing(ShardClaim claim)
     {
@@ -162,14 +168,14 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     }
 
     /// <summary>Renames a replacement over the file that it replaces. Durable after SyncDirectoryOfAsync.</summary>
-    /// <exception cref="DriveIoException">The device failed: it may have happened or not.</exception>
+    /// <exception cref="DriveIoException">The device failed. The rename may or may not have happened.</exception>
     public async ValueTask PutInPlaceAsync(ShardClaim claim)
     {
         await files.RenameAsync(PathOf(claim.Name), PathOf(claim.Data), CancellationToken.None);
         Forget(claim.Name);
     }
 
-    /// <summary>Lets an accept name a shard that has no file.</summary>
+    /// <summary>Allows an accept to refer to a shard that has no file.</summary>
     /// <returns>False while it is being written, replaced or removed.</returns>
     public bool TryAdmitLost(DataId data, long length)
     {
@@ -193,7 +199,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         }
     }
 
-    /// <summary>Removes the file that a claim was given for, unless the claim was lost.</summary>
+    /// <summary>Removes the file of a claim, unless the claim was lost.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask AbandonAsync(ShardClaim claim)
     {
@@ -217,10 +223,12 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         }
     }
 
-    /// <summary>No accept names the shard from now on, unless one has.</summary>
+    /// <summary>Prevents accepts from referring to the shard, unless one already has.</summary>
     public void Revoke(DataId data) => Forget(data);
 
-    /// <summary>No row names it, and yet it is not an orphan: its row is to come, or a reader holds it.</summary>
+    /// <summary>
+    /// Whether a file without a row is still needed, because its row is yet to be written or a reader holds it.
+    /// </summary>
     public bool IsNeeded(DataId data)
     {
         lock (_gate)
@@ -229,7 +237,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         }
     }
 
-    /// <summary>A durable row names the shard: from now on the row keeps it.</summary>
+    /// <summary>Called once the shard has a durable row, which keeps the file alive from then on.</summary>
     public void MarkNamed(DataId data) => Forget(data);
 
     /// <summary>Ends a reader's hold.</summary>
@@ -242,8 +250,8 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     }
 
     /// <summary>
-    /// Removes a file in the background, as soon as no reader holds it. A file that stays behind is an orphan for the
-    /// next sweep.
+    /// Removes a file in the background as soon as no reader holds it. A file that remains is an orphan for the next
+    /// sweep.
     /// </summary>
     public void StartRemoval(DataId data)
     {
@@ -267,7 +275,8 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     }
 
     /// <summary>
-    /// Lets nobody make a file of that name until the removal is disposed, so that what is found out about it stays true.
+    /// Blocks the creation of a file with that name until the result is disposed, so that a check of the file stays
+    /// valid.
     /// </summary>
     /// <returns>Null when it is being written or replaced, or the drive is closed.</returns>
     public ShardRemoval? TryBeginRemoval(DataId data)
@@ -286,7 +295,9 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         }
     }
 
-    /// <summary>Removes a file; open readers keep reading it. Between the beginning of its removal and the end.</summary>
+    /// <summary>
+    /// Removes a file; open readers can still read it. Call this only between BeginRemoval and EndRemoval.
+    /// </summary>
     /// <exception cref="DriveIoException">The device failed: the file may be an orphan now.</exception>
     public async ValueTask DeleteAsync(DataId data)
     {
@@ -327,8 +338,9 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     }
 
     /// <summary>Removes a file of an earlier run, unless it is needed or has a row.</summary>
-    /// <param name="data">Whose file it is.</param>
-    /// <param name="hasRowAsync">Whether a row names it; asked when nobody can make such a file any more.</param>
+    /// <param name="data">The shard that the file belongs to.</param>
+    /// <param name="hasRowAsync">Checks whether the shard has a row. It is called while creating the file is
+    /// blocked.</param>
     /// <returns>Whether it was removed.</returns>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask<bool> TryRemoveOrphanAsync(DataId data, Func<ValueTask<bool>> hasRowAsync)
@@ -345,7 +357,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
 
         try
         {
-            // A reader may hold it whose row went a moment ago: then it goes with the hold.
+            // A reader may hold a shard whose row was just deleted. The file is then removed when the hold ends.
             if (await hasRowAsync() || IsNeeded(data) || Holds.TryDefer(data))
             {
                 return false;
@@ -360,7 +372,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         }
     }
 
-    /// <summary>Nobody removes a file any more, and ends when the removals that were begun have.</summary>
+    /// <summary>Prevents new removals, and completes when the running ones have ended.</summary>
     public Task CloseAsync()
     {
         lock (_gate)
@@ -376,7 +388,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         }
     }
 
-    /// <summary>Leaves nothing behind that a later start would have to look for. Of a closed drive.</summary>
+    /// <summary>Cleans up a closed drive, so that the next start has no orphans to look for.</summary>
     /// <returns>Whether that succeeded.</returns>
     public async ValueTask<bool> TryTidyAsync()
     {
@@ -427,7 +439,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     private bool IsHeld(ShardClaim claim) =>
         !_isClosed && ReferenceEquals(_unnamed.GetValueOrDefault(claim.Name), claim);
 
-    // Within the gate.
+    // The caller holds _gate.
     private void BeginRemoval(DataId data) => _removing[data] = _removing.GetValueOrDefault(data) + 1;
 
     private static int DirectoryIndex(DataId data) => (int)(data.Random % DirectoryCount);

@@ -2,13 +2,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Shards;
 
-/// <summary>Which shards readers of this drive hold, and which of those have lost their last referrer meanwhile.</summary>
+/// <summary>
+/// Tracks which shards the readers of this drive hold, and which of those have since lost their last referrer.
+/// </summary>
 /// <remarks>
-/// Purpose: a version is read while others replace it. An open file would stay readable by itself, but a reader opens
-/// the shards it turns out to need, one piece after the other and another drive's when one fails.
-/// Invariants: a shard is registered before its row is looked up, so that a drop which the look-up did not see finds it
-/// registered. The file of a held shard that was dropped is removed by the release of its last holder.
-/// Failure: holds are memory; what they kept has no row and is an orphan after a crash.
+/// Purpose: a version may be replaced while it is being read. An open file would stay readable anyway, but a reader
+/// opens shards only as it needs them: one piece after another, and on another drive when one fails.
+/// Invariants: a shard is registered before its row is looked up, so a drop that the lookup did not see finds it
+/// registered. If a held shard is dropped, its file is removed when the last holder releases it.
+/// Failure: holds exist only in memory. After a crash, a file that only a hold kept has no row and is an orphan.
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class ShardHolds
@@ -34,7 +36,7 @@ internal sealed class ShardHolds
         }
     }
 
-    /// <summary>The row of a held shard; null when nobody holds it.</summary>
+    /// <summary>The row of a held shard, or null if no reader holds it.</summary>
     public byte[]? FindRow(DataId data)
     {
         lock (_gate)
@@ -43,7 +45,7 @@ internal sealed class ShardHolds
         }
     }
 
-    /// <returns>True for the last holder of a shard that was dropped: its file is to be removed now.</returns>
+    /// <returns>True if this was the last holder of a dropped shard. The caller must then remove the file.</returns>
     public bool Release(DataId data)
     {
         lock (_gate)
@@ -60,7 +62,9 @@ internal sealed class ShardHolds
         }
     }
 
-    /// <summary>The last referrer is gone. True when the shard is held, and its file stays for now.</summary>
+    /// <summary>
+    /// Called when the last referrer is gone. Returns true if the shard is held, so that its file must stay for now.
+    /// </summary>
     public bool TryDefer(DataId data)
     {
         lock (_gate)
@@ -75,7 +79,9 @@ internal sealed class ShardHolds
         }
     }
 
-    /// <summary>The file was removed: what may be written under its name next is not to be removed by a release.</summary>
+    /// <summary>
+    /// Called after the file was removed, so that a release does not remove a later file with the same name.
+    /// </summary>
     public void NoteRemoved(DataId data)
     {
         lock (_gate)
@@ -95,7 +101,7 @@ internal sealed class ShardHolds
         }
     }
 
-    /// <summary>Held shards without a referrer.</summary>
+    /// <summary>Lists the held shards that have no referrer.</summary>
     public DataId[] ListDeferred()
     {
         lock (_gate)

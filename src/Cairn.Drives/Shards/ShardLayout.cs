@@ -5,13 +5,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Shards;
 
-/// <summary>The bytes of a shard file: a header, then chunks that are each followed by a checksum.</summary>
+/// <summary>The format of a shard file: a header, then chunks that are each followed by a checksum.</summary>
 /// <remarks>
-/// Purpose: every byte is under a checksum, and a chunk is only right in its own file and at its own place: the
-/// checksum starts from the data id and the chunk's number.
-/// Layout: "cairnshd" (8), version (1), zero (7), data id (16), checksum of the header (8); then chunks of 64 KiB, the
-/// last one shorter, each with CRC-64/NVME (8, little endian). A shard without bytes has no chunk.
-/// The length of a shard is in its row of the index; a file of another length is corrupt.
+/// Purpose: a checksum covers every byte. It is seeded with the data ID and the chunk's number, so a chunk is valid
+/// only in its own file and at its own position.
+/// Layout: "cairnshd" (8), version (1), zero (7), data ID (16), checksum of the header (8); then chunks of 64 KiB, the
+/// last one shorter, each with CRC-64/NVME (8, little endian). An empty shard has no chunk.
+/// A shard's length is stored in its row of the index. A file of any other length is corrupt.
 /// </remarks>
 internal static class ShardLayout
 {
@@ -24,7 +24,7 @@ internal static class ShardLayout
 
     private static ReadOnlySpan<byte> Magic => "cairnshd"u8;
 
-    /// <summary>Bytes of the file of a shard.</summary>
+    /// <summary>The size of a shard's file in bytes.</summary>
     public static long FileSize(long shardLength) => HeaderSize + shardLength + ChunkCount(shardLength) * ChecksumSize;
 
     public static long ChunkCount(long shardLength) => (shardLength + ChunkSize - 1) / ChunkSize;
