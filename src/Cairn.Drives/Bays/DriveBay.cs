@@ -6,17 +6,24 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Bays;
 
-/// <summary>A place for a drive: the drive that is in it while it is there, and Offline while it is not.</summary>
+/// <summary>
+/// A place for a drive. It forwards calls to the drive while that is present, and returns Offline otherwise.
+/// </summary>
 /// <remarks>
-/// Purpose: drives are pulled, unmounted, emptied and put back while the node runs. The layers above keep one IDrive.
-/// Steps: (1) look at the path, every period and at once after a fault of the device; (2) when it no longer leads to
-/// the drive that was opened, take the drive out, so that nothing more is answered, and close it; (3) when the drive
-/// that belongs here is there again, or a poisoned one can be opened afresh, put it in; (4) when its index is damaged and
-/// the other drives lack nothing, begin the index anew, which leaves a recovering drive to be rebuilt; (5) a full drive stays
-/// in, to be read, until it has room: opened before, it would fail with its next write; (6) a drive that went back in
-/// time stays in but counts as Offline, until the store has it emptied.
-/// Invariants: at most one drive is open; only the drive with the bay's id is ever put in.
-/// Concurrency: calls from anywhere; one loop watches.
+/// Purpose: drives can be pulled, unmounted, emptied and put back while the node runs, and the layers above keep the
+/// same IDrive throughout.
+/// Steps:
+/// (1) Check the path every period, and at once after a device fault.
+/// (2) If the path no longer leads to the opened drive, take the drive out of service so that it stops responding, and
+/// close it.
+/// (3) If the right drive is back, or a poisoned one can be reopened, put it into service.
+/// (4) If its index is damaged and the other drives lack nothing, recreate the index. The drive is then recovering and
+/// must be rebuilt.
+/// (5) Keep a full drive open for reads until it has free space. If it were reopened earlier, its next write would
+/// fail.
+/// (6) Keep a drive that was restored to an older state open, but report it as Offline until the store has it emptied.
+/// Invariants: at most one drive is open, and only the drive with the bay's ID is ever put into service.
+/// Concurrency: any thread may call. One loop monitors the drive.
 /// </remarks>
 public sealed class DriveBay : IDrive
 {
@@ -39,14 +46,14 @@ public sealed class DriveBay : IDrive
     private DriveBay(DriveBayParts parts) => _parts = parts;
 
     /// <summary>
-    /// Raised after State, Problem, IsFull or IsIndexDamaged changed, from the watching loop; the handler must return at once. A
-    /// poisoned drive is told within a period.
+    /// Raised by the monitoring loop after State, Problem, IsFull or IsIndexDamaged has changed. The handler must
+    /// return at once. A poisoned drive is reported within one probe period.
     /// </summary>
     public event Action<IDrive>? Changed;
 
     public DriveId Id => _parts.Id;
 
-    /// <summary>How users name the place: its path.</summary>
+    /// <summary>The bay's path, by which users know it.</summary>
     public string Name => _parts.Name;
 
     public DriveState State => Served?.State ?? DriveState.Offline;
@@ -68,19 +75,26 @@ public sealed class DriveBay : IDrive
         private set => _problem = value;
     }
 
-    /// <summary>The drive's index is damaged; it is begun anew as soon as all other drives are well and healed.</summary>
+    /// <summary>
+    /// True if the drive's index is damaged. It is recreated as soon as all other drives are healthy and healed.
+    /// </summary>
     public bool IsIndexDamaged => _isIndexDamaged;
 
-    /// <summary>The drive has too little room left to take data.</summary>
+    /// <summary>True if the drive has too little free space to accept data.</summary>
     public bool IsFull => _mounted?.Drive.IsFull ?? false;
 
-    /// <summary>The bay is closed, and so is its drive. False after disposal: the drive's device hangs.</summary>
+    /// <summary>
+    /// True if the bay and its drive are closed. If it is false after disposal, the drive's device hangs.
+    /// </summary>
     public bool IsClosed => _closed is { IsCompletedSuccessfully: true };
 
-    /// <summary>The last attempt to open the drive found it locked. This is false while the first attempt is still running.</summary>
+    /// <summary>
+    /// True if the last attempt to open the drive found it locked. It is false while the first attempt is still
+    /// running.
+    /// </summary>
     internal bool IsLockedByOther { get; private set; }
 
-    /// <summary>Opens the bay, with its drive if that is there and answers in time.</summary>
+    /// <summary>Opens the bay, and also its drive if that is present and responds in time.</summary>
     public static async ValueTask<DriveBay> OpenAsync(DriveBayParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
@@ -176,7 +190,7 @@ public sealed class DriveBay : IDrive
     public ValueTask<DriveResult<DriveUsage>> StatAsync(CancellationToken cancellationToken) =>
         Served is { } drive ? drive.StatAsync(cancellationToken) : Absent<DriveUsage>();
 
-    /// <summary>Closes the drive. Gives up waiting for a device that hangs (<see cref="IsClosed"/>).</summary>
+    /// <summary>Closes the drive. It stops waiting if the device hangs (see <see cref="IsClosed"/>).</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -190,7 +204,7 @@ public sealed class DriveBay : IDrive
         await _closed.EndsWithinAsync(_parts.CloseLimit, _parts.Time);
     }
 
-    /// <summary>The drive itself while it is there, for what is not in IDrive.</summary>
+    /// <summary>The drive itself while it is open, for members that IDrive does not have.</summary>
     public LocalDrive? Drive => _mounted?.Drive;
 
     /// <summary>From now on, a drive serves only while it is trusted. Call <see cref="Wake"/> when that changes.</summary>
@@ -207,7 +221,7 @@ public sealed class DriveBay : IDrive
         Wake();
     }
 
-    /// <summary>Has the bay look at its drive and report changes now.</summary>
+    /// <summary>Makes the bay check its drive and report changes at once.</summary>
     public void Wake() => Volatile.Read(ref _wake).TrySetResult();
 
     private LocalDrive? Served => _mounted?.Drive is { } drive && (!_needsTrust || drive.Marks.IsTrusted) ? drive : null;
@@ -241,7 +255,7 @@ public sealed class DriveBay : IDrive
         }
         catch (OperationCanceledException) when (_closing.IsCancellationRequested)
         {
-            // The bay closes while the loop looks at its drive.
+            // The bay was closed while the loop was checking its drive.
         }
         finally
         {
@@ -286,7 +300,7 @@ public sealed class DriveBay : IDrive
             return;
         }
 
-        // A drive that is there and does not open, or fails again at once, is tried less and less often.
+        // Back off if the drive is present but does not open, or fails again at once.
         await UnmountAsync($"The drive at {Name} {(wasFull ? "has free space again" : "failed a write")} and is being reopened.");
         await TryMountAsync();
         _retryPause = new Backoff(_parts.ProbePeriod, _parts.MaxRetryPause).Next(_retryPause);
@@ -300,7 +314,7 @@ public sealed class DriveBay : IDrive
         }
         catch (DriveIoException e)
         {
-            // A device that cannot even be looked at is gone for all that matters, unless only too many others wait for it.
+            // A device that cannot even be checked counts as absent, unless the only problem is that its queue is full.
             return e.Fault == DriveFault.Busy;
         }
     }
@@ -389,7 +403,7 @@ public sealed class DriveBay : IDrive
         bool isFull = IsFull;
         if (isFull && _toldFull)
         {
-            // Poisoned by now, perhaps, for no other reason.
+            // The drive may have become poisoned since, but only because it is full, which was already reported.
             return;
         }
 

@@ -3,20 +3,26 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Bays;
 
-/// <summary>Whether the damaged index of a drive may be removed: not while another drive of the node lacks anything.</summary>
+/// <summary>
+/// Decides whether a drive's damaged index may be removed. It may not while another drive of the node lacks any data.
+/// </summary>
 /// <remarks>
-/// Purpose: a drive that has returned is Online before it is healed, and of what was written without it the damaged drive may
-/// have a shard that nobody can do without.
-/// Rules: (1) all others are Online and undamaged: of two damaged drives each may be the last to hold what the other one
-/// lost; (2) nothing waits for its commit on them since before that, as only commits tell the journals who lacks a value;
-/// (3) no journal has a line about one of them.
-/// Failure: a line is on every drive that holds the value, so what the damaged drive cannot read of its own journal stands
-/// in the others. What cannot be healed any more keeps the damaged index: people decide what to give up.
-/// Not covered: what drives of other nodes lack.
+/// Purpose: a drive that has returned is Online before it is healed. For a write that it missed, the damaged drive may
+/// hold an indispensable shard.
+/// Rules:
+/// (1) All other drives are Online and undamaged, because each of two damaged drives may be the last to hold what the
+/// other has lost.
+/// (2) They have no value that has been pending since before (1) became true, because only a commit records in the
+/// journals which drives lack a value.
+/// (3) No journal has a line about any of them.
+/// Failure: a journal line is on every drive that holds the value, so the other journals have the lines that the
+/// damaged drive cannot read. If some data can no longer be healed, the damaged index stays, and an operator decides
+/// what to give up.
+/// Not covered: data that drives of other nodes lack.
 /// </remarks>
-/// <param name="damaged">The drive with the index.</param>
-/// <param name="bays">All of the node, once they are open.</param>
-/// <param name="time">The node's.</param>
+/// <param name="damaged">The drive with the damaged index.</param>
+/// <param name="bays">Returns all bays of the node, once they are open.</param>
+/// <param name="time">The node's clock.</param>
 internal sealed class IndexRenewal(DriveId damaged, Func<IReadOnlyList<DriveBay>> bays, TimeProvider time)
 {
     private long? _wellSince;
@@ -31,7 +37,8 @@ internal sealed class IndexRenewal(DriveId damaged, Func<IReadOnlyList<DriveBay>
             return false; // (1)
         }
 
-        // The only other drive cannot lack what is on the damaged one alone, and may need it to settle what waits.
+        // With only one other drive, no write is on the damaged drive alone. That other drive may also need the damaged
+        // one to settle its pending values.
         TimeSpan well = time.GetElapsedTime(_wellSince ??= time.GetTimestamp());
         if (others.Length > 1 && others.Any(bay => bay.FindPending(well).Count != 0))
         {
@@ -57,7 +64,7 @@ internal sealed class IndexRenewal(DriveId damaged, Func<IReadOnlyList<DriveBay>
 
     private async ValueTask<bool> MayLackAsync(DriveBay bay, DriveId other, CancellationToken cancellationToken)
     {
-        // Lines on a drive that takes no writes cannot be struck.
+        // Ignore the damaged drive's journal if it accepts no writes, because its lines could never be cleared.
         if (bay.Id == damaged && bay.State is not (DriveState.Online or DriveState.Recovering))
         {
             return false;

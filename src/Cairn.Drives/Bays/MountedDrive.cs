@@ -2,12 +2,12 @@ using Cairn.Drives.Local;
 
 namespace Cairn.Drives.Bays;
 
-/// <summary>A drive that is open, with what it takes to see that it is still there and to let go of it.</summary>
+/// <summary>An open drive, with the callbacks that check its presence and close it.</summary>
 /// <param name="Drive">The drive.</param>
 /// <param name="IsPresentAsync">
-/// Whether the path still leads to the very folder that was opened. Waits for the device.
+/// Checks whether the path still leads to the same folder that was opened. It waits for the device.
 /// </param>
-/// <param name="ReleaseAsync">Closes the drive and everything below it.</param>
+/// <param name="ReleaseAsync">Closes the drive and releases its resources.</param>
 public sealed record MountedDrive(
     LocalDrive Drive, Func<ValueTask<bool>> IsPresentAsync, Func<ValueTask> ReleaseAsync)
 {

@@ -1,7 +1,7 @@
 namespace Cairn.Drives.Fencing;
 
-/// <summary>How many calls of one epoch are under way.</summary>
-/// <remarks>Concurrency: any caller. Entering and leaving are full fences, on which EpochFence relies.</remarks>
+/// <summary>Counts the running calls of one epoch.</summary>
+/// <remarks>Concurrency: any caller. Enter and Exit are full memory barriers, and EpochFence relies on that.</remarks>
 internal sealed class EpochCalls(long epoch)
 {
     private int _count;
@@ -12,6 +12,6 @@ internal sealed class EpochCalls(long epoch)
 
     public void Enter() => Interlocked.Increment(ref _count);
 
-    /// <returns>It was the last one.</returns>
+    /// <returns>True if this was the last running call.</returns>
     public bool Exit() => Interlocked.Decrement(ref _count) == 0;
 }

@@ -1,16 +1,17 @@
 namespace Cairn.Drives.Fencing;
 
-/// <summary>Keeps calls away from a node's drives that are made in the name of a layout that is over.</summary>
+/// <summary>Rejects calls to a node's drives that carry the epoch of an obsolete layout.</summary>
 /// <remarks>
-/// Purpose: a coordinator that slept through changes of the layout must not decide anything together with drives that
-/// others already use otherwise (docs/design/elastic-layout.md).
-/// Invariants: the floor never falls. When RaiseAsync returns, every call below the floor has ended or will be refused.
-/// Newest is not below the epoch of any call that was let in, also before a restart: who calls by a layout does so after
-/// it was agreed, and the fence opens with the agreed one (Know comes before the first RaiseAsync).
-/// Failure: nothing is kept; after a restart the fence is closed until the node knows the agreed layout.
-/// Concurrency: any caller. Every call to every drive passes here, so passing takes no lock. A call is counted before it
-/// looks at the floor, and the floor is raised before the calls are looked at: either the call sees the new floor, or
-/// whoever raises it sees the call.
+/// Purpose: a coordinator that missed layout changes must not reach a decision with drives that other coordinators
+/// already use under a newer layout (docs/design/elastic-layout.md).
+/// Invariants: the floor never decreases. When RaiseAsync returns, every call below the floor has ended or will be
+/// refused. Newest is at least the epoch of every admitted call, including calls before a restart. This holds because
+/// callers use a layout only after it was agreed, and the fence opens with the agreed layout (Know is called before the
+/// first RaiseAsync).
+/// Failure: nothing is persisted. After a restart, the fence is closed until the node knows the agreed layout.
+/// Concurrency: any caller. Every call to every drive passes the fence, so passing takes no lock. A call is counted
+/// before it reads the floor, and the floor is raised before the counts are read. So either the call sees the new
+/// floor, or RaiseAsync sees the call.
 /// </remarks>
 public sealed class EpochFence
 {
@@ -22,15 +23,17 @@ public sealed class EpochFence
     private long _newest;
     private volatile TaskCompletionSource? _drained;
 
-    /// <summary>The oldest epoch that is let in; null while the layout is not known and nothing is.</summary>
+    /// <summary>
+    /// The oldest epoch that is admitted. Null while the layout is unknown and all calls are refused.
+    /// </summary>
     public long? Floor => Volatile.Read(ref _floor) is var floor && floor != Closed ? floor : null;
 
     public bool IsOpen => Volatile.Read(ref _floor) != Closed;
 
-    /// <summary>The newest epoch that this node, or somebody who has called its drives, is known to work by.</summary>
+    /// <summary>The newest epoch that this node, or any caller of its drives, is known to use.</summary>
     public long Newest => Interlocked.Read(ref _newest);
 
-    /// <summary>There is a layout of this epoch.</summary>
+    /// <summary>Records that a layout with this epoch exists.</summary>
     public void Know(long epoch)
     {
         long known = Newest;
@@ -42,9 +45,10 @@ public sealed class EpochFence
     }
 
     /// <summary>Refuses calls below an epoch from now on.</summary>
-    /// <param name="floor">A lower one than before changes nothing.</param>
-    /// <param name="cancellationToken">The floor is raised; calls below it may still be under way.</param>
-    /// <returns>When calls below it that were let in have ended.</returns>
+    /// <param name="floor">The oldest epoch to admit. A value below the current floor changes nothing.</param>
+    /// <param name="cancellationToken">After a cancellation the floor is raised, but calls below it may still be
+    /// running.</param>
+    /// <returns>A task that completes when all admitted calls below the floor have ended.</returns>
     public async ValueTask RaiseAsync(long floor, CancellationToken cancellationToken)
     {
         while (true)
@@ -55,13 +59,14 @@ public sealed class EpochFence
                 Volatile.Write(ref _floor, Math.Max(floor, _floor));
                 if (_drained is not { Task.IsCompleted: false })
                 {
-                    // Completed outside the lock; who waits must not be sent to another thread first.
+                    // Continuations run inline, so that the waiter avoids a thread switch. The source is completed
+                    // outside the lock.
                     _drained = new TaskCompletionSource();
                 }
 
                 drained = _drained.Task;
 
-                // A call that ends after this line sees that somebody waits.
+                // A call that ends after this barrier sees that there is a waiter.
                 Interlocked.MemoryBarrier();
                 _epochs = [.. _epochs.Where(calls => calls.Epoch >= floor || !calls.IsIdle)];
                 if (!Array.Exists(_epochs, calls => calls.Epoch < floor))
@@ -74,7 +79,7 @@ public sealed class EpochFence
         }
     }
 
-    /// <summary>False when the epoch is shut out; otherwise Exit follows.</summary>
+    /// <summary>Returns false if the epoch is fenced. Otherwise, the caller must call Exit.</summary>
     public bool TryEnter(long epoch)
     {
         EpochCalls calls = Find(epoch) ?? Add(epoch);

@@ -5,19 +5,19 @@ namespace Cairn.Drives.Fencing;
 
 /// <summary>A drive of this node behind the fence that all its drives share.</summary>
 /// <remarks>
-/// A call in the name of no epoch counts as one of epoch 0, of layouts that never changed.
-/// What decides is fenced: accepts, promises, reads and listings; and what empties a drive of a partition, which may have come
-/// back to it. Everything else (shards that nobody names yet, commits
-/// of what is chosen, journals) changes no decision, whoever asks for it.
-/// Callers of a layout that is not the newest any more are not told that removals are committed: what they do not know to
-/// be committed they do not forget (Forgetting), and they do not know which drives may still hold what it removed. Calling
-/// a committed value pending costs a reader a round trip, and nothing else.
+/// A call without an epoch counts as epoch 0, which stands for a layout that has never changed.
+/// The fence applies to calls that take part in decisions: accepts, prepares, reads and listings. It also applies to
+/// evictions, because the partition may have moved back to this drive. Other calls (shards without a referrer, commits
+/// of chosen values, journals) change no decision, whoever sends them.
+/// A caller with an outdated layout sees tombstones as pending. It does not know which drives may still hold the
+/// deleted value, so it must not purge the tombstone, and tombstone collection (Forgetting) purges only tombstones that
+/// it knows to be committed. Reporting a committed value as pending costs a reader only a round trip.
 /// </remarks>
 public sealed class FencedDrive(IDrive inner, EpochFence fence) : DelegatingDrive(inner)
 {
     private volatile Caller? _latest;
 
-    /// <summary>Offline until the fence is open: nobody is to count on a drive that would refuse.</summary>
+    /// <summary>Offline until the fence is open, so that no caller relies on a drive that would refuse.</summary>
     public override DriveState State => fence.IsOpen ? Inner.State : DriveState.Offline;
 
     public override IDrive At(long epoch)
@@ -45,7 +45,7 @@ public sealed class FencedDrive(IDrive inner, EpochFence fence) : DelegatingDriv
     public override ValueTask<DriveResult<ListReply>> ListAsync(
         ListRequest request, CancellationToken cancellationToken) => At(0).ListAsync(request, cancellationToken);
 
-#pragma warning disable CA2215 // Not owned: a drive that has left the layout still keeps its node's vote.
+#pragma warning disable CA2215 // The inner drive is not owned: it still stores its node's vote after it has left the layout.
     public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
 #pragma warning restore CA2215
 
@@ -82,7 +82,7 @@ public sealed class FencedDrive(IDrive inner, EpochFence fence) : DelegatingDriv
                 static (drive, call) => drive.ListAsync(call.request, call.cancellationToken),
                 (request, cancellationToken));
 
-        // Nodes of the version before do not say by which layout they drop something; at rest nobody does.
+        // Nodes of the previous version send no epoch with an eviction. Nothing is evicted while the layout is stable.
         public override async ValueTask<DriveFault> EvictAsync(RegisterKey key, CancellationToken cancellationToken)
         {
             if (epoch == 0)
@@ -105,7 +105,7 @@ public sealed class FencedDrive(IDrive inner, EpochFence fence) : DelegatingDriv
             }
         }
 
-        // Looked at after the reading: a newer layout may have been met while it went on.
+        // The newest epoch is checked after the read, because a newer layout may have become known during it.
         private async ValueTask<DriveResult<RegisterView>> KeepRemovalsAsync(
             ValueTask<DriveResult<RegisterView>> pending)
         {
@@ -119,7 +119,8 @@ public sealed class FencedDrive(IDrive inner, EpochFence fence) : DelegatingDriv
                 : read;
         }
 
-        // The arguments by their side: every call to a drive passes here, and a closure would cost each of them memory.
+        // The arguments are passed separately, because every call to a drive comes through here and a closure would
+        // allocate.
         private ValueTask<DriveResult<T>> PassAsync<T, TCall>(
             Func<IDrive, TCall, ValueTask<DriveResult<T>>> send, TCall call)
         {

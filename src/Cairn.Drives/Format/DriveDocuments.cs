@@ -4,8 +4,8 @@ namespace Cairn.Drives.Format;
 
 /// <summary>Small files of a drive that are replaced as a whole.</summary>
 /// <remarks>
-/// Steps of a write: (1) write beside it, (2) sync, (3) rename over it, (4) sync the directory. After a crash at any
-/// step the document is the old or the new one, entirely.
+/// Steps of a write: (1) write a temporary file beside the document, (2) sync it, (3) rename it over the document, (4)
+/// sync the directory. After a crash at any step, the document is entirely the old one or the new one.
 /// Concurrency: one writer per document.
 /// </remarks>
 public static class DriveDocuments
@@ -36,7 +36,8 @@ public static class DriveDocuments
     }
 
     /// <summary>Puts or replaces a document. Durable on completion.</summary>
-    /// <exception cref="DriveIoException">The old document, or the new one, is there.</exception>
+    /// <exception cref="DriveIoException">The write failed. Either the old document or the new one is in
+    /// place.</exception>
     public static async ValueTask WriteAsync(
         IDriveFiles files, string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {

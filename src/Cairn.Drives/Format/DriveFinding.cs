@@ -6,12 +6,12 @@ public enum DriveFinding
     /// <summary>There is nothing at the path.</summary>
     Missing,
 
-    /// <summary>An empty folder, or what an interrupted formatting left in one.</summary>
+    /// <summary>An empty folder, or one that holds only the remains of an interrupted formatting.</summary>
     Empty,
 
     /// <summary>A drive.</summary>
     Formatted,
 
-    /// <summary>Somebody's files, a newer format, or not to be read.</summary>
+    /// <summary>The path holds unrelated files, has a newer format, or cannot be read.</summary>
     Unusable,
 }

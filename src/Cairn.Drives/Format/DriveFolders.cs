@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Format;
 
-/// <summary>Names on a drive, beside format.json.</summary>
+/// <summary>The names of a drive's folders, which are next to format.json.</summary>
 internal static class DriveFolders
 {
     public const string Index = "index";
@@ -9,10 +9,13 @@ internal static class DriveFolders
 
     public const string Documents = "documents";
 
-    /// <summary>Made by mkfs at the root of a file system; no sign that a folder is in use.</summary>
+    /// <summary>
+    /// mkfs creates this folder at the root of a file system, so it does not mean that the folder is in use.
+    /// </summary>
     public const string LostAndFound = "lost+found";
 
-    /// <exception cref="ArgumentException">Names are chosen by the program, so a path in one is a defect.</exception>
+    /// <exception cref="ArgumentException">The name is not a plain file name. The code chooses the names, so this is a
+    /// bug.</exception>
     public static string DocumentPath(string name) =>
         name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.') && name[0] != '.'
             ? Documents + "/" + name

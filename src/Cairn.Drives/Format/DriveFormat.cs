@@ -4,17 +4,17 @@ namespace Cairn.Drives.Format;
 
 /// <summary>The identity of a drive and where it belongs: the content of format.json.</summary>
 /// <remarks>
-/// Invariants: Drives contains Drive once. Of two formats of one deployment the one with the higher epoch tells who
-/// the drives are now.
+/// Invariants: Drives contains Drive once. If two formats of one deployment differ, the one with the higher epoch lists
+/// the current drives.
 /// </remarks>
 public sealed record DriveFormat
 {
-    /// <summary>The newest layout of a drive that this program writes and reads.</summary>
+    /// <summary>The newest drive format that this release writes and reads.</summary>
     public const int CurrentVersion = 1;
 
     public const string FileName = "format.json";
 
-    /// <summary>Layout of everything on the drive.</summary>
+    /// <summary>The format version of everything on the drive.</summary>
     public int Version { get; init; } = CurrentVersion;
 
     public required DeploymentId Deployment { get; init; }
@@ -27,7 +27,7 @@ public sealed record DriveFormat
     /// <summary>Rises with every change of <see cref="Drives"/>.</summary>
     public required long Epoch { get; init; }
 
-    /// <summary>The drive's place among the drives of its node, from 0.</summary>
+    /// <summary>The drive's position among the drives of its node, from 0.</summary>
     public int Position
     {
         get

@@ -4,7 +4,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Format;
 
-/// <summary>Between a format and the bytes of format.json.</summary>
+/// <summary>Encodes and decodes format.json.</summary>
 internal static class DriveFormatCodec
 {
     public static byte[] Encode(DriveFormat format)
@@ -20,7 +20,7 @@ internal static class DriveFormatCodec
         return [.. JsonSerializer.SerializeToUtf8Bytes(document, DriveFormatJson.Default.DriveFormatDocument), (byte)'\n'];
     }
 
-    /// <exception cref="DriveIoException">NewerFormat, or Corrupt when it is no format at all.</exception>
+    /// <exception cref="DriveIoException">NewerFormat, or Corrupt if the file is not a valid format.</exception>
     public static DriveFormat Decode(ReadOnlySpan<byte> json)
     {
         DriveFormatDocument document = Parse(json);

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cairn.Drives.Format;
 
-/// <summary>format.json as it is spelled.</summary>
+/// <summary>The JSON representation of format.json.</summary>
 internal sealed record DriveFormatDocument
 {
     [JsonPropertyName("version")]

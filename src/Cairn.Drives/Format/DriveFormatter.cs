@@ -5,28 +5,29 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Format;
 
-/// <summary>Makes a drive out of an empty folder.</summary>
+/// <summary>Formats an empty folder as a drive.</summary>
 /// <remarks>
-/// Steps: (1) a mark says that formatting has begun, so that what a crash leaves behind is not taken for somebody's
-/// files; (2) the index is told whose it is; (3) format.json makes it a drive; (4) the mark goes away.
-/// Invariants: a drive with a format.json has an index that says whose it is, so an index that is lost later is noticed.
+/// Steps: (1) write a marker file, so that the remains of a crash are not mistaken for a user's files; (2) record the
+/// drive's ID in the index; (3) write format.json, which makes the folder a drive; (4) remove the marker.
+/// Invariants: a drive with a format.json has an index that records the drive's ID, so a later loss of the index is
+/// detected.
 /// </remarks>
 public static class DriveFormatter
 {
-    /// <summary>There from the first to the last step of formatting.</summary>
+    /// <summary>The marker file, which exists from the first step of formatting to the last.</summary>
     public const string MarkName = "formatting";
 
-    /// <summary>Step 1. To be done before the index is made.</summary>
+    /// <summary>Step 1. Call it before the index is created.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public static ValueTask BeginAsync(IDriveFiles files, CancellationToken cancellationToken) =>
         DriveDocuments.WriteAsync(files, MarkName, default, cancellationToken);
 
     /// <summary>Steps 2 to 4.</summary>
-    /// <param name="files">Of the drive.</param>
-    /// <param name="index">Fresh and empty.</param>
-    /// <param name="format">What the drive will be.</param>
-    /// <param name="isRecovering">It takes the place of another drive, whose promises it does not know.</param>
-    /// <param name="cancellationToken">Formatting can be begun again.</param>
+    /// <param name="files">The drive's files.</param>
+    /// <param name="index">A new, empty index.</param>
+    /// <param name="format">The format to write.</param>
+    /// <param name="isRecovering">True if the drive replaces another drive, whose promises it does not know.</param>
+    /// <param name="cancellationToken">After a cancellation, formatting can start again.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public static async ValueTask FinishAsync(
         IDriveFiles files, IDriveIndex index, DriveFormat format, bool isRecovering, CancellationToken cancellationToken)
@@ -41,7 +42,7 @@ public static class DriveFormatter
         await files.SyncDirectoryAsync(string.Empty, cancellationToken);
     }
 
-    /// <summary>Step 2. A drive that is never looked for in a folder needs no other step.</summary>
+    /// <summary>Step 2. A drive that is never discovered through a folder needs no other step.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public static ValueTask FormatIndexAsync(IDriveIndex index, DriveId drive, bool isRecovering)
     {
@@ -52,9 +53,14 @@ public static class DriveFormatter
         return index.WriteAsync(batch);
     }
 
-    /// <summary>Begins the index of a drive anew, after its index was lost: it has to be rebuilt from the others.</summary>
-    /// <remarks>Without the mark of an orderly end, so that the shard files, which nobody names any more, are swept away.</remarks>
-    /// <exception cref="DriveIoException">The device failed; the index has no owner, so it counts as lost again.</exception>
+    /// <summary>
+    /// Initializes a new index for a drive that has lost its index. The drive must then be rebuilt from the others.
+    /// </summary>
+    /// <remarks>
+    /// It writes no clean-shutdown marker, so that the sweep removes the shard files, which no longer have rows.
+    /// </remarks>
+    /// <exception cref="DriveIoException">The device failed. The index then records no drive ID, so it counts as lost
+    /// again.</exception>
     public static ValueTask RenewIndexAsync(IDriveIndex index, DriveFormat format)
     {
         ArgumentNullException.ThrowIfNull(index);

@@ -4,39 +4,45 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Format;
 
-/// <summary>What to do with the paths a node was started with. Pure: decided from what was found, before anything changes.</summary>
+/// <summary>
+/// What to do with each path that a node was started with. It is a pure decision from the probes, made before anything
+/// changes.
+/// </summary>
 /// <remarks>
-/// Rules: nothing formatted anywhere: all are formatted together, provided every path is empty or missing. Otherwise
-/// the formats with the highest epoch of the most common deployment say who belongs where; an empty folder takes the
-/// place of its drive (recovering); whoever is missing or wrong is left out with a reason, and the others go on. Empty
-/// folders after those that are known are drives to be added: made, and the layout decides what becomes of them. Where
-/// the drives are file systems of their own, an empty folder on which none is mounted is a drive that is missing: the
-/// file system below it would be filled in its stead, and the drive be refused when it is mounted again. A node that
-/// remembers a store never formats all of its paths anew, and no path whose file system is another one than before.
-/// Drives may be left out: whether the store can do without them is for its layout to say, so nothing is formatted before
-/// it has.
+/// Rules: if no path is formatted, all are formatted together, provided that each is empty or missing. Otherwise, the
+/// formats with the highest epoch in the most common deployment determine which drive belongs where. An empty folder
+/// replaces its drive and starts as recovering. A missing or wrong drive is left out with a reason, and the others
+/// continue. Empty folders after the known drives are additions: they are formatted, and the layout decides how to use
+/// them.
+/// Where the drives are mount points, an empty folder with nothing mounted on it counts as a missing drive. Otherwise
+/// the underlying file system would fill up, and the real drive would be refused when it is mounted again. A node that
+/// remembers a store never reformats all of its paths, or a path that is on a different file system than before.
+/// A node may be started with fewer paths than it has drives. Only the layout can decide whether the store can do
+/// without those drives, so nothing is formatted until it has decided.
 /// </remarks>
 public sealed record DriveSetPlan
 {
-    /// <summary>Epoch of drives that no store has taken yet: nothing was ever stored on them.</summary>
+    /// <summary>The epoch of drives that have not joined a store yet. Nothing was ever stored on them.</summary>
     public const long UnfinishedEpoch = 0;
 
-    /// <summary>By position: what each drive is, or is to become.</summary>
+    /// <summary>The format that each drive has or will get, by position.</summary>
     public required IReadOnlyList<DriveFormat> Formats { get; init; }
 
-    /// <summary>By position.</summary>
+    /// <summary>The step for each path, by position.</summary>
     public required IReadOnlyList<DriveStep> Steps { get; init; }
 
-    /// <summary>Nothing was formatted before.</summary>
+    /// <summary>True if no drive had finished formatting before this start.</summary>
     public required bool IsNew { get; init; }
 
-    /// <summary>By position: the drive whose place a replacement takes.</summary>
+    /// <summary>The drive that each replacement replaces, by position.</summary>
     public IReadOnlyList<DriveId?> Replaced { get; init; } = [];
 
-    /// <summary>The node had more drives. Their places are kept until the store is known to do without them.</summary>
+    /// <summary>
+    /// True if the node had more drives. Their positions are kept until the store is known not to need them.
+    /// </summary>
     public bool LeavesOut => Formats[0].Drives.Count > Formats.Count;
 
-    /// <summary>By position: the formats without the drives that are left out.</summary>
+    /// <summary>The formats without the drives that are left out, by position.</summary>
     public IReadOnlyList<DriveFormat> FormatsWithoutLeftOut =>
         [.. Formats.Select(format => format with { Drives = [.. Formats.Select(kept => kept.Drive)], Epoch = format.Epoch + 1 })];
 
@@ -67,7 +73,7 @@ public sealed record DriveSetPlan
             : DecideKnown(probes, known, entropy);
     }
 
-    // The drives that are made already show what is customary here; of new ones, any.
+    // Expect a mount point if all formatted drives are mount points or, when none is formatted, if any path is one.
     private static bool LacksMount(DriveProbe probe, IReadOnlyList<DriveProbe> probes)
     {
         DriveProbe[] made = [.. probes.Where(other => other.Finding == DriveFinding.Formatted)];
@@ -104,7 +110,8 @@ public sealed record DriveSetPlan
         };
     }
 
-    // The first start ended before all were formatted: those that are not yet get the ids they were meant to have.
+    // The first start was interrupted before all drives were formatted. The rest get the IDs that were planned for
+    // them.
     private static DriveSetPlan DecideUnfinished(IReadOnlyList<DriveProbe> probes, DriveFormat known)
     {
         RefuseUnusable(probes);
@@ -118,7 +125,7 @@ public sealed record DriveSetPlan
         };
     }
 
-    // With nothing stored yet it costs nothing to insist that every drive is right.
+    // Nothing is stored yet, so it costs nothing to require that every drive is usable.
     private static void RefuseUnusable(IReadOnlyList<DriveProbe> probes)
     {
         if (probes.FirstOrDefault(probe => probe.Finding == DriveFinding.Unusable) is { } unusable)
@@ -139,7 +146,8 @@ public sealed record DriveSetPlan
                 + "The drives are not part of a store yet: specify the original drives, or empty their folders to start over.");
         }
 
-        // What the node has voted for is on more than half of its drives, and has to be found among twice as many.
+        // The node's vote is stored on more than half of its drives, and must still be found after the number of drives
+        // has doubled.
         if (probes.Count > 2 * before)
         {
             throw new DriveIoException(
@@ -191,7 +199,7 @@ public sealed record DriveSetPlan
         };
     }
 
-    // Of fewer paths than drives, those are taken to be left out that no path leads to, the last ones first.
+    // With fewer paths than drives, the drives that no path leads to count as left out, starting with the last.
     private static int[] FindPlaces(IReadOnlyList<DriveProbe> probes, DriveFormat known)
     {
         HashSet<DriveId> present = [.. probes.Select(probe => probe.Format?.Drive).OfType<DriveId>()];

@@ -3,10 +3,12 @@ namespace Cairn.Drives.Format;
 /// <summary>What to do with one path.</summary>
 public enum DriveStep
 {
-    /// <summary>Make a drive of it, together with all others.</summary>
+    /// <summary>Format it together with all other paths.</summary>
     Format,
 
-    /// <summary>Make a drive of it for a node that has others: it takes another one's place, or is added, and recovers first.</summary>
+    /// <summary>
+    /// Format it for a node that already has drives. It is a replacement or an addition, and starts as recovering.
+    /// </summary>
     FormatRecovering,
 
     /// <summary>Open it; it may still turn out to be the wrong drive.</summary>

@@ -1,9 +1,11 @@
 namespace Cairn.Drives.Format;
 
-/// <summary>Whether a drive is the one that belongs in a place.</summary>
+/// <summary>Checks whether a drive is the one that belongs at a position.</summary>
 internal static class DriveVerdict
 {
-    /// <summary>Why not, and what to do, as the end of "The drive at P cannot be used: "; null when it is right.</summary>
+    /// <summary>
+    /// Returns the problem and its remedy, to complete "The drive at P cannot be used: ", or null for the right drive.
+    /// </summary>
     public static string? Refusal(DriveFormat? found, DriveFormat expected)
     {
         if (found is null)

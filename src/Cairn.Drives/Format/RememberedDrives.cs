@@ -2,31 +2,32 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Format;
 
-/// <summary>What a node remembers of its drives outside of them.</summary>
+/// <summary>A node's record of its drives, which is stored outside them.</summary>
 /// <remarks>
-/// Purpose: a folder looks empty while its file system is not mounted. Where a drive was, an empty folder is a new drive only on
-/// the same file system as before, and where others of the same store are left, in this node or in other ones.
+/// Purpose: a folder looks empty while its file system is not mounted. So an empty folder at a former drive's path
+/// counts as a new drive only if it is on the same file system as before, and other drives of the same store remain on
+/// this node or on others.
 /// </remarks>
-/// <param name="ByPath">By the path that the node was started with.</param>
+/// <param name="ByPath">The drives, keyed by the path that the node was started with.</param>
 public sealed record RememberedDrives(IReadOnlyDictionary<string, RememberedDrive> ByPath)
 {
-    /// <summary>The option that gives a store up; the server's table of options has it by this name.</summary>
+    /// <summary>The option that abandons a store. The server's table of options uses this name.</summary>
     public const string ForgetOption = "--forget-store";
 
     public static RememberedDrives None { get; } = new(new Dictionary<string, RememberedDrive>());
 
-    /// <summary>The operator has given this store up: its drives are forgotten.</summary>
+    /// <summary>A store that the operator has abandoned. Its remembered drives are ignored.</summary>
     public DeploymentId? Forgotten { get; init; }
 
-    /// <summary>Other nodes have what an empty drive lacks, so that all drives of this one may be new.</summary>
+    /// <summary>True if other nodes can rebuild an empty drive, so that all drives of this node may be new.</summary>
     public bool HasOtherNodes { get; init; }
 
-    /// <summary>Why nothing is known of drives that may have been here; null: all is known.</summary>
+    /// <summary>Why the record of earlier drives is unavailable, or null if it is available.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>Looks at an empty place again, by what was there before.</summary>
+    /// <summary>Reassesses an empty or missing path, given the drive that was there before.</summary>
     /// <param name="probe">What was found.</param>
-    /// <param name="known">The store of the drives that are there; null: there are none.</param>
+    /// <param name="known">The store of the drives that are present, or null if there are none.</param>
     internal DriveProbe Judge(DriveProbe probe, DeploymentId? known)
     {
         if (probe.Finding is not (DriveFinding.Empty or DriveFinding.Missing)
@@ -46,7 +47,10 @@ public sealed record RememberedDrives(IReadOnlyDictionary<string, RememberedDriv
         return problem is null ? probe : probe with { Finding = DriveFinding.Unusable, Problem = problem };
     }
 
-    /// <summary>Why the node must wait for its drives instead of making new ones: the end of "waiting for "; null: it need not.</summary>
+    /// <summary>
+    /// Returns why the node must wait for its drives instead of formatting new ones, to complete "waiting for ".
+    /// Returns null if it need not wait.
+    /// </summary>
     internal string? FindWait(IReadOnlyList<DriveProbe> probes)
     {
         if (probes.Any(probe => probe.Finding == DriveFinding.Formatted))

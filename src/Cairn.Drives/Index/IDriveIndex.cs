@@ -1,8 +1,8 @@
 namespace Cairn.Drives.Index;
 
-/// <summary>Ordered keys with atomic durable batches.</summary>
+/// <summary>An ordered key-value store with atomic, durable batches.</summary>
 /// <remarks>
-/// Production: RocksDB. Simulation: a model in which batches that were not durable are lost at a crash.
+/// Production uses RocksDB. The simulator uses a model that loses batches that were not durable at a crash.
 /// Concurrency: any number of readers; one writer at a time (the drive's committer).
 /// Failure: throws DriveIoException; after a failed write the index refuses all further writes (Poisoned).
 /// </remarks>
@@ -12,8 +12,10 @@ public interface IDriveIndex : IAsyncDisposable
     /// <exception cref="Os.DriveIoException">The device failed, or the stored value fails its checksum.</exception>
     ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key);
 
-    /// <summary>The values of several keys of one family, in their order; null for those that are not there.</summary>
-    /// <exception cref="Os.DriveIoException">As GetAsync, for any of them.</exception>
+    /// <summary>
+    /// The values of several keys of one family, in the order of the keys, with null for absent keys.
+    /// </summary>
+    /// <exception cref="Os.DriveIoException">As for GetAsync, if any of the reads fails.</exception>
     async ValueTask<byte[]?[]> GetManyAsync(IndexFamily family, IReadOnlyList<ReadOnlyMemory<byte>> keys)
     {
         ArgumentNullException.ThrowIfNull(keys);
@@ -30,17 +32,20 @@ public interface IDriveIndex : IAsyncDisposable
     /// <exception cref="Os.DriveIoException">Nothing is known to be durable; the index is poisoned.</exception>
     ValueTask WriteAsync(IndexBatch batch);
 
-    /// <summary>A view of one family as it is now, keys from lower (inclusive) to upper (exclusive).</summary>
+    /// <summary>Opens a snapshot of one family, over the keys from lower (inclusive) to upper (exclusive).</summary>
     IIndexCursor OpenCursor(IndexFamily family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper);
 
-    /// <summary>Two cursors over one and the same view.</summary>
+    /// <summary>Opens two cursors over the same snapshot.</summary>
     /// <remarks>The default suits an index that cannot change between two calls of one thread.</remarks>
     (IIndexCursor First, IIndexCursor Second) OpenCursors(IndexRange first, IndexRange second) =>
         (OpenCursor(first.Family, first.Lower.Span, first.Upper.Span),
             OpenCursor(second.Family, second.Lower.Span, second.Upper.Span));
 
-    /// <summary>Runs work that walks cursors where it may wait for the device without holding up the caller's thread.</summary>
-    /// <exception cref="Os.DriveIoException">As thrown by the work, or the drive is not to be had.</exception>
+    /// <summary>
+    /// Runs work that uses cursors on a thread that may wait for the device, so that the caller's thread is not
+    /// blocked.
+    /// </summary>
+    /// <exception cref="Os.DriveIoException">The work threw it, or the drive is unavailable.</exception>
     ValueTask ScanAsync(Action work)
     {
         ArgumentNullException.ThrowIfNull(work);

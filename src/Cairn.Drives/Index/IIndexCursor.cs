@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Index;
 
-/// <summary>Walks keys upwards over one consistent view. One thread at a time.</summary>
+/// <summary>Iterates over the keys of one snapshot in ascending order. Only one thread may use it at a time.</summary>
 /// <remarks>Key and Value are valid until the next move or disposal. Before the first MoveNext or Seek there is no position.</remarks>
 public interface IIndexCursor : IDisposable
 {
@@ -12,6 +12,8 @@ public interface IIndexCursor : IDisposable
     /// <exception cref="Os.DriveIoException">The device failed, or a block fails its checksum.</exception>
     bool MoveNext();
 
-    /// <summary>Goes to the first key at or above; false when there is none below the upper bound.</summary>
+    /// <summary>
+    /// Goes to the first key at or above the given one. Returns false if there is none below the upper bound.
+    /// </summary>
     bool Seek(ReadOnlySpan<byte> key);
 }

@@ -3,19 +3,19 @@ namespace Cairn.Drives.Inspection;
 /// <summary>What is wrong with a drive.</summary>
 public enum DriveDefectKind
 {
-    /// <summary>A row of the index fails its checksum or makes no sense.</summary>
+    /// <summary>A row of the index fails its checksum or is inconsistent.</summary>
     BadRow,
 
-    /// <summary>An entry names data that has no row, or whose file is gone.</summary>
+    /// <summary>An entry refers to data that has no row, or whose file is missing.</summary>
     MissingShard,
 
     /// <summary>A shard file fails a checksum or has the wrong length.</summary>
     BadShard,
 
-    /// <summary>A shard file that no row names. The next start removes it.</summary>
+    /// <summary>A shard file has no row. The sweep after an unclean shutdown removes such files.</summary>
     OrphanFile,
 
-    /// <summary>A row of Shards that no entry names: room that is never given back.</summary>
+    /// <summary>A row of Shards lists a referrer that has no entry for it, so its space is never freed.</summary>
     UnreferredShard,
 
     /// <summary>A block of the index cannot be read.</summary>

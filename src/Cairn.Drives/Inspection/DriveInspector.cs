@@ -8,10 +8,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Inspection;
 
-/// <summary>Reads a whole drive that nobody has open, without changing anything, and checks every row against every other.</summary>
+/// <summary>
+/// Reads a whole drive that is not in use, without changing anything, and checks that its rows are consistent.
+/// </summary>
 /// <remarks>
-/// Steps: (1) heads and versions: readable, and all their data is here; (2) shards: readable, referred to, and their
-/// files right; (3) files: each has a row; (4) the journal.
+/// Steps: (1) check that heads and versions are readable and that all their data is present; (2) check that shard rows
+/// are readable and referenced, and that their files are intact; (3) check that each file has a row; (4) check the
+/// journal.
 /// Concurrency: one run; nothing else may use the drive.
 /// </remarks>
 internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, DriveId id, bool readsShards)
@@ -234,7 +237,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
         }
     }
 
-    // After an unclean end the next start sweeps, so orphans are no defect before that.
+    // After an unclean shutdown, the next start sweeps orphans, so they are not defects until then.
     private async Task CheckFilesAsync(bool isSweepDue, CancellationToken cancellationToken)
     {
         foreach (string directory in await files.ListAsync(ShardFiles.Root, cancellationToken))

@@ -1,15 +1,15 @@
 namespace Cairn.Drives.Inspection;
 
-/// <summary>What is on a drive, and whether it is whole.</summary>
+/// <summary>What is on a drive, and whether it is healthy.</summary>
 public sealed record DriveReport
 {
-    /// <summary>The longest list of defects that is kept; the counts go on.</summary>
+    /// <summary>The maximum number of defects that are listed. Further defects are only counted.</summary>
     public const int MaxDefects = 1000;
 
-    /// <summary>Does not vote because it has to be rebuilt.</summary>
+    /// <summary>True if the drive does not vote because it must be rebuilt.</summary>
     public bool IsRecovering { get; init; }
 
-    /// <summary>It was closed in an orderly way.</summary>
+    /// <summary>True if the drive was closed cleanly.</summary>
     public bool WasClosed { get; init; }
 
     public long Registers { get; init; }
@@ -22,7 +22,7 @@ public sealed record DriveReport
 
     public long Tombstones { get; init; }
 
-    /// <summary>Registers with something lost, waiting for repair.</summary>
+    /// <summary>Registers that have lost a row and are waiting for repair.</summary>
     public long DamagedRegisters { get; init; }
 
     public long InlineShards { get; init; }
@@ -31,11 +31,12 @@ public sealed record DriveReport
 
     public long ShardFiles { get; init; }
 
-    /// <summary>Bytes of the shards in files, checksums not counted.</summary>
+    /// <summary>The total size of the shards in files, excluding checksums.</summary>
     public long ShardBytes { get; init; }
 
     /// <summary>
-    /// Shard files that no row names. A defect on a drive that was closed; otherwise the next start removes them.
+    /// Shard files without a row. They are a defect if the drive was closed cleanly; otherwise the next start removes
+    /// them.
     /// </summary>
     public long OrphanFiles { get; init; }
 
@@ -47,6 +48,6 @@ public sealed record DriveReport
     /// <summary>The first defects.</summary>
     public IReadOnlyList<DriveDefect> Defects { get; init; } = [];
 
-    /// <summary>Nothing is wrong with what is here.</summary>
+    /// <summary>True if the inspection found no defects and no damaged registers.</summary>
     public bool IsWhole => DefectCount == 0 && DamagedRegisters == 0;
 }

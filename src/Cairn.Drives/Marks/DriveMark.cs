@@ -7,7 +7,8 @@ namespace Cairn.Drives.Marks;
 /// <param name="Drive">The drive whose history this is.</param>
 /// <param name="Run">A random number that identifies one opening of the drive.</param>
 /// <param name="Opened">The count that the drive had when it was opened.</param>
-/// <param name="Count">Rises after the drive is opened and after it has taken writes. It is durable before it is reported.</param>
+/// <param name="Count">Rises after the drive is opened and after it has stored writes. It is durable before it is
+/// reported.</param>
 public readonly record struct DriveMark(DriveId Drive, ulong Run, long Opened, long Count)
 {
     /// <summary>The encoded size in bytes.</summary>

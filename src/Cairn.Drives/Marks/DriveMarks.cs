@@ -7,10 +7,11 @@ namespace Cairn.Drives.Marks;
 
 /// <summary>The mark of an open drive, and the marks that the drive remembers of other drives.</summary>
 /// <remarks>
-/// Purpose: a drive that was restored from a snapshot looks intact. Only another drive's memory shows that it had come further.
+/// Purpose: a drive that was restored from a snapshot looks intact. Only a mark that another drive remembers shows that
+/// it once had a later state.
 /// Invariants: a mark is reported only once it is durable, so no crash can make a drive look restored. A reported mark covers every
 /// write that the drive acknowledged before the call. A drive does not advance its mark before it is trusted.
-/// Concurrency: any caller. Rows change in the committer, in one order with all writes.
+/// Concurrency: any caller. The committer changes the rows, in a single order with all other writes.
 /// See: docs/design/commit-proof.md.
 /// </remarks>
 public sealed class DriveMarks
@@ -38,10 +39,12 @@ public sealed class DriveMarks
         _proof = stored.Proof;
     }
 
-    /// <summary>The drive was compared with what other drives remember, and nothing has contradicted it since.</summary>
+    /// <summary>
+    /// True if the drive was compared with the marks that other drives remember, and none has contradicted it since.
+    /// </summary>
     public bool IsTrusted => _isTrusted;
 
-    /// <summary>Another drive remembers a mark that this drive does not have.</summary>
+    /// <summary>True if another drive remembers a mark that this drive does not have.</summary>
     public bool IsRestored
     {
         get
@@ -53,7 +56,9 @@ public sealed class DriveMarks
         }
     }
 
-    /// <summary>The drive was opened or has taken writes since its mark was last sent to the other drives.</summary>
+    /// <summary>
+    /// True if the drive was opened or has stored writes since its mark was last sent to the other drives.
+    /// </summary>
     public bool HasNews
     {
         get
@@ -66,10 +71,12 @@ public sealed class DriveMarks
         }
     }
 
-    // The index is new and holds nothing old, whatever others remember of the index before it.
+    // A new index holds no stale data, whatever other drives remember about the previous index.
     private bool IsBlank => _own.Count == 0 && !_standing.IsVoting && _proof is null;
 
-    /// <summary>Returns the marks of other drives from memory, so a device that hangs is still a witness.</summary>
+    /// <summary>
+    /// Returns the marks of other drives from memory, so that they are available even while the device hangs.
+    /// </summary>
     public IReadOnlyList<DriveMark> GetRemembered()
     {
         lock (_gate)
@@ -78,7 +85,10 @@ public sealed class DriveMarks
         }
     }
 
-    /// <summary>Compares the drive with what others remember. If it went back in time, it stops voting, also after a restart.</summary>
+    /// <summary>
+    /// Compares the drive with the marks that other drives remember. If it was restored to an older state, it stops
+    /// voting, even across restarts.
+    /// </summary>
     /// <returns>The drive's count and the higher one that is remembered, if this call found the drive to be restored.</returns>
     public (long Found, long Expected)? Compare(IEnumerable<DriveMark> remembered)
     {
@@ -97,7 +107,7 @@ public sealed class DriveMarks
             _isTrusted = false;
         }
 
-        // If this write fails, the next opening compares again.
+        // If this write fails, the drive is compared again when it is next opened.
         _committer.Submit(new MarkOperation(scope =>
         {
             scope.Put(IndexFamily.System, MarkRow.RestoredKey, MarkRow.Encode(MarkRow.RestoredKey, proof));
@@ -109,7 +119,8 @@ public sealed class DriveMarks
 
     /// <summary>Trusts the drive unless it was found to be restored. Only a drive with a new index has to write for this.</summary>
     /// <param name="run">A random number.</param>
-    /// <param name="remembered">What enough other drives remember. <see cref="Compare"/> must have seen it.</param>
+    /// <param name="remembered">The marks that enough other drives remember. They must already have been passed to
+    /// <see cref="Compare"/>.</param>
     public async Task TrustAsync(ulong run, IEnumerable<DriveMark> remembered)
     {
         bool isBlank;

@@ -10,7 +10,10 @@ internal static class MarkRow
     private const byte Layout = 1;
     private const byte Prefix = (byte)'w';
 
-    /// <summary>Holds the mark that proved that this drive went back in time. It exists until the drive is rebuilt or accepted.</summary>
+    /// <summary>
+    /// Holds the mark that proved that this drive was restored to an older state. It exists until the drive is rebuilt
+    /// or an operator accepts it.
+    /// </summary>
     public static byte[] RestoredKey { get; } = "restored"u8.ToArray();
 
     public static byte[] Key(DriveId drive) => [Prefix, .. drive.Value.ToByteArray(bigEndian: true)];

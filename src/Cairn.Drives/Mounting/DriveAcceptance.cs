@@ -5,15 +5,16 @@ using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>Lets a drive vote again that no node has open.</summary>
+/// <summary>Makes a drive vote again. No node may have the drive open.</summary>
 /// <remarks>
-/// A drive that may have lost writes does not vote until it was rebuilt from others. Where too many drives are in doubt at once,
-/// there are no others, and an operator decides.
+/// A drive that may have lost writes does not vote until it is rebuilt from other drives. If too many drives are in
+/// that state at once, none can be rebuilt, and an operator must decide.
 /// </remarks>
 public static class DriveAcceptance
 {
     /// <summary>Opens the drive once, as a node does, and ends its recovery. Durable on completion.</summary>
-    /// <exception cref="DriveIoException">Not a drive, in use, its log is not to be had, or the device failed.</exception>
+    /// <exception cref="DriveIoException">The path is not a drive, the drive is in use, its log is unavailable, or the
+    /// device failed.</exception>
     public static async Task RunAsync(string path, OsDriveOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);

@@ -9,10 +9,11 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>Walks the registers of several drives side by side and finds what a drive has lost.</summary>
+/// <summary>Compares the registers of several drives to find writes that a drive has lost.</summary>
 /// <remarks>
-/// Rule: a drive lacks a register when another one holds a committed version that is newer than all that it has itself, unless a
-/// journal says that it never got it: such a write was not confirmed by it, and is repaired like any other.
+/// Rule: a drive has lost a register if another drive holds a committed version that is newer than all of its own. The
+/// exception is a write that a journal says it missed: the drive never acknowledged that write, and normal healing
+/// repairs it.
 /// Not covered: writes that all of the drives have lost.
 /// </remarks>
 public sealed class DriveComparison
@@ -30,10 +31,10 @@ public sealed class DriveComparison
         _holds = holds;
     }
 
-    /// <param name="drives">All drives of a node, as far as they can be read.</param>
+    /// <param name="drives">All readable drives of a node.</param>
     /// <param name="holds">Whether a register belongs on a drive.</param>
     /// <param name="cancellationToken">Ends the comparison.</param>
-    /// <returns>In the order of the drives.</returns>
+    /// <returns>The losses of each drive, in the order of the drives.</returns>
     /// <exception cref="DriveIoException">An index cannot be read.</exception>
     public static async Task<IReadOnlyList<DriveLosses>> RunAsync(
         IReadOnlyList<OfflineDrive> drives, Func<RegisterKey, DriveId, bool> holds, CancellationToken cancellationToken)
@@ -69,7 +70,7 @@ public sealed class DriveComparison
         StoredEntry? newest = held.SelectMany(entries => entries).Where(entry => entry.IsCommitted).MaxBy(entry => entry.Birth);
         for (int i = 0; newest is not null && i < _sides.Length; i++)
         {
-            // A removal that others still know of may be forgotten already.
+            // This drive may already have purged a tombstone that others still hold.
             bool isMissing = held[i].Count == 0 ? !newest.Value.IsRemoved : held[i].Max(entry => entry.Birth) < newest.Birth;
             if (isMissing && _holds(register, _sides[i].Id) && !await IsNotedAsync(_sides[i].Id, register, newest.Slot))
             {
@@ -94,7 +95,7 @@ public sealed class DriveComparison
         return false;
     }
 
-    /// <summary>One drive, and how far it was walked.</summary>
+    /// <summary>One drive and its position in the scan.</summary>
     private sealed class Side(OfflineDrive drive)
     {
         private readonly Queue<(byte[] Key, byte[] Row)> _page = new();

@@ -4,7 +4,7 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>Looks at a path without changing anything.</summary>
+/// <summary>Examines a path without changing anything.</summary>
 public static class DriveProber
 {
     private static readonly (string Folder, string Product)[] OtherStores =
@@ -13,11 +13,13 @@ public static class DriveProber
     // Enough for a disk that has to spin up first.
     internal static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
 
-    /// <summary>What is there; a path whose device hangs is unusable. Never throws for what it finds.</summary>
+    /// <summary>
+    /// Reports what is at the path. A path whose device hangs is unusable. Problems are returned, not thrown.
+    /// </summary>
     public static Task<DriveProbe> ProbeAsync(string path, TimeProvider time) => DriveThreads.RunOnceAsync(
         () => Probe(path), Unusable(path, "its device is not responding; check the system log"), AnswerLimit, time);
 
-    /// <summary>What is there. Never throws for what it finds.</summary>
+    /// <summary>Reports what is at the path. Problems are returned, not thrown.</summary>
     public static DriveProbe Probe(string path)
     {
         try
@@ -91,7 +93,8 @@ public static class DriveProber
         bool isEmpty = names.All(name => name == DriveFolders.LostAndFound);
         bool isUnfinished = names.Contains(DriveFormatter.MarkName);
 
-        // A lock is left by an attempt to open what turned out to be empty, or by a formatting that ended at once.
+        // Lock files remain after an attempt to open an empty folder, or after a formatting that was interrupted at its
+        // start.
         bool isLockOnly = names.All(
             name => name is DriveLock.FileName or DriveLock.TokenName or DriveFolders.LostAndFound);
         return isEmpty || isUnfinished || isLockOnly

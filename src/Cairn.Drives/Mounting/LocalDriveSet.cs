@@ -7,15 +7,16 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>All drives of a node: found, formatted if they are new, opened.</summary>
+/// <summary>Finds all drives of a node, formats the new ones, and opens them.</summary>
 /// <remarks>
-/// Purpose: what the composition root calls. Steps: (1) look at every path; (2) decide; (3) make drives of empty
-/// folders; (4) write the new epoch to the others; (5) open all; (6) new drives that may yet take the place of others are
-/// fresh until a store has taken them, and drives that are left out keep their places until the store is known to do without
-/// them (<see cref="SettleAsync"/>), over however many starts that goes; (7) the node remembers its drives.
-/// Failure: a crash between the steps leaves drives that the next start completes: formatting begins again where it
-/// did not end, and the highest epoch wins. So a drive of a known set that cannot be written does not keep the others from
-/// starting.
+/// Purpose: this is the entry point for the composition root.
+/// Steps: (1) probe every path; (2) decide on a plan; (3) format empty folders; (4) write the new epoch to the other
+/// drives; (5) open all drives; (6) settle the formats (<see cref="SettleAsync"/>); (7) record the drives outside them.
+/// Until step (6), new drives that may turn out to replace others stay unfinished, because no store has accepted them.
+/// Drives that are left out keep their positions until the store is known not to need them. Either can take any number
+/// of starts.
+/// Failure: after a crash between steps, the next start completes the work. Unfinished formatting starts again, and the
+/// highest epoch wins. So an unwritable drive of a known set does not prevent the others from starting.
 /// </remarks>
 public sealed class LocalDriveSet : IAsyncDisposable
 {
@@ -33,16 +34,16 @@ public sealed class LocalDriveSet : IAsyncDisposable
         Bays = bays;
     }
 
-    /// <summary>By position. A bay without a drive says why in its Problem.</summary>
+    /// <summary>The bays, by position. A bay without a drive gives the reason in its Problem.</summary>
     public IReadOnlyList<DriveBay> Bays { get; }
 
     public DeploymentId Deployment => Plan.Formats[0].Deployment;
 
-    /// <summary>What was decided at the start: which drives are new, which take another one's place.</summary>
+    /// <summary>The plan made at startup, which says which drives are new and which replace others.</summary>
     public DriveSetPlan Plan { get; }
 
-    /// <param name="paths">In the order of their positions.</param>
-    /// <param name="options">What the drives share.</param>
+    /// <param name="paths">The drive paths, in the order of their positions.</param>
+    /// <param name="options">The options that the drives share.</param>
     /// <exception cref="DriveIoException">The node must not start with these paths; the message says why and what to do.</exception>
     public static async Task<LocalDriveSet> OpenAsync(IReadOnlyList<string> paths, OsDriveOptions options)
     {
@@ -59,7 +60,7 @@ public sealed class LocalDriveSet : IAsyncDisposable
             {
                 if (probes[i].Finding != DriveFinding.Unusable)
                 {
-                    // A drive that hangs is told by a later start.
+                    // A drive that hangs is updated at a later start.
                     await UpdateAsync(paths[i], plan, i, environment, options).EndsWithinAsync(UpdateLimit, options.Time); // (4)
                 }
             }
@@ -76,14 +77,16 @@ public sealed class LocalDriveSet : IAsyncDisposable
         }
     }
 
-    /// <summary>Why the drives that the node had are to be waited for; null: they are there, or it had none.</summary>
+    /// <summary>
+    /// Returns why the node must wait for its earlier drives, or null if one is present or it had none.
+    /// </summary>
     public static async Task<string?> FindWaitAsync(IReadOnlyList<string> paths, OsDriveOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         Task<DriveProbe>[] probes = [.. paths.Select(path => DriveProber.ProbeAsync(path, options.Time))];
         await foreach (Task<DriveProbe> probe in Task.WhenEach(probes))
         {
-            // One drive is enough, so one that hangs holds up nobody here.
+            // One formatted drive is enough, so a drive that hangs does not delay the result.
             if ((await probe).Finding == DriveFinding.Formatted)
             {
                 return null;
@@ -100,10 +103,10 @@ public sealed class LocalDriveSet : IAsyncDisposable
         : null;
 
     /// <summary>
-    /// Notes on the drives that a store has them: the next start takes new ones no longer for fresh, and does not look for those
-    /// that were left out. Durable.
+    /// Records durably on the drives that a store has accepted them. The next start then no longer treats the new
+    /// drives as unfinished, and does not look for those that were left out.
     /// </summary>
-    /// <exception cref="DriveIoException">A drive failed; to be called again at the next start.</exception>
+    /// <exception cref="DriveIoException">A drive failed. Call this again at the next start.</exception>
     public async ValueTask SettleAsync()
     {
         for (int i = 0; i < Bays.Count && IsSettledLater(Plan, _options); i++) // (6)
@@ -120,8 +123,11 @@ public sealed class LocalDriveSet : IAsyncDisposable
         }
     }
 
-    /// <summary>Notes outside the drives what they are (<see cref="RememberedDrives"/>). To be called before anything is stored.</summary>
-    /// <exception cref="DriveIoException">A later start may take them for new ones while they are not mounted.</exception>
+    /// <summary>
+    /// Records the drives in a file outside them (<see cref="RememberedDrives"/>). Call this before anything is stored.
+    /// </summary>
+    /// <exception cref="DriveIoException">The record was not written, so a later start may mistake unmounted drives for
+    /// new ones.</exception>
     public void Remember(RememberedDriveFile file) // (7)
     {
         ArgumentNullException.ThrowIfNull(file);
@@ -137,7 +143,7 @@ public sealed class LocalDriveSet : IAsyncDisposable
         await Task.WhenAll(Bays.Select(bay => bay.DisposeAsync().AsTask()));
         if (Bays.Any(bay => !bay.IsClosed))
         {
-            // RocksDB's own exit handler waits for its threads, also for those that hang.
+            // RocksDB's own exit handler would wait for its threads, including those that hang.
             AppDomain.CurrentDomain.ProcessExit += static (_, _) => LinuxCalls.EndProcess(Environment.ExitCode);
         }
 
@@ -146,8 +152,8 @@ public sealed class LocalDriveSet : IAsyncDisposable
 
     private static bool IsSettledLater(DriveSetPlan plan, OsDriveOptions options) => plan.IsNew && options.DoNewDrivesRecover;
 
-    /// <returns>Why a drive that is to take another one's place was not made; null: all is well.</returns>
-    /// <exception cref="DriveIoException">A drive of a new store cannot be made.</exception>
+    /// <returns>The error that prevented formatting a replacement drive, or null on success.</returns>
+    /// <exception cref="DriveIoException">A drive that is not a replacement cannot be formatted.</exception>
     private static async Task<DriveIoException?> TryFormatAsync(
         string path, int position, DriveSetPlan plan, RocksDbEnvironment environment, OsDriveOptions options)
     {
@@ -198,7 +204,8 @@ public sealed class LocalDriveSet : IAsyncDisposable
             }
             catch (DriveIoException) when (!plan.IsNew)
             {
-                // Its bay finds out whether it can be used all the same; the others tell who belongs where.
+                // The bay finds out whether the drive is still usable. The other drives record which drive belongs
+                // where.
             }
         }
     }
@@ -210,7 +217,8 @@ public sealed class LocalDriveSet : IAsyncDisposable
         OsDriveOptions options,
         Action<DriveIoException> onFault)
     {
-        // Before the folder is locked, which leaves files in it: it may be one below a drive that is not mounted.
+        // Probe before locking, because the lock leaves files in the folder, which may be the mount point of an
+        // unmounted drive.
         DriveProbe probe = await DriveProber.ProbeAsync(path, options.Time);
         return probe.Finding is DriveFinding.Empty or DriveFinding.Missing
             ? throw new DriveIoException(

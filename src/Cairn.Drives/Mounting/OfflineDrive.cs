@@ -7,7 +7,7 @@ using Cairn.Drives.Records;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>A drive of this machine that no node has open, opened to be read. Nothing on it changes.</summary>
+/// <summary>A local drive that no node is using, opened read-only. Nothing on it changes.</summary>
 /// <remarks>Concurrency: one caller. The drive cannot be opened by a node until this is disposed.</remarks>
 public sealed class OfflineDrive : IAsyncDisposable
 {
@@ -16,7 +16,7 @@ public sealed class OfflineDrive : IAsyncDisposable
     private readonly DriveThreads _threads = new("cairn-inspect", 2, 64);
     private readonly OsDriveFiles _files;
 
-    // RocksDB writes messages even where it only reads.
+    // RocksDB writes its message log even in read-only mode.
     private readonly string _messages = Directory.CreateTempSubdirectory("cairn-inspect-").FullName;
     private RocksDbIndex? _index;
 
@@ -32,18 +32,21 @@ public sealed class OfflineDrive : IAsyncDisposable
 
     public DriveFormat Format { get; }
 
-    /// <summary>It does not vote, or will not from its next opening on, because writes that it has confirmed may be missing.</summary>
+    /// <summary>
+    /// True if the drive does not vote, or will not once it is opened, because acknowledged writes may be missing.
+    /// </summary>
     public bool IsDoubted { get; private set; }
 
-    /// <summary>Its log is where the drive says that it is.</summary>
+    /// <summary>True if the write-ahead log is at the location that the drive has recorded.</summary>
     public bool HasLog { get; private set; }
 
-    /// <summary>Where the drive says that its log is; null: with the index.</summary>
+    /// <summary>The recorded location of the write-ahead log, or null if it is stored with the index.</summary>
     internal string? LogFolder { get; private set; }
 
     internal IDriveIndex Index => _index!;
 
-    /// <exception cref="DriveIoException">Not a drive, in use, or not to be read; the message tells the user.</exception>
+    /// <exception cref="DriveIoException">The path is not a drive, or the drive is in use or unreadable. The message is
+    /// meant for the user.</exception>
     public static async Task<OfflineDrive> OpenAsync(string path)
     {
         DriveProbe probe = DriveProber.Probe(path);
@@ -63,13 +66,14 @@ public sealed class OfflineDrive : IAsyncDisposable
         }
     }
 
-    /// <param name="readsShards">Also read every shard file; otherwise only their headers and lengths are looked at.</param>
+    /// <param name="readsShards">True to read every shard file. Otherwise, only their headers and lengths are
+    /// checked.</param>
     /// <param name="cancellationToken">Ends the inspection.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public Task<DriveReport> InspectAsync(bool readsShards, CancellationToken cancellationToken) =>
         new DriveInspector(Index, _files, Format.Drive, readsShards).RunAsync(cancellationToken);
 
-    /// <summary>As LocalDrive has it; null: there is none.</summary>
+    /// <summary>Reads a document as LocalDrive does. Returns null if there is none.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public ValueTask<byte[]?> ReadDocumentAsync(string name, CancellationToken cancellationToken) =>
         DriveDocuments.ReadAsync(_files, DriveFolders.DocumentPath(name), cancellationToken);

@@ -8,17 +8,17 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>Everything below one open drive: folder, lock, threads, index.</summary>
+/// <summary>The resources of one open drive: its folder, lock, threads and index.</summary>
 /// <remarks>
-/// Purpose: opens them in order, and closes them in reverse whatever failed on the way.
-/// Invariants: the index is only opened under the lock; files and index go through the pinned folder.
+/// Purpose: opens them in order and closes them in reverse order, whichever step fails.
+/// Invariants: the index is opened only while the lock is held. Files and index are accessed through the pinned folder.
 /// </remarks>
 internal sealed class OsDriveMount : IAsyncDisposable
 {
     private const int MaxWaitingCalls = 4096;
     private const int TokenBytes = 16;
 
-    /// <summary>The file of an index that names all others.</summary>
+    /// <summary>The index file that leads to all other index files.</summary>
     private const string Current = "CURRENT";
 
     private readonly string _path;
@@ -60,7 +60,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
     private string IndexFolder => Path.Combine(_folder.Path, DriveFolders.Index);
 
     /// <summary>Formats an empty folder. The drive is not open afterwards.</summary>
-    /// <exception cref="DriveIoException">The device failed; formatting can be begun again.</exception>
+    /// <exception cref="DriveIoException">The device failed. Formatting can start again.</exception>
     public static async ValueTask FormatAsync(
         string path, DriveFormat format, bool isRecovering, RocksDbEnvironment environment, OsDriveOptions options)
     {
@@ -74,8 +74,9 @@ internal sealed class OsDriveMount : IAsyncDisposable
         await DriveFormatter.FinishAsync(mount.Files, index, format, isRecovering, CancellationToken.None);
     }
 
-    /// <summary>Replaces the index of a drive that is not open by an empty one of a recovering drive.</summary>
-    /// <exception cref="DriveIoException">It is not this drive, or the device failed; can be begun again.</exception>
+    /// <summary>Replaces the index of a closed drive with an empty one, and marks the drive as recovering.</summary>
+    /// <exception cref="DriveIoException">The path holds another drive, or the device failed. The call can be
+    /// repeated.</exception>
     public static async ValueTask RenewIndexAsync(
         string path, DriveFormat expected, RocksDbEnvironment environment, OsDriveOptions options)
     {
@@ -90,7 +91,8 @@ internal sealed class OsDriveMount : IAsyncDisposable
     }
 
     /// <summary>Replaces format.json of a drive that is not open.</summary>
-    /// <exception cref="DriveIoException">The old format, or the new one, is there.</exception>
+    /// <exception cref="DriveIoException">The write failed. Either the old format or the new one is in
+    /// place.</exception>
     public static async ValueTask RewriteFormatAsync(
         string path, DriveFormat format, RocksDbEnvironment environment, OsDriveOptions options)
     {
@@ -99,8 +101,9 @@ internal sealed class OsDriveMount : IAsyncDisposable
             mount.Files, DriveFormat.FileName, DriveFormatCodec.Encode(format), CancellationToken.None);
     }
 
-    /// <summary>Replaces format.json of a drive that this process has open, and so holds the lock of.</summary>
-    /// <exception cref="DriveIoException">The old format, or the new one, is there.</exception>
+    /// <summary>Replaces format.json of a drive that this process has already opened and locked.</summary>
+    /// <exception cref="DriveIoException">The write failed. Either the old format or the new one is in
+    /// place.</exception>
     public static async ValueTask RewriteOpenFormatAsync(string path, DriveFormat format)
     {
         using PinnedFolder folder = new(path);
@@ -110,7 +113,8 @@ internal sealed class OsDriveMount : IAsyncDisposable
     }
 
     /// <summary>Opens the drive that belongs at the path.</summary>
-    /// <exception cref="DriveIoException">It is not there, or not to be opened; the message tells the user what to do.</exception>
+    /// <exception cref="DriveIoException">The drive is absent or cannot be opened. The message tells the user what to
+    /// do.</exception>
     public static async ValueTask<MountedDrive> OpenAsync(
         string path,
         DriveFormat expected,
@@ -145,7 +149,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         }
     }
 
-    /// <summary>Why a drive failed, for its user: the middle of a sentence.</summary>
+    /// <summary>Explains to the user why a drive failed, as a clause for use within a sentence.</summary>
     public static string Explain(DriveIoException failure, string path, OsDriveOptions options)
     {
         string? advice = failure.IsDenied
@@ -171,7 +175,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         _folder.Dispose();
     }
 
-    // A device that hangs keeps the thread, and one of the pool would be missed by everybody.
+    // Use a dedicated thread, because a device that hangs would block a pool thread that other work needs.
     private static async Task<OsDriveMount> TakeAsync(string path, RocksDbEnvironment environment, OsDriveOptions options)
     {
         using DriveThreads threads = new("cairn-open", count: 1, MaxWaitingCalls);
@@ -247,7 +251,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         }
     }
 
-    // The log moves: what is in the old one goes into the index first, as at every opening.
+    // Before the log moves, opening the index replays the old log into it, as every opening does.
     private async ValueTask CloseLogAsync(string? wal)
     {
         RocksDbIndex index = await RocksDbIndex.OpenAsync(Settings(wal, RocksDbMode.Open), Threads);
@@ -265,7 +269,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         Mode = mode,
     };
 
-    // RocksDB cannot tell a database that is gone from one that was never made.
+    // RocksDB cannot distinguish a lost database from one that was never created.
     private void DemandIndex()
     {
         if (!PathStatus.IsFile(Path.Combine(IndexFolder, Current)))
@@ -274,14 +278,16 @@ internal sealed class OsDriveMount : IAsyncDisposable
         }
     }
 
-    // Whatever lies here is of a formatting that did not end: DriveProbe lets no other folder come this far.
+    // Anything here remains from an interrupted formatting, because the probe rejects every other folder that is not
+    // empty.
     private static void ClearForFormat(string root)
     {
         RemoveIndex(root);
         RemoveFolder(root, DriveFolders.Shards);
     }
 
-    // Without this file it is no index, which has to come first: after a crash, one that lacks no more than its log would open.
+    // Delete CURRENT first, because the index cannot open without it. Otherwise a crash could leave an index that lacks
+    // only its log, and that would open.
     private static void RemoveIndex(string root)
     {
         string index = Path.Combine(root, DriveFolders.Index);

@@ -7,7 +7,7 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>What the drives of a node share.</summary>
+/// <summary>The options that the drives of a node share.</summary>
 public sealed record OsDriveOptions
 {
     // With less, RocksDB would write a file for every few hundred objects.
@@ -20,27 +20,28 @@ public sealed record OsDriveOptions
     public required IWorkScheduler Scheduler { get; init; }
 
     /// <summary>
-    /// Folder on a faster device for the logs of all drives (--wal-dir), each in a folder of its own; null: on the drives.
+    /// A folder on a faster device (--wal-dir) in which each drive has a subfolder for its write-ahead log. If it is
+    /// null, each log is on its own drive.
     /// </summary>
     public string? WalDirectory { get; init; }
 
-    /// <summary>What is known of the drives that were here before.</summary>
+    /// <summary>The node's record of the drives that it had before.</summary>
     public RememberedDrives Remembered { get; init; } = RememberedDrives.None;
 
     public LocalDriveOptions Drive { get; init; } = new();
 
-    /// <summary>What the indexes hold in memory and in files.</summary>
+    /// <summary>The memory and file sizes of the indexes.</summary>
     public RocksDbSizes Index { get; init; } = new();
 
-    /// <summary>The most threads of a drive that wait for its device at once. They are started as needed.</summary>
+    /// <summary>The maximum number of threads per drive that wait for its device. They are started as needed.</summary>
     public int ThreadsPerDrive { get; init; } = 16;
 
-    /// <summary>How often the presence of a drive is looked at.</summary>
+    /// <summary>How often a drive's presence is checked.</summary>
     public TimeSpan ProbePeriod { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Drives that are made together begin as recovering ones too: only the other nodes know whether they take the place of
-    /// drives that have voted. Who finds out that they do not ends the recovery.
+    /// If true, drives that are formatted together also start as recovering, because only the other nodes know whether
+    /// they replace drives that have voted. The caller ends the recovery once it learns that they do not.
     /// </summary>
     public bool DoNewDrivesRecover { get; init; }
 

@@ -5,14 +5,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>The file in which the nodes of a machine keep what they remember of their drives.</summary>
+/// <summary>The file in which the nodes of a machine record their drives.</summary>
 /// <remarks>
-/// Invariants: replaced as a whole; a node changes no more than the lines of its own store and its own paths.
-/// Failure: a file that cannot be read or understood is no proof that there were no drives (<see cref="RememberedDrives.Problem"/>);
-/// the next start with drives writes it anew.
-/// Concurrency: several nodes may share it, and take turns by a lock on its folder.
+/// Invariants: the file is replaced as a whole. A node changes only the entries of its own store and its own paths.
+/// Failure: an unreadable or invalid file does not prove that there were no drives
+/// (<see cref="RememberedDrives.Problem"/>). The next start that finds drives rewrites it.
+/// Concurrency: several nodes may share the file. A lock on its folder serializes their writes.
 /// </remarks>
-/// <param name="folder">Outside the drives. Made when it is not there.</param>
+/// <param name="folder">A folder outside the drives. It is created if it does not exist.</param>
 public sealed class RememberedDriveFile(string folder)
 {
     private const string Name = ".cairn-drives";
@@ -20,8 +20,11 @@ public sealed class RememberedDriveFile(string folder)
     private const string Drive = "drive";
     private const string MountPoint = "mountPoint";
 
-    /// <summary>The folder that holds all drives: it goes away together with them, and not while one of them is unmounted.</summary>
-    /// <param name="paths">Absolute.</param>
+    /// <summary>
+    /// Returns the common parent folder of all drives. It disappears together with them, but stays when one is
+    /// unmounted.
+    /// </summary>
+    /// <param name="paths">The absolute paths of the drives.</param>
     public static string FolderAbove(IReadOnlyList<string> paths)
     {
         ArgumentNullException.ThrowIfNull(paths);
@@ -52,11 +55,13 @@ public sealed class RememberedDriveFile(string folder)
         }
     }
 
-    /// <summary>Notes the drives of a store, and forgets those it does not have any more. Durable on return.</summary>
-    /// <param name="store">Whose drives they are.</param>
-    /// <param name="paths">All that the node was started with.</param>
-    /// <param name="drives">Those that are there; of the others, what was known stays.</param>
-    /// <exception cref="DriveIoException">It cannot be written.</exception>
+    /// <summary>
+    /// Records the drives of a store, and removes those that it no longer has. The result is durable on return.
+    /// </summary>
+    /// <param name="store">The store that the drives belong to.</param>
+    /// <param name="paths">All paths that the node was started with.</param>
+    /// <param name="drives">The drives that are present. The other paths keep their existing entries.</param>
+    /// <exception cref="DriveIoException">The file cannot be written.</exception>
     public void Put(
         DeploymentId store, IReadOnlyCollection<string> paths, IReadOnlyDictionary<string, RememberedDrive> drives) =>
         OsFault.Guard(() =>

@@ -16,7 +16,7 @@ internal sealed class SpaceWorker(
     LocalDrive drive, RocksDbIndex index, ReserveFiles reserve, DriveThreads threads, OsDriveOptions options)
     : IAsyncDisposable
 {
-    // While space is plentiful nobody waits for it, and an idle node should wake up rarely.
+    // While space is plentiful, reclaiming is not urgent, and an idle node should wake up rarely.
     private const int RelaxedPeriods = 5;
 
     private readonly CancellationTokenSource _stopping = new();

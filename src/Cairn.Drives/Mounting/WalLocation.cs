@@ -4,27 +4,28 @@ using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>Remembers on the drive where its log is.</summary>
+/// <summary>Records on the drive where its write-ahead log is.</summary>
 /// <remarks>
-/// Purpose: an index that is opened without its log has silently lost its latest writes, and one that is opened with an old
-/// log takes them back. So the drive says where the log is, and the folder of the log carries a mark with the same token.
-/// Invariants: the recorded place is where the last opening wrote its log. A log without the right token is never read: it
-/// is of a time when the device was there, before one when it was not.
+/// Purpose: an index that is opened without its log silently loses its latest writes, and one that is opened with a
+/// stale log reverts them. So the drive records the log's location and a token, and the log's folder has a marker file
+/// with the same token.
+/// Invariants: the recorded location is where the index wrote its log when it was last open. A log without the right
+/// token is never read. Such a log is stale: the drive has since run without the log's device.
 /// </remarks>
-/// <param name="files">Of the drive.</param>
-/// <param name="index">Folder of its index.</param>
-/// <param name="token">Never used before.</param>
+/// <param name="files">The drive's files.</param>
+/// <param name="index">The folder of the drive's index.</param>
+/// <param name="token">A token that was never used before.</param>
 internal sealed class WalLocation(OsDriveFiles files, string index, string token)
 {
     public const string DocumentName = "wal-location";
     private const string MarkName = "cairn-log";
 
-    /// <summary>Where the last opening wrote its log; null: with the index.</summary>
+    /// <summary>Reads where the index last wrote its log. Returns null if the log is stored with the index.</summary>
     public static async ValueTask<WalPlace?> ReadAsync(OsDriveFiles files) =>
         WalPlace.Decode(await DriveDocuments.ReadAsync(files, DocumentName, CancellationToken.None));
 
-    /// <summary>Whether the log that the drive needs is at its place.</summary>
-    /// <exception cref="DriveIoException">It cannot be told.</exception>
+    /// <summary>Whether the log that the drive needs is at the recorded location.</summary>
+    /// <exception cref="DriveIoException">The location could not be checked.</exception>
     public static async ValueTask<bool> IsThereAsync(OsDriveFiles files, WalPlace place)
     {
         byte[]? mark = await DriveDocuments.ReadAsync(files.At(place.Folder), MarkName, CancellationToken.None);
@@ -32,8 +33,8 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
             && (place.Token is null || Encoding.UTF8.GetString(mark).Contains(place.Token, StringComparison.Ordinal));
     }
 
-    /// <summary>Begins an empty log; whatever is in its folder goes away.</summary>
-    /// <param name="wal">Null: with the index.</param>
+    /// <summary>Starts an empty log, and deletes whatever is in its folder.</summary>
+    /// <param name="wal">The log's folder, or null to store the log with the index.</param>
     public async ValueTask CreateAsync(string? wal)
     {
         if (wal is null)
@@ -55,10 +56,13 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         await MarkAsync(wal);
     }
 
-    /// <summary>Makes sure that the log that the index needs is there, and moves to another place if one is asked for.</summary>
-    /// <param name="wal">Where the log is to be; null: with the index.</param>
-    /// <param name="closeAsync">Brings the index up to date from its log at the given place and closes it.</param>
-    /// <exception cref="DriveIoException">The old place is not there at all: most likely not mounted.</exception>
+    /// <summary>
+    /// Checks that the log that the index needs is present, and moves it if another location is requested.
+    /// </summary>
+    /// <param name="wal">The requested folder, or null to store the log with the index.</param>
+    /// <param name="closeAsync">Replays the log at the given location into the index, and closes the index.</param>
+    /// <exception cref="DriveIoException">The old location is unavailable, most likely because it is not
+    /// mounted.</exception>
     public async ValueTask SettleAsync(string? wal, Func<string?, ValueTask> closeAsync)
     {
         WalPlace? old = await ReadAsync(files);
@@ -117,7 +121,8 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         }
     }
 
-    // The mark first: a place that is recorded without a token takes any.
+    // Write the marker first. A location that is recorded without a token accepts any marker, so a crash in between is
+    // safe.
     private async ValueTask MarkAsync(string wal)
     {
         byte[] mark = Encoding.UTF8.GetBytes($"The log of a Cairn drive. Do not remove.\n{token}\n");

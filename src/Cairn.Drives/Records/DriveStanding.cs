@@ -36,7 +36,10 @@ internal sealed class DriveStanding
         private set => _floor = new Bound(value);
     }
 
-    /// <summary>The highest ballot of any tombstone that this drive may have purged.</summary>
+    /// <summary>
+    /// The highest ballot of any tombstone that this drive may have purged. A tombstone that only cleaned up a leftover
+    /// counts with its AloneSince instead.
+    /// </summary>
     /// <remarks>
     /// Read it after reading a row. It then covers every tombstone that was purged before the row was read.
     /// </remarks>

@@ -20,7 +20,9 @@ internal static class SystemRow
     /// <summary>Accepts at or below this ballot are refused for registers without a row.</summary>
     public static byte[] FloorKey { get; } = "floor"u8.ToArray();
 
-    /// <summary>The highest ballot of any tombstone that this drive may have purged.</summary>
+    /// <summary>
+    /// The highest ballot of any tombstone that this drive may have purged (see DriveStanding.Forgotten).
+    /// </summary>
     public static byte[] ForgottenKey { get; } = "forgotten"u8.ToArray();
 
     /// <summary>An upper bound of every ballot that the drive has promised or accepted.</summary>

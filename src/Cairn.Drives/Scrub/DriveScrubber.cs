@@ -9,11 +9,11 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Scrub;
 
-/// <summary>Reads and checks a part of a drive.</summary>
+/// <summary>Reads and verifies part of a drive.</summary>
 /// <remarks>
-/// Purpose: damage that nobody reads is found while the other drives can still repair it.
-/// Concurrency: beside everything else. What looks bad is looked at again before it is told, because it may have been
-/// dropped or replaced in between.
+/// Purpose: finds damage in data that no client reads, while the other drives can still repair it.
+/// Concurrency: it runs alongside other work. Apparent damage is checked again before it is reported, because the data
+/// may have been dropped or replaced in the meantime.
 /// </remarks>
 internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<ExamineOperation, ValueTask<DriveFault>> submit)
 {
@@ -80,7 +80,8 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
             return;
         }
 
-        // A pack checks nothing itself, so a damaged shard comes with a row that most likely still tells whose it is.
+        // A pack does not verify its values, so a damaged shard arrives with its row, which most likely still names its
+        // referrer.
         ShardReferrer? referrer = shard is null ? ShardRow.GuessReferrer(row)
             : shard.Referrers.Count == 0 ? null
             : shard.Referrers[0];

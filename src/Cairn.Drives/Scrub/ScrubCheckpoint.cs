@@ -3,17 +3,17 @@ using Cairn.Drives.Index;
 
 namespace Cairn.Drives.Scrub;
 
-/// <summary>How far a scrub has come. Begins with the default value.</summary>
-/// <param name="Family">What is being read: Heads, Versions or Shards; System stands for the beginning.</param>
-/// <param name="After">Key of the last row that was checked.</param>
+/// <summary>The progress of a scrub. A scrub starts at the default value.</summary>
+/// <param name="Family">The family being read: Heads, Versions or Shards. System stands for the start.</param>
+/// <param name="After">The key of the last row that was checked.</param>
 public readonly record struct ScrubCheckpoint(IndexFamily Family, ReadOnlyMemory<byte> After)
 {
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789ABCDEF");
 
-    /// <summary>As text, to be kept in a document.</summary>
+    /// <summary>Formats the checkpoint as text for storing in a document.</summary>
     public override string ToString() => $"{(byte)Family}:{Convert.ToHexString(After.Span)}";
 
-    /// <summary>From text; the beginning when it is none.</summary>
+    /// <summary>Parses a checkpoint. Invalid text yields the start.</summary>
     public static ScrubCheckpoint Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

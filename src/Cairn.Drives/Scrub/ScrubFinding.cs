@@ -3,11 +3,12 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Scrub;
 
-/// <summary>One bad thing.</summary>
-/// <param name="Kind">What it is.</param>
+/// <summary>One damaged item that a scrub found.</summary>
+/// <param name="Kind">The kind of item.</param>
 /// <param name="Fault">Corrupt, NotFound or Io.</param>
-/// <param name="Key">The register; of a shard one that refers to it, null when its row cannot tell.</param>
-/// <param name="Slot">With Key, of a shard.</param>
-/// <param name="Data">Of a shard.</param>
+/// <param name="Key">The damaged register, or a register that refers to the damaged shard. Null if the shard's row does
+/// not reveal one.</param>
+/// <param name="Slot">For a shard, the slot of Key that refers to it.</param>
+/// <param name="Data">For a shard, its data ID.</param>
 public sealed record ScrubFinding(
     ScrubFindingKind Kind, DriveFault Fault, RegisterKey? Key = null, VersionId? Slot = null, DataId? Data = null);

@@ -1,14 +1,16 @@
 namespace Cairn.Drives.Scrub;
 
-/// <summary>What a scrub found to be bad.</summary>
+/// <summary>The kind of item that a scrub found damaged.</summary>
 public enum ScrubFindingKind
 {
     /// <summary>
-    /// A register lost its head or a version. The drive has noted that in its journal against itself and does not vote
-    /// on the register until the line is cleared.
+    /// A register lost its head or a version. The drive has added a line about itself to its journal, and does not vote
+    /// on the register until that line is cleared.
     /// </summary>
     Register,
 
-    /// <summary>A shard, inline or in a file, is corrupt or gone: to be restored from the other drives.</summary>
+    /// <summary>
+    /// A shard, inline or in a file, is corrupt or missing. It must be rebuilt from the other drives.
+    /// </summary>
     Shard,
 }

@@ -5,15 +5,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Shards;
 
-/// <summary>Puts a new file in the place of a shard's damaged one, which stays until then.</summary>
+/// <summary>Replaces the damaged file of a shard. The damaged file stays until the new one is complete.</summary>
 /// <remarks>
-/// Purpose: most of a damaged shard is good, and may be needed when another drive fails during the repair.
-/// Steps: (1) make a file beside the old one; the writer fills and syncs it; (2) let nobody remove the shard or make one of
-/// its name, and look whether a row still names it; (3) rename the new file over the old one and sync the directory; (4) if
-/// the row has gone meanwhile, the file goes too.
-/// Failure: a crash before (3) leaves the old file, and beside it one without a row, which the sweep removes; after (3) one
-/// of the two is in its place. The row never changes. Whoever reads the old file goes on reading it.
-/// Concurrency: one replacement of a shard at a time; others are answered Busy, and so is who wants to drop the shard.
+/// Purpose: most of a damaged shard is intact, and may be needed if another drive fails during the repair.
+/// Steps: (1) create a file beside the old one, which the writer fills and syncs; (2) block removing the shard and
+/// creating a file with its name, and check that it still has a row; (3) rename the new file over the old one and sync
+/// the directory; (4) if the row was deleted in the meantime, remove the file too.
+/// Failure: a crash before (3) leaves the old file and a new one without a row, which the sweep removes. After (3), one
+/// of the two files is in place. The row never changes. A reader that has the old file open continues to read it.
+/// Concurrency: a shard has one replacement at a time. Other replacements and drops of the shard get Busy.
 /// </remarks>
 internal sealed class ShardReplacement(IDriveIndex index, ShardFiles files, SpaceGuard space, DataId data, long size)
     : IDisposable
@@ -21,10 +21,11 @@ internal sealed class ShardReplacement(IDriveIndex index, ShardFiles files, Spac
     private readonly byte[] _key = ShardRow.Key(data);
     private bool _isLent;
 
-    /// <summary>What fails now is a sync.</summary>
+    /// <summary>True during the directory sync, so that the writer can tell that a fault is a failed sync.</summary>
     public bool IsSyncing { get; private set; }
 
-    /// <exception cref="DriveIoException">NotFound when no row names such a file; Busy; Full; or the device failed.</exception>
+    /// <exception cref="DriveIoException">NotFound if no row describes such a file; Busy; Full; or the device
+    /// failed.</exception>
     public async ValueTask<(IDriveFile File, ShardClaim Claim)> BeginAsync(CancellationToken cancellationToken)
     {
         // (1)
@@ -39,9 +40,11 @@ internal sealed class ShardReplacement(IDriveIndex index, ShardFiles files, Spac
             : throw new DriveIoException(DriveFault.Full, "There is not enough free space to write a replacement for the damaged shard.");
     }
 
-    /// <summary>Puts the file in its place once its bytes are durable.</summary>
-    /// <returns>NotFound when nothing names the shard any more; Busy when it is being removed.</returns>
-    /// <exception cref="DriveIoException">The device failed: the old file or the new one is in its place.</exception>
+    /// <summary>Renames the new file into place. Its bytes must already be durable.</summary>
+    /// <returns>NotFound if the shard no longer has a row or the length is wrong. Busy if the shard is being
+    /// removed.</returns>
+    /// <exception cref="DriveIoException">The device failed. Either the old file or the new one is in
+    /// place.</exception>
     public async ValueTask<DriveFault> TakePlaceAsync(ShardClaim claim, long length)
     {
         // (2)
@@ -77,7 +80,7 @@ internal sealed class ShardReplacement(IDriveIndex index, ShardFiles files, Spac
         }
     }
 
-    // A row that cannot be read is made anew by the next accept, which then needs a shard of its own.
+    // An unreadable row counts as absent. The next accept recreates the row, and then needs a newly written shard.
     private async ValueTask<bool> IsNamedAsync()
     {
         try

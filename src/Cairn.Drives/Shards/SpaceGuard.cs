@@ -3,15 +3,15 @@ using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Shards;
 
-/// <summary>Keeps bytes and inodes for deletes: says when a drive is too full to take data.</summary>
+/// <summary>Reserves bytes and inodes for deletes, and reports when a drive is too full to accept data.</summary>
 /// <remarks>
-/// Purpose: on a drive without a free byte or inode not even a delete can be written, so data is refused earlier.
-/// Invariants: full from the first refusal until the device was asked and had clearly more room than is kept, so that a
-/// drive at the edge does not come and go; a large write that was refused has to fit too, unless it is larger than the room
-/// that is kept: one absurd request does not make a drive full for good. Where somebody else took the kept room too, a quarter
-/// of it is enough to begin deleting.
-/// Concurrency: any caller. The free space is asked for at most once in <see cref="Freshness"/>; in between, what was
-/// admitted since is counted against it.
+/// Purpose: a drive without a free byte or inode cannot even record a delete, so data is refused before that point.
+/// Invariants: the drive is full from the first refusal until the device reports clearly more free space than the
+/// reserve, so that a drive near the limit does not flap. A large write that was refused must fit too, but it counts
+/// only up to the size of the reserve, so that one absurd request cannot make a drive full forever. If another program
+/// has used up the reserve, a quarter of it is enough to resume deletes.
+/// Concurrency: any caller. The free space is normally queried once per <see cref="Freshness"/>. In between, admitted
+/// writes are subtracted from the last result.
 /// </remarks>
 internal sealed class SpaceGuard(IDriveFiles files, TimeProvider time, LocalDriveOptions options)
 {
@@ -32,14 +32,14 @@ internal sealed class SpaceGuard(IDriveFiles files, TimeProvider time, LocalDriv
     /// <summary>The latest result of <see cref="StatAsync"/>; null before the first.</summary>
     public DriveUsage? LastUsage => _lastUsage?.Value;
 
-    /// <summary>Something was refused, or could not be written, for want of room.</summary>
+    /// <summary>True if a write was refused, or failed, for lack of space.</summary>
     public bool IsFull => _isFull;
 
-    /// <summary>The device had no room for something that was admitted.</summary>
+    /// <summary>Called when the device had no space for a write that was admitted.</summary>
     public void NoteFull() => _isFull = true;
 
-    /// <summary>The room on the device, and whether the drive takes data.</summary>
-    /// <exception cref="DriveIoException">The device cannot be asked.</exception>
+    /// <summary>Returns the device's size and free space, and whether the drive accepts data.</summary>
+    /// <exception cref="DriveIoException">The device could not be queried.</exception>
     public async ValueTask<DriveUsage> StatAsync(CancellationToken cancellationToken)
     {
         DriveUsage usage = await files.StatAsync(cancellationToken);
@@ -48,17 +48,18 @@ internal sealed class SpaceGuard(IDriveFiles files, TimeProvider time, LocalDriv
         return usage;
     }
 
-    /// <summary>Whether that many bytes are too many; if not, they are counted as used.</summary>
+    /// <summary>Returns true if data of this size does not fit. Otherwise, counts its bytes as used.</summary>
     /// <param name="sizeBytes">The size of the data.</param>
-    /// <param name="isFile">Whether it gets a file. Other data needs spare inodes too, for the index's files.</param>
-    /// <exception cref="DriveIoException">The device cannot be asked.</exception>
+    /// <param name="isFile">Whether the data gets its own file. Other data needs spare inodes too, for the index's
+    /// files.</param>
+    /// <exception cref="DriveIoException">The device could not be queried.</exception>
     public async ValueTask<bool> IsFullAsync(long sizeBytes, bool isFile = false)
     {
-        // The count of inodes is pessimistic, so the device is asked before the first refusal.
+        // The count of inodes is pessimistic, so query the device before the first refusal.
         bool isInDoubt = !_isFull && Volatile.Read(ref _roomInodes) < InodesPerShard;
         if (!_wasAsked || isInDoubt || time.GetElapsedTime(Volatile.Read(ref _askedAt)) > Freshness)
         {
-            // Marked first: callers that arrive while the answer is awaited go by the old figure instead of queueing.
+            // Set the time first, so that callers that arrive during the query use the old figure instead of queueing.
             Volatile.Write(ref _askedAt, time.GetTimestamp());
             DriveUsage usage = await files.StatAsync(CancellationToken.None);
             Interlocked.Exchange(ref _roomBytes, usage.FreeBytes - options.ReserveOf(usage.TotalBytes));
@@ -89,9 +90,11 @@ internal sealed class SpaceGuard(IDriveFiles files, TimeProvider time, LocalDriv
         return false;
     }
 
-    /// <summary>Whether something fits that gives back as much when it is done: it may use half of the room that is kept.</summary>
-    /// <remarks>To be followed by <see cref="GiveBack"/>.</remarks>
-    /// <exception cref="DriveIoException">The device cannot be asked.</exception>
+    /// <summary>
+    /// Lends space to an operation that frees as much when it ends. Such an operation may use half of the reserve.
+    /// </summary>
+    /// <remarks>After a success, the caller must call <see cref="GiveBack"/>.</remarks>
+    /// <exception cref="DriveIoException">The device could not be queried.</exception>
     public async ValueTask<bool> TryLendAsync(long sizeBytes)
     {
         DriveUsage usage = await files.StatAsync(CancellationToken.None);
@@ -107,9 +110,10 @@ internal sealed class SpaceGuard(IDriveFiles files, TimeProvider time, LocalDriv
 
     public void GiveBack(long sizeBytes) => Interlocked.Add(ref _lentBytes, -sizeBytes);
 
-    /// <summary>Asks the device whether a full drive has room again, and if so it is full no more.</summary>
-    /// <param name="forDeletes">Room for these is enough: not even they can be written now.</param>
-    /// <exception cref="DriveIoException">The device cannot be asked.</exception>
+    /// <summary>Checks whether a full drive has free space again and, if so, clears the full state.</summary>
+    /// <param name="forDeletes">True if even deletes cannot be written at present, so that space for them is
+    /// enough.</param>
+    /// <exception cref="DriveIoException">The device could not be queried.</exception>
     public async ValueTask<bool> TryFindRoomAsync(bool forDeletes)
     {
         DriveUsage usage = await files.StatAsync(CancellationToken.None);
