@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Index;
 
-/// <summary>How much an index may rewrite to give space back. The less space is left, the more it may.</summary>
+/// <summary>How much an index may rewrite to reclaim space. The less space is free, the more it may rewrite.</summary>
 /// <param name="Usage">The state of the drive's file system.</param>
 /// <param name="Ratio">A file is rewritten if at least one in this many of its bytes is dead.</param>
 internal readonly record struct ReclaimPlan(DriveUsage Usage, int Ratio)

@@ -6,14 +6,16 @@ namespace Cairn.Drives.Index;
 
 /// <summary>The checksum at the end of every row of the index.</summary>
 /// <remarks>
-/// Purpose: RocksDB checks its blocks, but not what was handed to it nor what it hands back; and a row found under
-/// another key than its own must not pass. So the checksum covers the family, the key and the content.
+/// Purpose: RocksDB verifies its blocks, but not the data on its way in or out. A row that is found under the wrong key
+/// must also be rejected. So the checksum covers the family, the key and the content.
 /// </remarks>
 internal static class RowSeal
 {
     public const int Size = Crc64Nvme.DigestSize;
 
-    /// <summary>Writes the checksum of all but the last eight bytes into these.</summary>
+    /// <summary>
+    /// Computes the checksum of all but the last eight bytes of the row, and writes it into those eight.
+    /// </summary>
     public static void Write(Index.IndexFamily family, ReadOnlySpan<byte> key, Span<byte> row) =>
         BinaryPrimitives.WriteUInt64LittleEndian(row[^Size..], Compute(family, key, row[..^Size]));
 

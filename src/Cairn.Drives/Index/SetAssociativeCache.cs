@@ -1,13 +1,16 @@
 namespace Cairn.Drives.Index;
 
-/// <summary>Some values by key; which ones stay is left to chance and order.</summary>
+/// <summary>
+/// A fixed-size cache that evicts entries by hash and round-robin order, regardless of how often they are used.
+/// </summary>
 /// <remarks>
-/// Purpose: a bounded memory without an allocation or a lock for who looks something up. Each key may be in one of four
-/// places. With one place for each, two keys in use that share it push each other out for ever: with a third as many keys
-/// as places that is one lookup of seven, with four places each it is one of a hundred.
-/// Concurrency: Find by anybody, also beside a change, which it sees or not; changes one at a time.
+/// Purpose: lookups need neither an allocation nor a lock. Each key may be in one of four slots. With only one slot per
+/// key, two active keys that shared it would keep evicting each other. With a third as many keys as slots, that would
+/// affect one lookup in seven; with four slots per key, it affects one in a hundred.
+/// Concurrency: any thread may call Find, even during a change, which it may or may not see. Callers must serialize
+/// changes.
 /// </remarks>
-/// <param name="capacity">Values at most.</param>
+/// <param name="capacity">The maximum number of values.</param>
 internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
     where TKey : struct, IEquatable<TKey>
     where TValue : class
@@ -16,12 +19,12 @@ internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
 
     private readonly Entry?[] _entries = new Entry?[Math.Max(1, capacity / Ways) * Ways];
 
-    // Of the entries, so that a search waits for the memory of one of them, and not of four.
+    // The entries' hashes, so that a search waits for the memory of one entry instead of four.
     private readonly uint[] _hashes = new uint[Math.Max(1, capacity / Ways) * Ways];
     private int _nextWay;
 
-    /// <param name="key">Of the value.</param>
-    /// <param name="hash">Of the key: the same in each call.</param>
+    /// <param name="key">The key to look up.</param>
+    /// <param name="hash">The key's hash, which must be the same in every call.</param>
     public TValue? Find(TKey key, uint hash)
     {
         int first = FirstOf(hash);
@@ -36,7 +39,7 @@ internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
         return null;
     }
 
-    /// <summary>Keeps a value in place of the one of this key, or of any other.</summary>
+    /// <summary>Stores a value. It replaces the key's existing value, or may evict that of another key.</summary>
     public void Put(TKey key, uint hash, TValue value)
     {
         int first = FirstOf(hash);

@@ -2,12 +2,14 @@ using System.Globalization;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Explains why this process may not use a folder, with the command that changes it.</summary>
+/// <summary>Explains why this process may not use a folder, and gives the command that fixes it.</summary>
 internal static class AccessAdvice
 {
     private const string Users = "/etc/passwd";
 
-    /// <summary>The end of "The drive at P cannot be used: "; null when nothing about the path forbids its use.</summary>
+    /// <summary>
+    /// Returns the text that completes "The drive at P cannot be used: ", or null if the permissions are sufficient.
+    /// </summary>
     public static string? For(string path)
     {
         string folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
@@ -37,12 +39,12 @@ internal static class AccessAdvice
             return $"{folder} belongs to {OwnerOf(folder)}; run chown {me}: {folder}";
         }
 
-        // Started once as another user, it left files that this one may not write.
+        // An earlier run as another user may have left files that this user may not write.
         string? inside = Directory.EnumerateFileSystemEntries(folder).FirstOrDefault(entry => Denied(entry) is not null);
         return inside is null ? null : $"{inside} belongs to {OwnerOf(inside)}; run chown -R {me}: {folder}";
     }
 
-    // From the root down: the first that forbids is the one to change.
+    // The parents are ordered from the root down, because the first one that denies access is the one to fix.
     private static Stack<string> Above(string folder)
     {
         Stack<string> above = new();

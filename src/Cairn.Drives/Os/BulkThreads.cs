@@ -4,22 +4,24 @@ namespace Cairn.Drives.Os;
 
 /// <summary>Threads of one priority that hash and encode large bodies. <see cref="BulkWork"/> chooses the priority.</summary>
 /// <remarks>
-/// Invariants: what such work awaits goes on here too, since it runs as tasks of this scheduler. Linux hands the priority of a thread
-/// on to those that it starts, and the thread pool starts its threads wherever it is given work: so no low-priority thread gives it any.
-/// A thread of normal priority completes their tasks instead.
-/// Failure: where the system refuses another priority, the work has that of all others.
-/// Concurrency: any caller; work starts in the order it came. The threads last as long as the process.
+/// Invariants: the work's continuations also run here, because they are tasks of this scheduler. A low-priority thread
+/// never queues work to the thread pool, because the pool may start a thread from the caller's, and on Linux a new
+/// thread inherits its creator's priority. A thread of normal priority completes the callers' tasks instead.
+/// Failure: if the system refuses to change the priority, the work runs at normal priority.
+/// Concurrency: any caller. Work starts in the order of its arrival. The threads last as long as the process.
 /// </remarks>
 internal sealed class BulkThreads : TaskScheduler
 {
-    /// <summary>That many steps are a tenth of the weight of other threads in the kernel's table.</summary>
+    /// <summary>
+    /// This increase of the nice value gives a thread a tenth of the scheduling weight of other threads.
+    /// </summary>
     private const int Steps = 10;
 
     private readonly Queue<Task> _work = new();
     private readonly Queue<Action> _ends = new();
     private readonly bool _isLowPriority;
 
-    /// <summary>To be made on a thread of normal priority.</summary>
+    /// <summary>Create the instance on a thread of normal priority.</summary>
     public BulkThreads(bool isLowPriority)
     {
         _isLowPriority = isLowPriority;
@@ -36,7 +38,9 @@ internal sealed class BulkThreads : TaskScheduler
 
     public override int MaximumConcurrencyLevel { get; } = Environment.ProcessorCount;
 
-    /// <summary>Runs work, and what it awaits; the task ends when it has, with its exception if it threw.</summary>
+    /// <summary>
+    /// Runs the work and its continuations. The task completes when the work does, with its exception if it threw.
+    /// </summary>
     public Task RunAsync(Func<Task> work)
     {
         TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -2,9 +2,10 @@ namespace Cairn.Drives.Os;
 
 /// <summary>Runs the hashing and encoding of large bodies, at a low priority only while many small requests arrive.</summary>
 /// <remarks>
-/// Purpose: a few large uploads can occupy all processors. A low priority protects small requests from them, but also makes uploads give
-/// way to every other program. Each large upload causes at least two pieces of work, so requests outnumber the pieces only if most of
-/// them are not such uploads. Linux does not let a thread regain its priority, so each priority has its own threads.
+/// Purpose: a few large uploads can occupy all processors. A low priority protects small requests from them, but also
+/// makes uploads yield to every other process. Each large upload causes at least two pieces of work, so requests
+/// outnumber the pieces only if most of them are not such uploads. Linux does not let a thread regain its priority, so
+/// each priority has its own threads.
 /// Concurrency: any caller. A race loses a count, which does not matter.
 /// </remarks>
 public sealed class BulkWork

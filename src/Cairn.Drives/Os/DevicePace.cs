@@ -2,33 +2,37 @@ using System.Diagnostics;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Whether a device has lately answered so fast that handing a call to another thread would take longer.</summary>
+/// <summary>
+/// Tracks whether a device has recently responded so fast that moving a call to another thread would take longer.
+/// </summary>
 /// <remarks>
-/// Purpose: memory and page cache answer in microseconds, and two changes of thread cost more than that.
-/// What counts is how often calls wait. A call is also long when its thread loses the processor, which takes milliseconds,
-/// happens to one call in hundreds where there is much to do, and says nothing about the device. Counted in full it sent
-/// two of three calls to other threads; so no call counts for more than a bound.
-/// Bounded: a device that hangs keeps the threads of the calls that were let through, and those are at most a few.
+/// Purpose: memory and the page cache respond in microseconds, which is less than two thread switches cost.
+/// The decision depends on how often calls wait. A call is also slow if its thread is preempted. That takes
+/// milliseconds, happens to one call in hundreds under load, and says nothing about the device. Counted in full, such
+/// calls would send two of three calls to other threads, so each sample is capped.
+/// Limits: a device that hangs blocks the threads of the calls that run inline, so only a few are admitted at once.
 /// Concurrency: any thread.
 /// </remarks>
-/// <param name="limit">Calls to let through at once.</param>
+/// <param name="limit">The maximum number of calls that run inline at once.</param>
 internal sealed class DevicePace(int limit)
 {
-    // A change of thread and back takes 10 to 20 microseconds; a call that waits longer belongs on a drive's thread.
+    // Switching to another thread and back takes 10 to 20 microseconds. A call that waits longer belongs on a drive's
+    // thread.
     private static readonly long QuickTicks = Stopwatch.Frequency / 20_000;
 
-    // With it the quick times end when one call in sixteen waits for a disk, or every other one for a fast device.
+    // With this cap, calls stop running inline when one in sixteen waits for a disk, or one in two for a fast device.
     private static readonly long MostTicks = 16 * QuickTicks;
 
-    // So that a single call at the bound moves the average by a quarter of what ends the quick times.
+    // With this weight, one call at the cap moves the average by a quarter of the threshold.
     private const int Weight = 64;
 
     private long _averageTicks;
     private int _entered;
 
     /// <summary>
-    /// For reads. Some more than one, because a thread may lose the processor amid its call, and few enough that a device
-    /// that hangs does not keep the pool: where there are no more threads than these, the pool makes one within a second.
+    /// Creates an instance for reads. It admits more than one call, because a thread may be preempted during its call.
+    /// It admits few enough that a device that hangs cannot exhaust the thread pool. If the pool has no other threads,
+    /// it adds one within a second.
     /// </summary>
     public static DevicePace ForReads() => new(Math.Max(2, Environment.ProcessorCount / 4));
 
@@ -57,7 +61,9 @@ internal sealed class DevicePace(int limit)
         }
     }
 
-    /// <summary>Admits a call to run where its caller is. Then <see cref="Exit"/> has to be called.</summary>
+    /// <summary>
+    /// Admits a call to run on the caller's thread. After a success, the caller must call <see cref="Exit"/>.
+    /// </summary>
     public bool TryEnter()
     {
         if (Volatile.Read(ref _averageTicks) >= QuickTicks)
@@ -74,15 +80,17 @@ internal sealed class DevicePace(int limit)
         return false;
     }
 
-    /// <param name="startedTimestamp">Of the first call.</param>
-    /// <param name="calls">How many there were, one after the other.</param>
+    /// <param name="startedTimestamp">When the first call started.</param>
+    /// <param name="calls">The number of consecutive calls.</param>
     public void Exit(long startedTimestamp, int calls = 1)
     {
         Record(startedTimestamp, calls);
         Interlocked.Decrement(ref _entered);
     }
 
-    /// <summary>Learns from a call, wherever it ran. Races lose a sample, which does not matter.</summary>
+    /// <summary>
+    /// Records the duration of a call, wherever it ran. A race loses a sample, which does not matter.
+    /// </summary>
     public void Record(long startedTimestamp, int calls = 1)
     {
         long ticks = Math.Min((Stopwatch.GetTimestamp() - startedTimestamp) / calls, MostTicks);

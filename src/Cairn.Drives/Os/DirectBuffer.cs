@@ -3,8 +3,11 @@ using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Memory for writes past the page cache: it begins where a block of any usual device may begin.</summary>
-/// <param name="buffer">Pinned, and one block larger than needed. Handed over.</param>
+/// <summary>
+/// A buffer for writes that bypass the page cache. It is aligned to the block size of all common devices.
+/// </summary>
+/// <param name="buffer">A pinned buffer that is one block larger than needed. This instance takes ownership of
+/// it.</param>
 /// <param name="onReleased">Called when the use of the buffer ends.</param>
 internal sealed class DirectBuffer(PooledBuffer<byte> buffer, Action onReleased)
 {

@@ -2,17 +2,17 @@ using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Lends the memory for writes past the page cache.</summary>
+/// <summary>Lends buffers for writes that bypass the page cache.</summary>
 /// <remarks>
-/// Bounded: past the limit nobody gets a buffer, and has to write through the page cache.
+/// Limits: when all buffers are in use, a caller gets none and must write through the page cache.
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class DirectBuffers
 {
-    /// <summary>Offsets, lengths and addresses have to be multiples of it.</summary>
+    /// <summary>Offsets, lengths and addresses must be multiples of this size.</summary>
     public const int BlockSize = 4096;
 
-    /// <summary>Enough for a device to be busy with: larger writes are not faster.</summary>
+    /// <summary>This is enough to keep a device busy; larger writes are not faster.</summary>
     public const int Size = 512 << 10;
 
     // 64 MiB: 32 uploads at once on four drives.
@@ -37,7 +37,7 @@ internal sealed class DirectBuffers
         }
         catch (OutOfMemoryException)
         {
-            // The caller can do without.
+            // The caller falls back to the page cache.
         }
 
         if (buffer is null)

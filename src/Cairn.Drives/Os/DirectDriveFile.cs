@@ -2,22 +2,22 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>A new large file, written from front to back past the page cache.</summary>
+/// <summary>A new large file that is written sequentially, bypassing the page cache.</summary>
 /// <remarks>
-/// Purpose: through the page cache every byte is copied into pages that have to be found first, is written back later, and
-/// pushes out what clients read.
-/// Steps: (1) bytes are gathered in one half of a buffer, while the other half is on its way to the device; (2) the sync
-/// writes whole blocks of the rest in the same way, and the end that fills no block through the page cache.
-/// Failure: a write that failed is told to the next call. A file system may refuse such writes: the first one tells, and all go
-/// through the page cache from then on.
+/// Purpose: the page cache would allocate pages for every byte, copy the bytes, write them back later, and evict data
+/// that clients read.
+/// Steps: (1) collect bytes in one half of a buffer while the other half is being written; (2) at the sync, write the
+/// remaining whole blocks in the same way, and the final partial block through the page cache.
+/// Failure: the next call reports a failed write. A file system may refuse direct writes. The first write detects that,
+/// and all later ones go through the page cache.
 /// Ownership: the buffer is returned only when no call can read it any more.
 /// Concurrency: one caller at a time. Reads see what was synced.
 /// </remarks>
-/// <param name="handle">Of the new file, owned by <paramref name="cached"/>.</param>
+/// <param name="handle">The handle of the new file, which <paramref name="cached"/> owns.</param>
 /// <param name="cached">The same file, through the page cache.</param>
-/// <param name="threads">Those of the drive.</param>
-/// <param name="buffer">Handed over.</param>
-/// <param name="onRefusal">Told that the file system does not write past the page cache.</param>
+/// <param name="threads">The drive's threads.</param>
+/// <param name="buffer">The buffer. This instance takes ownership of it.</param>
+/// <param name="onRefusal">Called if the file system does not support direct writes.</param>
 internal sealed class DirectDriveFile(
     SafeFileHandle handle, OsDriveFile cached, DriveThreads threads, DirectBuffer buffer, Action onRefusal) : IDriveFile
 {

@@ -1,6 +1,8 @@
 namespace Cairn.Drives.Os;
 
-/// <summary>A device or file system refused. Caught at the drive's surface and turned into its fault.</summary>
+/// <summary>
+/// A device or file system operation failed. The drive's public methods catch this and return its fault.
+/// </summary>
 public sealed class DriveIoException : IOException
 {
     public DriveIoException(DriveFault fault, string message, Exception? inner = null)
@@ -14,6 +16,9 @@ public sealed class DriveIoException : IOException
     /// <summary>The process has no descriptor or thread left. The fault is Busy, and the drive itself may be healthy.</summary>
     public bool IsOutOfResources { get; init; }
 
-    /// <summary>The index itself is damaged, not one value in it: it has to be made anew. With Corrupt, or Poisoned by that.</summary>
+    /// <summary>
+    /// True if the index itself is damaged, not just one value, so that it must be recreated. The fault is Corrupt, or
+    /// Poisoned as a result of that.
+    /// </summary>
     public bool IsOfIndex { get; init; }
 }

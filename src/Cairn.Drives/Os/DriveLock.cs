@@ -2,11 +2,11 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Keeps a drive for one process, and tells whether a path leads to the drive that was locked.</summary>
+/// <summary>Locks a drive for one process, and checks whether a path still leads to the locked drive.</summary>
 /// <remarks>
-/// Purpose: beside the lock lies a token that is new with every opening; who reads it through another path, or through
-/// the same path later, learns whether that is the same folder. It is a file of its own because the framework takes a
-/// shared lock on every file it opens, which the lock itself would refuse.
+/// Purpose: a file next to the lock holds a token that is new each time the drive is opened. Reading it through another
+/// path, or later through the same path, shows whether that is the same folder. The token needs its own file, because
+/// .NET takes a shared lock on every file that it opens, which would conflict with the drive's lock.
 /// Concurrency: advisory; the lock ends with the process.
 /// </remarks>
 internal sealed class DriveLock : IDisposable
@@ -25,7 +25,7 @@ internal sealed class DriveLock : IDisposable
         _token = token;
     }
 
-    /// <exception cref="DriveIoException">Another process has it, or the device failed.</exception>
+    /// <exception cref="DriveIoException">Another process holds the lock, or the device failed.</exception>
     public static DriveLock Take(string folder, byte[] token) => OsFault.Guard(() =>
     {
         SafeFileHandle handle = Open(Path.Combine(folder, FileName));
@@ -54,8 +54,10 @@ internal sealed class DriveLock : IDisposable
         }
     });
 
-    /// <summary>Keeps others from opening the drive while it is read; leaves no trace.</summary>
-    /// <exception cref="DriveIoException">Another process has it.</exception>
+    /// <summary>
+    /// Prevents other processes from opening the drive while it is read. It changes nothing on the drive.
+    /// </summary>
+    /// <exception cref="DriveIoException">Another process holds the lock.</exception>
     public static IDisposable TakeForReading(string folder) => OsFault.Guard<IDisposable>(() =>
     {
         string path = Path.Combine(folder, FileName);

@@ -5,14 +5,15 @@ namespace Cairn.Drives.Os;
 
 /// <summary>The threads on which one drive waits for its device.</summary>
 /// <remarks>
-/// Purpose: calls into a device that hangs do not come back. On threads of its own a drive can lose only these, never
-/// the thread pool that all requests share.
-/// Concurrency: any caller; work starts in the order it came.
-/// Failure: work past the bound of the queue is refused as Busy. After disposal everything is refused as Offline.
+/// Purpose: a call to a device that hangs never returns. With dedicated threads, a drive can block only its own
+/// threads, and never the thread pool that all requests share.
+/// Concurrency: any caller. Work starts in the order of its arrival.
+/// Failure: work is refused as Busy when the queue is full, and as Offline after disposal.
 /// </remarks>
 internal sealed class DriveThreads : IDisposable
 {
-    // Small: the deepest native stack below is RocksDB's, and hundreds of drives must not cost gigabytes.
+    // The stack is small, so that hundreds of drives do not cost gigabytes. The deepest stack it must hold is
+    // RocksDB's.
     private const int StackBytes = 512 << 10;
 
     private readonly object _gate = new();
@@ -25,8 +26,9 @@ internal sealed class DriveThreads : IDisposable
     private bool _isStopped;
 
     /// <param name="name">Shown by debuggers and in traces.</param>
-    /// <param name="count">The most threads, and so calls into the device at once. All but the first are started as needed.</param>
-    /// <param name="limit">Calls that may wait.</param>
+    /// <param name="count">The maximum number of threads, and thus of concurrent device calls. All but the first are
+    /// started as needed.</param>
+    /// <param name="limit">The maximum number of queued calls.</param>
     /// <exception cref="DriveIoException">Busy: the process cannot start another thread.</exception>
     public DriveThreads(string name, int count, int limit)
     {
@@ -43,7 +45,7 @@ internal sealed class DriveThreads : IDisposable
     }
 
     /// <summary>Runs a single call, which may hang, on a thread of its own.</summary>
-    /// <returns>Its result; <paramref name="otherwise"/> when the limit passed first.</returns>
+    /// <returns>The call's result, or <paramref name="otherwise"/> if it timed out.</returns>
     public static async Task<T> RunOnceAsync<T>(Func<T> work, T otherwise, TimeSpan limit, TimeProvider time)
     {
         using DriveThreads threads = new("cairn-probe", count: 1, limit: 1);
@@ -76,7 +78,9 @@ internal sealed class DriveThreads : IDisposable
         return true;
     });
 
-    /// <summary>Ends the threads once what is queued is done. Does not wait for them: one may hang for good.</summary>
+    /// <summary>
+    /// Ends the threads once the queued work is done. It does not wait for them, because one may hang forever.
+    /// </summary>
     public void Dispose()
     {
         lock (_gate)

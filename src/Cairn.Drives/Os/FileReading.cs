@@ -2,10 +2,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Reads of files that go on until they are done: the system may give less than was asked for.</summary>
+/// <summary>
+/// Reads a file until the buffer is full, because one system call may return less than was requested.
+/// </summary>
 internal static class FileReading
 {
-    /// <returns>Bytes read: fewer than asked for only at the end of the file.</returns>
+    /// <returns>The number of bytes read, which is less than requested only at the end of the file.</returns>
     /// <exception cref="IOException">The device failed.</exception>
     /// <exception cref="ObjectDisposedException">The file is closed.</exception>
     public static int Fill(SafeFileHandle file, long offset, Span<byte> destination)

@@ -2,24 +2,24 @@ namespace Cairn.Drives.Os;
 
 /// <summary>The files of one drive. Paths are relative to its root, with '/' between segments.</summary>
 /// <remarks>
-/// Production: the operating system. Simulation: a page cache that forgets at a crash what was not synced: file
-/// content, and directory entries (creations, renames, removals) whose directory was not synced.
-/// Failure: DriveIoException with Offline, Full, Io or NotFound.
+/// Production uses the operating system. The simulator models a page cache that loses at a crash whatever was not
+/// synced: file content, and the creations, renames and removals in directories that were not synced.
+/// Failure: methods throw DriveIoException with Offline, Full, Busy, Io or NotFound.
 /// </remarks>
 public interface IDriveFiles
 {
-    /// <summary>Makes a new file; fails if it exists.</summary>
-    /// <param name="path">Of the file.</param>
+    /// <summary>Creates a file, and fails if it already exists.</summary>
+    /// <param name="path">The file's path.</param>
     /// <param name="expectedLength">
-    /// Bytes, 0 when unknown. A large file does not go through the page cache, and is to be written from front to back.
+    /// The length in bytes, or 0 if unknown. A large file bypasses the page cache and must be written sequentially.
     /// </param>
-    /// <param name="cancellationToken">The file may be there or not.</param>
+    /// <param name="cancellationToken">After a cancellation, the file may or may not exist.</param>
     ValueTask<IDriveFile> CreateAsync(string path, long expectedLength, CancellationToken cancellationToken);
 
     /// <summary>Opens a file for reading (NotFound if absent). It stays readable after a removal until disposed.</summary>
     ValueTask<IDriveFile> OpenAsync(string path, CancellationToken cancellationToken);
 
-    /// <summary>Removes a file; an absent one is no error. Durable after SyncDirectoryAsync.</summary>
+    /// <summary>Removes a file, if it exists. The removal is durable after SyncDirectoryAsync.</summary>
     ValueTask DeleteAsync(string path, CancellationToken cancellationToken);
 
     /// <summary>Waits or fails as a write would if the file system is frozen or read-only. Writes nothing.</summary>
@@ -30,7 +30,7 @@ public interface IDriveFiles
 
     ValueTask<bool> ExistsAsync(string path, CancellationToken cancellationToken);
 
-    /// <summary>Makes a directory with its parents, durably.</summary>
+    /// <summary>Creates a directory and its parents durably.</summary>
     ValueTask EnsureDirectoryAsync(string path, CancellationToken cancellationToken);
 
     /// <summary>Names of files and directories directly in a directory, in ordinal order; empty if it does not exist.</summary>

@@ -16,7 +16,7 @@ internal static unsafe partial class LinuxCalls
     private const int WithoutWaiting = 8;
     private const uint BeginWriting = 2;
 
-    /// <summary>For <see cref="MayUse"/>; of a folder: to reach what is in it.</summary>
+    /// <summary>For <see cref="MayUse"/>: the permission to access a folder's entries.</summary>
     public const int Enter = 1;
 
     /// <summary>For <see cref="MayUse"/>.</summary>
@@ -27,7 +27,7 @@ internal static unsafe partial class LinuxCalls
 
     private const int LongestPath = 4096;
 
-    // ARM has the two the other way round.
+    // On ARM, the values of O_DIRECT and O_DIRECTORY are swapped.
     private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
     private static readonly int Direct = IsArm ? 0x10000 : 0x4000;
     private static readonly int ReadOnlyDirectory = (IsArm ? 0x4000 : 0x10000) | CloseOnExec;
@@ -41,12 +41,12 @@ internal static unsafe partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "_exit")]
     public static partial void EndProcess(int code);
 
-    /// <summary>Gives the caller's own thread less of the processor than its process has, if the system lets it.</summary>
-    /// <remarks>Not the whole process, as POSIX means it: Linux keeps a priority for each thread.</remarks>
+    /// <summary>Lowers the priority of the calling thread, if the system allows it.</summary>
+    /// <remarks>POSIX applies this to the whole process, but Linux keeps a priority for each thread.</remarks>
     [LibraryImport("libc", EntryPoint = "nice")]
     public static partial int LowerPriority(int steps);
 
-    /// <summary>Has the C library give its free pages back to the system. Only glibc has the call.</summary>
+    /// <summary>Makes the C library return its free pages to the system. Only glibc has this call.</summary>
     public static void TrimHeap()
     {
         try
@@ -55,11 +55,11 @@ internal static unsafe partial class LinuxCalls
         }
         catch (EntryPointNotFoundException)
         {
-            // musl gives them back by itself.
+            // musl returns free pages by itself.
         }
     }
 
-    /// <summary>fdatasync: content, and the length with it.</summary>
+    /// <summary>fdatasync: makes a file's content and length durable.</summary>
     /// <exception cref="DriveIoException">What was written since the last sync may be lost.</exception>
     public static void SyncContent(SafeFileHandle handle)
     {
@@ -85,18 +85,23 @@ internal static unsafe partial class LinuxCalls
         }
     }
 
-    /// <summary>sync_file_range: has the device begin with what was written, and waits for nothing.</summary>
-    /// <remarks>Makes nothing durable. A file system that cannot do it writes at the sync, which also tells of every fault.</remarks>
+    /// <summary>sync_file_range: starts writing a range to the device, without waiting for it.</summary>
+    /// <remarks>
+    /// This makes nothing durable. A file system without support for it writes at the sync, which also reports any
+    /// fault.
+    /// </remarks>
     /// <exception cref="ObjectDisposedException">The file is closed.</exception>
     public static void StartWriteOut(SafeFileHandle handle, long offset, long length) =>
         _ = SyncRange(handle, offset, length, BeginWriting);
 
-    /// <summary>fallocate: takes room for a file, which stays as long as it is.</summary>
-    /// <remarks>Where there is none, or the file system cannot do it, the writes tell.</remarks>
+    /// <summary>fallocate: reserves space for a file without changing its length.</summary>
+    /// <remarks>
+    /// Errors are ignored. If space is short or the call is unsupported, the writes report any problem.
+    /// </remarks>
     /// <exception cref="ObjectDisposedException">The file is closed.</exception>
     public static void TakeBlocks(SafeFileHandle file, long length) => _ = Allocate(file, KeepSize, 0, length);
 
-    /// <summary>O_DIRECT: whether writes go past the page cache from now on.</summary>
+    /// <summary>O_DIRECT: sets whether later writes bypass the page cache.</summary>
     /// <returns>False when the file system cannot do it.</returns>
     /// <exception cref="ObjectDisposedException">The file is closed.</exception>
     public static bool TrySetDirect(SafeFileHandle file, bool isDirect)
@@ -105,8 +110,8 @@ internal static unsafe partial class LinuxCalls
         return flags >= 0 && FileControl(file, SetFlags, isDirect ? flags | Direct : flags & ~Direct) == 0;
     }
 
-    /// <summary>fsync of a directory: the entries in it.</summary>
-    /// <exception cref="DriveIoException">NotFound, or entries made since the last sync may be lost.</exception>
+    /// <summary>fsync of a directory: makes its entries durable.</summary>
+    /// <exception cref="DriveIoException">NotFound, or entries created since the last sync may be lost.</exception>
     public static void SyncDirectory(string path)
     {
         int descriptor;
@@ -170,11 +175,11 @@ internal static unsafe partial class LinuxCalls
     }
 
     /// <summary>An advisory lock that ends with the process or with the handle, whichever comes first.</summary>
-    /// <returns>False when another process, or another handle, has it.</returns>
+    /// <returns>False if another process, or another handle, holds the lock.</returns>
     public static bool TryLock(SafeFileHandle handle) =>
         FileLock((int)handle.DangerousGetHandle(), Exclusive | NonBlocking) == 0;
 
-    /// <summary>The same lock, waited for: only for what is held for moments.</summary>
+    /// <summary>Waits for the same kind of lock. Use it only for locks that are held briefly.</summary>
     /// <exception cref="DriveIoException">The file system has no locks.</exception>
     public static void Lock(SafeFileHandle handle)
     {
@@ -188,8 +193,9 @@ internal static unsafe partial class LinuxCalls
         }
     }
 
-    /// <summary>preadv2 with RWF_NOWAIT: what the page cache has, without waiting for the device.</summary>
-    /// <returns>Bytes read, perhaps fewer than asked for; -1 when it would have to wait, or the file system cannot say.</returns>
+    /// <summary>preadv2 with RWF_NOWAIT: reads from the page cache without waiting for the device.</summary>
+    /// <returns>The number of bytes read, which may be less than requested. It is -1 if the read would block or the
+    /// file system does not support this.</returns>
     /// <exception cref="DriveIoException">The device failed; Offline when the file is closed.</exception>
     public static int ReadCached(SafeFileHandle handle, long offset, Span<byte> first, Span<byte> second = default)
     {

@@ -4,11 +4,11 @@ namespace Cairn.Drives.Os;
 /// <param name="Point">Where it is mounted.</param>
 /// <param name="Device">Major and minor number.</param>
 /// <param name="FileSystem">Its type.</param>
-/// <param name="Flags">The options of mount and file system that have no value.</param>
+/// <param name="Flags">The options of the mount and its file system that have no value.</param>
 public sealed record Mount(string Point, string Device, string FileSystem, IReadOnlyList<string> Flags)
 {
     /// <summary>Finds the file system that holds a folder. It blocks while the device hangs.</summary>
-    /// <returns>Null if the path cannot be followed, or the system does not tell.</returns>
+    /// <returns>Null if the path cannot be resolved, or the system does not report its mounts.</returns>
     public static Mount? Find(string path)
     {
         try

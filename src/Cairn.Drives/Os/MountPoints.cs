@@ -4,7 +4,8 @@ namespace Cairn.Drives.Os;
 
 /// <summary>Where file systems are mounted.</summary>
 /// <remarks>
-/// Invariant: real paths are compared. Where a link leads to the folder, or to one above it, the table has another name for it.
+/// Invariant: only resolved paths are compared. If the path to a folder contains a symbolic link, the mount table lists
+/// the folder under another name.
 /// See: proc_pid_mountinfo(5); the fifth field is the mount point, with blanks and the like as \ooo.
 /// </remarks>
 internal static partial class MountPoints
@@ -14,12 +15,15 @@ internal static partial class MountPoints
     private const int PathField = 4;
     private const int OptionsField = 5;
 
-    /// <summary>Whether a file system is mounted at this very folder, which exists; false where the system does not tell.</summary>
+    /// <summary>
+    /// Whether a file system is mounted exactly at this existing folder. False if the system does not report its
+    /// mounts.
+    /// </summary>
     /// <exception cref="DriveIoException">The path cannot be followed.</exception>
     public static bool Contains(string path) => ReadTable().Contains(LinuxCalls.ResolvePath(path));
 
-    /// <summary>The mount point above a path that may not exist yet, or the path itself.</summary>
-    /// <returns>Without links; null: the root, or where the system does not tell.</returns>
+    /// <summary>Finds the nearest mount point at or above a path, which need not exist yet.</summary>
+    /// <returns>The resolved mount point. Null for the root, or if the system does not report its mounts.</returns>
     /// <exception cref="DriveIoException">The path cannot be followed.</exception>
     public static string? Over(string path)
     {

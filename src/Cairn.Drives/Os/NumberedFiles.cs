@@ -23,7 +23,7 @@ internal sealed class NumberedFiles(string folder, string prefix)
         return numbers.Order().ToArray();
     });
 
-    /// <summary>Makes a new file, durably.</summary>
+    /// <summary>Creates a file, whose directory entry is durable on return.</summary>
     public SafeFileHandle Create(long number)
     {
         SafeFileHandle handle = Open(number, FileMode.CreateNew, FileAccess.ReadWrite);
@@ -47,7 +47,7 @@ internal sealed class NumberedFiles(string folder, string prefix)
     /// <summary>Removes a file; durable after <see cref="Sync"/>.</summary>
     public void Delete(long number) => OsFault.Guard(() => File.Delete(PathOf(number)));
 
-    /// <summary>Makes durable what was removed.</summary>
+    /// <summary>Makes earlier removals durable.</summary>
     public void Sync() => LinuxCalls.SyncDirectory(folder);
 
     private string PathOf(long number) => Path.Combine(folder, prefix + number.ToString("x16", CultureInfo.InvariantCulture));

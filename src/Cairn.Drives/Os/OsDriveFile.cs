@@ -4,13 +4,13 @@ namespace Cairn.Drives.Os;
 
 /// <summary>A file of the operating system; every call that may wait for the device runs on the drive's threads.</summary>
 /// <remarks>
-/// A read from the page cache runs on the caller's thread, because it costs less than two changes of thread. If the file system
-/// cannot say what is cached, DevicePace decides.
-/// What is written goes to the device while more is written; otherwise all of a large file would wait for the sync.
+/// A read from the page cache runs on the caller's thread, because it costs less than two thread switches. If the file
+/// system cannot report what is cached, DevicePace decides.
+/// Write-back starts while the file is still being written. Otherwise the sync would have to write all of a large file.
 /// </remarks>
 internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, DevicePace readPace) : IDriveFile
 {
-    // Enough for a device to be busy with, and more than most files have.
+    // This is enough to keep a device busy, and larger than most files.
     private const int WriteOutSize = 8 << 20;
 
     private long _sentOut;

@@ -4,12 +4,13 @@ namespace Cairn.Drives.Os;
 
 /// <summary>The files of a drive below a folder of the operating system.</summary>
 /// <remarks>
-/// Purpose: the production side of the file seam. Every call that may wait for the device runs on the drive's threads.
-/// Failure: as the seam says; all other exceptions of the framework are turned into DriveIoException.
+/// Purpose: this is the production implementation of the file seam. Every call that may wait for the device runs on the
+/// drive's threads.
+/// Failure: as the seam specifies. The framework's file exceptions are converted to DriveIoException.
 /// </remarks>
 internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFiles
 {
-    // Below it, the end that fills no block costs more than the page cache.
+    // For smaller files, writing the final partial block separately costs more than using the page cache.
     private const long LargeFile = 1 << 20;
 
     private readonly DevicePace _readPace = DevicePace.ForReads();
@@ -18,7 +19,7 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
 
     public string Root => root;
 
-    /// <summary>Those below another folder, by the same threads.</summary>
+    /// <summary>Returns the files below another folder, which use the same threads.</summary>
     public OsDriveFiles At(string folder) => new(folder, threads);
 
     public ValueTask<IDriveFile> CreateAsync(string path, long expectedLength, CancellationToken cancellationToken) =>
@@ -91,15 +92,16 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
             return file;
         }
 
-        // At once: written piece by piece past the page cache beside others, its blocks would lie scattered.
+        // Allocate all blocks at once. Concurrent direct writes to several files would otherwise fragment them.
         LinuxCalls.TakeBlocks(handle, length);
         return new DirectDriveFile(handle, file, threads, buffer, () => _isDirectRefused = true);
     }
 
-    // There is no device to write to, and the way there costs another copy.
+    // tmpfs has no device, so direct writes would only add a copy.
     private bool IsInMemory => new DriveInfo(root).DriveFormat == "tmpfs";
 
-    // Shared with deletion, so that a dropped shard can be unlinked while it is read. Sequential: the kernel reads further ahead.
+    // FileShare.Delete lets a dropped shard be unlinked while it is read. SequentialScan makes the kernel read further
+    // ahead.
     private SafeFileHandle OpenHandle(string path, FileMode mode, FileAccess access) =>
         File.OpenHandle(Full(path), mode, access, FileShare.ReadWrite | FileShare.Delete, FileOptions.SequentialScan);
 

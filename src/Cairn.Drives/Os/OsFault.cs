@@ -50,7 +50,7 @@ internal static class OsFault
     /// <summary>The process or the system has too many open files, which says nothing about the file or its drive.</summary>
     public static bool IsOutOfDescriptors(Exception e) => e is IOException && IsOutOfDescriptors(e.HResult);
 
-    /// <summary>The system call does not take such arguments here.</summary>
+    /// <summary>Whether the system call rejected its arguments (EINVAL).</summary>
     public static bool IsInvalid(IOException e) => (e.HResult & 0xffff) == InvalidArgument;
 
     private static bool IsOutOfDescriptors(int error) => error is TooManyFilesInSystem or TooManyFilesInProcess;

@@ -2,13 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>What the system says of a path: the one way in which this program asks whether a file exists.</summary>
+/// <summary>The status of a path. All checks of whether a file exists go through this type.</summary>
 /// <remarks>
-/// Purpose: File.Exists and Directory.Exists answer false also when the path may not be looked at or the device fails. Whoever
-/// decides something from "it is not there" would then format, remove or mark what is whole.
+/// Purpose: File.Exists and Directory.Exists also return false if access is denied or the device fails. Code that took
+/// this for absence would then format, remove or mark something that is intact.
 /// See: statx(2), whose structure is the same on all processors.
 /// </remarks>
-/// <param name="IsDirectory">Links are followed.</param>
+/// <param name="IsDirectory">Whether the path is a directory, after following links.</param>
 /// <param name="Owner">User id.</param>
 /// <param name="Device">Number of the device that the file system is on.</param>
 public readonly unsafe partial record struct PathStatus(bool IsDirectory, uint Owner, ulong Device)
@@ -21,18 +21,18 @@ public readonly unsafe partial record struct PathStatus(bool IsDirectory, uint O
     private const int KindMask = 0xf000;
     private const int DirectoryKind = 0x4000;
 
-    /// <summary>Null: there is nothing at the path, or it is a link that leads to nothing.</summary>
-    /// <exception cref="DriveIoException">It cannot be told; the message says why.</exception>
+    /// <summary>Returns the path's status, or null if the path does not exist or is a dangling link.</summary>
+    /// <exception cref="DriveIoException">The status could not be read; the message says why.</exception>
     public static PathStatus? Find(string path) => Find(path, 0);
 
-    /// <summary>Whether there is an entry of this name, be it a link that leads to nothing.</summary>
-    /// <exception cref="DriveIoException">It cannot be told; the message says why.</exception>
+    /// <summary>Whether an entry with this name exists, even if it is a dangling link.</summary>
+    /// <exception cref="DriveIoException">The status could not be read; the message says why.</exception>
     public static bool IsEntry(string path) => Find(path, WithoutFollowing) is not null;
 
-    /// <exception cref="DriveIoException">It cannot be told; the message says why.</exception>
+    /// <exception cref="DriveIoException">The status could not be read; the message says why.</exception>
     public static bool IsFile(string path) => Find(path) is { IsDirectory: false };
 
-    /// <exception cref="DriveIoException">It cannot be told; the message says why.</exception>
+    /// <exception cref="DriveIoException">The status could not be read; the message says why.</exception>
     public static bool IsFolder(string path) => Find(path) is { IsDirectory: true };
 
     private static PathStatus? Find(string path, int flags)

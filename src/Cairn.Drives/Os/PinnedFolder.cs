@@ -3,10 +3,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>A folder held by what it is and not by where it is.</summary>
+/// <summary>A folder that is held by an open handle instead of by its path.</summary>
 /// <remarks>
-/// Purpose: a path can lead to another folder from one moment to the next (unmounted, renamed, swapped). What a drive
-/// writes must go to the drive or nowhere. So all its paths go through an open directory, by way of /proc/self/fd.
+/// Purpose: a path can lead to another folder at any moment, after an unmount, a rename or a swap. A drive's writes
+/// must go to that drive or fail. So all its paths go through an open directory, by way of /proc/self/fd.
 /// </remarks>
 internal sealed partial class PinnedFolder : IDisposable
 {
@@ -20,10 +20,12 @@ internal sealed partial class PinnedFolder : IDisposable
             System.Globalization.CultureInfo.InvariantCulture, $"/proc/self/fd/{(int)_handle.DangerousGetHandle()}");
     }
 
-    /// <summary>Leads to the folder until it is disposed.</summary>
+    /// <summary>A path that leads to the folder until this instance is disposed.</summary>
     public string Path { get; }
 
-    /// <summary>A message of the system as a user understands it: with the folder's own path.</summary>
+    /// <summary>
+    /// Replaces pinned paths in a system message with the folder's real path, so that a user understands it.
+    /// </summary>
     public static string Unpin(string message, string path) => Pinned().Replace(message, _ => path);
 
     public void Dispose() => _handle.Dispose();

@@ -1,18 +1,21 @@
 namespace Cairn.Drives.Os;
 
-/// <summary>Whether a folder is a good place for a secret without which data on drives is lost.</summary>
+/// <summary>
+/// Checks whether a folder is a safe place for a secret that is needed to read the data on the drives.
+/// </summary>
 public static class SecretFolder
 {
-    /// <param name="folder">It exists.</param>
+    /// <param name="folder">An existing folder.</param>
     /// <param name="drives">Paths of the drives.</param>
-    /// <returns>Why it is none, as a sentence without its full stop; null: it is one.</returns>
-    /// <exception cref="DriveIoException">It cannot be told.</exception>
+    /// <returns>The problem, as a sentence without its full stop, or null if the folder is suitable.</returns>
+    /// <exception cref="DriveIoException">The folder could not be checked.</exception>
     public static string? FindProblem(string folder, IEnumerable<string> drives)
     {
         bool isOnDrive = drives.Any(drive => IsOnDeviceOf(drive, folder));
         bool isOnRoot = IsOnDeviceOf("/", folder);
 
-        // Of a container's own files not every engine says overlay: on btrfs and ZFS they are of the host's kind.
+        // A container's own files are not always reported as overlay. On btrfs and ZFS they have the host's file system
+        // type.
         string kind = new DriveInfo(folder).DriveFormat;
         bool isOfContainer = kind.StartsWith("overlay", StringComparison.Ordinal)
             || (isOnRoot && (PathStatus.IsFile("/.dockerenv") || PathStatus.IsFile("/run/.containerenv")));

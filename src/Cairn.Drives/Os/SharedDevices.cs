@@ -1,10 +1,10 @@
 namespace Cairn.Drives.Os;
 
-/// <summary>Finds drives that are folders on one device: they fail together, whatever the parity.</summary>
+/// <summary>Finds drives that are folders on the same device. Such drives fail together, whatever the parity.</summary>
 public static class SharedDevices
 {
     /// <summary>A sentence for the user; null when each drive has a device of its own.</summary>
-    /// <param name="paths">Of drives that are there.</param>
+    /// <param name="paths">The paths of the drives that are present.</param>
     public static string? Describe(IReadOnlyList<string> paths)
     {
         ArgumentNullException.ThrowIfNull(paths);
@@ -26,7 +26,7 @@ public static class SharedDevices
         }
         catch (DriveIoException)
         {
-            // Its bay says what is wrong with it.
+            // The drive's bay reports the problem.
             return null;
         }
     }

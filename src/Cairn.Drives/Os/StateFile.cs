@@ -1,17 +1,18 @@
 namespace Cairn.Drives.Os;
 
-/// <summary>Small files in which a node keeps what it must remember, beside its drives.</summary>
+/// <summary>Small files outside the drives in which a node keeps persistent state.</summary>
 /// <remarks>Failure: a file is written whole or not at all, and durable on return.</remarks>
 public static class StateFile
 {
-    /// <summary>Nobody else may even read it.</summary>
+    /// <summary>Only the file's owner may read or write it.</summary>
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Writes a file, or replaces it. Its folder is made when it is not there.</summary>
-    /// <param name="path">Of the file.</param>
-    /// <param name="content">All of it.</param>
-    /// <param name="mode">Null: as the process makes files.</param>
-    /// <exception cref="IOException">It cannot be written; the file is as it was.</exception>
+    /// <summary>Writes or replaces a file, and creates its folder if necessary.</summary>
+    /// <param name="path">The file's path.</param>
+    /// <param name="content">The complete content.</param>
+    /// <param name="mode">The file's permissions, or null for the process's default.</param>
+    /// <exception cref="IOException">The write failed. The file has either its old content or, if only the final sync
+    /// failed, the new.</exception>
     public static void Put(string path, ReadOnlySpan<byte> content, UnixFileMode? mode = null)
     {
         string folder = Path.GetDirectoryName(path)!;
@@ -32,10 +33,11 @@ public static class StateFile
     }
 
     /// <summary>
-    /// Writes a file that nobody but its owner may read, unless there is one. Processes that share the folder take turns.
+    /// Creates a file that only its owner may read, unless it already exists. A lock serializes processes that share
+    /// the folder.
     /// </summary>
-    /// <returns>False: there is one, which stays as it is.</returns>
-    /// <exception cref="IOException">It cannot be written, or nobody can tell whether there is one.</exception>
+    /// <returns>False if the file already exists, in which case it is left unchanged.</returns>
+    /// <exception cref="IOException">The file cannot be written, or its existence could not be checked.</exception>
     public static bool TryCreateSecret(string path, ReadOnlySpan<byte> content)
     {
         string folder = Path.GetDirectoryName(path)!;

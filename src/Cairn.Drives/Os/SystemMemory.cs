@@ -19,7 +19,9 @@ public static class SystemMemory
         return implied + (1 << 20) < limit.Bytes ? new MemoryLimit(implied, MemorySource.HeapLimit) : limit;
     }
 
-    /// <summary>Divides a limit, and has the garbage collector keep the heap within its share.</summary>
+    /// <summary>
+    /// Divides a limit into a budget, and makes the garbage collector keep the heap within its share.
+    /// </summary>
     public static MemoryBudget Apply(MemoryLimit limit, bool hasTables, int maxTransfers = int.MaxValue)
     {
         MemoryBudget budget = new(limit, hasTables, TimeProvider.System, maxTransfers);

@@ -2,15 +2,16 @@ using System.Text;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Where the log of a drive is: the content of wal-location.</summary>
-/// <param name="Folder">Absolute.</param>
-/// <param name="Token">As in the folder's mark; null: written by an earlier release, which had none.</param>
-/// <param name="MountPoint">Of the file system that the folder is on; null: the root, or not known.</param>
+/// <summary>The location of a drive's write-ahead log, as stored in the file wal-location.</summary>
+/// <param name="Folder">The absolute path of the log's folder.</param>
+/// <param name="Token">The token in the folder's marker file. Null if the record is from an earlier release, which had
+/// no tokens.</param>
+/// <param name="MountPoint">The mount point of the folder's file system. Null for the root or if unknown.</param>
 internal sealed record WalPlace(string Folder, string? Token, string? MountPoint)
 {
     public byte[] Encode() => Encoding.UTF8.GetBytes($"{Folder}\n{Token}\n{MountPoint}");
 
-    /// <returns>Null: with the index.</returns>
+    /// <returns>Null if the log is stored with the index.</returns>
     public static WalPlace? Decode(byte[]? document)
     {
         if (document is null or { Length: 0 })

@@ -12,8 +12,9 @@ namespace Cairn.Drives.Shards;
 /// Purpose: only this class knows where a shard's file is, and which files must not be mistaken for orphans.
 /// Invariants: a file without a row is in <see cref="_unnamed"/>, is held by a reader, or is an orphan from an earlier
 /// run. A name does not distinguish a file from one that was created later under that name. So a file is removed only
-/// by the holder of its claim, or while creating a file with that name is blocked. No file is removed after the drive
-/// is closed, because the reopened drive may have created it.
+/// by the holder of its claim, or while creating a file with that name is blocked. Once the drive is closed, only its
+/// final cleanup (TryTidyAsync) removes files, because a later removal could hit a file that the reopened drive has
+/// created.
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
@@ -71,8 +72,9 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     /// <param name="data">The shard.</param>
     /// <param name="expectedLength">The shard's length in bytes, or 0 if unknown.</param>
     /// <param name="cancellationToken">After a cancellation, the file may or may not exist.</param>
-    /// <exception cref="DriveIoException">Busy while another caller writes or removes the shard. Io if a file already
-    /// exists, even a sealed one without a referrer.
+    /// <exception cref="DriveIoException">
+    /// Busy while another caller writes or removes the shard. Io if a file already exists, even a sealed one without a
+    /// referrer.
     /// </exception>
     public ValueTask<(IDriveFile File, ShardClaim Claim)> CreateAsync(
         DataId data, long expectedLength, CancellationToken cancellationToken) =>

@@ -2,11 +2,11 @@ using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Index.Log;
 
-/// <summary>Rows that are durable in the log and not in the index yet, as of their latest change.</summary>
+/// <summary>The latest change of each row that is durable in the log but not yet in RocksDB.</summary>
 /// <remarks>
-/// Purpose: what changes several times within a moment goes into the index once.
-/// Ownership: keys and values lie in the records they came in, which are the pool's again once the rows are released.
-/// Concurrency: one writer beside any number of readers.
+/// Purpose: a row that changes several times in quick succession is written to RocksDB only once.
+/// Ownership: keys and values are slices of their log records, which return to the pool when the rows are released.
+/// Concurrency: one writer and any number of readers.
 /// </remarks>
 internal sealed class BufferedRows
 {
@@ -16,14 +16,14 @@ internal sealed class BufferedRows
     private volatile bool _hasRows;
     private bool _isClosed;
 
-    /// <summary>Bytes of the records.</summary>
+    /// <summary>The total size of the records in bytes.</summary>
     public long SizeBytes { get; private set; }
 
     public bool HasRows => _hasRows;
 
-    /// <param name="record">Handed over.</param>
-    /// <param name="size">Its bytes, header and all.</param>
-    /// <returns>False when no more rows are taken: the record stays the caller's.</returns>
+    /// <param name="record">The log record. This instance takes ownership of it.</param>
+    /// <param name="size">The record's size in bytes, including its header.</param>
+    /// <returns>False if this instance is closed. The caller then still owns the record.</returns>
     public bool TryAdd(PooledBuffer<byte> record, int size)
     {
         lock (_gate)
@@ -37,8 +37,9 @@ internal sealed class BufferedRows
             SizeBytes += size;
             foreach (IndexChange change in LogRecord.Decode(record.Memory[LogRecord.HeaderSize..size]))
             {
-                // Not null without its type, which would become empty memory: a value like any other. The key of an
-                // earlier change stays in the dictionary, as its record does here.
+                // The cast is needed, because a bare null would become empty memory, which is a valid value. The
+                // dictionary keeps the key of an earlier change, which is safe because that change's record is kept
+                // too.
                 _rows[new IndexKey(change.Family, change.Key)] =
                     change.IsDelete ? (ReadOnlyMemory<byte>?)null : change.Value;
             }
@@ -48,7 +49,7 @@ internal sealed class BufferedRows
         }
     }
 
-    /// <summary>Takes no more rows.</summary>
+    /// <summary>Stops accepting rows.</summary>
     public void Close()
     {
         lock (_gate)
@@ -58,9 +59,9 @@ internal sealed class BufferedRows
     }
 
     /// <summary>Whether the latest change of a row is here.</summary>
-    /// <param name="family">Of the row.</param>
-    /// <param name="key">Of the row.</param>
-    /// <param name="value">A copy; null when the row was removed.</param>
+    /// <param name="family">The row's family.</param>
+    /// <param name="key">The row's key.</param>
+    /// <param name="value">A copy of the value, or null if the row was deleted.</param>
     public bool TryGet(IndexFamily family, ReadOnlyMemory<byte> key, out byte[]? value)
     {
         value = null;
@@ -81,7 +82,9 @@ internal sealed class BufferedRows
         }
     }
 
-    /// <summary>All rows by family and key, each as one change. Valid until the release.</summary>
+    /// <summary>
+    /// Returns one change for each row, sorted by family and key. The result is valid until the rows are released.
+    /// </summary>
     public List<IndexChange> Sort()
     {
         List<IndexChange> changes;
@@ -100,7 +103,7 @@ internal sealed class BufferedRows
         return changes;
     }
 
-    /// <summary>The rows are in the index: gives their memory back.</summary>
+    /// <summary>Returns the records to the pool. Call it once the rows are in RocksDB.</summary>
     public void Release()
     {
         lock (_gate)

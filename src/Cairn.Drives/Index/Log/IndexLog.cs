@@ -3,16 +3,16 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Index.Log;
 
-/// <summary>What makes batches durable before they are in the index: appended, synced, and dropped later.</summary>
+/// <summary>The write-ahead log, which makes batches durable before they are in RocksDB.</summary>
 /// <remarks>
-/// Invariants: a record is on the device before the next one is written, so at most the last one can be torn. The
-/// sequence has no gaps, from the oldest file to the newest.
-/// Concurrency: one writer; files that are full may be dropped beside it.
-/// Failure: after a failed append nothing may be appended any more, because what is on the device is unknown.
+/// Invariants: a record is durable before the next one is written, so only the last one can be torn. Sequence numbers
+/// have no gaps, from the oldest file to the newest.
+/// Concurrency: one writer. Full files may be dropped while it appends.
+/// Failure: nothing may be appended after a failed append, because the file's content is then unknown.
 /// </remarks>
 internal sealed class IndexLog : IDisposable
 {
-    /// <summary>What the names of a log's files begin with.</summary>
+    /// <summary>The prefix of the log's file names.</summary>
     public const string FilePrefix = "log-";
 
     private readonly NumberedFiles _files;
@@ -21,9 +21,9 @@ internal sealed class IndexLog : IDisposable
     private long _offset;
     private long _oldest;
 
-    /// <param name="files">Where it lies.</param>
-    /// <param name="end">Where the log of the last opening ended; new records go to a file of their own.</param>
-    /// <param name="fileBytes">A file that has so many bytes is followed by another.</param>
+    /// <param name="files">The log's files.</param>
+    /// <param name="end">Where the existing log ended. New records go to a new file.</param>
+    /// <param name="fileBytes">The size at which the log starts a new file.</param>
     public IndexLog(NumberedFiles files, LogEnd end, long fileBytes)
     {
         _files = files;
@@ -33,21 +33,21 @@ internal sealed class IndexLog : IDisposable
         NextSequence = end.NextSequence;
     }
 
-    /// <summary>Sequence of the record to be appended next.</summary>
+    /// <summary>The sequence number of the next record.</summary>
     public long NextSequence { get; private set; }
 
-    /// <summary>The file that records go to.</summary>
+    /// <summary>The number of the file that receives new records.</summary>
     public long Newest { get; private set; }
 
     public bool HasFiles => _oldest <= Newest;
 
-    /// <summary>There are files besides the newest, which wait for being dropped.</summary>
+    /// <summary>Whether there are files before the newest that are waiting to be dropped.</summary>
     public bool HasOlder => Volatile.Read(ref _oldest) < Newest;
 
     /// <summary>The size of the file that records go to.</summary>
     public long OpenBytes => _file is null ? 0 : _offset;
 
-    /// <summary>Appends to the newest file of the last opening, which needs no free inode.</summary>
+    /// <summary>Continues the newest existing file, because that needs no free inode.</summary>
     /// <param name="intactBytes">Where its last intact record ends. A torn record after it is cut off.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public void Resume(long intactBytes)
@@ -68,7 +68,7 @@ internal sealed class IndexLog : IDisposable
     }
 
     /// <summary>Appends a record. Durable on return.</summary>
-    /// <exception cref="DriveIoException">Nothing is known to be durable.</exception>
+    /// <exception cref="DriveIoException">The record may not be durable.</exception>
     public void Append(ReadOnlySpan<byte> record)
     {
         if (_file is null || _offset >= _fileBytes)
@@ -93,19 +93,19 @@ internal sealed class IndexLog : IDisposable
         NextSequence++;
     }
 
-    /// <summary>Removes the files below a number: what is in them is durable in the index.</summary>
+    /// <summary>Removes the files below a number. Their rows must already be durable in RocksDB.</summary>
     public void DropBefore(long number)
     {
         for (long old = _oldest; old < number; old++)
         {
-            // One that came back later than its successors would bring old rows back.
+            // Sync each removal. If a file reappeared after a crash without its successors, it would restore old rows.
             _files.Delete(old);
             _files.Sync();
             Volatile.Write(ref _oldest, old + 1);
         }
     }
 
-    /// <summary>Removes all files: nothing is appended any more, and everything is durable in the index.</summary>
+    /// <summary>Removes all files. Appends must have stopped, and all rows must be durable in RocksDB.</summary>
     public void DropAll() => DropBefore(Seal());
 
     public void Dispose()

@@ -1,10 +1,10 @@
 namespace Cairn.Drives.Index.Log;
 
-/// <summary>Where a log that was read ended.</summary>
-/// <param name="OldestFile">Number of its first file; above the newest when there is none.</param>
-/// <param name="NewestFile">Number of its last file.</param>
-/// <param name="NextSequence">Of the record that would have come next.</param>
-/// <param name="IsLossy">Damage before the end: answered writes are gone.</param>
+/// <summary>The result of reading a log to its end.</summary>
+/// <param name="OldestFile">The number of the first file. It is above NewestFile if there are no files.</param>
+/// <param name="NewestFile">The number of the last file.</param>
+/// <param name="NextSequence">The sequence number of the record that would come next.</param>
+/// <param name="IsLossy">True if the log is damaged before its end, so that acknowledged writes are lost.</param>
 internal readonly record struct LogEnd(long OldestFile, long NewestFile, long NextSequence, bool IsLossy)
 {
     /// <summary>The size of the intact records in the newest file. A torn record may follow them.</summary>

@@ -6,22 +6,22 @@ namespace Cairn.Drives.Index.Log;
 
 /// <summary>Reads a log from its first record to its end.</summary>
 /// <remarks>
-/// Purpose: to tell the last record, torn by a crash before anybody was answered, from damage, behind which answered
-/// writes lie. Torn is what the file is too short for, or what has a sector of zeros where the device never got to, and
-/// no record follows it; everything else is damage.
+/// Purpose: distinguishes a torn last record, which a crash interrupted before it was acknowledged, from damage, which
+/// loses acknowledged writes. A record is torn if no record follows it, and either the file ends within it or it has a
+/// sector of zeros that the device never wrote. Anything else is damage.
 /// </remarks>
 internal sealed class LogReader(NumberedFiles files)
 {
     private const int SectorSize = 512;
 
-    // Fewer zeros than this may be the end of any record.
+    // A shorter run of zeros can occur at the end of any valid record.
     private const int LeastZeros = 16;
     private const long NoSequence = -1;
 
     private long _nextSequence = NoSequence;
     private long _intactBytes;
 
-    /// <param name="apply">Takes each record: its bytes, in an array of the shared pool that is its own then.</param>
+    /// <param name="apply">Receives each record with its size, and takes ownership of the pooled buffer.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public LogEnd Run(Action<PooledBuffer<byte>, int> apply)
     {
@@ -78,7 +78,7 @@ internal sealed class LogReader(NumberedFiles files)
         return true;
     }
 
-    // Devices write whole sectors: the part of one that is ours is written or it is not.
+    // Devices write whole sectors, so the record's part of a sector is either fully written or not written at all.
     private static bool HasEmptySector(ReadOnlySpan<byte> bytes, long offset)
     {
         while (!bytes.IsEmpty)
@@ -96,7 +96,7 @@ internal sealed class LogReader(NumberedFiles files)
         return false;
     }
 
-    // Behind a record whose size is known, since a value may hold a piece of a log.
+    // If the bad record's size is known, the search starts after it, because its values may contain log records.
     private static bool HasRecordBehind(SafeFileHandle file, long from, long length)
     {
         byte[] rest = new byte[Math.Max(0, length - from)];

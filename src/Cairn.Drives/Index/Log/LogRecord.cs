@@ -4,12 +4,13 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Drives.Index.Log;
 
-/// <summary>A batch as it lies in the log.</summary>
+/// <summary>A batch as it is stored in the log.</summary>
 /// <remarks>
 /// Layout: "cairnlog" (8), sequence (8), length of the payload (4), CRC-32C of these 20 bytes (4), CRC-64/NVME of the
-/// payload (8); then per change the family (1, high bit: removed), length of the key, key and, unless removed, length of
-/// the value and value. Numbers are little-endian, lengths base 128.
-/// The header has a checksum of its own: whoever believes a damaged length takes the end of the log to be here.
+/// payload (8); then per change the family (1, high bit: removed), length of the key, key and, unless removed, length
+/// of the value and value. Numbers are little-endian, and lengths are base 128.
+/// The header has its own checksum, because a reader that trusted a damaged length would mistake the record for the end
+/// of the log.
 /// </remarks>
 internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulong PayloadChecksum)
 {
@@ -23,7 +24,7 @@ internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulon
 
     public static ReadOnlySpan<byte> Magic => "cairnlog"u8;
 
-    /// <summary>Bytes of the record of a batch, header and all.</summary>
+    /// <summary>The size of a batch's record in bytes, including the header.</summary>
     public static int SizeOf(IndexBatch batch)
     {
         long size = HeaderSize;
@@ -35,9 +36,9 @@ internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulon
         return checked((int)size);
     }
 
-    /// <param name="batch">What is written.</param>
-    /// <param name="sequence">One more than that of the record before.</param>
-    /// <param name="record">Of the size that <see cref="SizeOf(IndexBatch)"/> says.</param>
+    /// <param name="batch">The batch to encode.</param>
+    /// <param name="sequence">The previous record's sequence number plus one.</param>
+    /// <param name="record">The destination, whose size is given by <see cref="SizeOf(IndexBatch)"/>.</param>
     public static void Encode(IndexBatch batch, long sequence, Span<byte> record)
     {
         ByteWriter payload = new(record[HeaderSize..]);
@@ -60,7 +61,7 @@ internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulon
             record[PayloadChecksumOffset..], Crc64Nvme.Compute(record.Slice(HeaderSize, payload.Length)));
     }
 
-    /// <returns>False when these bytes are no header.</returns>
+    /// <returns>False if the bytes are not a valid header.</returns>
     public static bool TryReadHeader(ReadOnlySpan<byte> bytes, out LogRecord record)
     {
         record = default;

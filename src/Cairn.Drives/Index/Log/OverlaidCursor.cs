@@ -1,9 +1,9 @@
 namespace Cairn.Drives.Index.Log;
 
-/// <summary>A cursor over an index as if later changes were in it already.</summary>
-/// <param name="stored">The index without them; disposed with this.</param>
-/// <param name="changes">Of all families, sorted by family and key; one for each row.</param>
-/// <param name="family">What is walked.</param>
+/// <summary>A cursor that shows an index with later changes applied on top.</summary>
+/// <param name="stored">A cursor over the index without the changes. It is disposed with this one.</param>
+/// <param name="changes">The changes of all families, one for each row, sorted by family and key.</param>
+/// <param name="family">The family to iterate over.</param>
 /// <param name="lower">Inclusive.</param>
 /// <param name="upper">Exclusive.</param>
 internal sealed class OverlaidCursor(
@@ -49,7 +49,9 @@ internal sealed class OverlaidCursor(
 
     public void Dispose() => stored.Dispose();
 
-    /// <summary>Stops at the lower of the two next keys; where they are the same, the change has replaced the row.</summary>
+    /// <summary>
+    /// Stops at the lower of the two next keys. If they are equal, the change replaces the stored row.
+    /// </summary>
     private bool Settle()
     {
         for (; _next < _end; _next++)

@@ -3,31 +3,34 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Index.Packs;
 
-/// <summary>One file of values. Appended by one writer, read by anybody.</summary>
+/// <summary>One file of values. One writer appends to it, and any thread may read it.</summary>
 internal sealed class Pack(long number, SafeFileHandle file, long length, long live) : IDisposable
 {
     public long Number => number;
 
-    /// <summary>Bytes that belong to it. Behind them may be what a crash kept from becoming part of it.</summary>
+    /// <summary>The pack's length in bytes. The file may be longer if a crash interrupted an append.</summary>
     public long Length { get; private set; } = length;
 
-    /// <summary>Bytes of values that rows point to, at most: a row that was replaced is still counted.</summary>
+    /// <summary>
+    /// An upper bound of the bytes that rows point to. The value of a replaced row may still be counted.
+    /// </summary>
     public long Live { get; set; } = live;
 
     /// <summary>The bytes of dead values, and of the headers of all entries.</summary>
     public long Dead => Length - Live;
 
-    /// <summary>Nothing points into it any more; it is about to go.</summary>
+    /// <summary>True if no row points into the pack any more, so that it is about to be removed.</summary>
     public bool IsEmptied { get; set; }
 
-    /// <summary>It cannot be walked to its end, so it stays.</summary>
+    /// <summary>True if the pack cannot be scanned to its end. Such a pack is never removed.</summary>
     public bool IsDamaged { get; set; }
 
-    /// <summary>Less than half of it is of use, and that half can be moved.</summary>
+    /// <summary>True if less than half of the pack is live, and its live values can be moved.</summary>
     public bool IsMostlyDead => !IsEmptied && !IsDamaged && Live * 2 < Length;
 
     /// <summary>Appends parts in one call. Not durable.</summary>
-    /// <exception cref="DriveIoException">What is behind <see cref="Length"/> is unknown, which does no harm.</exception>
+    /// <exception cref="DriveIoException">The content after <see cref="Length"/> is unknown, which is
+    /// harmless.</exception>
     public void Append(IReadOnlyList<ReadOnlyMemory<byte>> parts)
     {
         OsFault.Guard(() => RandomAccess.Write(file, parts, Length));
@@ -39,7 +42,7 @@ internal sealed class Pack(long number, SafeFileHandle file, long length, long l
 
     public void Sync() => LinuxCalls.SyncContent(file);
 
-    /// <returns>Bytes read: fewer than asked for at the end of the file.</returns>
+    /// <returns>The number of bytes read, which is less than requested only at the end of the file.</returns>
     /// <exception cref="DriveIoException">Offline when it is closed, or the device failed.</exception>
     public int Read(long offset, Span<byte> destination)
     {
@@ -53,8 +56,8 @@ internal sealed class Pack(long number, SafeFileHandle file, long length, long l
         }
     }
 
-    /// <summary>Reads what the page cache has.</summary>
-    /// <returns>False when not all of it is there, or nobody can say.</returns>
+    /// <summary>Reads from the page cache without waiting for the device.</summary>
+    /// <returns>False if the range is not fully cached, or the file system cannot tell.</returns>
     /// <exception cref="DriveIoException">Offline when it is closed, or the device failed.</exception>
     public bool TryReadCached(long offset, Span<byte> destination) =>
         LinuxCalls.ReadCached(file, offset, destination) == destination.Length;

@@ -2,12 +2,13 @@ using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.Packs;
 
-/// <summary>Empties packs of which most is of no use any more, a piece at a time: what rows point to moves to the current pack.</summary>
+/// <summary>Empties mostly dead packs, a piece at a time, by moving their live values to the current pack.</summary>
 /// <remarks>
-/// Concurrency: within drains, so that no row changes meanwhile.
-/// Invariants: a pack goes only after every entry of it was looked at; the count of its bytes only says when to look.
-/// Failure: a pack with a damaged or unreadable entry cannot be walked to its end and is left as it is. What moved and did not come
-/// into the index stays where it was.
+/// Concurrency: it runs under the drain lock, so no row of RocksDB changes meanwhile.
+/// Invariants: a pack is removed only after every entry in it was checked. The count of live bytes only decides when to
+/// check.
+/// Failure: a pack with a damaged or unreadable entry cannot be scanned to its end, and is left as it is. If a value
+/// was copied but its new place did not reach the index, the row still points to the old copy.
 /// </remarks>
 internal sealed class PackCollector(PackWriter writer)
 {
@@ -30,7 +31,7 @@ internal sealed class PackCollector(PackWriter writer)
         return _victim is not null;
     }
 
-    /// <returns>The changes of one piece; none when there is nothing to do.</returns>
+    /// <returns>The changes for one piece, or none if there is nothing to do.</returns>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public List<IndexChange> Step()
     {
@@ -94,7 +95,8 @@ internal sealed class PackCollector(PackWriter writer)
         return true;
     }
 
-    /// <returns>Bytes read; none from a bad sector, which would fail the index again after each opening.</returns>
+    /// <returns>The number of bytes read. A bad sector yields 0, because throwing would fail the index again each time
+    /// it is opened.</returns>
     private static int Read(Pack victim, long offset, Span<byte> destination)
     {
         try

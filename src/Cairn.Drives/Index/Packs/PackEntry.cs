@@ -3,7 +3,7 @@ using Cairn.Primitives.Checksums;
 
 namespace Cairn.Drives.Index.Packs;
 
-/// <summary>What stands before each value of a pack, so that a pack can be walked without the index.</summary>
+/// <summary>The header before each value in a pack, which allows a pack to be scanned without the index.</summary>
 /// <remarks>
 /// Layout, numbers little-endian: length of the key (2), length of the value (4), CRC-32C of these and the key (4), key,
 /// value. The value has no checksum here: rows carry their own.
@@ -25,9 +25,9 @@ internal static class PackEntry
         return header;
     }
 
-    /// <param name="bytes">From the beginning of the entry, at least its header.</param>
-    /// <param name="keyLength">Bytes of the key.</param>
-    /// <param name="valueLength">Bytes of the value.</param>
+    /// <param name="bytes">The bytes from the start of the entry, including at least its header.</param>
+    /// <param name="keyLength">The key's length in bytes.</param>
+    /// <param name="valueLength">The value's length in bytes.</param>
     /// <returns>False when there is no entry, or a damaged one.</returns>
     public static bool TryDecodeHeader(ReadOnlySpan<byte> bytes, out int keyLength, out int valueLength)
     {

@@ -2,19 +2,19 @@ using System.Buffers.Binary;
 
 namespace Cairn.Drives.Index.Packs;
 
-/// <summary>Where a value lies that is in a pack instead of its row.</summary>
-/// <param name="Pack">Number of the file.</param>
-/// <param name="Offset">Of the value in it, in bytes.</param>
-/// <param name="Length">Of the value, in bytes.</param>
+/// <summary>The location of a value that is stored in a pack instead of in its row.</summary>
+/// <param name="Pack">The number of the pack file.</param>
+/// <param name="Offset">The value's offset in the pack, in bytes.</param>
+/// <param name="Length">The value's length in bytes.</param>
 internal readonly record struct PackPlace(long Pack, long Offset, int Length)
 {
-    // No row begins like this: they begin with the version of their layout.
+    // No ordinary row begins with this byte, because rows begin with the version of their layout.
     private const byte Mark = 0x80;
     private const int OffsetStart = 9;
     private const int LengthStart = 17;
     private const int Size = 21;
 
-    /// <returns>False when this is a value and not the place of one.</returns>
+    /// <returns>False if the row holds a value and not a location.</returns>
     public static bool TryDecode(ReadOnlySpan<byte> row, out PackPlace place)
     {
         bool isPlace = row.Length == Size && row[0] == Mark;

@@ -3,10 +3,12 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Drives.Index.Packs;
 
-/// <summary>The row about one pack: how long it is, and how many bytes of it rows still point to.</summary>
+/// <summary>
+/// The row that describes one pack: its length, and the number of its bytes that rows still point to.
+/// </summary>
 /// <remarks>
-/// It is in Shards, beside the rows with the places: what one family has made durable is as of one moment, so no row
-/// points behind the length that is known of a pack. No data id is as short as its key.
+/// The row is in Shards, with the rows that point into packs. One family always becomes durable as of a single moment,
+/// so no row points past the recorded length of a pack. The key is shorter than a data ID, so the two cannot collide.
 /// </remarks>
 internal static class PackRow
 {

@@ -3,11 +3,11 @@ using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.Packs;
 
-/// <summary>The packs of one index: files of values that are too large to be moved about by compactions.</summary>
+/// <summary>The packs of one index: files of values that are too large to be rewritten by compactions.</summary>
 /// <remarks>
-/// Invariants: a value is durable in its pack before a row points to it. A pack is removed only when the rows that
-/// pointed into it are durably elsewhere, and no cursor is open that could still show the old ones.
-/// Concurrency: one writer, beside any number of readers.
+/// Invariants: a value is durable in its pack before a row points to it. A pack is removed only when all its rows
+/// durably point elsewhere, and no open cursor could still show the old rows.
+/// Concurrency: one writer and any number of readers.
 /// </remarks>
 internal sealed class PackStore : IDisposable
 {
@@ -25,7 +25,7 @@ internal sealed class PackStore : IDisposable
     {
         _files = new NumberedFiles(folder, Prefix);
 
-        // Files in memory do not know of reads that may not wait, and never wait.
+        // In-memory file systems do not support nonblocking reads, but they never block either.
         _isInMemory = OsFault.Guard(() => new DriveInfo(folder).DriveFormat) is "tmpfs" or "ramfs";
     }
 
@@ -33,7 +33,7 @@ internal sealed class PackStore : IDisposable
 
     public PlaceCache Places { get; } = new();
 
-    /// <summary>Some packs are empty and wait to be dropped.</summary>
+    /// <summary>Whether any emptied packs are waiting to be dropped.</summary>
     public bool HasEmptied
     {
         get
@@ -45,13 +45,15 @@ internal sealed class PackStore : IDisposable
         }
     }
 
-    /// <summary>The pack that was made last.</summary>
+    /// <summary>The most recently created pack.</summary>
     public Pack? Last => Find(_lastNumber);
 
-    /// <param name="folder">Of the index.</param>
+    /// <param name="folder">The index's folder.</param>
     /// <param name="rows">Number, length and live bytes of each pack that rows may point to.</param>
-    /// <param name="isReadOnly">Nothing may change; else files that nothing points to are removed.</param>
-    /// <exception cref="DriveIoException">The device failed. A pack that is missing is met by who reads from it.</exception>
+    /// <param name="isReadOnly">If true, nothing may change. Otherwise, files that no row points to are
+    /// removed.</param>
+    /// <exception cref="DriveIoException">The device failed. A missing pack is reported only when it is
+    /// read.</exception>
     public static PackStore Open(string folder, IEnumerable<(long Number, long Length, long Live)> rows, bool isReadOnly)
     {
         PackStore store = new(folder);
@@ -78,7 +80,7 @@ internal sealed class PackStore : IDisposable
         return store;
     }
 
-    /// <summary>A new pack, whose file is durably there.</summary>
+    /// <summary>Creates a pack. Its file exists durably on return.</summary>
     public Pack Create()
     {
         long number = ++_lastNumber;
@@ -87,7 +89,7 @@ internal sealed class PackStore : IDisposable
 
     public Pack? Find(long number) => _packs.GetValueOrDefault(number);
 
-    /// <summary>Reads a value if that takes no call to the device.</summary>
+    /// <summary>Reads a value if that does not require waiting for the device.</summary>
     /// <returns>False when it has to be read with <see cref="TryRead"/>.</returns>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public bool TryReadCached(PackPlace place, out byte[]? value)
@@ -109,7 +111,8 @@ internal sealed class PackStore : IDisposable
         }
     }
 
-    /// <returns>The value, or null when the pack is not there any more: then its row points elsewhere by now.</returns>
+    /// <returns>The value, or null if the pack is gone. In that case the value has moved, and its row points
+    /// elsewhere.</returns>
     /// <exception cref="DriveIoException">Corrupt when the pack is too short, or the device failed.</exception>
     public byte[]? TryRead(PackPlace place)
     {
@@ -131,7 +134,7 @@ internal sealed class PackStore : IDisposable
         }
     }
 
-    /// <summary>Nothing in the index points into the pack any more, but that is not durable yet.</summary>
+    /// <summary>Records that no row points into the pack any more. That change is not durable yet.</summary>
     public void NoteEmptied(Pack pack)
     {
         lock (_gate)
@@ -140,7 +143,9 @@ internal sealed class PackStore : IDisposable
         }
     }
 
-    /// <summary>The packs emptied so far, to be dropped once that is durable.</summary>
+    /// <summary>
+    /// Takes the packs that were emptied so far. The caller drops them once the changes that emptied them are durable.
+    /// </summary>
     public long[] TakeEmptied()
     {
         lock (_gate)
@@ -151,7 +156,7 @@ internal sealed class PackStore : IDisposable
         }
     }
 
-    /// <summary>Removes packs, or leaves them for the next time while cursors are open.</summary>
+    /// <summary>Removes packs, or defers that to the next call if cursors are open.</summary>
     public void Drop(long[] emptied)
     {
         lock (_gate)

@@ -1,17 +1,18 @@
 namespace Cairn.Drives.Index.Packs;
 
-/// <summary>Moves large values of changes into packs before the changes go into the index.</summary>
+/// <summary>Moves large values into packs before their changes are written to RocksDB.</summary>
 /// <remarks>
-/// Purpose: a shard is many times larger than its key. In a pack it is written once, and a search in the index passes
-/// over places of values instead of over the values.
-/// Invariants: what a change points to is durable when <see cref="Stow"/> returns.
+/// Purpose: a shard is many times larger than its key. In a pack it is written only once, and a search in the index
+/// steps over small locations instead of values.
+/// Invariants: every value that a change points to is durable when <see cref="Stow"/> returns.
 /// Concurrency: one drain at a time.
-/// Failure: what was appended for changes that did not come into the index is never pointed to; it stays in the pack
-/// uncounted until the pack is collected. After a failure of the device nothing may be put here any more.
+/// Failure: if changes do not reach the index, no row points to their appended values. Those stay in the pack,
+/// uncounted, until it is collected. Nothing may be written here after a device failure.
 /// </remarks>
-/// <param name="store">Of the index.</param>
-/// <param name="find">The row of Shards as the index has it now: a value or a place; null when there is none.</param>
-/// <param name="packBytes">A pack of this many bytes is followed by another.</param>
+/// <param name="store">The index's packs.</param>
+/// <param name="find">Reads the current row of Shards from RocksDB: a value, a location, or null if there is no
+/// row.</param>
+/// <param name="packBytes">The size at which a new pack is started.</param>
 internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byte[]?> find, long packBytes)
 {
     /// <summary>Values of this many bytes and more go into packs.</summary>
@@ -26,12 +27,16 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
     private Pack? _current = store.Last is { } last && last.Length < packBytes ? last : null;
     private long _offset = store.Last?.Length ?? 0;
 
-    /// <summary>Puts large values into a pack and their places into the changes, and counts what loses its last row.</summary>
-    /// <param name="changes">Of all families, one for each row; those about the packs themselves are added.</param>
+    /// <summary>
+    /// Moves large values into a pack and puts their locations into the changes. It also subtracts values that lose
+    /// their row from the live bytes.
+    /// </summary>
+    /// <param name="changes">The changes of all families, one for each row. The packs' own rows are added to
+    /// it.</param>
     /// <param name="mayReplace">
-    /// Rows may be there already, as after a crash. Otherwise only those are counted that are removed, or that were read
-    /// lately, as everybody does who rewrites one: most data ids are new, and a search for each of them would cost more than
-    /// the few bytes that a repair leaves behind.
+    /// True if the rows may already exist, as after a crash. Otherwise, an old value is subtracted only if its row is
+    /// deleted or was read recently, as it is before any rewrite. Most data IDs are new, and searching for each would
+    /// cost more than the few bytes that a repair leaves behind.
     /// </param>
     /// <exception cref="Os.DriveIoException">The device failed.</exception>
     public void Stow(List<IndexChange> changes, bool mayReplace)
@@ -77,7 +82,7 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
         return place;
     }
 
-    /// <summary>Makes durable what was appended.</summary>
+    /// <summary>Makes the appended values durable.</summary>
     public void Flush()
     {
         if (_current is { } pack && _parts.Count != 0)
@@ -103,7 +108,7 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
         _changed.Clear();
     }
 
-    /// <summary>A pack of which most is of no use, and which is not written any more.</summary>
+    /// <summary>Finds a mostly dead pack that is no longer being appended to.</summary>
     public Pack? FindMostlyDead() => store.Packs.FirstOrDefault(pack => pack.IsMostlyDead && pack != _current);
 
     /// <summary>Picks the pack with the smallest live share that the plan allows to be collected.</summary>
@@ -121,11 +126,11 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
         return picked;
     }
 
-    /// <summary>The index has a row that points there.</summary>
+    /// <summary>Whether the key's row points to this location.</summary>
     public bool IsLive(ReadOnlyMemory<byte> key, PackPlace place) =>
         find(key) is { } row && PackPlace.TryDecode(row, out PackPlace found) && found == place;
 
-    /// <summary>The changes that are being made leave no row that points into the pack.</summary>
+    /// <summary>Records that the current changes leave no row that points into the pack.</summary>
     public void Empty(Pack pack)
     {
         pack.IsEmptied = true;
@@ -133,7 +138,7 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
         _emptied.Add(pack);
     }
 
-    /// <summary>The changes are in the index, and no reader looks there yet for what the buffer has.</summary>
+    /// <summary>Call this once the changes are in RocksDB, while readers still find them in the buffer.</summary>
     public void Settle(IReadOnlyList<IndexChange> changes)
     {
         store.Places.Forget(changes);

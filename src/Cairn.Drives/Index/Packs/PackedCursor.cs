@@ -2,9 +2,9 @@ using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.Packs;
 
-/// <summary>A cursor that shows values where its rows have their places.</summary>
-/// <param name="rows">Disposed with this.</param>
-/// <param name="packs">Where the values are; pinned, and unpinned with the disposal.</param>
+/// <summary>A cursor that resolves pack locations to their values.</summary>
+/// <param name="rows">The underlying cursor, which is disposed with this one.</param>
+/// <param name="packs">The packs, which the caller has pinned. Disposing the cursor unpins them.</param>
 internal sealed class PackedCursor(IIndexCursor rows, PackStore packs) : IIndexCursor
 {
     private byte[]? _value;
@@ -36,7 +36,7 @@ internal sealed class PackedCursor(IIndexCursor rows, PackStore packs) : IIndexC
         packs.Unpin();
     }
 
-    // Rows about packs are none of the index.
+    // The rows that describe packs are internal, so they are skipped.
     private bool Show(bool isOnRow)
     {
         _value = null;

@@ -2,13 +2,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Index.Packs;
 
-/// <summary>Where values lie that were lately read, without a search in the index.</summary>
+/// <summary>Caches the pack locations of recently read values, to avoid a search in the index.</summary>
 /// <remarks>
-/// Purpose: a search takes two or three microseconds, a sixth of what a small read costs the node, for 21 bytes.
-/// Invariants: what is found is what the row said after the last change that was stored. So whoever stores changes of rows
-/// calls <see cref="Forget"/> before they leave the buffer, in which readers look first; and what a reader found before
-/// that may not be brought in afterwards, which its stamp tells.
-/// Bounded: by number.
+/// Purpose: a search for these 21 bytes takes two or three microseconds, which is a sixth of what a small read costs
+/// the node.
+/// Invariants: a cached location matches its row as of the last stored change. So the writer calls <see cref="Forget"/>
+/// before changed rows leave the buffer, where readers look first. A location that a reader found before that call may
+/// not be added afterward, and the stamp detects this.
+/// Limits: the cache holds a fixed number of locations.
 /// Concurrency: any thread.
 /// </remarks>
 internal sealed class PlaceCache
@@ -18,7 +19,7 @@ internal sealed class PlaceCache
     private readonly Lock _gate = new();
     private readonly SetAssociativeCache<DataId, Held> _places = new(Capacity);
 
-    // By the end of the id.
+    // Change counters, indexed by the low bits of the data ID.
     private readonly int[] _changes = new int[Capacity];
 
     public bool TryFind(ReadOnlySpan<byte> key, out PackPlace place)
@@ -33,11 +34,13 @@ internal sealed class PlaceCache
         return false;
     }
 
-    /// <summary>Take this before a row is read, and hand it to <see cref="Offer"/> with what it said.</summary>
+    /// <summary>
+    /// Returns a stamp. Take it before reading a row, and pass it to <see cref="Offer"/> with the result.
+    /// </summary>
     public int StampOf(ReadOnlySpan<byte> key) =>
         key.Length == DataId.Size ? Volatile.Read(ref _changes[SlotOf(DataId.Read(key))]) : 0;
 
-    /// <summary>Keeps a place, unless something changed since the stamp.</summary>
+    /// <summary>Caches a location, unless its row may have changed since the stamp.</summary>
     public void Offer(ReadOnlySpan<byte> key, PackPlace place, int stamp)
     {
         if (key.Length != DataId.Size)
@@ -55,7 +58,7 @@ internal sealed class PlaceCache
         }
     }
 
-    /// <summary>These changes are stored.</summary>
+    /// <summary>Invalidates the locations of rows whose changes have been stored.</summary>
     public void Forget(IReadOnlyList<IndexChange> changes)
     {
         lock (_gate)
@@ -73,7 +76,7 @@ internal sealed class PlaceCache
         }
     }
 
-    // Ids end in chance.
+    // The low bits of an ID are random.
     private static uint HashOf(DataId id) => (uint)(id.Random & uint.MaxValue);
 
     private static int SlotOf(DataId id) => (int)(HashOf(id) % Capacity);

@@ -1,17 +1,19 @@
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>What a search may do with blocks of tables. RocksDB's cache always keeps what leads to them.</summary>
+/// <summary>
+/// Which table blocks a search may read and cache. RocksDB always caches the index and filter blocks.
+/// </summary>
 internal enum BlockUse
 {
-    /// <summary>Only those in RocksDB's cache.</summary>
+    /// <summary>Only blocks that are in RocksDB's cache are read.</summary>
     OnlyCached,
 
     /// <summary>
-    /// All, and none is added to the cache. For reads that the page cache answers: a second copy there makes room for a row
-    /// that is not asked for again by pushing out a block, which costs more than reading it.
+    /// Any block is read, but none is cached. This suits reads that the page cache serves. Caching a second copy would
+    /// evict another block for a row that is not read again, which costs more than the read.
     /// </summary>
     NotKept,
 
-    /// <summary>All, and those read from the device are kept, so that the next search does not wait.</summary>
+    /// <summary>Any block is read and then cached, so that the next search does not wait for the device.</summary>
     Kept,
 }

@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>Decides when an index looks for space to give back.</summary>
+/// <summary>Decides when an index looks for space to reclaim.</summary>
 /// <remarks>
 /// Invariants: a round is due only after the opening, after a change, or while the last round left work. An idle index
 /// therefore stops writing.

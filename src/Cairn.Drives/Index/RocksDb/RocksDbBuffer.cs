@@ -6,15 +6,17 @@ using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>The rows between log and RocksDB, and their way from the one to the other.</summary>
+/// <summary>Buffers rows between the log and RocksDB, and drains them into RocksDB.</summary>
 /// <remarks>
-/// Purpose: RocksDB takes microseconds for each row, most of them searching for its place; in order and by the thousand
-/// they take a fraction, and a register that was accepted and committed within the time is one row instead of two.
-/// Invariants: a row is visible only when its record is durable, and at every moment in one of three places, which are
-/// asked in this order: <see cref="_filling"/>, <see cref="_draining"/>, RocksDB.
-/// Concurrency: one writer beside any number of readers; one drain at a time.
-/// Failure: rows whose drain failed stay here, and in the log. After that RocksDB and packs are given nothing any more: what
-/// they have of the failed drain is unknown, and cursors may show rows from here.
+/// Purpose: RocksDB takes microseconds for each row, mostly to find its position. Thousands of sorted rows take a
+/// fraction of that each. Also, a register that is accepted and committed between two drains costs one row instead of
+/// two.
+/// Invariants: a row is visible only once its record is durable. From then on it is always in one of three places,
+/// which readers check in this order: <see cref="_filling"/>, <see cref="_draining"/>, RocksDB.
+/// Concurrency: one writer and any number of readers. One drain runs at a time.
+/// Failure: rows whose drain failed stay here and in the log. Nothing more is written to RocksDB or the packs after
+/// that, because it is unknown how much of the failed drain they hold, and because cursors may be showing rows from
+/// this buffer.
 /// </remarks>
 internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
 {
@@ -25,23 +27,25 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     private volatile BufferedRows? _draining;
     private ExceptionDispatchInfo? _failure;
 
-    /// <summary>The log of an earlier opening is gone through: rows may be in RocksDB already.</summary>
+    /// <summary>True while an existing log is being replayed, when rows may already be in RocksDB.</summary>
     public bool IsReplay { get; set; }
 
-    /// <summary>Bytes that wait for a drain.</summary>
+    /// <summary>The number of bytes that are waiting for a drain.</summary>
     public long SizeBytes => _filling.SizeBytes;
 
-    /// <param name="record">Durable, and handed over.</param>
-    /// <param name="size">Its bytes.</param>
+    /// <param name="record">A durable log record. The buffer takes ownership of it.</param>
+    /// <param name="size">The record's size in bytes.</param>
     public void Add(PooledBuffer<byte> record, int size)
     {
         while (!_filling.TryAdd(record, size))
         {
-            // Just swapped: there is another.
+            // A drain has just swapped the buffers, so retry with the new one.
         }
     }
 
-    /// <summary>Whether the latest change of a row is here, and its value, or null when it was removed.</summary>
+    /// <summary>
+    /// Whether the latest change of a row is buffered. If so, the value is the row's, or null if it was deleted.
+    /// </summary>
     public bool TryGet(IndexFamily family, ReadOnlyMemory<byte> key, out byte[]? value)
     {
         value = null;
@@ -62,7 +66,7 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
         }
     });
 
-    /// <summary>Does a piece of the work of giving back room in packs.</summary>
+    /// <summary>Does one step of reclaiming space in packs.</summary>
     /// <exception cref="DriveIoException">RocksDB or the device has failed, now or before.</exception>
     public void Collect() => RunUnlessFailed(CollectPiece);
 
@@ -84,8 +88,8 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     }
 
     /// <summary>
-    /// What is here and does not go into RocksDB any more: sorted by family and key, one change for each row, and later
-    /// lists over earlier ones.
+    /// Returns the buffered rows, for when they can no longer be written to RocksDB. Each list has one change per row,
+    /// sorted by family and key. Later lists override earlier ones.
     /// </summary>
     public List<IndexChange>[] Sort() => _draining is { } rows ? [rows.Sort(), _filling.Sort()] : [_filling.Sort()];
 

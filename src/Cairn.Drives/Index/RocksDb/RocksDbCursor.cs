@@ -31,7 +31,7 @@ internal sealed unsafe class RocksDbCursor : IIndexCursor
         upper.CopyTo(new Span<byte>(_upper, upper.Length));
         _options = RocksDbNative.ReadOptionsCreate();
 
-        // A walk passes each block once, and would push out those that searches come back to.
+        // A scan reads each block once, and caching them would evict the blocks that searches reuse.
         RocksDbNative.ReadOptionsSetFillCache(_options, 0);
         RocksDbNative.ReadOptionsSetIterateUpperBound(_options, _upper, (nuint)upper.Length);
         if (snapshot is not null)

@@ -3,8 +3,8 @@ using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>What all indexes of a process share: memory.</summary>
-/// <remarks>Ownership: whoever opens indexes with it disposes it after them.</remarks>
+/// <summary>The memory that all indexes of a process share.</summary>
+/// <remarks>Ownership: the caller that opens indexes with it disposes it after closing them.</remarks>
 public sealed class RocksDbEnvironment : IDisposable
 {
     // A trim takes up to a fifth of a second, and the pages that it frees have to be faulted in again.
@@ -17,7 +17,7 @@ public sealed class RocksDbEnvironment : IDisposable
     private long _tableBytes;
     private long _nextTrim;
 
-    /// <param name="sizes">Null: the defaults.</param>
+    /// <param name="sizes">The sizes, or null for the defaults.</param>
     /// <exception cref="DriveIoException">RocksDB's library is missing.</exception>
     public RocksDbEnvironment(RocksDbSizes? sizes = null)
     {

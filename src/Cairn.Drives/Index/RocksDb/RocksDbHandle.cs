@@ -4,14 +4,16 @@ using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>An open database with its families; closed when the last user is done.</summary>
+/// <summary>An open database with its families. It is closed when the last user exits.</summary>
 /// <remarks>Concurrency: any thread. A user that entered keeps the database open until it exits.</remarks>
 internal sealed unsafe class RocksDbHandle
 {
-    /// <summary>Names on disk, by IndexFamily. RocksDB insists on a family called default.</summary>
+    /// <summary>The stored family names, indexed by IndexFamily. RocksDB requires a family named "default".</summary>
     private static readonly string[] FamilyNames = ["default", "heads", "versions", "shards", "journal"];
 
-    /// <summary>Rows that <see cref="GetMany"/> reads at once; its arrays are on the stack.</summary>
+    /// <summary>
+    /// The maximum number of rows that <see cref="GetMany"/> reads in one call, because its arrays are on the stack.
+    /// </summary>
     public const int MostAtOnce = 64;
 
     private const int CacheOnlyTier = 1;
@@ -48,8 +50,8 @@ internal sealed unsafe class RocksDbHandle
 
     public nint Database { get; }
 
-    /// <param name="settings">Where and how.</param>
-    /// <param name="whenUnused">Called once by the last user, on its thread: has to close.</param>
+    /// <param name="settings">The location and mode of the database.</param>
+    /// <param name="whenUnused">Called once, on the thread of the last user. It must close the handle.</param>
     /// <exception cref="DriveIoException">The database cannot be opened.</exception>
     public static RocksDbHandle Open(RocksDbSettings settings, Action<RocksDbHandle> whenUnused)
     {
@@ -84,7 +86,7 @@ internal sealed unsafe class RocksDbHandle
 
     public nint Family(IndexFamily family) => _families[(int)family];
 
-    /// <summary>Numbers that RocksDB gave the families, by IndexFamily.</summary>
+    /// <summary>The IDs that RocksDB assigned to the families, indexed by IndexFamily.</summary>
     public uint[] FamilyIds() => [.. _families.Select(RocksDbNative.ColumnFamilyGetId)];
 
     /// <summary>Keeps the database open until <see cref="Exit"/>.</summary>
@@ -117,12 +119,12 @@ internal sealed unsafe class RocksDbHandle
     }
 
     /// <summary>Reads a row.</summary>
-    /// <param name="family">Of the row.</param>
-    /// <param name="key">Of the row.</param>
-    /// <param name="use">Of the blocks on the way.</param>
+    /// <param name="family">The row's family.</param>
+    /// <param name="key">The row's key.</param>
+    /// <param name="use">Which blocks the search may read and cache.</param>
     /// <param name="value">A copy, or null when there is no such row.</param>
-    /// <returns>False when the answer is in none of the blocks that may be used.</returns>
-    /// <exception cref="DriveIoException">As RocksDB says; Offline.</exception>
+    /// <returns>False if the result requires a block that the search may not read.</returns>
+    /// <exception cref="DriveIoException">RocksDB reported an error, or the database is closed (Offline).</exception>
     public bool TryGet(IndexFamily family, ReadOnlySpan<byte> key, BlockUse use, out byte[]? value)
     {
         value = null;
@@ -151,12 +153,13 @@ internal sealed unsafe class RocksDbHandle
         }
     }
 
-    /// <summary>Reads several rows of a family in one go, which takes a fraction of the time for each of them.</summary>
-    /// <param name="family">Of the rows.</param>
-    /// <param name="keys">Of the rows; at most <see cref="MostAtOnce"/>.</param>
-    /// <param name="use">Of the blocks on the way: all of them.</param>
+    /// <summary>Reads several rows of a family in one call, which is much faster than separate reads.</summary>
+    /// <param name="family">The rows' family.</param>
+    /// <param name="keys">The rows' keys; at most <see cref="MostAtOnce"/>.</param>
+    /// <param name="use">Whether blocks are cached. It must allow reading all blocks.</param>
     /// <param name="values">A copy for each key, or null when there is no such row.</param>
-    /// <exception cref="DriveIoException">As RocksDB says of any of them; Offline.</exception>
+    /// <exception cref="DriveIoException">RocksDB reported an error for any row, or the database is closed
+    /// (Offline).</exception>
     public void GetMany(
         IndexFamily family, ReadOnlySpan<ReadOnlyMemory<byte>> keys, BlockUse use, Span<byte[]?> values)
     {
@@ -200,8 +203,10 @@ internal sealed unsafe class RocksDbHandle
         }
     }
 
-    /// <summary>The row of Shards as it is, with a value or the place of one; null when there is none.</summary>
-    /// <exception cref="DriveIoException">As RocksDB says; Offline.</exception>
+    /// <summary>
+    /// Reads a raw row of Shards, which holds a value or its location in a pack. Returns null if there is none.
+    /// </summary>
+    /// <exception cref="DriveIoException">RocksDB reported an error, or the database is closed (Offline).</exception>
     public byte[]? FindShard(ReadOnlyMemory<byte> key)
     {
         TryGet(IndexFamily.Shards, key.Span, BlockUse.NotKept, out byte[]? row);
@@ -209,7 +214,8 @@ internal sealed unsafe class RocksDbHandle
     }
 
     /// <summary>Puts an encoded batch into RocksDB's memory. Durable after the next <see cref="Flush"/>.</summary>
-    /// <exception cref="DriveIoException">RocksDB takes nothing any more; Offline.</exception>
+    /// <exception cref="DriveIoException">RocksDB accepts no more writes, or the database is closed
+    /// (Offline).</exception>
     public void Write(ReadOnlySpan<byte> encoded)
     {
         Enter();
@@ -232,7 +238,8 @@ internal sealed unsafe class RocksDbHandle
     }
 
     /// <summary>Makes everything durable that was written before the call.</summary>
-    /// <exception cref="DriveIoException">Nothing is known to be durable; Offline.</exception>
+    /// <exception cref="DriveIoException">The writes may not be durable, or the database is closed
+    /// (Offline).</exception>
     public void Flush()
     {
         Enter();
@@ -292,7 +299,7 @@ internal sealed unsafe class RocksDbHandle
         }
     }
 
-    /// <summary>Lets nobody in any more, and interrupts compactions; the last one who is in closes.</summary>
+    /// <summary>Refuses new users and interrupts compactions. The last user to exit closes the database.</summary>
     public void BeginClose()
     {
         _isClosing = true;
@@ -300,7 +307,7 @@ internal sealed unsafe class RocksDbHandle
         Exit();
     }
 
-    /// <summary>Frees everything. Nobody may be using the database.</summary>
+    /// <summary>Frees all resources. The database must not be in use.</summary>
     public void Close()
     {
         RocksDbNative.CancelAllBackgroundWork(Database, 1);

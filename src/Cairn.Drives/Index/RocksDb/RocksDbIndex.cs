@@ -7,24 +7,24 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>A drive's index on RocksDB, behind a log of its own.</summary>
+/// <summary>A drive's index, built on RocksDB with a separate write-ahead log.</summary>
 /// <remarks>
-/// Purpose: the production side of the index seam. A batch is appended to the log, which makes it durable, and is
-/// visible from then on in a buffer; RocksDB gets the rows later, many at once and in order, and keeps no log.
-/// Files of the log go when RocksDB has made durable what is in them.
-/// Concurrency: as the seam says. What is in memory is read on the caller's thread, which takes microseconds; what may
-/// wait for the device runs on the drive's threads (appends on one of their own, since each of them waits for a sync),
-/// except a few calls while the device is quick (DevicePace).
-/// Failure: after a failed append the log may have the batch or not; nothing more is written. The same goes for a
-/// failure in the background. What the log has is brought into RocksDB by the next opening.
+/// Purpose: this is the production implementation of the index seam. A batch is appended to the log, which makes it
+/// durable, and is then visible in a buffer. RocksDB receives the rows later, in large sorted batches, and its own log
+/// is disabled. A log file is removed once RocksDB has made its rows durable.
+/// Concurrency: as the seam specifies. Rows in memory are read on the caller's thread, which takes microseconds. Calls
+/// that may wait for the device run on the drive's threads, except for a few while the device is fast (DevicePace).
+/// Appends have their own thread, because each of them waits for a sync.
+/// Failure: after a failed append, the log may or may not contain the batch, and nothing more is written. A failure in
+/// the background also stops writes. When the index is next opened, the log is replayed into RocksDB.
 /// See: docs/design/drive-index.md.
 /// </remarks>
 internal sealed class RocksDbIndex : IDriveIndex
 {
-    // A value moves to another pack once in a long while: not twice within a read.
+    // A value rarely moves to another pack, so it will not move twice during one read.
     private const int MaxMoves = 3;
 
-    // A log-only index holds its whole log in memory. An opening finds up to two files, and deletes get one more.
+    // A log-only index holds its whole log in memory. It finds up to two files when it opens, and deletes get one more.
     private const int MaxLogOnlyFiles = 3;
 
     private readonly RocksDbHandle _handle;
@@ -66,16 +66,16 @@ internal sealed class RocksDbIndex : IDriveIndex
     }
 
     /// <summary>
-    /// Answered writes may be gone with a log: the drive must not vote until it is rebuilt. Told at every opening until the
-    /// LossMark is removed.
+    /// True if acknowledged writes may have been lost with a log. The drive must then not vote until it is rebuilt.
+    /// This is reported each time the index is opened, until the LossMark is removed.
     /// </summary>
     public bool WasLossy { get; }
 
     /// <summary>The index was opened with <see cref="RocksDbMode.LogOnly"/>.</summary>
     public bool IsLogOnly { get; }
 
-    /// <param name="settings">Where it lies.</param>
-    /// <param name="threads">Of the drive; they outlive the index.</param>
+    /// <param name="settings">The location and mode of the index.</param>
+    /// <param name="threads">The drive's threads, which outlive the index.</param>
     /// <exception cref="DriveIoException">It cannot be opened; the message is RocksDB's.</exception>
     public static async ValueTask<RocksDbIndex> OpenAsync(RocksDbSettings settings, DriveThreads threads)
     {
@@ -203,8 +203,10 @@ internal sealed class RocksDbIndex : IDriveIndex
         }
     }
 
-    /// <summary>Gives back the space of deleted rows: one pack and the log, or else the table files.</summary>
-    /// <remarks>One caller at a time, beside the writer. It writes nothing if nothing is worth collecting.</remarks>
+    /// <summary>Reclaims the space of deleted rows, from one pack and the log, or else from the table files.</summary>
+    /// <remarks>
+    /// One caller at a time may run it, concurrently with the writer. It writes nothing if nothing is worth collecting.
+    /// </remarks>
     /// <returns>Whether to call again at once.</returns>
     /// <exception cref="DriveIoException">The drive is overloaded, or the index was closed meanwhile.</exception>
     public async ValueTask<bool> ReclaimAsync(ReclaimPlan plan)
@@ -260,7 +262,7 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     public ValueTask ScanAsync(Action work) => new(_threads.RunAsync(work));
 
-    /// <summary>Brings everything into RocksDB, and closes the database once its last reader is done.</summary>
+    /// <summary>Flushes all rows to RocksDB, and closes the database once its last reader is done.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -273,7 +275,7 @@ internal sealed class RocksDbIndex : IDriveIndex
         await _checkpoint;
         if (_failure is null && _unstored is null && !IsLogOnly)
         {
-            // What fails here is in the log, and the next opening meets it again.
+            // If this fails, the rows are still in the log, which is replayed when the index is next opened.
             await _writeThread.RunAsync(() => TryInBackground(() =>
             {
                 _buffer.Drain();
@@ -291,8 +293,8 @@ internal sealed class RocksDbIndex : IDriveIndex
         _packs.Dispose();
     }
 
-    /// <summary>A row of RocksDB, with its value from its pack if it is there.</summary>
-    /// <returns>False when the answer is not in memory.</returns>
+    /// <summary>Reads a row from RocksDB, and fetches its value from a pack if it is stored there.</summary>
+    /// <returns>False if only cached data may be used and the result is not in memory.</returns>
     private bool TryGet(IndexFamily family, ReadOnlySpan<byte> key, BlockUse use, out byte[]? value)
     {
         if (family != IndexFamily.Shards)
@@ -383,7 +385,7 @@ internal sealed class RocksDbIndex : IDriveIndex
         return cursor;
     }
 
-    // With the value of shards, whose rows have its place.
+    // A cursor over Shards also resolves pack locations to their values.
     private IIndexCursor OpenStored(
         RocksDbSnapshot? snapshot, IndexFamily family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
@@ -456,10 +458,11 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     private async ValueTask MakeRoomAsync()
     {
-        // By what was written, not by what waits: cursors drain as well, and do not collect, which would hold them up.
+        // Count the bytes written, not the bytes buffered. Cursors also drain the buffer, but they do not collect
+        // packs, because that would delay them.
         if (_uncollectedBytes >= _environment.Sizes.BufferBytes)
         {
-            // Two buffers at most: while one is drained the other one fills.
+            // There are at most two buffers: one fills while the other is drained.
             await _drain;
             _uncollectedBytes = 0;
             _drain = _writeThread.RunAsync(() => TryInBackground(() =>
@@ -498,7 +501,7 @@ internal sealed class RocksDbIndex : IDriveIndex
         }
     }
 
-    /// <summary>Has RocksDB make durable what is in the files of the log before the newest, and drops them.</summary>
+    /// <summary>Makes RocksDB flush the rows of all log files before the newest, and then drops those files.</summary>
     private async Task CheckpointAsync(long newest)
     {
         await _writeThread.RunAsync(() => TryInBackground(_buffer.Drain));
@@ -509,7 +512,7 @@ internal sealed class RocksDbIndex : IDriveIndex
 
         try
         {
-            // Not on the thread of the appends, which must not wait for this.
+            // This does not run on the append thread, because appends must not wait for the flush.
             await _threads.RunAsync(() => TryInBackground(() =>
             {
                 long[] emptied = _packs.TakeEmptied();
@@ -521,7 +524,8 @@ internal sealed class RocksDbIndex : IDriveIndex
         }
         catch (DriveIoException)
         {
-            // Refused, as too many calls wait: the log keeps its files until the next write or the closing tries again.
+            // The drive's queue is full. The log keeps its files until the next write, or closing the index, tries
+            // again.
         }
     }
 
@@ -537,8 +541,8 @@ internal sealed class RocksDbIndex : IDriveIndex
         }
     }
 
-    /// <summary>Has RocksDB show everything, so that cursors need not look elsewhere.</summary>
-    /// <returns>What cannot be brought there, as on a device without room, and has to be laid over it.</returns>
+    /// <summary>Drains the buffer into RocksDB, so that cursors need to read only RocksDB.</summary>
+    /// <returns>The rows that could not be drained, as on a full device. The cursor must overlay them.</returns>
     private List<IndexChange>[] DrainForCursor()
     {
         if (_unstored is not null)

@@ -3,11 +3,12 @@ using System.Runtime.InteropServices;
 
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>Loads RocksDB's shared library: the one that the build brings along, or another one that was named.</summary>
+/// <summary>Loads RocksDB's shared library: the bundled one, or another that the user specifies.</summary>
 /// <remarks>
-/// Purpose: the package has the library for the C library of Debian, Ubuntu, Fedora and their relatives. Elsewhere, as on
-/// Alpine, the system's own library can be named. Every release from 7.8 on has the functions that are used here.
-/// Concurrency: <see cref="Use"/> comes before the first index is opened.
+/// Purpose: the bundled library needs the C library of Debian, Ubuntu, Fedora and related systems. On others, such as
+/// Alpine, the user can specify the system's own RocksDB. Every release from 7.8 on has the functions that are used
+/// here.
+/// Concurrency: call <see cref="Use"/> before the first index is opened.
 /// </remarks>
 public static class RocksDbLibrary
 {
@@ -16,7 +17,7 @@ public static class RocksDbLibrary
     private static readonly Lazy<nint> Handle = new(Find);
     private static string? _path;
 
-    /// <summary>Names a library to load instead of the build's own.</summary>
+    /// <summary>Selects a library to load instead of the bundled one.</summary>
     /// <param name="path">A file, or a name that the dynamic linker finds.</param>
     public static void Use(string path) => _path = path;
 

@@ -3,10 +3,10 @@ namespace Cairn.Drives.Index.RocksDb;
 /// <summary>How an index is opened.</summary>
 public enum RocksDbMode
 {
-    /// <summary>It must be there. The default: an index that went missing must not come back empty.</summary>
+    /// <summary>The index must exist. This is the default, because a lost index must not be recreated empty.</summary>
     Open,
 
-    /// <summary>For the formatting of a drive.</summary>
+    /// <summary>Creates the index, when a drive is formatted.</summary>
     Create,
 
     /// <summary>Nothing on the drive changes.</summary>

@@ -5,8 +5,10 @@ using System.Runtime.InteropServices;
 
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>The part of RocksDB's C interface that a drive needs, under its own names.</summary>
-/// <remarks>Stands in for a binding package. Errors come as text that belongs to the caller (see RocksDbStatus).</remarks>
+/// <summary>The part of RocksDB's C interface that a drive needs.</summary>
+/// <remarks>
+/// It replaces a binding package. Errors are returned as text that the caller must free (see RocksDbStatus).
+/// </remarks>
 internal static unsafe partial class RocksDbNative
 {
     private const string Library = RocksDbLibrary.Name;

@@ -4,10 +4,11 @@ using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>An index that has just been opened, with everything in it that its log had.</summary>
+/// <summary>An index that has just been opened and whose log has been replayed.</summary>
 /// <remarks>
-/// RocksDB shows each row as of any time since the files of the log that are left were begun: without a log of its own
-/// its families keep no step. Going through all of the log once more, in order, brings every row to its last value.
+/// RocksDB's own log is disabled, so its families are not consistent with each other after a crash. Each row may be in
+/// any state that it had since the oldest remaining log file was started. Replaying the whole log in order brings every
+/// row to its latest value.
 /// </remarks>
 internal sealed class RocksDbOpening
 {
@@ -34,10 +35,12 @@ internal sealed class RocksDbOpening
 
     public required RocksDbEnvironment Environment { get; init; }
 
-    /// <summary>This opening found a damaged log, or an earlier one did and the drive has not taken note yet.</summary>
+    /// <summary>
+    /// True if the log was found damaged, now or at an earlier opening that the drive has not yet recorded.
+    /// </summary>
     public bool WasLossy { get; private init; }
 
-    /// <summary>What the log has and RocksDB is not given, because nothing on the drive may change.</summary>
+    /// <summary>The log's changes that were not written to RocksDB, because the index is read-only.</summary>
     public List<IndexChange>[]? Unstored { get; private init; }
 
     /// <summary>RocksDB and the packs are read-only, and all changes stay in the log and the buffer.</summary>
@@ -54,7 +57,8 @@ internal sealed class RocksDbOpening
             || now.FreeInodes >= before.FreeInodes + MinInodes);
 
     /// <exception cref="DriveIoException">
-    /// RocksDB cannot be opened, or the log not be read. Full when there is no room for what an opening writes.
+    /// RocksDB cannot be opened, or the log cannot be read. The fault is Full if there is no space for the files that
+    /// opening creates.
     /// </exception>
     public static RocksDbOpening Run(RocksDbSettings settings, Action<RocksDbHandle> whenUnused)
     {
@@ -107,7 +111,8 @@ internal sealed class RocksDbOpening
         }
         catch
         {
-            // Here and now: who is told of the failure gives away the folder, and RocksDB still writes while it closes.
+            // Close synchronously. The caller releases the folder after a failure, and RocksDB still writes while it
+            // closes.
             handle.Close();
             packs?.Dispose();
             log?.Dispose();
@@ -127,7 +132,7 @@ internal sealed class RocksDbOpening
         log.Resume(end.IntactBytes);
     }
 
-    // An opening writes tables, a manifest and messages, and RocksDB is not made for failing at the latter.
+    // Opening writes tables, a manifest and messages, and RocksDB does not handle a failure to write its messages.
     private static void DemandRoom(RocksDbSettings settings)
     {
         if (settings.Mode == RocksDbMode.Open && !HasRoom(FileSystemUsage.Read(settings.Path)))

@@ -4,26 +4,27 @@ namespace Cairn.Drives.Index.RocksDb;
 internal static unsafe class RocksDbOptions
 {
     private const int NoCompression = 0;
-    // A search within a block ends in a hash table instead of a dozen steps of a binary search.
+    // A search within a block uses a hash table instead of a dozen steps of a binary search.
     private const int BinaryAndHash = 1;
 
-    // CRC-32C, the default, takes a table and a nanosecond for each byte where RocksDB is built for any processor, as
-    // distributions do. Tables written with another checksum stay readable: each says which one it has.
+    // The default, CRC-32C, uses a lookup table and takes a nanosecond per byte if RocksDB is built for generic
+    // processors, as distributions do. Tables with another checksum stay readable, because each records its checksum
+    // type.
     private const byte Xxh3 = 4;
 
-    // The newest that release 7.8 reads: a node can go back to a build that uses it. Nothing else that is written here has
-    // changed since; a test opens the files with that release.
+    // This is the newest format that RocksDB 7.8 reads, so a node can roll back to a build that uses that release.
+    // Nothing else that is written here has changed since, and a test opens the files with that release.
     private const int TableFormat = 5;
 
-    // On a full drive RocksDB's own messages cannot be written either, and one that is built with assertions, as Debian's is,
-    // ends the process over the next message. What an error is about it tells its caller as well.
+    // On a full drive RocksDB cannot write its own messages either, and a build with assertions, such as Debian's,
+    // aborts the process at the next message. RocksDB also reports every error to its caller.
     private const int FatalLevel = 4;
     private const double FilterBitsPerKey = 10;
 
-    // Share of a write buffer: about ten bits for each of the small rows that it can hold.
+    // The filter's share of a write buffer: about ten bits for each small row that the buffer can hold.
     private const double MemtableFilterRatio = 0.01;
 
-    /// <summary>Settings of the database as a whole. To be destroyed by the caller.</summary>
+    /// <summary>Creates the options for the whole database. The caller must destroy them.</summary>
     public static nint ForDatabase(RocksDbSettings settings)
     {
         RocksDbEnvironment environment = settings.Environment;
@@ -39,7 +40,7 @@ internal static unsafe class RocksDbOptions
         // One flush and one compaction at a time, for which RocksDbThreads has the threads.
         RocksDbNative.OptionsSetMaxBackgroundJobs(options, 2);
 
-        // Writes come one by one: from drains.
+        // Only drains write, and they run one at a time.
         RocksDbNative.OptionsSetAllowConcurrentMemtableWrite(options, 0);
         RocksDbNative.OptionsSetBytesPerSync(options, 1 << 20);
         RocksDbNative.OptionsSetSkipStatsUpdateOnOpen(options, 1);
@@ -59,7 +60,7 @@ internal static unsafe class RocksDbOptions
         return options;
     }
 
-    /// <summary>Settings of one family. To be destroyed by the caller.</summary>
+    /// <summary>Creates the options for one family. The caller must destroy them.</summary>
     public static nint ForFamily(RocksDbEnvironment environment)
     {
         nint options = RocksDbNative.OptionsCreate();
@@ -77,7 +78,8 @@ internal static unsafe class RocksDbOptions
         RocksDbNative.OptionsSetWriteBufferSize(options, (nuint)environment.Sizes.WriteBufferBytes / 2);
         RocksDbNative.OptionsSetMaxWriteBufferNumber(options, 3);
 
-        // Most keys that a write asks for are new: a filter says so where the search would touch a dozen cache lines.
+        // Most keys that a write looks up are new. The filter detects that without a search through a dozen cache
+        // lines.
         RocksDbNative.OptionsSetMemtableBloomSizeRatio(options, MemtableFilterRatio);
         RocksDbNative.OptionsSetMemtableWholeKeyFiltering(options, 1);
         RocksDbNative.OptionsSetDynamicLevelBytes(options, 1);
@@ -85,7 +87,7 @@ internal static unsafe class RocksDbOptions
         return options;
     }
 
-    /// <summary>A path as C wants it: UTF-8 with a NUL behind.</summary>
+    /// <summary>Encodes a path for C, as NUL-terminated UTF-8.</summary>
     public static byte[] Utf8Path(string path)
     {
         byte[] bytes = new byte[System.Text.Encoding.UTF8.GetMaxByteCount(path.Length) + 1];

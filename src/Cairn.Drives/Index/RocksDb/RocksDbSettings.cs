@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>Where one index lies and what it shares with others.</summary>
+/// <summary>The location of one index, and the resources that it shares with others.</summary>
 public sealed record RocksDbSettings
 {
     public required RocksDbEnvironment Environment { get; init; }
@@ -8,10 +8,12 @@ public sealed record RocksDbSettings
     /// <summary>Folder of the index.</summary>
     public required string Path { get; init; }
 
-    /// <summary>Folder of its log when that is on a faster device; null: with the index.</summary>
+    /// <summary>
+    /// The folder of the write-ahead log if that is on a faster device, or null to store it with the index.
+    /// </summary>
     public string? WalDirectory { get; init; }
 
-    /// <summary>Folder of RocksDB's own messages; null: with the index.</summary>
+    /// <summary>The folder for RocksDB's own messages, or null to store them with the index.</summary>
     public string? LogDirectory { get; init; }
 
     public RocksDbMode Mode { get; init; }

@@ -10,14 +10,16 @@ public sealed record RocksDbSizes
     /// <summary>The size to which the block cache grows with the indexes.</summary>
     public long MaxCacheBytes { get; init; } = 768L << 20;
 
-    /// <summary>What RocksDB may hold for a drive before it goes into sorted files.</summary>
+    /// <summary>The bytes that RocksDB may hold in memory for a drive before it flushes them to sorted files.</summary>
     public long WriteBufferBytes { get; init; } = 24L << 20;
 
-    /// <summary>What may wait in front of RocksDB before it goes there; twice as much at worst.</summary>
+    /// <summary>
+    /// The bytes that may be buffered before they are drained into RocksDB. At worst, twice as much is buffered.
+    /// </summary>
     public long BufferBytes { get; init; } = 2L << 20;
 
     /// <summary>
-    /// When a drive goes on to the next file of its log. A start has two of them to read, or more if the device could not
+    /// The size at which a drive starts a new log file. A start must replay two files, or more if the device could not
     /// keep up.
     /// </summary>
     public long LogFileBytes { get; init; } = 64L << 20;
@@ -25,6 +27,6 @@ public sealed record RocksDbSizes
     /// <summary>How many sorted files the index of a drive keeps open. RocksDB raises a value below 20.</summary>
     public int OpenFiles { get; init; } = 512;
 
-    /// <summary>When a drive goes on to the next pack.</summary>
+    /// <summary>The size at which a drive starts a new pack.</summary>
     public long PackBytes { get; init; } = 64L << 20;
 }

@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>A view shared by several cursors; released with the last of them.</summary>
+/// <summary>A snapshot that several cursors share. It is released with the last of them.</summary>
 internal sealed class RocksDbSnapshot(RocksDbHandle handle)
 {
     private int _users;

@@ -6,7 +6,7 @@ namespace Cairn.Drives.Index.RocksDb;
 /// <summary>Turns RocksDB's error texts into faults.</summary>
 internal static unsafe class RocksDbStatus
 {
-    /// <summary>Takes the text over; null when there was no error.</summary>
+    /// <summary>Copies and frees the error text. Returns null if there was no error.</summary>
     public static string? Take(byte* error)
     {
         if (error is null)
@@ -42,8 +42,8 @@ internal static unsafe class RocksDbStatus
     }
 
     /// <summary>
-    /// Of an opening: the device has no such file because a repair of its file system, or a removal that did not end, took it
-    /// from the index; and families are missing where the making of one did not end.
+    /// Translates an error from opening the database. A missing file means that a file system repair or an interrupted
+    /// removal has taken it from the index. A missing family means that the creation of the index was interrupted.
     /// </summary>
     public static DriveIoException ToOpeningException(string text) =>
         text.Contains("No such file", StringComparison.Ordinal) || text.Contains("Column family not found", StringComparison.Ordinal)

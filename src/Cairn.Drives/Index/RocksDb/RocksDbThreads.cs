@@ -1,12 +1,13 @@
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>The threads on which RocksDB flushes and compacts: one for each for every open database.</summary>
+/// <summary>The threads on which RocksDB flushes and compacts: one of each kind for every open database.</summary>
 /// <remarks>
-/// Purpose: all databases of a process share these threads, and RocksDB by itself makes one of each kind. A flush on a drive
-/// that hangs keeps its thread until the drive answers, so that the other drives could not flush, and then not write.
-/// A database runs one flush and one compaction at a time (see RocksDbOptions), so one that hangs leaves the others theirs.
-/// Invariants: there are never fewer threads than databases, those included that hang while they are closed. Threads stay
-/// when databases go: idle ones cost next to nothing, and the next opening needs them again.
+/// Purpose: all databases of a process share these threads, and by default RocksDB creates only one of each kind. A
+/// flush on a drive that hangs blocks its thread until the drive responds. The other drives could then not flush, and
+/// soon not write. A database runs one flush and one compaction at a time (see RocksDbOptions), so one that hangs does
+/// not take the threads of the others.
+/// Invariants: there are never fewer threads than databases, including those that hang while closing. Threads remain
+/// when a database is closed, because idle threads cost almost nothing and the next database needs them again.
 /// </remarks>
 internal static class RocksDbThreads
 {
@@ -14,7 +15,7 @@ internal static class RocksDbThreads
     private static int _databases;
     private static int _threads;
 
-    /// <summary>Comes before a database is opened.</summary>
+    /// <summary>Call this before a database is opened.</summary>
     public static void Add()
     {
         lock (Gate)
@@ -31,7 +32,7 @@ internal static class RocksDbThreads
         }
     }
 
-    /// <summary>Comes after a database was closed, or could not be opened.</summary>
+    /// <summary>Call this after a database was closed, or could not be opened.</summary>
     public static void Remove()
     {
         lock (Gate)

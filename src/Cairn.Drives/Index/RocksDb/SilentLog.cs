@@ -3,16 +3,19 @@ using System.Runtime.InteropServices;
 
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>Takes RocksDB's own messages, so that it writes none to the drive.</summary>
+/// <summary>Discards RocksDB's own messages, so that it writes none to the drive.</summary>
 /// <remarks>
-/// Purpose: one thread of RocksDB flushes the message files of all databases. On a drive that hangs it would not come back,
-/// and every other drive would wait for it when it is closed. What an error is about RocksDB tells its caller as well.
+/// Purpose: one RocksDB thread flushes the message files of all databases. It would block on a drive that hangs, and
+/// every other drive would then wait for it while closing. RocksDB also reports every error to its caller.
 /// </remarks>
 internal static unsafe class SilentLog
 {
     private const int FatalLevel = 4;
 
-    /// <summary>Makes the database silent. Libraries before release 8 cannot, and go on writing their files.</summary>
+    /// <summary>
+    /// Silences the database. Libraries before release 8 do not support this, and continue to write their message
+    /// files.
+    /// </summary>
     public static void TrySetFor(nint options)
     {
         if (RocksDbLibrary.TryFind("rocksdb_logger_create_callback_logger", out nint create)
@@ -28,6 +31,6 @@ internal static unsafe class SilentLog
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static void Drop(nint state, uint level, byte* message, nuint length)
     {
-        // Dropped: see above.
+        // The message is discarded.
     }
 }

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>Writes a batch in the form in which RocksDB itself keeps it.</summary>
+/// <summary>Encodes a batch in RocksDB's internal format.</summary>
 /// <remarks>
 /// Purpose: one call into the library for a whole batch instead of one for each change.
 /// Layout (write_batch.cc, unchanged since 2013 because logs are made of it): sequence (8, zero), count (4, little
