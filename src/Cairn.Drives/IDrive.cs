@@ -6,7 +6,7 @@ namespace Cairn.Drives;
 /// <summary>A local or remote drive. It stores shards, and registers whose operations are ordered per key.</summary>
 /// <remarks>
 /// Purpose: this is the only interface between the object layer and the hardware. The register operations are those of
-/// the commit protocol (docs/concepts/guarantees.md). A drive knows nothing of quorums, erasure codes or S3.
+/// the commit protocol (docs/design/consistency.md). A drive knows nothing of quorums, erasure codes or S3.
 /// Failure: every operation returns a DriveFault instead of throwing; only cancellation throws. After a Timeout or a
 /// cancellation, a write may or may not have happened.
 /// Concurrency: any number of callers may call at once. Operations on one register take effect in a single order.

@@ -18,7 +18,7 @@ namespace Cairn.Drives.Local;
 /// shards go to their files. Device exceptions become DriveFault values here.
 /// Failure: after a crash, the index is at its last durable batch, which includes every acknowledged change. After the
 /// drive is reopened, a background sweep removes shard files that have no row.
-/// See: docs/formats/drive.md for the stored format, and docs/concepts/guarantees.md for the protocol that it serves.
+/// See: docs/formats/drive.md for the stored format, and docs/design/consistency.md for the protocol that it serves.
 /// </remarks>
 public sealed class LocalDrive : IDrive
 {

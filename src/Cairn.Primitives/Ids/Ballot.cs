@@ -6,7 +6,7 @@ namespace Cairn.Primitives.Ids;
 /// <remarks>
 /// Invariants: a ballot is never issued twice. The clock strictly rises within one incarnation, and an incarnation is
 /// 64 random bits drawn at process start, so that restarts and clock jumps cannot repeat one.
-/// See: docs/concepts/guarantees.md.
+/// See: docs/design/consistency.md.
 /// </remarks>
 /// <param name="Clock">48 bits of Unix milliseconds, 16 bits of logical count.</param>
 /// <param name="Incarnation">Random identity of the issuing process run.</param>

@@ -111,7 +111,7 @@ public sealed class ClockSkewTests
     }
 
     // A drive that lags may accept the low ballot of the slower clock while the others refuse it. The outcome can then be unknown
-    // (docs/concepts/guarantees.md). The node has learnt the higher ballot by that, so one repetition must do.
+    // (docs/design/consistency.md). The node has learnt the higher ballot by that, so one repetition must do.
     private static async Task PutAsync(S3Client writer, byte[] body)
     {
         try

@@ -5,7 +5,7 @@ using static Cairn.TestSupport.Drives.DriveFixture;
 namespace Cairn.TestSupport.Drives;
 
 /// <summary>What every IDrive does with promises, values and commits, whatever it is made of.</summary>
-/// <remarks>Each case gets a fresh, empty drive. The cases are the replica's side of docs/concepts/guarantees.md.</remarks>
+/// <remarks>Each case gets a fresh, empty drive. The cases are the replica's side of docs/design/consistency.md.</remarks>
 internal static class DriveContract
 {
     public static async Task Accepted_value_is_pending_until_it_is_committed(DriveFixture drive)

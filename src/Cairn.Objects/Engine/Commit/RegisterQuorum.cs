@@ -13,7 +13,7 @@ namespace Cairn.Objects.Engine.Commit;
 /// phases. ReplicaViews and RegisterJudgement draw conclusions from the responses. FateFinder resolves uncertain
 /// outcomes.
 /// Concurrency: any caller. Writers of the same register queue here, so that they do not outbid each other.
-/// See: docs/concepts/guarantees.md.
+/// See: docs/design/consistency.md.
 /// </remarks>
 internal sealed class RegisterQuorum
 {

@@ -19,7 +19,7 @@ namespace Cairn.Objects.Engine.Commit;
 /// Across slots: an entry with ExcludesYounger proves that younger versions with a lower ballot were not chosen. They
 /// must not be settled, because their writers may have based them on another state than the one that readers have seen
 /// since.
-/// See: docs/concepts/guarantees.md.
+/// See: docs/design/consistency.md.
 /// </remarks>
 internal sealed class ReplicaViews(
     RegisterKey key, VersionId? asked, Partition partition, IRecordPieces records)

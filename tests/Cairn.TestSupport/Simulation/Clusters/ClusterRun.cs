@@ -119,7 +119,7 @@ internal sealed class ClusterRun
             await ReadWithoutParityAsync();
         }
 
-        // Not before: what nobody was told may still come to its quorum when fewer drives are heard (docs/concepts/guarantees.md).
+        // Not before: what nobody was told may still come to its quorum when fewer drives are heard (docs/design/consistency.md).
         await _audit.DecideAsync();
         if (_random.Chance(0.2))
         {

@@ -4,7 +4,7 @@ namespace Cairn.TestSupport.Simulation.Stores;
 
 /// <summary>What the ids of versions and the listings of versions tell, once as many ids are known as ever will be.</summary>
 /// <remarks>
-/// Purpose: a listing of versions is not of one moment (docs/concepts/guarantees.md, what is promised): every version in it is
+/// Purpose: a listing of versions is not of one moment (docs/concepts/guarantees.md, "Listing"): every version in it is
 /// read by itself. So it is checked version by version: one that was acknowledged before the listing began is there
 /// unless it is being removed; one that was there once stays; one that is there was put.
 /// A write of a version whose client has no answer yet is free to be missing, also below younger versions: its place is

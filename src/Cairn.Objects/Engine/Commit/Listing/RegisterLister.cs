@@ -9,7 +9,7 @@ namespace Cairn.Objects.Engine.Commit.Listing;
 /// drives. The merge includes a read quorum of each partition, and asks the drives only after the listing has begun.
 /// A listed value is as certain as one that was read. Either a drive has committed the value and no responding drive
 /// holds a higher one, or the lister reads the register.
-/// See: docs/concepts/guarantees.md.
+/// See: docs/design/consistency.md.
 /// </remarks>
 internal sealed class RegisterLister(StoreEngine engine, RegisterReader reader)
 {
