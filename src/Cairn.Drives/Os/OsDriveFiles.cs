@@ -105,7 +105,8 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
     private SafeFileHandle OpenHandle(string path, FileMode mode, FileAccess access) =>
         File.OpenHandle(Full(path), mode, access, FileShare.ReadWrite | FileShare.Delete, FileOptions.SequentialScan);
 
-    // The parents' entries are made durable from the top down; an existing directory costs no sync.
+    // The entries are made durable from the top down. That includes those that exist: a concurrent call, or a process that
+    // was killed, may have created one without syncing it yet.
     private void EnsureDirectory(string path)
     {
         string parent = root;
@@ -115,9 +116,9 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
             if (PathStatus.Find(child) is null)
             {
                 Directory.CreateDirectory(child);
-                LinuxCalls.SyncDirectory(parent);
             }
 
+            LinuxCalls.SyncDirectory(parent);
             parent = child;
         }
     }
