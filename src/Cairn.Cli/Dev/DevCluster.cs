@@ -18,8 +18,9 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
         DevSecrets secrets = DevSecrets.ReadOrMake(plan.SecretsFile);
         DevNode[] nodes = [.. Enumerable.Range(1, plan.Nodes).Select(
             number => new DevNode(plan, number, secrets, TextWriter.Synchronized(output)))];
-        await output.WriteLineAsync(
-            $"Starting {plan.Nodes} nodes with {plan.DrivesPerNode} drives each in {plan.Folder}; press Ctrl+C to stop");
+        string nodeCount = plan.Nodes == 1 ? "1 node" : $"{plan.Nodes} nodes";
+        string driveCount = plan.DrivesPerNode == 1 ? "1 drive" : $"{plan.DrivesPerNode} drives";
+        await output.WriteLineAsync($"Starting {nodeCount} with {driveCount} each in {plan.Folder}; press Ctrl+C to stop");
         Task all = Task.WhenAll(nodes.Select(node => node.RunAsync(stop))); // (2), (4)
         try
         {

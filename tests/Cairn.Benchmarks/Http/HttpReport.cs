@@ -4,7 +4,7 @@ using Cairn.Benchmarks.Measurement;
 
 namespace Cairn.Benchmarks.Http;
 
-/// <summary>Prints the table that docs/performance.md keeps, and writes it as JSON.</summary>
+/// <summary>Prints the results as a table, and writes them as JSON.</summary>
 internal sealed class HttpReport
 {
     private static readonly JsonSerializerOptions Indented = new()

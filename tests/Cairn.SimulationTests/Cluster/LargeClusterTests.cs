@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Cairn.SimulationTests.Cluster;
 
-/// <summary>Measures the traffic of empty clusters for docs/design/scale.md. The simulation does not model CPU time.</summary>
+/// <summary>Measures the traffic of empty clusters. The simulation does not model CPU time.</summary>
 [Trait("suite", "sim")]
 public sealed class LargeClusterTests(ITestOutputHelper output)
 {
