@@ -6,7 +6,7 @@ public sealed record JobReport
     /// <summary>
     /// The kind of work: heal, repair, scrub, check, move, settle, sweep, layout, propose, master-keys, rotate-keys, lifecycle, calendar,
     /// changes, usage, usage-setup, events:TARGET, calls, root-password, site-* or tables-*. Later releases may add names.
-    /// docs/operate/healing.md describes each job.
+    /// docs/operate/healing.md describes the jobs.
     /// </summary>
     public required string Name { get; init; }
 
