@@ -3,15 +3,17 @@ namespace Cairn.Cluster.Agreement;
 /// <summary>What an acceptor did with a request.</summary>
 public enum AcceptorVote : byte
 {
-    /// <summary>It promised something newer. Nothing changed.</summary>
+    /// <summary>The acceptor has already promised this ballot or a higher one. Nothing changed.</summary>
     Refused,
 
-    /// <summary>It promised, or accepted.</summary>
+    /// <summary>The acceptor made the promise or accepted the document.</summary>
     Granted,
 
-    /// <summary>Its drives are new: it may have voted before and forgotten it, so it does not vote yet.</summary>
+    /// <summary>
+    /// The node's drives are new. It may have voted before and lost that vote, so it does not vote yet.
+    /// </summary>
     Blank,
 
-    /// <summary>It belongs to another deployment.</summary>
+    /// <summary>The acceptor belongs to another deployment.</summary>
     Stranger,
 }

@@ -2,10 +2,12 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Agreement;
 
-/// <summary>What the nodes agree on.</summary>
-/// <param name="Deployment">Whose document it is; nodes of different deployments never vote with each other.</param>
-/// <param name="Version">Rises by one with every change; 0 while nothing was agreed.</param>
-/// <param name="Content">Known to the layers above only.</param>
+/// <summary>The document that the nodes agree on.</summary>
+/// <param name="Deployment">
+/// The deployment that owns the document. Nodes of different deployments never vote together.
+/// </param>
+/// <param name="Version">Increases by one with every change. It is 0 until the first document is agreed.</param>
+/// <param name="Content">Bytes that only the layers above interpret.</param>
 public sealed record AgreedDocument(DeploymentId Deployment, long Version, ReadOnlyMemory<byte> Content)
 {
     public static AgreedDocument None { get; } = new(default, 0, default);

@@ -2,19 +2,20 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.Agreement;
 
-/// <summary>A node's vote on the document.</summary>
+/// <summary>Casts this node's votes on the document: the acceptor of Paxos.</summary>
 /// <remarks>
-/// Invariants: the promise never falls; nothing is accepted below it; every answer is durable before it is given; a node
-/// without a state does not vote (AgreementEntry says when it may).
-/// Failure: a state that cannot be saved is loaded again before the next answer, since it may have been saved or not.
-/// Concurrency: one request at a time.
+/// Invariants: the promise never decreases, and nothing is accepted under a lower ballot. The state is durable before
+/// the response is sent. A node without a stored state does not vote until AgreementEntry admits it.
+/// Failure: a save that failed may still have reached the drives, so the state is loaded again before the next
+/// response.
+/// Concurrency: requests are handled one at a time.
 /// </remarks>
 public sealed class AgreementAcceptor(IAcceptorStore store)
 {
     private readonly AsyncLock _gate = new();
     private AcceptorState? _state;
 
-    /// <exception cref="IOException">The drives failed; the request may count or not.</exception>
+    /// <exception cref="IOException">The drives failed. The request may or may not have taken effect.</exception>
     public async ValueTask<AgreementReply> HandleAsync(AgreementRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
@@ -44,7 +45,7 @@ public sealed class AgreementAcceptor(IAcceptorStore store)
         return new AgreementReply(AcceptorVote.Granted, next);
     }
 
-    /// <summary>What this node has voted for; null while it does not vote.</summary>
+    /// <summary>Returns what this node has voted for, or null if it does not vote yet.</summary>
     /// <exception cref="IOException">The drives failed.</exception>
     public async ValueTask<AcceptorState?> GetStateAsync(CancellationToken cancellationToken)
     {
@@ -52,11 +53,11 @@ public sealed class AgreementAcceptor(IAcceptorStore store)
         return reply.Vote == AcceptorVote.Blank ? null : reply.State;
     }
 
-    /// <summary>Whether this node is part of a store already, by what its drives hold.</summary>
+    /// <summary>Returns whether this node's drives show that it is already part of a store.</summary>
     public ValueTask<bool> HasServedAsync(CancellationToken cancellationToken) => store.HasServedAsync(cancellationToken);
 
-    /// <summary>Lets a blank node vote from now on.</summary>
-    /// <exception cref="IOException">The drives failed; the node may vote or not.</exception>
+    /// <summary>Gives a blank node its first state, so that it votes from now on.</summary>
+    /// <exception cref="IOException">The drives failed. The node may or may not have become a voter.</exception>
     public async ValueTask EnterAsync(AcceptorState state, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(state);

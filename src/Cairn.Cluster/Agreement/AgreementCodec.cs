@@ -3,15 +3,18 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Agreement;
 
-/// <summary>Between the messages and states of an agreement and their bytes (docs/formats/layout.md).</summary>
+/// <summary>Encodes and decodes the messages and states of an agreement (docs/formats/layout.md).</summary>
 /// <remarks>
-/// Layout, big endian: version (1 byte), then of a state: promised, accepted (16 each), document; of a reply: vote
-/// (1), state; of a request: deployment (16), ballot (16), has document (1), document. A document: deployment (16),
-/// version (8), length (4), bytes.
+/// All numbers are big endian, and sizes are in bytes. Every encoding begins with the format version (1).
+/// A state has the promised ballot (16), the accepted ballot (16) and a document.
+/// A reply has the vote (1) and a state.
+/// A request has the deployment (16), the ballot (16), a flag that says whether a document follows (1), and that
+/// document.
+/// A document has the deployment (16), the version (8), the length (4) and the content.
 /// </remarks>
 public static class AgreementCodec
 {
-    /// <summary>Bytes of a document; a layout of 1,000 drives takes a tenth of it.</summary>
+    /// <summary>The maximum size of a document in bytes. A layout of 1,000 drives takes a tenth of it.</summary>
     public const int MaxDocument = 1 << 20;
 
     private const byte FormatVersion = 1;
@@ -54,10 +57,10 @@ public static class AgreementCodec
         return bytes;
     }
 
-    /// <exception cref="InvalidDataException">Not a state, or of a newer format.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a state, or have a newer format.</exception>
     public static AcceptorState DecodeState(ReadOnlySpan<byte> bytes) => ReadState(Body(bytes));
 
-    /// <exception cref="InvalidDataException">Not a reply, or of a newer format.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a reply, or have a newer format.</exception>
     public static AgreementReply DecodeReply(ReadOnlySpan<byte> bytes)
     {
         ReadOnlySpan<byte> body = Body(bytes);
@@ -65,7 +68,7 @@ public static class AgreementCodec
         return vote <= AcceptorVote.Stranger ? new AgreementReply(vote, ReadState(body)) : throw Damaged();
     }
 
-    /// <exception cref="InvalidDataException">Not a request, or of a newer format.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a request, or have a newer format.</exception>
     public static AgreementRequest DecodeRequest(ReadOnlySpan<byte> bytes)
     {
         ReadOnlySpan<byte> body = Body(bytes);

@@ -4,19 +4,23 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Agreement;
 
-/// <summary>Lets a node whose drives are all new take part in the agreement.</summary>
+/// <summary>Admits a blank node, whose drives are all new, to the agreement.</summary>
 /// <remarks>
-/// A blank node is either one of a store that nobody has formed yet, or one that has joined, or the replacement of one that
-/// voted before. Steps: (1) where nobody knows of a store, and all others answer and none of them has accepted anything,
-/// nothing is agreed; (2) else a majority without this
-/// node settles the document, so nothing that rested on its predecessor's vote is lost; (3) it starts from there, with a
-/// promise above all that its predecessor can have given.
-/// Failure: while too few others answer the node stays blank. When half of the nodes of a store are blank, they stay so:
-/// people have to decide.
+/// A blank node belongs to a store that has not been formed yet, or has just joined a store, or replaces a node that
+/// voted before. In the last case, the votes of its predecessor are lost.
+/// (1) If no store is known to exist, and all other nodes respond and none has accepted a document, nothing is agreed
+/// yet.
+/// (2) Otherwise, a majority that excludes this node settles the document, so that nothing that depended on the
+/// predecessor's vote is lost.
+/// (3) The node starts from that result, with a promise higher than any that its predecessor can have made.
+/// Failure: the node stays blank while too few other nodes respond. If half of a store's nodes are blank, they stay
+/// blank, and an operator must decide what to do.
 /// </remarks>
 public sealed class AgreementEntry
 {
-    /// <summary>Bounds how far ahead of this node's wall clock a promise of its predecessor can have been.</summary>
+    /// <summary>
+    /// The furthest that a promise of this node's predecessor can be ahead of this node's wall clock.
+    /// </summary>
     private static readonly TimeSpan MaxLead = TimeSpan.FromHours(1);
 
     private readonly AgreementAcceptor _acceptor;
@@ -25,12 +29,12 @@ public sealed class AgreementEntry
     private readonly HybridClock _clock;
     private readonly TimeProvider _time;
 
-    /// <param name="acceptor">Of this node.</param>
+    /// <param name="acceptor">This node's acceptor.</param>
     /// <param name="peers">All nodes.</param>
     /// <param name="self">This node's name.</param>
-    /// <param name="clock">Of the agreement.</param>
-    /// <param name="time">This node's.</param>
-    /// <param name="entropy">For pauses.</param>
+    /// <param name="clock">The clock that issues the ballots of the agreement.</param>
+    /// <param name="time">This node's time source.</param>
+    /// <param name="entropy">Randomizes the backoff between rounds.</param>
     public AgreementEntry(
         AgreementAcceptor acceptor,
         IAgreementPeers peers,
@@ -46,8 +50,10 @@ public sealed class AgreementEntry
         _time = time;
     }
 
-    /// <param name="isFormed">There is a store. The voters that this node has heard of may all have forgotten it.</param>
-    /// <param name="cancellationToken">The node may vote or not.</param>
+    /// <param name="isFormed">
+    /// True if a store is known to exist, even though all voters that this node knows of may have lost their state.
+    /// </param>
+    /// <param name="cancellationToken">After cancellation, the node may or may not have become a voter.</param>
     /// <returns>Whether the node votes now.</returns>
     /// <exception cref="IOException">The drives failed.</exception>
     public async ValueTask<bool> TryEnterAsync(bool isFormed, CancellationToken cancellationToken)

@@ -2,11 +2,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Agreement;
 
-/// <summary>An acceptor's answer.</summary>
-/// <param name="Vote">What it did.</param>
-/// <param name="State">Its state after the answer; Empty of one that does not vote.</param>
+/// <summary>An acceptor's response to a request.</summary>
+/// <param name="Vote">What the acceptor did.</param>
+/// <param name="State">
+/// The acceptor's state after the request. It is Empty if the acceptor is blank or belongs to another deployment.
+/// </param>
 public sealed record AgreementReply(AcceptorVote Vote, AcceptorState State)
 {
-    /// <summary>What a refused proposer has to get above.</summary>
+    /// <summary>The ballot that a refused proposer must exceed.</summary>
     public Ballot Promised => State.Promised;
 }

@@ -3,15 +3,15 @@ namespace Cairn.Cluster.Agreement;
 /// <summary>Whether a change took effect.</summary>
 public enum ChangeOutcome
 {
-    /// <summary>It is agreed, for good.</summary>
+    /// <summary>The change is agreed and is permanent.</summary>
     Changed,
 
-    /// <summary>Another change came first; this one has not taken effect and never will.</summary>
+    /// <summary>Another change came first. This one has not taken effect and never will.</summary>
     Superseded,
 
     /// <summary>
-    /// Too few nodes answered, or others have gone on from where it is not known whether it counted. It may have taken
-    /// effect, or may still.
+    /// The change may have taken effect, or may still do so. Either too few nodes responded, or later changes have made
+    /// it impossible to tell whether this one was applied.
     /// </summary>
     Unknown,
 }

@@ -4,22 +4,30 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Agreement;
 
-/// <summary>One document that a majority of the nodes agrees on, changed by compare and set.</summary>
+/// <summary>Maintains one document that a majority of the nodes agrees on, and changes it by compare-and-set.</summary>
 /// <remarks>
-/// Purpose: who the drives of the store are has to be one answer, before there is a store that could keep it. Steps of a
-/// change: (1) a majority promises to accept nothing older and tells what it accepted; (2) of that the newest is taken,
-/// and changed if it is what the change was made for; (3) a majority accepts the outcome.
-/// Invariants: two majorities meet, so an agreed document is always among the answers of (1), and is carried on. A document
-/// that changes who votes is agreed by those before and those after it, so whoever knows only the former voters meets it
-/// there, and goes on with the present ones.
-/// Failure: fewer than a majority: nothing is agreed, and what was is unchanged or changed once.
+/// Purpose: all nodes must agree on which drives form the store before there is a store that could record it.
+/// A change has three steps.
+/// (1) A majority promises to accept no lower ballot, and each of its nodes reports what it last accepted.
+/// (2) The proposer takes the reported document with the highest ballot. It applies the change only if the change was
+/// based on that document.
+/// (3) A majority accepts the result.
+/// Invariants: any two majorities overlap, so an agreed document always appears in the responses of step (1) and is
+/// carried forward. A document that changes the voters needs a majority of both the old and the new voters. A node that
+/// knows only the old voters therefore learns the document from them, and continues with the new voters.
+/// Failure: without a majority, nothing can be agreed. An attempt leaves the document unchanged or changes it once.
 /// See: Rystsov, "CASPaxos: Replicated State Machines without logs", 2018.
 /// </remarks>
 /// <param name="peers">All nodes.</param>
-/// <param name="clock">Of this agreement alone: a node that forgot its promises raises it far ahead.</param>
-/// <param name="time">For pauses.</param>
-/// <param name="entropy">For pauses.</param>
-/// <param name="deployment">Of this node, as far as its own drives know: with others it does not vote.</param>
+/// <param name="clock">
+/// Issues the ballots. Use it for this agreement only, because a node that lost its promises advances it far into the
+/// future.
+/// </param>
+/// <param name="time">Measures the waits between attempts.</param>
+/// <param name="entropy">Randomizes the backoff between rounds.</param>
+/// <param name="deployment">
+/// The deployment that this node's drives belong to, if known. Nodes of other deployments do not vote on its requests.
+/// </param>
 public sealed class DocumentAgreement(
     IAgreementPeers peers, HybridClock clock, TimeProvider time, IEntropy entropy, DeploymentId deployment = default)
 {
@@ -30,7 +38,10 @@ public sealed class DocumentAgreement(
     private DeploymentId _deployment = deployment;
     private volatile Electorate _electorate = peers.ElectorateOf(AgreedDocument.None);
 
-    /// <summary>The agreed document, not older than any that was agreed before the call; null without a majority.</summary>
+    /// <summary>
+    /// Returns the agreed document, which is at least as new as any that was agreed before the call. Returns null if no
+    /// majority can be reached.
+    /// </summary>
     public async ValueTask<AgreedDocument?> ReadAsync(CancellationToken cancellationToken)
     {
         Electorate electorate = _electorate;
@@ -46,14 +57,15 @@ public sealed class DocumentAgreement(
                 break;
             }
 
-            // A majority that accepted the same in the same round has agreed on it, and nothing has to be written.
+            // If a majority accepted the document under the same ballot, it is agreed, and nothing has to be written.
             if (states!.All(state => state.Accepted == newest.Accepted))
             {
                 return Learn(newest.Document);
             }
 
-            // Somebody changes the document. To write as well would hold that one up, unless it gave up half way. Each look may
-            // hear other nodes of a majority, so only what is newer than all before tells that it goes on.
+            // Another node is changing the document. A write from here would delay that change, so wait unless the
+            // other node has stopped halfway. Each poll may reach a different majority, so only a ballot that is higher
+            // than all those seen so far shows progress.
             if (newest.Accepted > underWay)
             {
                 underWay = newest.Accepted;
@@ -71,7 +83,8 @@ public sealed class DocumentAgreement(
     }
 
     /// <summary>
-    /// The highest version that anyone of a majority has accepted, agreed or not; costs no write. Null without a majority.
+    /// Returns the highest version that any node of a majority has accepted, whether or not it is agreed. Writes
+    /// nothing. Returns null if no majority responds.
     /// </summary>
     public async ValueTask<long?> PeekVersionAsync(CancellationToken cancellationToken)
     {
@@ -79,17 +92,19 @@ public sealed class DocumentAgreement(
         return (await AskAsync(_electorate, request, AcceptorVote.Refused, cancellationToken))?.Max(state => state.Document.Version);
     }
 
-    /// <summary>Makes a majority accept what is agreed once more, with a ballot of now.</summary>
-    /// <returns>That ballot and the document; null without a majority.</returns>
+    /// <summary>Makes a majority accept the current document again, under a new ballot.</summary>
+    /// <returns>That ballot and the document, or null if no majority can be reached.</returns>
     internal async ValueTask<(Ballot Ballot, AgreedDocument Document)?> SettleAsync(CancellationToken cancellationToken)
     {
         (Ballot ballot, ChangeResult result) = await RunAsync(null, cancellationToken);
         return result.Outcome == ChangeOutcome.Unknown ? null : (ballot, result.Current);
     }
 
-    /// <summary>Puts a document in the place of its predecessor.</summary>
-    /// <param name="next">Its version is one above that of the document it was made from.</param>
-    /// <param name="cancellationToken">The outcome is unknown.</param>
+    /// <summary>Replaces the current document with its successor.</summary>
+    /// <param name="next">
+    /// The new document. Its version is one higher than that of the document that it is based on.
+    /// </param>
+    /// <param name="cancellationToken">After cancellation, the outcome is unknown.</param>
     public async ValueTask<ChangeResult> TryChangeAsync(AgreedDocument next, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(next);
@@ -108,7 +123,7 @@ public sealed class DocumentAgreement(
             AgreedDocument? newest = await PrepareAsync(electorate, ballot, cancellationToken); // (1)
             if (newest is not null && !electorate.Covers(peers.ElectorateOf(newest)))
             {
-                // Others vote by now, or may do.
+                // The voters have changed, or may have changed. Start again with the voters of the newest document.
                 _electorate = peers.ElectorateOf(newest);
                 continue;
             }
@@ -131,7 +146,7 @@ public sealed class DocumentAgreement(
                 wasOffered |= isOffer;
             }
 
-            // Rivals get out of each other's way by chance.
+            // A random backoff keeps competing proposers from blocking each other.
             double share = (entropy.NextUInt64() >> 11) / (double)(1UL << 53);
             await Task.Delay(LongestPause * share * round / MaxRounds, time, cancellationToken);
         }
@@ -139,7 +154,10 @@ public sealed class DocumentAgreement(
         return (Ballot.Zero, new ChangeResult(ChangeOutcome.Unknown, AgreedDocument.None));
     }
 
-    /// <returns>The newest document that may be agreed; null when a rival was in the way, or too few answered.</returns>
+    /// <returns>
+    /// The newest document that may be agreed, or null if another proposer had a higher ballot or too few nodes
+    /// responded.
+    /// </returns>
     private async ValueTask<AgreedDocument?> PrepareAsync(
         Electorate electorate, Ballot ballot, CancellationToken cancellationToken)
     {
@@ -155,7 +173,7 @@ public sealed class DocumentAgreement(
         return document;
     }
 
-    /// <returns>The states of a majority that voted like that; null without one.</returns>
+    /// <returns>The states of a majority that gave the wanted vote, or null if there is no such majority.</returns>
     private async ValueTask<List<AcceptorState>?> AskAsync(
         Electorate electorate, AgreementRequest request, AcceptorVote wanted, CancellationToken cancellationToken)
     {

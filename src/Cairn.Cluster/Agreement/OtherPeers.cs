@@ -1,9 +1,11 @@
 namespace Cairn.Cluster.Agreement;
 
-/// <summary>All nodes, of which this one does not answer: a majority has to be found among the others.</summary>
+/// <summary>
+/// A view of all nodes in which this node never responds, so that a majority must be found among the others.
+/// </summary>
 internal sealed class OtherPeers(IAgreementPeers peers, string self) : IAgreementPeers
 {
-    /// <summary>The voters without this node, as far as it knows them.</summary>
+    /// <summary>The other voters that this node knows of.</summary>
     public IEnumerable<string> Others => ElectorateOf(AgreedDocument.None).Voters.Where(voter => voter != self);
 
     public Electorate ElectorateOf(AgreedDocument document) => peers.ElectorateOf(document);

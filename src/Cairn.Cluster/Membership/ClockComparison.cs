@@ -3,10 +3,13 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>Passes the clocks that membership has measured to the node's clock, which takes the time of their majority.</summary>
+/// <summary>
+/// Passes the clock readings that membership has collected to this node's clock, which adopts the time of the majority.
+/// </summary>
 /// <remarks>
-/// Invariant: fewer clocks than a majority of the cluster decide nothing, so an isolated node cannot confirm its own wrong clock.
-/// Concurrency: any caller.
+/// Invariant: a comparison needs the clocks of a majority of the cluster, so an isolated node cannot confirm its own
+/// wrong clock.
+/// Concurrency: thread-safe.
 /// See: docs/design/clocks.md.
 /// </remarks>
 public sealed class ClockComparison : IDisposable
@@ -37,8 +40,11 @@ public sealed class ClockComparison : IDisposable
         Schedule();
     }
 
-    /// <summary>Waits until the time of a starting node is fit for writes.</summary>
-    /// <param name="maxLead">Without an agreement, the node waits as long as its clock is this far ahead of another one.</param>
+    /// <summary>Waits until the clock of a starting node is reliable enough for writes.</summary>
+    /// <param name="maxLead">
+    /// If most clocks do not agree, the node keeps waiting while its clock is more than this far ahead of another
+    /// node's.
+    /// </param>
     /// <param name="waiting">Receives what the node is waiting for, if an operator must act.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async Task WaitAsync(TimeSpan maxLead, Action<string> waiting, CancellationToken cancellationToken)
@@ -85,7 +91,7 @@ public sealed class ClockComparison : IDisposable
         }
     }
 
-    // The regular probes reach one member after the other, which would delay the start of a large cluster.
+    // The regular probes reach only one member at a time, which would delay the start of a large cluster.
     private void ProbeUnmeasured()
     {
         foreach (MemberStatus status in _agent.GetStatus().Members.Where(status => status.ClockSkew is null))

@@ -1,11 +1,14 @@
 namespace Cairn.Cluster.Membership;
 
-/// <summary>Is told what changes. Production logs and adjusts routing; a simulation records and checks.</summary>
+/// <summary>
+/// Receives membership changes. In production it logs them and adjusts routing. In a simulation it records and checks
+/// them.
+/// </summary>
 public interface IMembershipObserver
 {
     /// <summary>
-    /// Called once for each change, in order, one at a time, outside of all locks. Must return soon and not throw:
-    /// the caller is the link's receiver or a timer.
+    /// Called once for each change, in order, one at a time, and outside all locks. It must return quickly and must not
+    /// throw, because it may run on the link's receive loop or on a timer.
     /// </summary>
     void OnChange(MembershipChange change);
 }

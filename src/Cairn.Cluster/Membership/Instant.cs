@@ -1,6 +1,8 @@
 namespace Cairn.Cluster.Membership;
 
-/// <summary>Now, by both clocks.</summary>
-/// <param name="Elapsed">Since the node started; never goes back, and timeouts are measured with it.</param>
-/// <param name="Wall">What the node believes the time to be. It is sent to others and aligns probes, but measures no timeout.</param>
+/// <summary>The current time on the monotonic clock and on the wall clock.</summary>
+/// <param name="Elapsed">The time since the node started. It never decreases, and all timeouts use it.</param>
+/// <param name="Wall">
+/// The wall-clock time. It is sent to other nodes and aligns the probes, but no timeout uses it.
+/// </param>
 internal readonly record struct Instant(TimeSpan Elapsed, DateTimeOffset Wall);

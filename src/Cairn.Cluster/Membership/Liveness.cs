@@ -1,6 +1,9 @@
 namespace Cairn.Cluster.Membership;
 
-/// <summary>What members believe of another one. Of two beliefs about one incarnation the greater value stands.</summary>
+/// <summary>
+/// What the members believe about another member. Of two beliefs about the same incarnation, the one with the higher
+/// value wins.
+/// </summary>
 internal enum Liveness : byte
 {
     Alive = 0,

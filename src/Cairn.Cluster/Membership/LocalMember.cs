@@ -2,35 +2,38 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>The identity of this node, as it is known at the start.</summary>
+/// <summary>The identity of this node at startup.</summary>
 public sealed record LocalMember
 {
-    /// <summary>The same after every restart: kept on the node's drives.</summary>
+    /// <summary>The ID is stored on the node's drives, so it survives restarts.</summary>
     public required NodeId Id { get; init; }
 
-    /// <summary>Where others reach this node's cluster port, in the form that the link sends to.</summary>
+    /// <summary>The address of this node's cluster port, in the form that the link uses.</summary>
     public required string Address { get; init; }
 
-    /// <summary>Where clients reach it; empty when not told.</summary>
+    /// <summary>The address at which clients reach this node. It is empty if none is configured.</summary>
     public string PublicAddress { get; init; } = "";
 
-    /// <summary>What fails together above the node; empty when not told.</summary>
+    /// <summary>The failure domain that contains this node. It is empty if none is configured.</summary>
     public string Zone { get; init; } = "";
 
     public string ProgramVersion { get; init; } = "";
 
     /// <summary>
-    /// The group of nodes that belong together. Messages of another group are refused; the empty id, on either side,
-    /// accepts every group: a node that has no deployment yet must be able to find one.
+    /// The ID of the cluster. Messages from another cluster are refused. An empty ID on either side matches every
+    /// cluster, because a node that has no deployment yet must be able to find one.
     /// </summary>
     public Guid Cluster { get; init; }
 
     /// <summary>
-    /// Addresses to find the others at, in the form that the link sends to. This node's own may be among them, also under
-    /// another name. Called for ever while nobody present is known to be there.
+    /// The addresses at which to look for other nodes, in the form that the link uses. They may include this node's own
+    /// address, even under another name. This node keeps contacting a seed until it knows of a present member there.
     /// </summary>
     public IReadOnlyList<string> Seeds { get; init; } = [];
 
-    /// <summary>Means nothing to membership; at most <see cref="MembershipLimits.MaxMetadataBytes"/>.</summary>
+    /// <summary>
+    /// Bytes that membership passes on without interpreting them, at most
+    /// <see cref="MembershipLimits.MaxMetadataBytes"/>.
+    /// </summary>
     public ReadOnlyMemory<byte> Metadata { get; init; }
 }

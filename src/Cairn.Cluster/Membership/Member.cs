@@ -3,10 +3,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>What this node knows of another one.</summary>
+/// <summary>What this node knows about another node.</summary>
 /// <remarks>
-/// Invariants: Liveness is about the record's incarnation and run. A leaving member is never suspected. Accusers is empty
-/// unless it is suspected or failed.
+/// Invariants: Liveness refers to the incarnation and run of Record. A leaving member is never suspected. Accusers is
+/// empty unless the member is suspected or has failed.
 /// </remarks>
 internal sealed class Member(MemberRecord record)
 {
@@ -16,16 +16,20 @@ internal sealed class Member(MemberRecord record)
 
     public List<NodeId> Accusers { get; } = [];
 
-    /// <summary>When it was suspected, failed or left, whichever it is now.</summary>
+    /// <summary>When the member entered its current state of being suspected, failed or leaving.</summary>
     public TimeSpan Since { get; set; }
 
-    /// <summary>When anything came directly from it.</summary>
+    /// <summary>When the last message arrived directly from the member.</summary>
     public TimeSpan? LastHeard { get; set; }
 
-    /// <summary>The last probe from here was answered to here.</summary>
+    /// <summary>
+    /// False if the member has responded only to indirect probes since its last direct response to this node.
+    /// </summary>
     public bool IsDirect { get; set; } = true;
 
-    /// <summary>It left and no longer answers: its process has ended.</summary>
+    /// <summary>
+    /// True if the member announced that it is leaving and no longer responds, so its process has ended.
+    /// </summary>
     public bool IsGone { get; set; }
 
     public ClockVerdict ClockVerdict { get; } = new();
@@ -42,10 +46,13 @@ internal sealed class Member(MemberRecord record)
 
     public string Address => Record.Address;
 
-    /// <summary>May be asked for something: it neither failed nor left.</summary>
+    /// <summary>True if the member can be contacted: it has not failed, and it has not finished leaving.</summary>
     public bool IsPresent => Liveness != Liveness.Failed && !IsGone;
 
-    /// <summary>Nothing is expected of it any more; it is remembered for operators.</summary>
+    /// <summary>
+    /// True if the member has failed or announced that it is leaving. Nothing more is expected of it, but it stays
+    /// listed for operators.
+    /// </summary>
     public bool IsPast => Liveness == Liveness.Failed || Record.State == NodeState.Leaving;
 
     public NodeState State => Liveness == Liveness.Failed ? NodeState.Failed : Record.State;

@@ -1,12 +1,18 @@
 namespace Cairn.Cluster.Membership;
 
-/// <summary>What an operator wants to know of a member besides the view.</summary>
+/// <summary>The view of a member, with the measurements that operators need.</summary>
 /// <param name="Member">The member.</param>
-/// <param name="Silence">Since anything came from it to this node; null: nothing ever did. Zero for this node.</param>
-/// <param name="RoundTrip">Mean; null before the first answer.</param>
-/// <param name="ClockSkew">How far its clock is ahead of this node's; null before the first answer.</param>
-/// <param name="ClockError">The skew is wrong by no more than this.</param>
-/// <param name="ClockDeviation">How far its clock is ahead of the median of all; null before the first answer.</param>
+/// <param name="Silence">
+/// The time since the last message from the member, or null if there has been none. It is zero for this node.
+/// </param>
+/// <param name="RoundTrip">The mean round-trip time, or null before the first response.</param>
+/// <param name="ClockSkew">
+/// How far the member's clock is ahead of this node's, or null before the first response.
+/// </param>
+/// <param name="ClockError">The maximum error of the skew.</param>
+/// <param name="ClockDeviation">
+/// How far the member's clock is ahead of the median of all clocks, or null before the first response.
+/// </param>
 public sealed record MemberStatus(
     MemberView Member,
     TimeSpan? Silence,
@@ -18,6 +24,6 @@ public sealed record MemberStatus(
     /// <summary>How often this node has probed the member.</summary>
     public long Probes { get; init; }
 
-    /// <summary>Probes whose first ping got no answer in time.</summary>
+    /// <summary>The number of probes whose first ping timed out.</summary>
     public long LostProbes { get; init; }
 }

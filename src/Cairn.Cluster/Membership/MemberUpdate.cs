@@ -2,13 +2,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>All that one node tells another about a member: its record and what is believed of it.</summary>
-/// <param name="Record">The latest that is known.</param>
-/// <param name="Liveness">The belief, about this incarnation only.</param>
-/// <param name="Accusers">Who found it silent, each on its own; at most <see cref="MembershipLimits.MaxAccusers"/>.</param>
+/// <summary>What one node reports to another about a member: the member's record and its liveness.</summary>
+/// <param name="Record">The latest record that the sender knows.</param>
+/// <param name="Liveness">What the sender believes about the member. It applies to this incarnation only.</param>
+/// <param name="Accusers">
+/// The nodes that independently found the member unresponsive, at most <see cref="MembershipLimits.MaxAccusers"/>.
+/// </param>
 /// <param name="Age">
-/// Whole seconds since it failed or left. Travels with the update: if every receiver began to count anew, members that
-/// are long gone would go from node to node for ever.
+/// The time since the member failed or left, sent in whole seconds. If each receiver started counting from zero
+/// instead, members that are long gone would be passed from node to node forever.
 /// </param>
 internal sealed record MemberUpdate(
     MemberRecord Record, Liveness Liveness, IReadOnlyList<NodeId> Accusers, TimeSpan Age);

@@ -2,20 +2,22 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>A member as the rest of the node sees it; does not change.</summary>
+/// <summary>An immutable snapshot of a member, for use by the rest of the node.</summary>
 public sealed record MemberView
 {
     public required NodeId Id { get; init; }
 
     public required NodeState State { get; init; }
 
-    /// <summary>Found silent, by this node or by others, and has not denied it yet.</summary>
+    /// <summary>
+    /// True if this node or another one found the member unresponsive, and the member has not refuted that yet.
+    /// </summary>
     public bool IsSuspect { get; init; }
 
-    /// <summary>False: alive as others say, but it does not answer this node directly.</summary>
+    /// <summary>False if the member responds to other nodes but not directly to this one.</summary>
     public bool IsDirect { get; init; } = true;
 
-    /// <summary>Starts anew with each process of the node.</summary>
+    /// <summary>Identifies the node's process. It changes with each restart.</summary>
     public required ulong Run { get; init; }
 
     public required ulong Incarnation { get; init; }

@@ -3,17 +3,19 @@ using Cairn.Primitives.Clocks;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>Keeps a node a member among others: who is there, where, since when silent.</summary>
+/// <summary>
+/// Runs membership for this node: tracks which nodes exist, their addresses, and how long each has been unresponsive.
+/// </summary>
 /// <remarks>
-/// Purpose: routing and operation. It is a hint and never a basis of consistency: two nodes may see different members at
-/// one moment, and a member that others call failed may be writing to its drives.
-/// Concurrency: any caller. Inputs are applied one at a time under a lock; messages and changes leave outside of it, in
-/// order, on whichever caller is there first.
-/// Failure: nothing is kept on drives but the node's id, by the composition.
+/// Purpose: membership serves routing and operations. It is a hint, and consistency must never depend on it. Two nodes
+/// may see different members at the same moment, and a member that others consider failed may be writing to its drives.
+/// Concurrency: thread-safe. Inputs are applied one at a time under a lock. Messages and changes are delivered outside
+/// the lock, in order, by whichever caller gets there first.
+/// Failure: membership stores nothing on the drives. Only the node's ID is stored, by the code that creates the agent.
 /// </remarks>
 public sealed class MembershipAgent : IDisposable
 {
-    // Longer than the news takes where anybody listens.
+    // This is longer than the announcement of a departure takes if any member is listening.
     private static readonly TimeSpan FarewellTime = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
@@ -32,12 +34,12 @@ public sealed class MembershipAgent : IDisposable
     private bool _isDelivering;
     private bool _isDisposed;
 
-    /// <param name="options">Must pass its own validation.</param>
-    /// <param name="self">Who this node is.</param>
-    /// <param name="link">Sends. Hand what arrives to <see cref="Receive"/>.</param>
-    /// <param name="observer">Told of changes; null when nobody cares.</param>
+    /// <param name="options">Options that pass their own validation.</param>
+    /// <param name="self">The identity of this node.</param>
+    /// <param name="link">Sends messages. Pass the messages that arrive to <see cref="Receive"/>.</param>
+    /// <param name="observer">Is notified of changes. It may be null.</param>
     /// <param name="time">The node's clock. Members exchange the uncorrected clocks of their machines.</param>
-    /// <param name="entropy">Chance.</param>
+    /// <param name="entropy">The source of randomness.</param>
     public MembershipAgent(
         MembershipOptions options,
         LocalMember self,
@@ -56,24 +58,26 @@ public sealed class MembershipAgent : IDisposable
         _view = _protocol.CreateView();
     }
 
-    /// <summary>The members as last known; cheap, and never changes once handed out.</summary>
+    /// <summary>An immutable snapshot of the members as last known. Reading it is cheap.</summary>
     public MembershipView View => _view;
 
-    /// <summary>Begins to call the seeds and to answer. Call once, when the link can send.</summary>
+    /// <summary>Starts contacting the seeds and responding to messages. Call it once, when the link can send.</summary>
     public void Start() => Input(static (protocol, now) => protocol.Start(now));
 
-    /// <summary>Says that this node serves from now on.</summary>
+    /// <summary>Announces that this node is ready to serve.</summary>
     public void Activate() => Input(static (protocol, now) => protocol.Activate(now));
 
     /// <summary>Replaces the metadata of this node; at most <see cref="MembershipLimits.MaxMetadataBytes"/>.</summary>
     public void SetMetadata(ReadOnlyMemory<byte> metadata) =>
         Input((protocol, now) => protocol.SetMetadata(metadata, now));
 
-    /// <summary>The deployment is known: messages of other ones are refused from now on.</summary>
+    /// <summary>
+    /// Sets the ID of the deployment once it is known. From then on, messages from other deployments are refused.
+    /// </summary>
     public void SetCluster(Guid cluster) => Input((protocol, _) => protocol.SetCluster(cluster));
 
-    /// <summary>Takes in a message of another node.</summary>
-    /// <param name="message">Not kept.</param>
+    /// <summary>Handles a message from another node.</summary>
+    /// <param name="message">The message. The agent keeps no reference to it.</param>
     public void Receive(ReadOnlySpan<byte> message)
     {
         lock (_gate)
@@ -91,8 +95,9 @@ public sealed class MembershipAgent : IDisposable
     }
 
     /// <summary>
-    /// Says that this node is leaving. The task ends when the news is out, which takes part of a gossip period, or after
-    /// two seconds when nobody is there to hear it. Goes on answering: dispose when the last request is done.
+    /// Announces that this node is leaving. The task completes when the announcement has been sent, which takes part of
+    /// a gossip period, or after two seconds if no member is there to receive it. The agent keeps responding, so
+    /// dispose it after the last request has ended.
     /// </summary>
     public Task LeaveAsync()
     {
@@ -108,13 +113,13 @@ public sealed class MembershipAgent : IDisposable
     }
 
     /// <summary>
-    /// A hint of whoever talks to a node: the connection broke, or nobody listens. It is probed now instead of at its
-    /// turn; the verdict stays with the probe. May be called often.
+    /// Reports that a connection to a node broke or was refused. The node is probed now instead of at its turn, and
+    /// only the probe decides whether it is suspected. Frequent calls are harmless.
     /// </summary>
-    /// <param name="address">Of the node, as in <see cref="MemberView.Address"/>.</param>
+    /// <param name="address">The node's address, as in <see cref="MemberView.Address"/>.</param>
     public void Doubt(string address) => Input((protocol, now) => protocol.Doubt(address, now));
 
-    /// <summary>Makes a status for operators.</summary>
+    /// <summary>Creates a status report for operators.</summary>
     public MembershipStatus GetStatus()
     {
         lock (_gate)
@@ -132,7 +137,9 @@ public sealed class MembershipAgent : IDisposable
         }
     }
 
-    /// <summary>Falls silent. Without <see cref="LeaveAsync"/> before, the others see a failure.</summary>
+    /// <summary>
+    /// Stops all messages. Unless <see cref="LeaveAsync"/> was called first, the other nodes see a failure.
+    /// </summary>
     public void Dispose()
     {
         lock (_gate)
@@ -183,13 +190,15 @@ public sealed class MembershipAgent : IDisposable
         if (_protocol.Due != _armedFor && _protocol.Due != TimeSpan.MaxValue)
         {
             _armedFor = _protocol.Due;
-            // Timers count in milliseconds: rounded down, this one would fire again and again in the last of them.
+            // Timers count whole milliseconds. If the wait were rounded down, the timer would fire repeatedly during
+            // the last millisecond.
             double waitMs = Math.Ceiling((_armedFor - _time.GetElapsedTime(_started)).TotalMilliseconds);
             _timer.Change(TimeSpan.FromMilliseconds(Math.Max(0, waitMs)), Timeout.InfiniteTimeSpan);
         }
     }
 
-    // Whoever delivers goes on until nothing is left: what another caller adds meanwhile is delivered after it.
+    // The caller that delivers continues until nothing is left, so whatever other callers add meanwhile is delivered
+    // afterwards, in order.
     private void Deliver()
     {
         while (TryTake(out OutgoingMessage[] messages, out MembershipChange[] changes))

@@ -2,24 +2,24 @@ namespace Cairn.Cluster.Membership;
 
 public enum MembershipChangeKind
 {
-    /// <summary>A node that was not known.</summary>
+    /// <summary>A previously unknown node appeared.</summary>
     Appeared,
 
-    /// <summary>A node said something new of itself: its state, address, metadata.</summary>
+    /// <summary>A node announced a change of its state, address or metadata.</summary>
     Updated,
 
-    /// <summary>Silent: route around it.</summary>
+    /// <summary>The node is unresponsive, and requests should avoid it.</summary>
     Suspected,
 
-    /// <summary>No longer suspected.</summary>
+    /// <summary>The node is no longer suspected.</summary>
     Cleared,
 
     Failed,
 
-    /// <summary>A failed node denied that it failed.</summary>
+    /// <summary>A node that was considered failed has announced that it is alive.</summary>
     Returned,
 
-    /// <summary>Failed or gone for so long that it is no longer listed.</summary>
+    /// <summary>The node failed or left so long ago that it is no longer listed.</summary>
     Forgotten,
 
     /// <summary>Two processes at different addresses use one node id.</summary>
@@ -31,6 +31,6 @@ public enum MembershipChangeKind
     /// <summary>The clock of the node is right again.</summary>
     ClockCorrected,
 
-    /// <summary>A node of another cluster called, or was called.</summary>
+    /// <summary>A message arrived from a node of another cluster.</summary>
     ForeignCluster,
 }

@@ -1,26 +1,34 @@
 namespace Cairn.Cluster.Membership;
 
-/// <summary>Bounds of what a member accepts from another one, so that no message makes it grow.</summary>
+/// <summary>
+/// Limits on what a member accepts from other members, so that no message can make its memory grow without bound.
+/// </summary>
 public static class MembershipLimits
 {
-    /// <summary>Bytes of one message. More state than fits is sent in several.</summary>
+    /// <summary>The maximum size of a message. State that does not fit is sent in several messages.</summary>
     public const int MaxMessageBytes = 16_384;
 
-    /// <summary>Bytes of updates that ride on a probe: with its header it fits one Ethernet frame.</summary>
+    /// <summary>
+    /// The size up to which a probe message is filled with updates, so that it fits in one Ethernet frame.
+    /// </summary>
     public const int PiggybackBytes = 1_200;
 
-    /// <summary>Bytes of UTF-8 in an address, a zone or a program version: the longest DNS name and a port fit.</summary>
+    /// <summary>
+    /// The maximum UTF-8 size of an address, a zone or a program version. The longest DNS name with a port fits.
+    /// </summary>
     public const int MaxTextBytes = 255;
 
-    /// <summary>Bytes of metadata of one member: it is sent with every update of the member.</summary>
+    /// <summary>The maximum size of a member's metadata, which is sent with every update about that member.</summary>
     public const int MaxMetadataBytes = 1_024;
 
-    /// <summary>Accusers that a suspicion names: more would not shorten it, see Suspicion.</summary>
+    /// <summary>
+    /// The maximum number of accusers in a suspicion. More would not shorten its timeout (see Suspicion).
+    /// </summary>
     public const int MaxAccusers = 3;
 
-    /// <summary>Probes that a node makes for others at one time.</summary>
+    /// <summary>The maximum number of concurrent probes that a node performs for other nodes.</summary>
     public const int MaxRelays = 64;
 
-    /// <summary>A node raises its incarnation by one; nothing honest comes near.</summary>
+    /// <summary>The highest valid incarnation. A correct node counts up by one, so it never comes close.</summary>
     public const ulong MaxIncarnation = 1UL << 62;
 }

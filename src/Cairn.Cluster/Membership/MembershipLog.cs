@@ -3,13 +3,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>Writes what changes among the members into the log.</summary>
+/// <summary>Logs membership changes.</summary>
 public sealed partial class MembershipLog(ILogger logger) : IMembershipObserver
 {
     public void OnChange(MembershipChange change)
     {
         ArgumentNullException.ThrowIfNull(change);
-        // What an operator should look at, as against what comes and goes by itself.
+        // These changes need an operator's attention. The others are routine or resolve themselves.
         if (change.Kind is MembershipChangeKind.Failed
             or MembershipChangeKind.DuplicateNode
             or MembershipChangeKind.ClockSkewed

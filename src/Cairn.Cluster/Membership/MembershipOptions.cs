@@ -2,49 +2,57 @@ using System.Globalization;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>The pace and the bounds of membership. All nodes should have the same.</summary>
+/// <summary>The timing and limits of membership. All nodes should use the same values.</summary>
 public sealed record MembershipOptions
 {
-    /// <summary>How often news are passed on, and how often a lost member or a seed is called.</summary>
+    /// <summary>How often updates are gossiped, and how often a failed member or a seed is contacted.</summary>
     public TimeSpan GossipPeriod { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How often a node exchanges all it knows with one other: repairs what gossip lost.</summary>
+    /// <summary>
+    /// How often a node exchanges its full state with one other node, to repair what gossip has lost.
+    /// </summary>
     public TimeSpan HeartbeatPeriod { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// From the suspicion of a silent node to its failure, when others confirm it; twice that when nobody does.
+    /// How long a suspected node has until it is declared failed, if other nodes confirm the suspicion. Without
+    /// confirmation, it has twice as long.
     /// </summary>
     public TimeSpan FailedAfter { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>How often a node probes one other. Decides, with the timeout, how soon silence is noticed.</summary>
+    /// <summary>
+    /// How often a node probes one other node. Together with the timeout, this determines how soon an unresponsive node
+    /// is noticed.
+    /// </summary>
     public TimeSpan ProbePeriod { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// The least time given to an answer before others are asked to try; they get twice that. Grows with the measured
-    /// round trip. Long enough for a collection of garbage.
+    /// The minimum time to wait for a response before other members are asked to probe. They get twice as long. The
+    /// timeout grows with the measured round-trip time, and the default outlasts a garbage collection.
     /// </summary>
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromMilliseconds(150);
 
-    /// <summary>Members asked to probe a silent one.</summary>
+    /// <summary>The number of members that are asked to probe an unresponsive one.</summary>
     public int IndirectProbes { get; init; } = 3;
 
-    /// <summary>Members that a round of gossip goes to.</summary>
+    /// <summary>The number of members that each round of gossip is sent to.</summary>
     public int GossipFanout { get; init; } = 3;
 
-    /// <summary>Each piece of news is sent this many times the binary logarithm of the number of members.</summary>
+    /// <summary>Each update is sent this many times for each binary digit of the number of members.</summary>
     public int RetransmitFactor { get; init; } = 3;
 
-    /// <summary>How long a member that failed or left is remembered. Its return is news at any time.</summary>
+    /// <summary>How long a member that failed or left stays listed. It can still return at any time.</summary>
     public TimeSpan ForgetAfter { get; init; } = TimeSpan.FromHours(24);
 
-    /// <summary>A clock further than this from the median of all clocks is named.</summary>
+    /// <summary>A clock that differs from the median of all clocks by more than this is reported.</summary>
     public TimeSpan ClockSkewLimit { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Members besides this one; further ones are refused and counted.</summary>
+    /// <summary>
+    /// The maximum number of members other than this node. Further members are refused, and the refusals are counted.
+    /// </summary>
     public int MaxMembers { get; init; } = 1_024;
 
-    /// <summary>Finds what is wrong.</summary>
-    /// <returns>Sentences, one for each problem; empty when all is well.</returns>
+    /// <summary>Checks the options.</summary>
+    /// <returns>One sentence for each problem. The list is empty if the options are valid.</returns>
     public IReadOnlyList<string> Validate()
     {
         var problems = new List<string>();

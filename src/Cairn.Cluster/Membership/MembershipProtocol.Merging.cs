@@ -5,11 +5,12 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership;
 
-// What others say, and what becomes of it.
+// Merges the updates from other nodes into this node's state.
 internal sealed partial class MembershipProtocol
 {
-    // A node that was restarted at another address may meet statements of its former process from several nodes that
-    // each knew another one. Two living processes go on denying each other for ever.
+    // One sign does not prove that two processes share an ID. A node that restarted at another address may receive
+    // records of its former process from several nodes, each of which knew a different record. Two live processes,
+    // however, keep refuting each other forever.
     private const int SignsOfDouble = 3;
     private static readonly TimeSpan DoubleReportPause = TimeSpan.FromMinutes(1);
 
@@ -90,7 +91,8 @@ internal sealed partial class MembershipProtocol
         SpreadNews(member.Id, now);
     }
 
-    // The same record; perhaps others believe worse of it, or know longer that it is past.
+    // The update has the record that is already known. It may still carry a worse liveness, more accusers, or an
+    // earlier time of failure or departure.
     private void Strengthen(Member member, MemberUpdate update, Instant now)
     {
         if (update.Liveness > member.Liveness)
@@ -128,7 +130,8 @@ internal sealed partial class MembershipProtocol
         return member.Accusers.Count > before;
     }
 
-    // (4) Somebody says of this node what it has not said itself, or believes that it is silent: go above it.
+    // (4) If an update about this node has a record that wins over its own, or claims that it is suspect or has failed,
+    // the node refutes the update with a higher incarnation.
     private void Defend(MemberUpdate update, Instant now)
     {
         int order = update.Record.CompareOrder(_self);
@@ -240,8 +243,10 @@ internal sealed partial class MembershipProtocol
         }
     }
 
-    /// <param name="FormerRun">The process before the present one.</param>
-    /// <param name="Signs">How often a process that was thought gone spoke again, from another address.</param>
-    /// <param name="NextReport">Not before then.</param>
+    /// <param name="FormerRun">The run of the process before the current one.</param>
+    /// <param name="Signs">
+    /// How often a process that was believed to have ended was heard from again, at another address.
+    /// </param>
+    /// <param name="NextReport">The earliest time at which the duplicate may be reported again.</param>
     private readonly record struct DoubleSuspicion(ulong FormerRun, int Signs, TimeSpan NextReport);
 }

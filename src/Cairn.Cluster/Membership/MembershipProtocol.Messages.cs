@@ -3,15 +3,16 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership;
 
-// Messages in and out.
+// Receives and sends messages.
 internal sealed partial class MembershipProtocol
 {
     private const int FirstCalls = 3;
 
-    // The answers to calls that are remembered: older ones were not answered.
+    // The number of recent calls whose responses are still recognized. Older calls are treated as unanswered.
     private const int RememberedCalls = 16;
 
-    // Between two rounds of gossip there is time for the same news to come back, which then need not be sent.
+    // The minimum delay between two rounds of gossip. A new update starts a round early, and updates that arrive within
+    // this delay share one round.
     private static readonly TimeSpan EagerDelay = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan ForeignReportPause = TimeSpan.FromMinutes(1);
@@ -23,7 +24,7 @@ internal sealed partial class MembershipProtocol
     private TimeSpan _nextQuestion;
     private TimeSpan _nextForeignReport;
 
-    /// <summary>Takes in a message, or refuses it and counts that.</summary>
+    /// <summary>Handles a message, or refuses it and counts the refusal.</summary>
     public void Receive(ReadOnlySpan<byte> bytes, Instant now)
     {
         if (!_isStarted)
@@ -81,7 +82,7 @@ internal sealed partial class MembershipProtocol
         return message.Target != default && message.Target != _self.Id ? MessageRefusal.Misdirected : MessageRefusal.None;
     }
 
-    // This node called itself by another name; or another process has this node's id.
+    // Either this node contacted itself under another name, or another process has this node's ID.
     private void ReceiveOwn(Message message, Instant now)
     {
         if (message.Run == _self.Run)
@@ -155,7 +156,8 @@ internal sealed partial class MembershipProtocol
         }
     }
 
-    // A seed's name need not be the address that the node gives: without this it would be called for ever.
+    // A seed's name may differ from the address that the node announces. Unless this node records who responded for the
+    // seed, it would contact that seed forever.
     private void LearnSeedOwner(Message answer)
     {
         foreach ((uint sequence, string address) in _calls)
@@ -167,7 +169,8 @@ internal sealed partial class MembershipProtocol
         }
     }
 
-    // What the sender must be told first: that it is accused, or that this node knows a later statement about it.
+    // Returns the update that the sender needs first: that it is suspected or considered failed, or that this node
+    // knows a newer record of it.
     private MemberUpdate? FindCorrection(Message message, Instant now)
     {
         if (!_members.TryGetValue(message.Sender, out Member? sender))
@@ -180,7 +183,7 @@ internal sealed partial class MembershipProtocol
         return order > 0 || (order == 0 && sender.Liveness != Liveness.Alive) ? sender.ToUpdate(now.Elapsed) : null;
     }
 
-    // The sender is somebody, or has said something, that this node does not know.
+    // This node does not know the sender or the sender's latest record, so it asks for the sender's full state.
     private void AskForState(Message message, Instant now)
     {
         if (message.Kind != MessageKind.Sync && now.Elapsed >= _nextQuestion)
@@ -202,7 +205,7 @@ internal sealed partial class MembershipProtocol
     private void Gossip(Instant now)
     {
         _lastGossip = now.Elapsed;
-        // A node that leaves has no second period to tell it.
+        // A leaving node cannot wait a full gossip period to repeat its announcement.
         bool isFarewell = _self.State == NodeState.Leaving && !IsSelfTold;
         _nextGossip = now.Elapsed + (isFarewell ? EagerDelay : _options.GossipPeriod);
         if (_news.IsEmpty)

@@ -4,14 +4,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership;
 
-// Who answers and who does not.
+// Probes the members to find out which of them respond.
 internal sealed partial class MembershipProtocol
 {
     private readonly List<Probe> _probes = [];
     private readonly List<Relay> _relays = [];
     private readonly List<NodeId> _probeOrder = [];
 
-    /// <summary>The link to an address broke: whoever is there is probed now instead of at its turn.</summary>
+    /// <summary>Probes the member at this address now instead of at its turn, because the link to it broke.</summary>
     public void Doubt(string address, Instant now)
     {
         foreach (Member member in _members.Values)
@@ -67,7 +67,7 @@ internal sealed partial class MembershipProtocol
     private bool IsFreeToProbe(Member member) =>
         member.IsPresent && _probes.TrueForAll(probe => probe.Target != member);
 
-    // A newcomer need not wait for the next round, nor does it always come first.
+    // A random position means that a new member neither waits for the next round nor is always probed first.
     private void InsertIntoProbeOrder(NodeId member) =>
         _probeOrder.Insert(_random.Next(_probeOrder.Count + 1), member);
 
@@ -130,7 +130,7 @@ internal sealed partial class MembershipProtocol
             return;
         }
 
-        // Most of those asked for help did not answer either: the fault may be here.
+        // Most helpers did not respond either, so the problem may be on this node.
         if (probe.SilentHelpers.Count * 2 > probe.Helpers.Count)
         {
             _health.Worsen();
@@ -192,7 +192,7 @@ internal sealed partial class MembershipProtocol
     private void SendPing(Member target, uint sequence, Instant now)
     {
         Message ping = Header(MessageKind.Ping, now) with { Target = target.Id, Sequence = sequence };
-        // (4) A suspect is told so by everyone who pings it.
+        // (4) Every ping to a suspect carries the suspicion, so that the suspect can refute it.
         MemberUpdate? accusation = target.Liveness == Liveness.Alive ? null : target.ToUpdate(now.Elapsed);
         Send(target.Address, ping, accusation, MembershipLimits.PiggybackBytes, now);
     }
@@ -269,7 +269,7 @@ internal sealed partial class MembershipProtocol
             }
         }
 
-        // The subject of a relay that was nacked in the meantime may still be reported.
+        // A late Ack is still forwarded to the requester, even if a Nack has already been sent.
         if (_relays.Find(relay => relay.Sequence == ack.Sequence && relay.Subject == ack.Sender) is { } relay)
         {
             _relays.Remove(relay);

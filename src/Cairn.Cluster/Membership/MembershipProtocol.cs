@@ -7,27 +7,36 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>The rules of membership as a state machine: inputs are messages, time and wishes; outputs are messages and changes.</summary>
+/// <summary>
+/// The membership protocol as a state machine. Its inputs are messages, time and local commands, and its outputs are
+/// messages and changes.
+/// </summary>
 /// <remarks>
-/// Purpose: know who is there and who is silent, without a coordinator and at a cost per node that does not grow with
-/// their number.
-/// (1) Every probe period one member, in a random round robin, is pinged. (2) Without an answer in time it is pinged
-/// again, and some others are asked to ping it. (3) Without any answer it is suspected. (4) The suspicion travels like
-/// all news and reaches the suspect too, who denies it with a higher incarnation. (5) Who does not deny in time has
-/// failed. (6) News ride on pings and answers and go out in rounds of gossip, a bounded number of times. (7) Every
-/// heartbeat period two nodes exchange all they know, which repairs whatever gossip lost. (8) Failed members and seeds
-/// that nobody answers for are called for ever, so that two halves of a cluster find each other again.
-/// Invariants: what is known of a member only grows in the order (incarnation, run, liveness), which makes merging
-/// commutative, associative and idempotent: nodes that exchange everything agree. Only a node itself raises its
-/// incarnation. A leaving member is never suspected.
-/// Concurrency: one caller at a time. Inputs do nothing but change state; the caller sends what is in Outgoing.
-/// Failure: nothing is kept. A restarted node learns its lost incarnation from whoever it meets and goes above it.
+/// Purpose: each node learns which members exist and which are unresponsive, without a coordinator, and at a cost per
+/// node that does not grow with the number of nodes.
+/// (1) In every probe period, the node pings one member, in a random round-robin order.
+/// (2) If no response arrives in time, it pings the member again and asks some other members to ping it too.
+/// (3) If there is still no response, it suspects the member.
+/// (4) The suspicion spreads like any other update. It also reaches the suspect, which refutes it with a higher
+/// incarnation.
+/// (5) A suspect that does not refute the suspicion in time is declared failed.
+/// (6) Updates ("news") are piggybacked on pings and responses, and are sent in rounds of gossip, a limited number of
+/// times.
+/// (7) In every heartbeat period, the node exchanges its full state with one member, which repairs whatever gossip
+/// lost.
+/// (8) The node keeps contacting failed members, and seeds at which no member is present, so that the two halves of a
+/// partitioned cluster find each other again.
+/// Invariants: the state of a member only advances, in the order (incarnation, run, liveness). Merging is therefore
+/// commutative, associative and idempotent, and nodes that exchange their full state agree. Only a node itself
+/// increases its incarnation. A leaving member is never suspected.
+/// Concurrency: one caller at a time. Inputs only change the state, and the caller sends the messages in Outgoing.
+/// Failure: nothing is persisted. A restarted node learns its previous incarnation from another member and exceeds it.
 /// See: Das, Gupta, Motivala, "SWIM", 2002; Dadgar, Phillips, Currey, "Lifeguard", 2018; docs/design/membership.md.
 /// </remarks>
 internal sealed partial class MembershipProtocol
 {
-    // An input that comes so much later than the earliest timer means that this node stood still: nothing that the
-    // others failed to do in between may be held against them.
+    // If an input arrives this long after the earliest timer was due, this node was paused. It must not suspect other
+    // members because of anything that it missed during the pause.
     private static readonly TimeSpan PauseThreshold = TimeSpan.FromMilliseconds(500);
 
     private readonly MembershipOptions _options;
@@ -83,16 +92,16 @@ internal sealed partial class MembershipProtocol
     /// <summary>Events that the caller announces, in order, and then clears.</summary>
     public List<MembershipChange> Changes { get; } = [];
 
-    /// <summary>What a view shows has changed; cleared by the caller.</summary>
+    /// <summary>True if the view must be created again. The caller resets it.</summary>
     public bool IsViewStale { get; set; } = true;
 
-    /// <summary>When Tick wants to be called, at the latest.</summary>
+    /// <summary>The latest time at which Tick must be called.</summary>
     public TimeSpan Due { get; private set; } = TimeSpan.MaxValue;
 
-    /// <summary>Everybody who can be told has been told what this node last said of itself.</summary>
+    /// <summary>True once this node's latest record has been gossiped the required number of times.</summary>
     public bool IsSelfTold => !_news.Contains(_self.Id);
 
-    /// <summary>Begins to call and to answer.</summary>
+    /// <summary>Starts contacting the seeds and responding to messages.</summary>
     public void Start(Instant now)
     {
         _isStarted = true;
@@ -113,7 +122,7 @@ internal sealed partial class MembershipProtocol
         ComputeDue();
     }
 
-    /// <summary>Does what is due.</summary>
+    /// <summary>Performs all work that is due.</summary>
     public void Tick(Instant now)
     {
         AbsorbPause(now);
@@ -152,7 +161,7 @@ internal sealed partial class MembershipProtocol
         ComputeDue();
     }
 
-    /// <summary>This node serves from now on.</summary>
+    /// <summary>Announces that this node is ready to serve.</summary>
     public void Activate(Instant now)
     {
         if (_self.State is NodeState.Starting or NodeState.Joining)
@@ -163,7 +172,7 @@ internal sealed partial class MembershipProtocol
         ComputeDue();
     }
 
-    /// <summary>This node goes; there is no way back but a new process.</summary>
+    /// <summary>Announces that this node is leaving. Only a new process can join again.</summary>
     public void Leave(Instant now)
     {
         if (_self.State != NodeState.Leaving)
@@ -239,7 +248,7 @@ internal sealed partial class MembershipProtocol
             return;
         }
 
-        // Suspects may have denied while this node did not listen; its own questions may have been answered.
+        // During the pause, this node may have missed refutations from suspects and responses to its own probes.
         foreach (Member member in _members.Values.Where(member => member.Liveness == Liveness.Suspect))
         {
             member.Since += late;

@@ -1,23 +1,25 @@
 namespace Cairn.Cluster.Membership;
 
-/// <summary>What an operator wants to know; made on demand.</summary>
+/// <summary>The state of membership for operators, created on demand.</summary>
 public sealed record MembershipStatus
 {
-    /// <summary>Sorted by id, this node included.</summary>
+    /// <summary>All members, including this node, sorted by ID.</summary>
     public required IReadOnlyList<MemberStatus> Members { get; init; }
 
-    /// <summary>0: this node trusts its timeouts; each step makes it slower to accuse others.</summary>
+    /// <summary>
+    /// The score is 0 if this node trusts its timeouts. Each step above that makes it slower to suspect other nodes.
+    /// </summary>
     public required int HealthScore { get; init; }
 
-    /// <summary>How often this node had to deny that it is silent.</summary>
+    /// <summary>How often this node had to refute a claim that it is unresponsive.</summary>
     public required long Refutations { get; init; }
 
     /// <summary>Messages sent, by kind.</summary>
     public required IReadOnlyDictionary<string, long> Sent { get; init; }
 
-    /// <summary>Messages taken in, by kind.</summary>
+    /// <summary>Messages received, by kind.</summary>
     public required IReadOnlyDictionary<string, long> Received { get; init; }
 
-    /// <summary>Messages, or parts of them, without effect, by reason.</summary>
+    /// <summary>Messages, or parts of messages, that were ignored, by reason.</summary>
     public required IReadOnlyDictionary<string, long> Refused { get; init; }
 }

@@ -2,7 +2,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>All members at one moment, this node among them; does not change.</summary>
+/// <summary>An immutable snapshot of all members, including this node.</summary>
 public sealed class MembershipView
 {
     private readonly Dictionary<NodeId, MemberView> _byId;
@@ -16,13 +16,16 @@ public sealed class MembershipView
 
     public MemberView Self { get; }
 
-    /// <summary>Sorted by id, this node included.</summary>
+    /// <summary>All members, including this node, sorted by ID.</summary>
     public IReadOnlyList<MemberView> Members { get; }
 
-    /// <summary>Null when the id is not known.</summary>
+    /// <summary>Returns the member with this ID, or null if it is unknown.</summary>
     public MemberView? Find(NodeId id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>The member at an address, if any: of several the one that answers, then the highest incarnation.</summary>
+    /// <summary>
+    /// Returns the member at an address, or null. If there are several, it prefers a responsive one, and then the one
+    /// with the highest incarnation.
+    /// </summary>
     public MemberView? FindAt(string address) => Members
         .Where(member => member.Address == address)
         .OrderBy(member => member.State == NodeState.Failed)

@@ -3,10 +3,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>Whom there is news about, and how often it has been told.</summary>
+/// <summary>Tracks the members that have updates to gossip, and how often each update has been sent.</summary>
 /// <remarks>
-/// Invariants: one entry per member at most, so the queue is bounded by the members. Entries hold no content: what is
-/// sent is what is known at that moment, so old news cannot overtake new.
+/// Invariants: there is at most one entry per member, so the number of members bounds the queue. Entries hold no
+/// content. A message always carries the current state of the member, so an old update cannot overtake a newer one.
 /// See: Das, Gupta, Motivala, "SWIM", 2002, 4.1: each update is sent O(log n) times, the least sent first.
 /// </remarks>
 internal sealed class NewsQueue
@@ -17,11 +17,11 @@ internal sealed class NewsQueue
 
     public bool Contains(NodeId member) => IndexOf(member) >= 0;
 
-    /// <summary>There is news: it has not been told to anybody.</summary>
+    /// <summary>Queues an update about a member, and resets its send count.</summary>
     public void Put(NodeId member)
     {
         Remove(member);
-        // At the front: among those never told, the newest first.
+        // Insert at the front, so that the newest of the unsent updates goes first.
         _entries.Insert(0, (member, 0));
     }
 
@@ -34,10 +34,12 @@ internal sealed class NewsQueue
         }
     }
 
-    /// <summary>The members there is news about, the least told first.</summary>
+    /// <summary>
+    /// Returns the members that have queued updates, starting with the update that was sent least often.
+    /// </summary>
     public IReadOnlyList<NodeId> GetOrder() => [.. _entries.OrderBy(entry => entry.Sent).Select(entry => entry.Member)];
 
-    /// <summary>It has been told once more; after so many times it is no longer news.</summary>
+    /// <summary>Counts one more transmission of an update, and removes the update when it reaches the limit.</summary>
     public void CountSent(NodeId member, int limit)
     {
         int index = IndexOf(member);
@@ -52,7 +54,7 @@ internal sealed class NewsQueue
         }
     }
 
-    /// <summary>Computes how often to tell, for so many members.</summary>
+    /// <summary>Computes how often to send each update in a cluster of this size.</summary>
     public static int ComputeLimit(int factor, int members) => factor * (BitOperations.Log2((uint)members) + 1);
 
     private int IndexOf(NodeId member) => _entries.FindIndex(entry => entry.Member == member);

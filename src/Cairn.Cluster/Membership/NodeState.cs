@@ -1,20 +1,24 @@
 namespace Cairn.Cluster.Membership;
 
-/// <summary>Where a node is in its life. All but the last it says of itself; that it failed, others say.</summary>
+/// <summary>
+/// The stage of a node's life cycle. A node announces every state itself except Failed, which other nodes declare.
+/// </summary>
 public enum NodeState : byte
 {
-    /// <summary>Runs, and has not heard from any other member.</summary>
+    /// <summary>The node is running and has not exchanged state with any other member yet.</summary>
     Starting = 1,
 
-    /// <summary>Has exchanged state with a member; does not serve yet.</summary>
+    /// <summary>The node has exchanged state with a member, or has no seeds. It does not serve requests yet.</summary>
     Joining = 2,
 
-    /// <summary>Serves.</summary>
+    /// <summary>The node serves requests.</summary>
     Active = 3,
 
-    /// <summary>Finishes what it has begun and goes, or has gone. Its silence is not a failure.</summary>
+    /// <summary>
+    /// The node is finishing its work before it stops, or has stopped. A lack of responses is not a failure.
+    /// </summary>
     Leaving = 4,
 
-    /// <summary>Kept silent for too long, as far as the members can tell.</summary>
+    /// <summary>The members have found the node unresponsive for too long.</summary>
     Failed = 5,
 }

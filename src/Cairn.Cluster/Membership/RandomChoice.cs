@@ -2,15 +2,15 @@ using Cairn.Primitives;
 
 namespace Cairn.Cluster.Membership;
 
-/// <summary>Picks by chance.</summary>
+/// <summary>Makes random choices.</summary>
 internal sealed class RandomChoice(IEntropy entropy)
 {
-    /// <summary>0 up to, not including, the bound.</summary>
+    /// <summary>Returns a number that is at least 0 and less than the bound.</summary>
     public int Next(int exclusiveBound) =>
-        // The high half of the product: no division, and a bias below 2^-32 for the bounds in use.
+        // Taking the high half of the product needs no division, and its bias is below 2^-32 for the bounds in use.
         (int)Math.BigMul(entropy.NextUInt64(), (ulong)exclusiveBound, out _);
 
-    /// <summary>From nothing up to the whole of it.</summary>
+    /// <summary>Returns a random duration between zero and the given one.</summary>
     public TimeSpan PartOf(TimeSpan span) => new((long)Math.BigMul(entropy.NextUInt64(), (ulong)span.Ticks, out _));
 
     /// <summary>Puts a list into a random order (Fisher and Yates).</summary>
@@ -23,7 +23,9 @@ internal sealed class RandomChoice(IEntropy entropy)
         }
     }
 
-    /// <summary>Takes some of a list by chance, all when there are fewer; the list is left in another order.</summary>
+    /// <summary>
+    /// Returns the given number of random items, or all items if there are fewer. Shuffles the list in place.
+    /// </summary>
     public IEnumerable<T> Take<T>(List<T> list, int count)
     {
         Shuffle(list);

@@ -4,23 +4,33 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.Questions;
 
-/// <summary>Answers a question. It begins on the thread that reads the link, so it must hand slow work to another thread.</summary>
-/// <param name="request">Valid until the handler ends.</param>
-/// <param name="cancellationToken">The asking node has given up.</param>
-/// <returns>At most <see cref="ClusterQuestions.MaxAnswerBytes"/>; with a longer answer the node counts as missing.</returns>
+/// <summary>
+/// Responds to a question. The handler starts on the thread that reads the link, so it must pass slow work to another
+/// thread.
+/// </summary>
+/// <param name="request">The request. Its memory is valid until the handler completes.</param>
+/// <param name="cancellationToken">Signals that the requesting node has stopped waiting.</param>
+/// <returns>
+/// The response, at most <see cref="ClusterQuestions.MaxAnswerBytes"/> bytes. If it is longer, the node is listed as
+/// missing.
+/// </returns>
 public delegate ValueTask<byte[]> QuestionHandler(ReadOnlyMemory<byte> request, CancellationToken cancellationToken);
 
-/// <summary>Asks all nodes a named question, and answers theirs.</summary>
+/// <summary>Sends a named request (a question) to all nodes, and responds to theirs.</summary>
 /// <remarks>
-/// Purpose: upper layers gather what each node knows (its log, its settings) without a service of their own.
-/// Failure: a node that does not answer in time is listed as missing; nothing is sent twice. Concurrency: any caller.
+/// Purpose: upper layers can collect information from each node, such as its log or settings, without their own
+/// service.
+/// Failure: a node that does not respond in time is listed as missing. No request is sent twice.
+/// Concurrency: thread-safe.
 /// See: docs/formats/wire.md.
 /// </remarks>
-/// <param name="node">What the layout calls this node.</param>
-/// <param name="time">For the time limit.</param>
+/// <param name="node">This node's name in the layout.</param>
+/// <param name="time">Measures the timeout.</param>
 public sealed class ClusterQuestions(string node, TimeProvider time) : INodeService
 {
-    /// <summary>Half of the largest frame. Answers share their connection with calls of drives, so most should be far shorter.</summary>
+    /// <summary>
+    /// Half of the largest frame. Responses share their connection with drive calls, so most should be much shorter.
+    /// </summary>
     public const int MaxAnswerBytes = Frame.MaxPayload / 2;
 
     private const byte Ask = 1;
@@ -32,7 +42,7 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
 
     public string OwnNode => node;
 
-    /// <summary>The links to all other nodes; a node alone has none.</summary>
+    /// <summary>Returns the links to all other nodes. A single node has none.</summary>
     public Func<IEnumerable<(string Node, NodeLink Link)>> Others { private get; set; } = static () => [];
 
     /// <summary>The names of all nodes that a question goes to.</summary>
@@ -45,15 +55,17 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
     /// <summary>Returns the other nodes to which at least one lane of the link is down.</summary>
     public IEnumerable<string> GetDisconnected() => Others().Where(other => !other.Link.IsFullyConnected).Select(other => other.Node);
 
-    /// <summary>Has this node answer a topic. Topics are on the wire: never rename one.</summary>
+    /// <summary>
+    /// Registers this node's handler for a topic. Topics are part of the wire protocol, so never rename one.
+    /// </summary>
     public void Answer(string topic, QuestionHandler handler) => _handlers[topic] = handler;
 
     /// <summary>Asks all nodes at once, this one included.</summary>
     /// <param name="topic">Selects the handler on each node.</param>
-    /// <param name="request">The same for all nodes.</param>
-    /// <param name="limit">How long to wait for answers.</param>
-    /// <param name="onlyNode">Asks only this node; null asks all.</param>
-    /// <param name="cancellationToken">Nodes may have handled the question all the same.</param>
+    /// <param name="request">The request, which is the same for all nodes.</param>
+    /// <param name="limit">How long to wait for responses.</param>
+    /// <param name="onlyNode">The only node to ask, or null to ask all nodes.</param>
+    /// <param name="cancellationToken">After cancellation, nodes may still have handled the question.</param>
     public async Task<NodeAnswers<byte[]>> AskAsync(
         string topic, ReadOnlyMemory<byte> request, TimeSpan limit, string? onlyNode, CancellationToken cancellationToken)
     {
@@ -99,7 +111,8 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
     {
         if (!_handlers.TryGetValue(topic, out QuestionHandler? handler))
         {
-            // A node without any handler is still starting, and must not pass for an older one.
+            // A node that has no handlers at all is still starting. It must not be mistaken for a node of an older
+            // release.
             return new Outcome(node, _handlers.IsEmpty ? CallStatus.Busy : CallStatus.Unknown, []);
         }
 

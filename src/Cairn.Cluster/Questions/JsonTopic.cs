@@ -4,14 +4,21 @@ using Cairn.Cluster.Transport;
 
 namespace Cairn.Cluster.Questions;
 
-/// <summary>A topic whose requests and answers are JSON documents. Releases may add fields, and never rename one.</summary>
-/// <param name="name">On the wire: never rename.</param>
-/// <param name="types">Called for each question, so that the start of a node does not pay for building them.</param>
+/// <summary>
+/// A topic whose requests and responses are JSON documents. A release may add fields, but must never rename one.
+/// </summary>
+/// <param name="name">The name of the topic. It is part of the wire protocol, so never rename it.</param>
+/// <param name="types">
+/// Returns the JSON metadata. It is called for each question, so that building the metadata does not delay the node's
+/// start.
+/// </param>
 public sealed class JsonTopic<TRequest, TAnswer>(string name, Func<(JsonTypeInfo<TRequest> Request, JsonTypeInfo<TAnswer> Answer)> types)
     where TRequest : class
     where TAnswer : class
 {
-    /// <summary>Has this node answer the topic. The rules of <see cref="QuestionHandler"/> hold.</summary>
+    /// <summary>
+    /// Registers this node's handler for the topic. The rules of <see cref="QuestionHandler"/> apply.
+    /// </summary>
     public void Answer(ClusterQuestions questions, Func<TRequest, CancellationToken, ValueTask<TAnswer>> handler)
     {
         ArgumentNullException.ThrowIfNull(questions);
@@ -22,7 +29,9 @@ public sealed class JsonTopic<TRequest, TAnswer>(string name, Func<(JsonTypeInfo
         });
     }
 
-    /// <summary>As <see cref="ClusterQuestions.AskAsync"/>. A node whose answer cannot be read is missing.</summary>
+    /// <summary>
+    /// Works like <see cref="ClusterQuestions.AskAsync"/>. A node whose response cannot be parsed is listed as missing.
+    /// </summary>
     public async Task<NodeAnswers<TAnswer>> AskAsync(
         ClusterQuestions questions, TRequest request, TimeSpan limit, string? onlyNode, CancellationToken cancellationToken)
     {

@@ -1,6 +1,6 @@
 namespace Cairn.Cluster.Questions;
 
-/// <summary>A node that gave no answer to a question.</summary>
-/// <param name="Node">What the layout calls it.</param>
+/// <summary>A node that did not respond to a question.</summary>
+/// <param name="Node">The node's name in the layout.</param>
 /// <param name="IsOlder">The node runs, but its release does not know the topic.</param>
 public sealed record MissingNode(string Node, bool IsOlder);

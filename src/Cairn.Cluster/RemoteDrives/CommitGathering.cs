@@ -3,25 +3,26 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>Commits to one drive of another node, those of one moment in one call.</summary>
+/// <summary>Batches concurrent commits to one remote drive into a single call.</summary>
 /// <remarks>
-/// Purpose: a commit is small and nobody waits for it, so that most of what it costs is the call. The first one has the
-/// pool send, and until the pool comes to it others join; nothing waits for an answer or for a time.
-/// Invariants: all of a call were made under the same token, so that who gives up gives up nothing of somebody else.
-/// Commits go out in the order in which they came, but perhaps behind other requests that were made later; that order
-/// counts for nothing, since a commit may be lost as well.
-/// Concurrency: any caller.
+/// Purpose: a commit is small and no client waits for it, so most of its cost is the call itself. The first commit
+/// schedules the send on the thread pool, and further commits join the batch until the send runs. A batch never waits
+/// for a timer or for an earlier response.
+/// Invariants: all commits in a batch have the same cancellation token, so one caller cannot cancel another caller's
+/// commit. Commits in a batch are sent in the order of their arrival, but other requests that were made later may
+/// overtake them. That is harmless, because a commit may also be lost entirely.
+/// Concurrency: thread-safe.
 /// </remarks>
 internal sealed class CommitGathering(
     Func<IReadOnlyList<CommitRequest>, CancellationToken, ValueTask<DriveResult<DriveFault[]>>> send)
 {
-    /// <summary>In one call: more share the cost of it no better.</summary>
+    /// <summary>The maximum number of commits in one call. Larger batches would save little more.</summary>
     public const int MaxCommits = 64;
 
     private readonly Lock _gate = new();
     private Gathered? _open;
 
-    /// <exception cref="OperationCanceledException">It may or may not happen.</exception>
+    /// <exception cref="OperationCanceledException">The commit may or may not take effect.</exception>
     public async ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -45,7 +46,7 @@ internal sealed class CommitGathering(
         return answer.IsOk ? answer.Value[place] : answer.Fault;
     }
 
-#pragma warning disable CA1031 // Every failure belongs to those who wait.
+#pragma warning disable CA1031 // Every failure is passed on to the callers that wait for the batch.
     private async Task SendAsync(Gathered gathered)
     {
         await Task.Yield();
@@ -75,7 +76,7 @@ internal sealed class CommitGathering(
 
         public List<CommitRequest> Requests { get; } = [];
 
-        // Continuations run where the answer is taken: they only change a few counts.
+        // Continuations run on the thread that receives the response, because they only update a few counters.
         public TaskCompletionSource<DriveResult<DriveFault[]>> Answer { get; } = new();
     }
 }

@@ -5,7 +5,7 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>The answer of a drive of another node, its head read.</summary>
+/// <summary>The response of a remote drive, with its header already decoded.</summary>
 internal readonly struct DriveReply : IDisposable
 {
     private readonly CallReply _reply;
@@ -19,18 +19,18 @@ internal readonly struct DriveReply : IDisposable
         State = state;
     }
 
-    /// <summary>Takes the body off a reply.</summary>
+    /// <summary>Decodes the body of a response.</summary>
     public delegate T BodyReader<T>(ref ByteReader reader);
 
     public DriveFault Fault { get; }
 
-    /// <summary>State of the drive; null when the answer has none.</summary>
+    /// <summary>The state of the drive, or null if the response does not include it.</summary>
     public DriveState? State { get; }
 
-    /// <summary>What stands behind the head. Valid until disposed.</summary>
+    /// <summary>The bytes that follow the header. They are valid until the response is disposed.</summary>
     public ReadOnlyMemory<byte> Body => _reply.Payload[DriveReplyCodec.HeaderSize..];
 
-    /// <summary>Takes the reply over.</summary>
+    /// <summary>Decodes the header of a response, and takes ownership of the response.</summary>
     public static DriveReply Of(CallReply reply)
     {
         if (!reply.IsOk)
@@ -49,15 +49,15 @@ internal readonly struct DriveReply : IDisposable
         return new DriveReply(reply, fault, state);
     }
 
-    /// <summary>Reads a body that holds no slices.</summary>
+    /// <summary>Decodes a body whose result keeps no slices of the response's buffer.</summary>
     public DriveResult<T> Read<T>(BodyReader<T> read) => Fault == DriveFault.None ? Read(read, Body) : Fault;
 
-    /// <summary>Reads a body whose slices the caller keeps: they get memory of their own.</summary>
+    /// <summary>Decodes a copy of the body, so that the caller can keep slices of it.</summary>
     public DriveResult<T> ReadCopy<T>(BodyReader<T> read) => Fault == DriveFault.None ? Read(read, Body.ToArray()) : Fault;
 
     public void Dispose() => _reply.Dispose();
 
-    // An answer that cannot be read says nothing of what happened.
+    // A malformed response becomes an I/O fault, because it does not show whether the operation took effect.
     private static DriveResult<T> Read<T>(BodyReader<T> read, ReadOnlyMemory<byte> body)
     {
         try

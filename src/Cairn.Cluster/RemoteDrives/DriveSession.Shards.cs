@@ -8,7 +8,8 @@ namespace Cairn.Cluster.RemoteDrives;
 
 internal sealed partial class DriveSession
 {
-    // Shards that one node has open over one connection: many requests of many shards each.
+    // The maximum number of shard handles that a node can have open on one connection. It allows for many requests with
+    // many shards each.
     private const int MaxShards = 16_384;
     private const int MaxReadBytes = 1 << 20;
 
@@ -113,7 +114,7 @@ internal sealed partial class DriveSession
         return AnswerOpened(drive, opened.Fault, opened.IsOk ? opened.Value.Length : 0);
     }
 
-    // The shard's bytes are read straight into the frame that goes out.
+    // The shard's bytes are read directly into the response frame.
     private async ValueTask<CallReply> ReadShardAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (ulong handle, long offset, int length) = Read(
@@ -218,7 +219,7 @@ internal sealed partial class DriveSession
         }
     }
 
-    // Known until it is removed: who discards it a second time waits for the same.
+    // The writer stays registered until it is closed, so that a second discard waits for the same cleanup.
     private async Task DiscardAsync(ulong handle)
     {
         if (Find(_writers, handle) is { } writer)

@@ -8,31 +8,34 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>Another node's use of the drives of this one: takes requests apart, calls the drive, puts answers together.</summary>
+/// <summary>
+/// Serves this node's drives to one other node: decodes each request, calls the drive and encodes the response.
+/// </summary>
 /// <remarks>
-/// Invariants: a drive's operation begins while the request is being received, so that requests to a drive take their
-/// places in its queue in the order in which they came. Shards that are open end with the session.
-/// Concurrency: see IServiceSession; the state watch runs beside it.
+/// Invariants: a drive operation starts on the receive loop, so requests enter the drive's queue in the order of their
+/// arrival. Open shards are closed when the session ends.
+/// Concurrency: see IServiceSession. The timer that reports drive states runs concurrently with the calls.
 /// </remarks>
 internal sealed partial class DriveSession : IServiceSession
 {
-    // How soon a change of state is told that no answer told before.
+    // How often drive states are checked, so that a change is reported even if no response carries it.
     private static readonly TimeSpan StatePeriod = TimeSpan.FromMilliseconds(250);
 
-    // Told again without a change every so many periods: an answer may have told of a state in between that no longer
-    // holds, and a drive that is taken for offline is asked nothing that would correct it.
+    // Unchanged states are sent again after this many periods. A response may have reported a temporary state in
+    // between, and a drive that the other node considers offline gets no requests whose responses would correct that.
     private const int PeriodsUntilToldAgain = 4;
 
-    // Registers in one answer, in bytes: the rest is asked for again. A page larger than this helps nobody.
+    // The maximum size of the registers in one list response. The caller requests the rest. Larger pages bring no
+    // benefit.
     private const int MaxListBytes = 1 << 20;
 
-    // Gates of buckets in one answer: 17 bytes each.
+    // The maximum number of bucket gates in one response. Each takes 17 bytes.
     private const int MaxGates = 50_000;
 
-    // Notes of changes in one answer: a KiB each at most.
+    // The maximum number of change notes in one response. Each takes at most 1 KiB.
     private const int MaxNotes = 1000;
 
-    // What a request may cost besides its own bytes until its answer is out.
+    // The memory that is charged to a request, in addition to its own size, until its response is ready.
     private const int ReplyAllowance = 4 << 10;
 
     private readonly ServedDrives _drives;
@@ -83,7 +86,7 @@ internal sealed partial class DriveSession : IServiceSession
         }
         catch (OutOfMemoryException) when (kind is DriveCallKind.OpenShard or DriveCallKind.ReadShard)
         {
-            // A failed call would make the other node take a healthy shard for damaged.
+            // Respond with Busy, because a failed call would make the other node treat a healthy shard as damaged.
             return CallReply.Of(CallStatus.Busy);
         }
         finally
@@ -190,7 +193,7 @@ internal sealed partial class DriveSession : IServiceSession
 
     private static async ValueTask<CallReply> CommitsAsync(IDrive drive, CommitRequest[] requests, CancellationToken token)
     {
-#pragma warning disable CA2012 // All are begun before the first is awaited, so that the drive takes them together.
+#pragma warning disable CA2012 // All commits start before the first is awaited, so that the drive batches them.
         ValueTask<DriveFault>[] calls = Array.ConvertAll(requests, request => drive.CommitAsync(request, token));
         DriveFault[] faults = new DriveFault[calls.Length];
         for (int i = 0; i < calls.Length; i++)
@@ -239,7 +242,7 @@ internal sealed partial class DriveSession : IServiceSession
         return FaultAsync(drive, drive.RestoreInlineAsync(key, data, shard, token));
     }
 
-    // Nodes of the release before ask for all at once. More than a frame holds is a fault.
+    // Nodes before wire version 3 request all gates at once. A response that exceeds one frame becomes a fault.
     private static async ValueTask<CallReply> ListBucketGatesAsync(IDrive drive, CancellationToken token) =>
         Answer(drive, await drive.ListBucketGatesAsync(null, int.MaxValue, token), DriveRequestCodec.WriteGates);
 
@@ -259,7 +262,8 @@ internal sealed partial class DriveSession : IServiceSession
         (DriveId missing, RegisterKey? after, int limit) = Read(body, DriveRequestCodec.ReadListMissed);
         DriveResult<IReadOnlyList<MissedWrite>> page = await drive.ListMissedAsync(missing, after, limit, token);
 
-        // An older node would skip the rest of a register that the page cuts, and declare its drive healed. It retries instead.
+        // If the page ends within a register, an older node would skip the rest of that register and declare its drive
+        // healed. Busy makes it retry instead.
         if (_peer.Version < ProtocolRange.WithSafety && page is { IsOk: true, Value.Count: >= MissedWrite.MaxPageLines })
         {
             return Answer(DriveFault.Busy, drive.State);

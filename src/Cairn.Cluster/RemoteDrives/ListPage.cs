@@ -2,10 +2,12 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>Cuts a listing to what one message should carry; the caller asks for the rest as after any full page.</summary>
+/// <summary>
+/// Truncates a listing to the size of one message. The caller requests the rest, as it does after any full page.
+/// </summary>
 internal static class ListPage
 {
-    // Ballots and lengths of an entry, beside its body and data.
+    // The size of an entry's ballots and length fields, without its body and data IDs.
     private const int EntryOverhead = 64;
 
     public static ListReply Cut(ListReply reply, ListRequest request, int maxBytes)
@@ -20,8 +22,9 @@ internal static class ListPage
                 continue;
             }
 
-            // The first row goes out in any case, or the listing would not get on. A register's versions can be cut
-            // anywhere; without them it has but the few entries that decide about it.
+            // The first row is always sent, because the listing would otherwise make no progress. A listing of all
+            // versions can be cut at any entry. In other listings, a row has only the few entries that decide the
+            // register's value, and is sent whole.
             ListRow last = count == 0 && request.AllVersions ? Cut(row, maxBytes) : row;
             List<ListRow> rows = [.. reply.Rows.Take(count)];
             if (count == 0)

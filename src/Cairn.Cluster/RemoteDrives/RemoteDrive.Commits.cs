@@ -16,7 +16,7 @@ public sealed partial class RemoteDrive
             return DriveFault.Offline;
         }
 
-        // Changes are noted only when every node knows how.
+        // Commits ask for change notes only once every node supports them, so an older node misses none here.
         bool isNoted = session.Version >= ProtocolRange.WithChanges && HasNoted(requests);
         if (!isNoted && (requests.Count == 1 || session.Version < ProtocolRange.WithBundles))
         {
@@ -72,7 +72,7 @@ public sealed partial class RemoteDrive
         return false;
     }
 
-    // The fixed fields of a commit, and who missed it.
+    // Allows for the key, the fixed fields of a commit, and the IDs of the drives that missed it.
     private static int CommitCapacity(CommitRequest request) =>
         request.Key.Encoded.Length + 64 + (request.Missed.Count * 16);
 }

@@ -7,17 +7,18 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>A drive of another node.</summary>
+/// <summary>A proxy for a drive on another node.</summary>
 /// <remarks>
-/// Purpose: the same contract as a drive of this node. Each operation is one call; it is sent once and never repeated
-/// here, since only the caller can know whether a repetition is harmless.
-/// Failure: no connection, or one that broke before the answer: Offline, and it may or may not have happened. Busy:
-/// surely not. Cancelled: the other node is told, and may or may not have done it.
-/// Ownership: disposing it ends the use of the drive from here; the drive itself belongs to its node.
+/// Purpose: it has the same contract as a local drive. Each operation is one call. The call is sent once and is never
+/// retried here, because only the caller knows whether a retry is safe.
+/// Failure: Offline means that there was no connection or that it broke before the response, so the operation may or
+/// may not have taken effect. Busy means that it certainly did not. On cancellation the other node is notified, and may
+/// or may not have performed the operation.
+/// Ownership: disposing the proxy only ends its use on this node. The drive itself belongs to the other node.
 /// </remarks>
 public sealed partial class RemoteDrive : IDrive
 {
-    // The fixed fields of a request: drive, key, ballots, flags.
+    // Allows for the fixed fields of a request: the drive, the key, ballots and flags.
     private const int RequestCapacity = 512;
 
     private static readonly LocalDriveOptions Kept = new();
@@ -35,12 +36,15 @@ public sealed partial class RemoteDrive : IDrive
         Id = id;
     }
 
-    /// <summary>Raised after State changed; the handler must return at once.</summary>
+    /// <summary>Raised after State has changed. The handler must return immediately.</summary>
     public event Action<IDrive>? Changed;
 
     public DriveId Id { get; }
 
-    /// <summary>As last told by the node, with each answer and at each change.</summary>
+    /// <summary>
+    /// The state that the other node last reported, which it does with each response and on each change. It is Offline
+    /// while the link is down.
+    /// </summary>
     public DriveState State =>
         _isDisposed || !_node.Link.IsConnected ? DriveState.Offline : (DriveState)_state;
 
@@ -49,7 +53,10 @@ public sealed partial class RemoteDrive : IDrive
     private bool KnowsNotes => _node.Link.Session(LinkLane.Calls) is not { Version: < ProtocolRange.WithChanges };
 
     /// <inheritdoc/>
-    /// <remarks>Epoch 0 stands for layouts that never changed: its calls are those that nodes of the first release know.</remarks>
+    /// <remarks>
+    /// Epoch 0 means that the layout has never changed. Its calls carry no epoch, so nodes of the first release
+    /// understand them.
+    /// </remarks>
     public IDrive At(long epoch)
     {
         if (epoch == 0)
@@ -123,7 +130,7 @@ public sealed partial class RemoteDrive : IDrive
 
     internal async ValueTask<DriveFault> EvictAsync(RegisterKey key, long epoch, CancellationToken cancellationToken)
     {
-        // Nodes of the version before know no epoch with it.
+        // Nodes of wire version 1 do not accept an epoch with this call.
         bool isKnown = _node.Link.Session(LinkLane.Calls)?.Version >= ProtocolRange.WithFencedDrops;
         Frame frame = Request(DriveCallKind.Evict, key.Encoded.Length, isKnown ? epoch : 0);
         ByteWriter writer = new(frame);
@@ -185,7 +192,7 @@ public sealed partial class RemoteDrive : IDrive
             return await BeginShardAsync(DriveCallKind.ReplaceShard, data, size, cancellationToken);
         }
 
-        // A node of the release before has to make room for the new one first.
+        // A node before wire version 3 cannot replace a shard in place, so the old shard must be dropped first.
         DriveFault fault = await DropShardAsync(data, cancellationToken);
         return fault == DriveFault.None ? await CreateShardAsync(data, size, cancellationToken) : fault;
     }
@@ -265,7 +272,7 @@ public sealed partial class RemoteDrive : IDrive
 
     public async ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken)
     {
-        // On the lane of the shards, where it cannot overtake or be overtaken by what else is done to the shard.
+        // Use the bulk lane, so that this call stays in order with the other operations on the shard.
         Frame frame = Request(DriveCallKind.DropShard, 0);
         ByteWriter writer = new(frame);
         writer.DataId(data);
@@ -288,7 +295,7 @@ public sealed partial class RemoteDrive : IDrive
             return DriveFault.Offline;
         }
 
-        // A node of the release before tells of all at once.
+        // A node before wire version 3 returns all gates at once.
         bool hasPages = session.Version >= ProtocolRange.WithReplacement;
         Frame frame = Request(hasPages ? DriveCallKind.ListBucketGatesFrom : DriveCallKind.ListBucketGates, 0);
         if (hasPages)
@@ -371,7 +378,8 @@ public sealed partial class RemoteDrive : IDrive
         using DriveReply reply = await CallAsync(LinkLane.Calls, Request(DriveCallKind.Stat, 0), cancellationToken);
         DriveResult<DriveUsage> usage = reply.Read(DriveReplyCodec.ReadUsage);
 
-        // The message has only sizes, and nodes of the first release refuse a longer one. All nodes keep the same room.
+        // The message has only sizes, and nodes of the first release refuse a longer one. This node can compute IsFull
+        // itself, because all nodes reserve the same amount of free space.
         return usage.IsOk
             ? new DriveResult<DriveUsage>(DriveFault.None, usage.Value with { IsFull = Kept.IsNearlyFull(usage.Value) })
             : usage;
@@ -399,7 +407,7 @@ public sealed partial class RemoteDrive : IDrive
         return frame;
     }
 
-    /// <summary>Takes the frame over.</summary>
+    /// <summary>Sends a request and waits for the response. Takes ownership of the frame.</summary>
     internal async ValueTask<DriveReply> CallAsync(LinkSession session, Frame request, CancellationToken cancellationToken)
     {
         if (_isDisposed || request.PayloadLength > Frame.MaxPayload)
@@ -408,7 +416,8 @@ public sealed partial class RemoteDrive : IDrive
             return new DriveReply(_isDisposed ? DriveFault.Offline : DriveFault.Io);
         }
 
-        // An answer may be older than what was told meanwhile: over the other lane, or because this resumes late.
+        // The state in a response may be older than a state report that arrived meanwhile, because the two used
+        // different lanes or because this method resumed late. Ignore it if a report arrived during the call.
         int tellings = _node.Tellings;
         DriveReply reply = DriveReply.Of(await session.CallAsync(request, cancellationToken));
         if (reply.State is { } state && tellings == _node.Tellings && _node.Link.IsConnected)

@@ -4,7 +4,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>A drive of another node, called in the name of an epoch.</summary>
+/// <summary>A remote drive whose calls carry a layout epoch.</summary>
 internal sealed class RemoteDriveCaller(RemoteDrive drive, long epoch) : DelegatingDrive(drive)
 {
     public long Epoch => epoch;

@@ -1,17 +1,19 @@
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>Limits of drives on other nodes.</summary>
+/// <summary>Limits for the use of drives on other nodes.</summary>
 public sealed record RemoteDriveOptions
 {
     /// <summary>
-    /// Bytes of one message of a shard. Large enough to make the cost of a message small, small enough for the messages of
-    /// several shards to share a connection fairly.
+    /// The maximum number of shard bytes in one message. It is large enough to keep the overhead per message low, and
+    /// small enough for several shards to share a connection fairly.
     /// </summary>
     public int ChunkBytes { get; init; } = 256 << 10;
 
-    /// <summary>Bytes of a shard on their way, not confirmed by the drive; then its writer waits.</summary>
+    /// <summary>
+    /// The maximum number of a shard's bytes that are sent but not yet acknowledged. At this limit, the writer waits.
+    /// </summary>
     public int WindowBytes { get; init; } = 1 << 20;
 
-    /// <summary>How long disposing a writer or a hold waits for the other node to let it go.</summary>
+    /// <summary>How long the disposal of a writer or a hold waits for the other node to release it.</summary>
     public TimeSpan DiscardTimeout { get; init; } = TimeSpan.FromSeconds(5);
 }

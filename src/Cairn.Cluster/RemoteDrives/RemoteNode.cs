@@ -6,10 +6,11 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>The drives of one other node, over one link; knows their states.</summary>
+/// <summary>Provides the drives of one other node over one link, and tracks their states.</summary>
 /// <remarks>
-/// Invariants: a drive is Offline while the link is down, and after it came up until the node has told its state.
-/// Concurrency: any caller.
+/// Invariants: a drive is Offline while the link is down. After the link comes up, the drive stays Offline until the
+/// other node reports its state.
+/// Concurrency: thread-safe.
 /// </remarks>
 public sealed class RemoteNode
 {
@@ -18,9 +19,11 @@ public sealed class RemoteNode
     private Dictionary<DriveId, ToldState> _told = [];
     private int _tellings;
 
-    /// <param name="link">Not started yet, so that no message is missed. Not owned.</param>
-    /// <param name="time">For the little that has no deadline of its caller.</param>
-    /// <param name="options">Limits.</param>
+    /// <param name="link">
+    /// The link, which must not be started yet, so that no message is missed. The caller still owns it.
+    /// </param>
+    /// <param name="time">Measures the timeouts of the few calls that have no deadline from their caller.</param>
+    /// <param name="options">The limits for shard transfers.</param>
     public RemoteNode(NodeLink link, TimeProvider time, RemoteDriveOptions options)
     {
         ArgumentNullException.ThrowIfNull(link);
@@ -33,14 +36,17 @@ public sealed class RemoteNode
 
     public NodeLink Link { get; }
 
-    /// <summary>How often the states were told so far.</summary>
+    /// <summary>The number of state reports that have arrived so far.</summary>
     internal int Tellings => Volatile.Read(ref _tellings);
 
     internal TimeProvider Time { get; }
 
     internal RemoteDriveOptions Options { get; }
 
-    /// <summary>The drive of that id, whether or not the node has it. The same object for the same id.</summary>
+    /// <summary>
+    /// Returns the proxy for a drive, whether or not the other node has that drive. The same ID yields the same object
+    /// until it is disposed.
+    /// </summary>
     public RemoteDrive GetDrive(DriveId id)
     {
         lock (_gate)
@@ -59,7 +65,7 @@ public sealed class RemoteNode
         }
     }
 
-    /// <summary>A drive was disposed: the next GetDrive makes a new one.</summary>
+    /// <summary>Removes a disposed proxy, so that the next GetDrive creates a new one.</summary>
     internal void Remove(RemoteDrive drive)
     {
         lock (_gate)
@@ -78,7 +84,7 @@ public sealed class RemoteNode
             return;
         }
 
-        // What was told over the lost connection says nothing about the next one.
+        // States that were reported over the lost connection may not be valid for the next one.
         RemoteDrive[] drives;
         lock (_gate)
         {

@@ -4,7 +4,9 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>A hold on shards of another node's drive. Ends with its disposal, or with the connection it was taken over.</summary>
+/// <summary>
+/// A hold on shards of a remote drive. It ends when it is disposed, or when the connection that created it ends.
+/// </summary>
 internal sealed class RemoteShardHold(ShardHandle handle, HashSet<DataId> held) : IShardHold
 {
     private int _isDisposed;

@@ -5,10 +5,10 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>Reads a shard on another node, in parts that are asked for together.</summary>
+/// <summary>Reads a shard on another node. A large read is split into parts that are requested concurrently.</summary>
 /// <remarks>
-/// Failure: bound to the connection that opened it; when that ends, so does the reader, with Offline.
-/// Concurrency: any number of reads at once.
+/// Failure: the reader is bound to the connection that opened it. After that connection ends, reads return Offline.
+/// Concurrency: any number of reads may run at once.
 /// </remarks>
 internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShardReader
 {
@@ -27,7 +27,7 @@ internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShar
             return wanted == 0 ? 0 : await ReadPartAsync(offset, destination[..wanted], cancellationToken);
         }
 
-        // All are waited for, whatever becomes of one: afterwards the buffer belongs to the caller again.
+        // Wait for all parts even if one fails, because the caller may reuse the buffer as soon as this method returns.
         List<Task<DriveResult<int>>> parts = [];
         for (int at = 0; at < wanted; at += chunk)
         {
@@ -70,7 +70,7 @@ internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShar
             return reply.Fault;
         }
 
-        // The length of an open shard does not change: less than what was asked for is a damaged answer.
+        // The length of an open shard does not change, so a response with a different length than requested is damaged.
         if (reply.Body.Length != destination.Length)
         {
             return DriveFault.Io;

@@ -5,12 +5,15 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>Writes a shard on another node: chunks go out one behind the other, up to a window that is not confirmed yet.</summary>
+/// <summary>
+/// Writes a shard on another node. It sends chunks without waiting, until a window of unacknowledged bytes is full.
+/// </summary>
 /// <remarks>
-/// Invariants: a chunk names its offset, so that the drive appends each once and in order, whatever the network does.
-/// Failure: the first fault of a chunk is the answer to everything after it; a write that was cancelled makes the shard
-/// worthless. Bound to the connection that began it; the node removes what is left of it when that ends.
-/// Concurrency: one caller at a time; confirmations come from anywhere.
+/// Invariants: each chunk carries its offset, so the drive appends it once and in order, whatever the network does.
+/// Failure: after a chunk has failed, every later operation returns that first fault. A canceled write makes the shard
+/// unusable. The writer is bound to the connection that created it. When that connection ends, the other node removes
+/// the unsealed shard.
+/// Concurrency: one caller at a time. Acknowledgments may arrive on any thread.
 /// </remarks>
 internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
 {
@@ -71,7 +74,8 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
             return Fault;
         }
 
-        // Sent behind the chunks without waiting for them: the other end takes it when they are all there.
+        // The seal is sent without waiting for the chunks. The other node applies it once all of them have been
+        // written.
         Frame frame = handle.Request(DriveCallKind.SealShard);
         ByteWriter writer = new(frame);
         writer.Number(_sent);
@@ -97,7 +101,7 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
         _abandoned.Cancel();
         if (!_isSealed)
         {
-            // Waited for: the caller may begin the same shard again.
+            // Wait for the discard, because the caller may create the same shard again.
             await handle.CloseAsync(DriveCallKind.DiscardShard);
         }
 
@@ -115,7 +119,10 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
         }
     }
 
-    /// <summary>Ends when no more than so many bytes are unconfirmed, or with the fault that ends the shard.</summary>
+    /// <summary>
+    /// Waits until at most the given number of bytes are unacknowledged, or until the shard has failed. Returns the
+    /// fault, if any.
+    /// </summary>
     private async ValueTask<DriveFault> WaitForRoomAsync(int most, CancellationToken cancellationToken)
     {
         while (true)
@@ -135,7 +142,8 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
         }
     }
 
-    // The caller's buffer is free when this returns. It is not asynchronous, so that a chunk which cannot be copied fails the write.
+    // The caller may reuse its buffer when this returns. The method is synchronous so that a failure to copy a chunk
+    // fails the write.
     private void Send(IReadOnlyList<ReadOnlyMemory<byte>> runs, int start, int size)
     {
         Frame frame = handle.Request(DriveCallKind.WriteShard, size);
@@ -186,7 +194,7 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
 
         room?.TrySetResult();
 
-        // A seal that is under way would wait for the missing bytes up to its deadline.
+        // Discard the shard now. Otherwise, a seal in progress would wait for the missing bytes until its deadline.
         if (isFirstFault && !_isDisposed)
         {
             handle.Close(DriveCallKind.DiscardShard);
@@ -195,6 +203,7 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
 
     private void Fail(DriveFault fault) => Confirm(0, fault);
 
-    // What a chunk takes of the window: many small chunks cost more than their bytes.
+    // Returns how much of the window a chunk uses. Small chunks are charged a minimum, because each message has
+    // overhead.
     private static int CostOf(int size) => Math.Max(size, MinChunkCost);
 }

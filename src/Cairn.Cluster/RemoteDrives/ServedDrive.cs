@@ -2,14 +2,15 @@ using Cairn.Drives;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>A drive of this node, and what other nodes have under way on it.</summary>
+/// <summary>A drive of this node, with limits on the calls that other nodes have in progress on it.</summary>
 /// <remarks>
-/// Purpose: a drive that hangs must not take the memory of the node, nor the room for calls to its other drives.
-/// Concurrency: any caller.
+/// Purpose: a drive that hangs must not use up the node's memory, or the capacity for calls to the node's other drives.
+/// Concurrency: thread-safe.
 /// </remarks>
 internal sealed class ServedDrive(IDrive drive, long maxBytes)
 {
-    // Of all nodes together. A drive takes some thousand operations a second: more than this waits for nothing.
+    // This limit applies to all nodes together. A drive handles a few thousand operations per second, so a longer queue
+    // would only add waiting time.
     private const int MaxCalls = 2048;
     public const long MaxBytes = 128L << 20;
 
@@ -18,7 +19,9 @@ internal sealed class ServedDrive(IDrive drive, long maxBytes)
 
     public IDrive Drive => drive;
 
-    /// <summary>False when too much is under way; otherwise Exit follows.</summary>
+    /// <summary>
+    /// Admits a call, or returns false if a limit is reached. After a successful call, the caller must call Exit.
+    /// </summary>
     public bool TryEnter(int bytes)
     {
         if (Interlocked.Increment(ref _calls) <= MaxCalls & Interlocked.Add(ref _bytes, bytes) <= maxBytes)

@@ -5,21 +5,23 @@ using Cairn.Primitives.Ids;
 namespace Cairn.Cluster.RemoteDrives;
 
 /// <summary>The drives of this node that other nodes may use.</summary>
-/// <remarks>Concurrency: any caller; the set is swapped whole.</remarks>
+/// <remarks>Concurrency: thread-safe. The set of drives is replaced atomically.</remarks>
 public sealed class ServedDrives
 {
     private readonly long _maxBytes;
     private volatile ServedDrive[] _drives;
 
     /// <param name="drives">The drives.</param>
-    /// <param name="maxBytes">How much memory the calls to one of them may hold. Further calls are answered Busy.</param>
+    /// <param name="maxBytes">
+    /// How much memory the calls to one drive may hold. Further calls get the response Busy.
+    /// </param>
     public ServedDrives(IEnumerable<IDrive> drives, long maxBytes = ServedDrive.MaxBytes)
     {
         _maxBytes = Math.Min(maxBytes, ServedDrive.MaxBytes);
         _drives = Wrap(drives);
     }
 
-    /// <summary>From now on these are served. Calls under way end on the drive they began on.</summary>
+    /// <summary>Replaces the set of served drives. Calls in progress finish on the drive on which they began.</summary>
     public void Replace(IEnumerable<IDrive> drives) => _drives = Wrap(drives);
 
     internal ServedDrive? Find(DriveId id)

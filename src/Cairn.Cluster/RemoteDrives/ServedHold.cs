@@ -2,15 +2,19 @@ using Cairn.Drives;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>A hold of another node: it may be let go while the drive is still taking it.</summary>
-/// <remarks>Concurrency: any caller.</remarks>
+/// <summary>
+/// A shard hold that another node requested. That node may release it while the drive is still acquiring it.
+/// </summary>
+/// <remarks>Concurrency: thread-safe.</remarks>
 internal sealed class ServedHold
 {
     private readonly Lock _gate = new();
     private IShardHold? _hold;
     private bool _isClosed;
 
-    /// <summary>The drive has answered.</summary>
+    /// <summary>
+    /// Stores the hold that the drive returned, or releases it at once if it was closed in the meantime.
+    /// </summary>
     public ValueTask BeginAsync(DriveResult<IShardHold> taken)
     {
         if (!taken.IsOk)

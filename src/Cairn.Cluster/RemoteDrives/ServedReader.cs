@@ -2,18 +2,21 @@ using Cairn.Drives;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>A shard that another node reads: closed when it wants, but not under a read that is under way.</summary>
-/// <remarks>Concurrency: any caller.</remarks>
+/// <summary>
+/// A shard that another node is reading. That node may close it at any time, but the shard stays open until the reads
+/// in progress have ended.
+/// </summary>
+/// <remarks>Concurrency: thread-safe.</remarks>
 internal sealed class ServedReader
 {
     private readonly Lock _gate = new();
     private IShardReader? _reader;
     private bool _isClosed;
 
-    // The opener is the first user.
+    // The call that opens the shard counts as the first user.
     private int _users = 1;
 
-    /// <summary>The opening has ended, with a reader or without.</summary>
+    /// <summary>Records the result of opening the shard, whether or not that succeeded.</summary>
     public ValueTask BeginAsync(DriveResult<IShardReader> opened)
     {
         _reader = opened.IsOk ? opened.Value : null;

@@ -3,28 +3,32 @@ using Cairn.Drives;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>A shard that another node writes: its chunks take their turns by offset, in whatever order they come.</summary>
+/// <summary>
+/// A shard that another node is writing. Its chunks are written in the order of their offsets, however they arrive.
+/// </summary>
 /// <remarks>
-/// Invariants: the drive's writer has one caller at a time; a chunk is appended exactly when all bytes before it are.
-/// Failure: the first fault is the answer to everything that follows. Concurrency: any caller.
+/// Invariants: the drive's writer has one caller at a time. A chunk is appended only after all bytes before it.
+/// Failure: after a fault, every later operation returns that first fault.
+/// Concurrency: thread-safe.
 /// </remarks>
 internal sealed class ServedWriter
 {
-    // Chunks that wait for their turn; the other node's window allows for far fewer.
+    // The maximum number of chunks that wait for their turn. The sender's window allows fewer than this.
     private const int MaxWaiting = 256;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<long, TaskCompletionSource> _waiting = [];
     private IShardWriter? _writer;
 
-    // -1 until the drive has begun the shard, and while it is busy with it.
+    // The offset of the chunk that may be written next. It is -1 until the drive has created the shard, and while the
+    // drive is working on it.
     private long _turn = -1;
     private long _written;
     private DriveFault _fault;
     private Task? _closing;
     private TaskCompletionSource? _idle;
 
-    /// <summary>The drive has answered: the first chunk may come.</summary>
+    /// <summary>Records the result of creating the shard, and lets the first chunk proceed.</summary>
     public void Begin(DriveResult<IShardWriter> created)
     {
         _writer = created.IsOk ? created.Value : null;
@@ -73,7 +77,9 @@ internal sealed class ServedWriter
         return fault;
     }
 
-    /// <summary>Removes the shard, unless it is sealed. Waits for what the drive is doing with it.</summary>
+    /// <summary>
+    /// Waits for the drive's current operation on the shard, and then removes the shard unless it is sealed.
+    /// </summary>
     public Task CloseAsync()
     {
         lock (_gate)
@@ -132,7 +138,8 @@ internal sealed class ServedWriter
 
             if (waiter is null)
             {
-                // No node of ours sends this. Whoever waits for the bytes that are missing now must not wait for ever.
+                // A correct node never sends such a chunk. Fail the shard, so that later chunks do not wait forever for
+                // the rejected bytes.
                 EndTurn(0, DriveFault.Io, hadTurn: false);
                 return DriveFault.Io;
             }
@@ -143,7 +150,7 @@ internal sealed class ServedWriter
             }
             catch (OperationCanceledException)
             {
-                // The bytes are lost, and with them the shard.
+                // This chunk will never be written, so the whole shard fails.
                 EndTurn(0, DriveFault.Timeout, hadTurn: false);
                 throw;
             }

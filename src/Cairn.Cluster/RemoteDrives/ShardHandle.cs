@@ -5,9 +5,10 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.RemoteDrives;
 
-/// <summary>Names a shard that is open on another node, within one session.</summary>
+/// <summary>Identifies a shard that is open on another node, within one session.</summary>
 /// <remarks>
-/// The number is chosen here and not there: so it can be closed also when the answer to its opening never came.
+/// The calling node chooses the number, so that it can close the shard even if it never gets the response to the open
+/// request.
 /// </remarks>
 internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
 {
@@ -15,7 +16,7 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
 
     public RemoteDriveOptions Options => drive.Node.Options;
 
-    /// <summary>The version of messages that the other node speaks.</summary>
+    /// <summary>The wire version of the session.</summary>
     public byte Version => session.Version;
 
     public Frame Request(DriveCallKind kind, int capacity = 0)
@@ -25,10 +26,12 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
         return frame;
     }
 
-    /// <param name="opening">Takes it over.</param>
-    /// <param name="closing">Sent when nobody waits for the answer any more.</param>
-    /// <param name="read">Takes the answer apart.</param>
-    /// <param name="cancellationToken">Leaves nothing open on the other node.</param>
+    /// <param name="opening">The open request. This method takes ownership of the frame.</param>
+    /// <param name="closing">
+    /// The call that closes the shard if the open request is canceled or ends with an I/O fault.
+    /// </param>
+    /// <param name="read">Decodes the response.</param>
+    /// <param name="cancellationToken">Cancellation leaves nothing open on the other node.</param>
     public async ValueTask<DriveResult<T>> OpenAsync<T>(
         Frame opening, DriveCallKind closing, DriveReply.BodyReader<T> read, CancellationToken cancellationToken)
     {
@@ -51,18 +54,20 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
         }
     }
 
-    /// <summary>Takes the frame over.</summary>
+    /// <summary>Sends a request and waits for the response. Takes ownership of the frame.</summary>
     public ValueTask<DriveReply> CallAsync(Frame request, CancellationToken cancellationToken) =>
         drive.CallAsync(session, request, cancellationToken);
 
-    /// <summary>Takes the frame over.</summary>
+    /// <summary>Sends a request and returns only its fault. Takes ownership of the frame.</summary>
     public async ValueTask<DriveFault> CallForFaultAsync(Frame request, CancellationToken cancellationToken)
     {
         using DriveReply reply = await drive.CallAsync(session, request, cancellationToken);
         return reply.Fault;
     }
 
-    /// <summary>Lets it go, and waits for that; but not for ever, as nobody sets a deadline for it.</summary>
+    /// <summary>
+    /// Closes the handle and waits for the other node. The wait has its own timeout, because no caller sets a deadline.
+    /// </summary>
     public async ValueTask CloseAsync(DriveCallKind closing)
     {
         using CancellationTokenSource timeout = new(Options.DiscardTimeout, drive.Node.Time);
@@ -72,7 +77,7 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
         }
         catch (OperationCanceledException)
         {
-            // Too late to matter to anybody here; the node lets it go when it can.
+            // The caller does not need to wait any longer. The other node releases the shard when it can.
         }
         catch (OutOfMemoryException)
         {
@@ -80,12 +85,13 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
         }
     }
 
-    /// <summary>Lets it go without waiting.</summary>
+    /// <summary>Closes the handle without waiting.</summary>
     public void Close(DriveCallKind closing)
     {
         try
         {
-            // Without room for a message it goes as a call, which waits for it: nothing may stay open for want of room.
+            // If the send queue is full, send a call instead, which waits for space. A full queue must not leave the
+            // shard open.
             if (!session.TryPost(Request(closing)))
             {
                 _ = CallAndForgetAsync(Request(closing));
@@ -102,6 +108,9 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
         using CallReply reply = await session.CallAsync(closing, CancellationToken.None);
     }
 
-    /// <summary>The other node closes all shards of a session that ends. One that stayed open could never be healed.</summary>
+    /// <summary>
+    /// Ends the session, which makes the other node close all of the session's shards. A shard that stayed open could
+    /// never be healed.
+    /// </summary>
     private void EndSession() => _ = session.DisposeAsync().AsTask();
 }

@@ -7,14 +7,15 @@ namespace Cairn.Cluster.Security;
 
 /// <summary>Signs the certificates of a cluster's nodes.</summary>
 /// <remarks>
-/// ECDSA P-256: handshakes are cheap, and every TLS library knows it. The authority signs nodes only (path length 0).
+/// It uses ECDSA P-256, because handshakes are cheap and every TLS library supports it. The authority can sign only
+/// node certificates, not other authorities (path length 0).
 /// </remarks>
 public sealed class CertificateAuthority : IDisposable
 {
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
     private const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
 
-    // Clocks of nodes may differ a little.
+    // Certificates are backdated because the clocks of nodes may differ slightly.
     private static readonly TimeSpan Backdate = TimeSpan.FromHours(1);
 
     private readonly X509Certificate2 _certificate;
@@ -28,10 +29,10 @@ public sealed class CertificateAuthority : IDisposable
         _entropy = entropy;
     }
 
-    /// <summary>ca.crt: for all nodes.</summary>
+    /// <summary>The content of ca.crt, which every node needs.</summary>
     public string CertificatePem => _certificate.ExportCertificatePem() + "\n";
 
-    /// <summary>ca.key: for whoever adds nodes, and for no node.</summary>
+    /// <summary>The content of ca.key. Only the person who adds nodes needs it, and no node should have it.</summary>
     public string KeyPem
     {
         get
@@ -41,7 +42,7 @@ public sealed class CertificateAuthority : IDisposable
         }
     }
 
-    /// <summary>A new one.</summary>
+    /// <summary>Creates a new authority.</summary>
     public static CertificateAuthority New(TimeSpan validity, TimeProvider time, IEntropy entropy)
     {
         ArgumentNullException.ThrowIfNull(time);
@@ -54,12 +55,12 @@ public sealed class CertificateAuthority : IDisposable
         return new CertificateAuthority(request.CreateSelfSigned(now - Backdate, now + validity), time, entropy);
     }
 
-    /// <summary>The one that made these.</summary>
-    /// <exception cref="CryptographicException">Not a certificate and its key.</exception>
+    /// <summary>Loads an existing authority from its certificate and key.</summary>
+    /// <exception cref="CryptographicException">The arguments are not a certificate and its key.</exception>
     public static CertificateAuthority Load(string certificatePem, string keyPem, TimeProvider time, IEntropy entropy) =>
         new(X509Certificate2.CreateFromPem(certificatePem, keyPem), time, entropy);
 
-    /// <summary>node.crt and node.key for a node that others reach by these names and addresses.</summary>
+    /// <summary>Issues node.crt and node.key for a node that is reached under these names and addresses.</summary>
     /// <exception cref="CryptographicException">The authority has expired.</exception>
     public (string CertificatePem, string KeyPem) IssueNode(IReadOnlyList<string> hosts, TimeSpan validity)
     {

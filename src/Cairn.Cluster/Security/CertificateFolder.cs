@@ -6,8 +6,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>A folder with ca.crt, node.crt and node.key; looked at before a handshake, read again when it has changed.</summary>
-/// <remarks>Concurrency: any caller.</remarks>
+/// <summary>
+/// A folder with ca.crt, node.crt and node.key. The files are checked before a handshake, and reloaded if they have
+/// changed.
+/// </summary>
+/// <remarks>Concurrency: thread-safe.</remarks>
 internal sealed class CertificateFolder
 {
     private static readonly string[] Names = ["ca.crt", "node.crt", "node.key"];
@@ -27,7 +30,9 @@ internal sealed class CertificateFolder
             time);
     }
 
-    /// <exception cref="CertificateException">Missing, unreadable, or not fitting together.</exception>
+    /// <exception cref="CertificateException">
+    /// The files are missing, are unreadable, or do not match each other.
+    /// </exception>
     public static CertificateFolder Open(string folder, TimeProvider time, ILogger logger) => new(folder, time, logger);
 
     public string Folder => _folder;

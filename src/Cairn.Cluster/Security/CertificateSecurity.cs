@@ -5,16 +5,16 @@ using Cairn.Cluster.Transport;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>Mutual TLS 1.3: both nodes show a certificate of the cluster's authority.</summary>
+/// <summary>Mutual TLS 1.3: both nodes present a certificate that the cluster's authority signed.</summary>
 /// <remarks>
-/// The node that connects also checks that the certificate is for the host that it meant. Certificates are checked only in the
-/// handshake, so their expiry ends no connection that is open.
+/// The connecting node also checks that the certificate is for the host that it intended to reach. Certificates are
+/// checked only during the handshake, so an open connection survives their expiry.
 /// </remarks>
 internal sealed class CertificateSecurity(CertificateFolder folder, TimeProvider time) : ClusterSecurity
 {
     private const string Afterwards = "No restart is needed. If the certificate should be valid now, check this node's clock.";
 
-    // Not a version of ours, only a name: what else speaks TLS does not get in by accident.
+    // This name carries no version. It only keeps other TLS applications from connecting by accident.
     private static readonly SslApplicationProtocol Protocol = new("cairn-cluster");
 
     public override DateTimeOffset? CertificateEnd => folder.Current.End;
@@ -85,7 +85,7 @@ internal sealed class CertificateSecurity(CertificateFolder folder, TimeProvider
         return new SecuredStream(tls, null, null);
     }
 
-    /// <returns>Null when nothing is wrong.</returns>
+    /// <returns>A description of the problem, or null if there is none.</returns>
     private string? Describe(SslPolicyErrors errors, X509Chain? chain) => errors switch
     {
         SslPolicyErrors.None => null,

@@ -3,18 +3,18 @@ using System.Text;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>What all nodes of a cluster know and nobody else.</summary>
-/// <remarks>Used as a key for this purpose only, never as it is: HKDF makes each key from it.</remarks>
+/// <summary>The secret that all nodes of a cluster share.</summary>
+/// <remarks>The secret is never used directly as a key. HKDF derives a separate key from it for each purpose.</remarks>
 internal sealed class ClusterSecret
 {
-    // Anybody who records a handshake can try secrets against it offline.
+    // Anyone who records a handshake can test guesses of the secret against it offline.
     private const int MinLength = 16;
 
     private readonly byte[] _key;
 
     private ClusterSecret(byte[] key) => _key = key;
 
-    /// <exception cref="ArgumentException">Too short to withstand guessing.</exception>
+    /// <exception cref="ArgumentException">The secret is too short to withstand guessing.</exception>
     public static ClusterSecret Parse(string secret)
     {
         string text = secret.Trim();
@@ -23,7 +23,9 @@ internal sealed class ClusterSecret
             : throw new ArgumentException($"The cluster secret must have at least {MinLength} characters; use a random value.");
     }
 
-    /// <summary>Proves, in one role, knowledge of the secret for a transcript.</summary>
+    /// <summary>
+    /// Computes a proof that the node in this role knows the secret. The proof is bound to the handshake transcript.
+    /// </summary>
     public byte[] Prove(ReadOnlySpan<byte> role, ReadOnlySpan<byte> transcript)
     {
         using IncrementalHash mac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Derive("proof"u8, []));
@@ -32,7 +34,7 @@ internal sealed class ClusterSecret
         return mac.GetHashAndReset();
     }
 
-    /// <summary>A key for one purpose, of one transcript.</summary>
+    /// <summary>Derives the key for one purpose and one handshake transcript.</summary>
     public byte[] Derive(ReadOnlySpan<byte> purpose, ReadOnlySpan<byte> transcript) => HKDF.Expand(
         HashAlgorithmName.SHA256, _key, FrameSeal.KeySize, [.. purpose, 0, .. SHA256.HashData(transcript)]);
 

@@ -3,28 +3,38 @@ using Microsoft.Extensions.Logging;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>How nodes prove to each other that they belong to one cluster, and how what they say is protected.</summary>
-/// <remarks>There is no third way: a connection between nodes without proof cannot be made.</remarks>
+/// <summary>
+/// How nodes prove to each other that they belong to the same cluster, and how their traffic is protected.
+/// </summary>
+/// <remarks>
+/// Nodes use either a shared secret or certificates. An unauthenticated connection between nodes is not possible.
+/// </remarks>
 public abstract class ClusterSecurity
 {
     private protected ClusterSecurity()
     {
     }
 
-    /// <summary>Nodes know one secret, never sent; each connection has keys of its own from it.</summary>
-    /// <exception cref="ArgumentException">Too short to withstand guessing.</exception>
+    /// <summary>Uses a shared secret, which is never sent. Each connection derives its own keys from it.</summary>
+    /// <exception cref="ArgumentException">The secret is too short to withstand guessing.</exception>
     public static ClusterSecurity WithSecret(string secret) => new SecretSecurity(ClusterSecret.Parse(secret));
 
-    /// <summary>The same with a secret that can change. Connections that are open stay open.</summary>
+    /// <summary>Uses a shared secret that can change. A change does not affect open connections.</summary>
     public static ClusterSecurity WithCurrentSecret(Func<string> secret) => new RenewedSecurity(secret);
 
-    /// <summary>Mutual TLS: ca.crt, node.crt and node.key (PEM) in a folder, read again when they change.</summary>
-    /// <exception cref="CertificateException">Missing, unreadable, or the key is not that of the certificate.</exception>
+    /// <summary>
+    /// Uses mutual TLS with ca.crt, node.crt and node.key (PEM) from a folder, and reloads them when they change.
+    /// </summary>
+    /// <exception cref="CertificateException">
+    /// A file is missing or unreadable, or the key does not match the certificate.
+    /// </exception>
     public static ClusterSecurity WithCertificates(string folder, TimeProvider time, ILogger logger) =>
         new CertificateSecurity(CertificateFolder.Open(folder, time, logger), time);
 
-    /// <summary>What the settings ask for: certificates before a secret.</summary>
-    /// <exception cref="ArgumentException">Neither is set: nodes on several hosts do not start without.</exception>
+    /// <summary>Chooses the method from the settings. Certificates take precedence over a secret.</summary>
+    /// <exception cref="ArgumentException">
+    /// Neither is set. Nodes on several hosts do not start without one of them.
+    /// </exception>
     public static ClusterSecurity From(string? secret, string? certificateFolder, TimeProvider time, ILogger logger) =>
         !string.IsNullOrEmpty(certificateFolder) ? WithCertificates(certificateFolder, time, logger)
         : !string.IsNullOrEmpty(secret) ? WithSecret(secret)
@@ -32,15 +42,21 @@ public abstract class ClusterSecurity
             "Nodes must authenticate each other. Set a cluster secret (the same on all nodes), or specify a folder with "
             + "ca.crt, node.crt and node.key.");
 
-    /// <summary>When the certificate ends that this node shows to the others; null: it has none.</summary>
+    /// <summary>
+    /// When the certificate that this node presents expires, or null if the node does not use certificates.
+    /// </summary>
     public virtual DateTimeOffset? CertificateEnd => null;
 
-    /// <summary>Proves and checks, from the side that connected. The stream stays the caller's when it fails.</summary>
-    /// <exception cref="TransportException">The other end is not what it should be.</exception>
+    /// <summary>
+    /// Performs mutual authentication as the connecting node. On failure, the caller still owns the stream.
+    /// </summary>
+    /// <exception cref="TransportException">
+    /// The handshake failed, or the peer is not the expected node of this cluster.
+    /// </exception>
     internal abstract ValueTask<SecuredStream> ConnectAsync(
         Stream stream, NodeAddress address, CancellationToken cancellationToken);
 
-    /// <summary>The same from the side that was connected to.</summary>
-    /// <exception cref="TransportException">Not a node of this cluster.</exception>
+    /// <summary>Performs mutual authentication as the accepting node.</summary>
+    /// <exception cref="TransportException">The peer is not a node of this cluster.</exception>
     internal abstract ValueTask<SecuredStream> AcceptAsync(Stream stream, CancellationToken cancellationToken);
 }

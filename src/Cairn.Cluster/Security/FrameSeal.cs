@@ -3,13 +3,14 @@ using System.Security.Cryptography;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>Encrypts and authenticates the frames of one direction of one connection.</summary>
+/// <summary>Encrypts and authenticates ("seals") the frames of one direction of one connection.</summary>
 /// <remarks>
-/// AES-256-GCM. The nonce is the number of the frame, which is not sent: a frame that is repeated, left out, moved or
-/// altered in any bit, header included, does not open. Rejected: HMAC-SHA256 alone, which costs more than encryption here
-/// and hides nothing (docs/design/cluster-transport.md has the figures).
-/// Invariants: a key serves one direction of one connection, so no nonce is used twice.
-/// Concurrency: one caller.
+/// It uses AES-256-GCM. The nonce is the frame's sequence number, which is not sent. Decryption therefore fails if a
+/// frame is replayed, dropped, reordered, or altered in any bit, including its header.
+/// Rejected alternative: HMAC-SHA256 alone costs more here than encryption, and hides nothing
+/// (docs/design/cluster-transport.md has the measurements).
+/// Invariants: a key is used for one direction of one connection, so no nonce is used twice.
+/// Concurrency: one caller at a time.
 /// </remarks>
 internal sealed class FrameSeal(ReadOnlySpan<byte> key) : IDisposable
 {
@@ -20,9 +21,9 @@ internal sealed class FrameSeal(ReadOnlySpan<byte> key) : IDisposable
     private readonly AesGcm _cipher = new(key, TagSize);
     private ulong _number;
 
-    /// <param name="header">In the clear, but bound to the payload.</param>
-    /// <param name="payload">To be encrypted.</param>
-    /// <param name="target">As long as the payload and a tag.</param>
+    /// <param name="header">The header, which is authenticated with the payload but not encrypted.</param>
+    /// <param name="payload">The bytes to encrypt.</param>
+    /// <param name="target">Receives the encrypted payload and the tag, and must have space for both.</param>
     public void Seal(ReadOnlySpan<byte> header, ReadOnlySpan<byte> payload, Span<byte> target)
     {
         Span<byte> nonce = stackalloc byte[NonceSize];
@@ -30,10 +31,12 @@ internal sealed class FrameSeal(ReadOnlySpan<byte> key) : IDisposable
         _cipher.Encrypt(nonce, payload, target[..payload.Length], target.Slice(payload.Length, TagSize), header);
     }
 
-    /// <param name="header">As it came.</param>
-    /// <param name="sealedPayload">Encrypted payload, and tag.</param>
-    /// <param name="payload">As long as the payload; may be the same memory as the encrypted one.</param>
-    /// <returns>False when this is not the next frame of the other node.</returns>
+    /// <param name="header">The header as it was received.</param>
+    /// <param name="sealedPayload">The encrypted payload, followed by the tag.</param>
+    /// <param name="payload">
+    /// Receives the decrypted payload. It may be the same memory as the encrypted payload.
+    /// </param>
+    /// <returns>False if this is not the authentic next frame from the other node.</returns>
     public bool TryOpen(ReadOnlySpan<byte> header, ReadOnlySpan<byte> sealedPayload, Span<byte> payload)
     {
         Span<byte> nonce = stackalloc byte[NonceSize];

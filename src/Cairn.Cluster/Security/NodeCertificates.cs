@@ -3,15 +3,17 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>What a node proves itself with, and whom it believes.</summary>
-/// <param name="Own">Certificate with its key, and those between it and the authority.</param>
-/// <param name="Authorities">Those that sign the nodes of this cluster; no others are believed.</param>
+/// <summary>The certificate that a node presents, and the authorities that it trusts.</summary>
+/// <param name="Own">The node's certificate with its key and the intermediate certificates.</param>
+/// <param name="Authorities">The authorities that sign this cluster's nodes. No others are trusted.</param>
 internal sealed record NodeCertificates(SslStreamCertificateContext Own, X509Certificate2Collection Authorities)
 {
     /// <summary>When the first certificate of this node's chain expires, which may be that of the authority.</summary>
     public DateTimeOffset End { get; } = FindEnd(Own, Authorities);
 
-    /// <summary>How the other node's chain is checked. A new one for each connection: it keeps state.</summary>
+    /// <summary>
+    /// Creates the policy for checking the other node's chain. A policy has state, so each connection needs a new one.
+    /// </summary>
     public X509ChainPolicy ChainPolicy(DateTimeOffset now)
     {
         X509ChainPolicy policy = CreatePolicy(Authorities);
@@ -24,7 +26,7 @@ internal sealed record NodeCertificates(SslStreamCertificateContext Own, X509Cer
         using X509Chain chain = new() { ChainPolicy = CreatePolicy(authorities) };
         chain.ChainPolicy.ExtraStore.AddRange(own.IntermediateCertificates.ToArray());
 
-        // The other nodes judge the chain. Only its dates matter here.
+        // The other nodes validate the chain. Only its dates matter here.
         _ = chain.Build(own.TargetCertificate);
         return chain.ChainElements.Select(element => element.Certificate).Append(own.TargetCertificate).Min(one => one.NotAfter);
     }
@@ -35,7 +37,7 @@ internal sealed record NodeCertificates(SslStreamCertificateContext Own, X509Cer
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
 
-            // A cluster's own authority publishes no list of what it takes back; certificates are short-lived instead.
+            // A cluster's own authority publishes no revocation list. Its certificates are short-lived instead.
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
         };

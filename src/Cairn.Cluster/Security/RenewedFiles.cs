@@ -2,12 +2,16 @@ using System.Security.Cryptography;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>What some files hold together; looked at when it is needed, and read again when they have changed.</summary>
+/// <summary>
+/// A value that is read from a set of files. The files are checked when the value is needed, and reloaded if they have
+/// changed.
+/// </summary>
 /// <remarks>
-/// Purpose: certificates and passwords are renewed while the node runs. The contents are compared and not the dates: where a file
-/// is a link, as in a container, its own date stays as it was.
-/// Failure: while files are being replaced they may not fit together; what was read before stays in use until they do.
-/// Concurrency: any caller.
+/// Purpose: certificates and passwords are renewed while the node runs. The check compares contents and not
+/// modification times, because a file may be a symbolic link, as in a container, whose own time does not change.
+/// Failure: while the files are being replaced, they may not match each other. The previous value stays in use until
+/// they do.
+/// Concurrency: thread-safe.
 /// </remarks>
 public sealed class RenewedFiles<T>
     where T : class
@@ -24,14 +28,16 @@ public sealed class RenewedFiles<T>
     private T _current;
     private long? _lookedAt;
 
-    /// <param name="paths">Small files.</param>
+    /// <param name="paths">The files, which must be small.</param>
     /// <param name="read">
-    /// Reads them all; throws CertificateException, InvalidDataException or IOException when they cannot be used.
+    /// Reads all the files. It throws CertificateException, InvalidDataException or IOException if they cannot be used.
     /// </param>
-    /// <param name="report">Told why changed files cannot be used.</param>
-    /// <param name="time">Files are looked at once a second at most.</param>
-    /// <param name="known">What they held when they were read last, or stands for nothing; null: read them now.</param>
-    /// <exception cref="CertificateException">They cannot be used.</exception>
+    /// <param name="report">Receives the reason why changed files cannot be used.</param>
+    /// <param name="time">Limits the checks to one per second.</param>
+    /// <param name="known">
+    /// The value from an earlier read, or a placeholder. If it is null, the files are read now.
+    /// </param>
+    /// <exception cref="CertificateException">The files cannot be used.</exception>
     public RenewedFiles(IReadOnlyList<string> paths, Func<T> read, Action<string> report, TimeProvider time, T? known = null)
     {
         ArgumentNullException.ThrowIfNull(read);
@@ -66,7 +72,7 @@ public sealed class RenewedFiles<T>
         }
     }
 
-    /// <summary>Why what they hold by now does not count; null: it does.</summary>
+    /// <summary>Why the current contents of the files are not in use, or null if they are.</summary>
     public string? Problem
     {
         get
@@ -83,7 +89,7 @@ public sealed class RenewedFiles<T>
         byte[] stamp = ReadStamp();
         if (stamp.AsSpan().SequenceEqual(_stamp))
         {
-            // They may have been away, or others, in between.
+            // The files may have been missing or different in the meantime, so clear any problem from that time.
             _problem = null;
             return;
         }
@@ -97,7 +103,7 @@ public sealed class RenewedFiles<T>
         catch (Exception failure) when (failure is CertificateException or InvalidDataException or IOException
             or UnauthorizedAccessException)
         {
-            // Looked at again each time: it may be the rights of a file that are wrong, and not what it holds.
+            // Every check retries the read, because the problem may be a file's permissions and not its contents.
             if (failure.Message != _problem)
             {
                 _problem = failure.Message;
@@ -117,7 +123,7 @@ public sealed class RenewedFiles<T>
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
-                // What is missing now may come; reading says what is wrong with it.
+                // A missing file may appear later. The read that follows reports what is wrong.
                 hash.AppendData([0]);
             }
         }

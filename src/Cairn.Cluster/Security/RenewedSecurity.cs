@@ -2,7 +2,7 @@ using Cairn.Cluster.Transport;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>Proves each new connection with the secret that is current then.</summary>
+/// <summary>Authenticates each new connection with the secret that is current at that time.</summary>
 internal sealed class RenewedSecurity(Func<string> secret) : ClusterSecurity
 {
     internal override ValueTask<SecuredStream> ConnectAsync(Stream stream, NodeAddress address, CancellationToken cancellationToken) =>

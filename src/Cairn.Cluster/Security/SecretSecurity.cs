@@ -3,14 +3,18 @@ using Cairn.Cluster.Transport;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>Proof of a common secret, and keys for the connection from it.</summary>
+/// <summary>Authenticates both nodes with a shared secret, and derives the keys for the connection from it.</summary>
 /// <remarks>
-/// Steps: (1) the node that connects sends magic, version and a nonce; (2) the other one the same; (3) the one that
-/// connects proves that it knows the secret: HMAC over its role and all that was said; (4) the other one does, too;
-/// (5) both derive a key for each direction from the secret and all that was said.
-/// The one that connects proves first: whoever knocks without the secret hears nothing that depends on it. The roles
-/// differ, so that a proof cannot be sent back. Both nonces are fresh, so a recorded conversation opens nothing.
-/// Not given: secrecy of recorded traffic from someone who learns the secret later; use certificates for that.
+/// (1) The connecting node sends its greeting: the magic bytes, a version and a nonce.
+/// (2) The accepting node sends its own greeting.
+/// (3) The connecting node proves that it knows the secret, with an HMAC over its role and both greetings.
+/// (4) The accepting node does the same.
+/// (5) Both nodes derive a key for each direction from the secret and both greetings.
+/// The connecting node proves itself first, so a client without the secret receives nothing that depends on it. The
+/// roles differ, so a proof cannot be reflected to its sender. Both nonces are fresh, so a recorded handshake cannot be
+/// replayed.
+/// There is no forward secrecy: anyone who learns the secret later can decrypt recorded traffic. Use certificates to
+/// prevent that.
 /// </remarks>
 internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
 {
@@ -70,7 +74,7 @@ internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
             Memory<byte> greeting = transcript.AsMemory(0, GreetingSize);
             await stream.ReadExactlyAsync(greeting, cancellationToken);
 
-            // (2), also for a version that is not ours: the other end can say so to its operator.
+            // (2) Respond even if the versions differ, so that the other node can report the mismatch to its operator.
             WriteGreeting(transcript.AsSpan(GreetingSize));
             if (greeting.Span.StartsWith(Magic))
             {

@@ -3,14 +3,16 @@ using System.Text;
 
 namespace Cairn.Cluster.Security;
 
-/// <summary>Lets every TLS client of this process trust further certificate authorities beside the system's.</summary>
+/// <summary>
+/// Makes every TLS client of this process trust more certificate authorities, in addition to the system's.
+/// </summary>
 public static class TrustedAuthorities
 {
     private const string Variable = "SSL_CERT_DIR";
     private const string SystemFolders = "/etc/ssl/certs:/etc/pki/tls/certs";
 
-    /// <summary>Call this before the first TLS connection, at which .NET reads the certificates of these folders.</summary>
-    /// <param name="folder">It holds certificates in PEM, under any names.</param>
+    /// <summary>Call this before the first TLS connection, which is when .NET reads the certificate folders.</summary>
+    /// <param name="folder">A folder of PEM certificates, which may have any file names.</param>
     public static void Add(string folder) => _ = SetVariable(
         Encoding.UTF8.GetBytes(Variable + "\0"),
         Encoding.UTF8.GetBytes($"{folder}:{Environment.GetEnvironmentVariable(Variable) ?? SystemFolders}\0"),

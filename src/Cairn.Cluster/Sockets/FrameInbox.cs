@@ -4,12 +4,13 @@ using Cairn.Primitives.Memory;
 
 namespace Cairn.Cluster.Sockets;
 
-/// <summary>The receiving half of a connection: cuts the stream into frames, and checks each.</summary>
+/// <summary>The receiving half of a connection. It splits the stream into frames, and verifies each of them.</summary>
 /// <remarks>
-/// Frames of a bundle are opened together, in the buffer, and handed out one by one.
-/// Invariants: no memory is taken for a frame longer than the limit; nothing of a frame is looked at, apart from its
-/// length and its kind, before it is whole and opened. The buffer is not written to while frames of a bundle are in it.
-/// Concurrency: one caller.
+/// To "open" a frame is to decrypt and authenticate it. The frames of a bundle are opened together in the buffer, and
+/// are returned one at a time.
+/// Invariants: no memory is allocated for a frame that exceeds the size limit. Only the length and the kind of a frame
+/// are read before it is complete and opened. Nothing writes to the buffer while it holds frames of a bundle.
+/// Concurrency: one caller at a time.
 /// </remarks>
 internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
 {
@@ -18,10 +19,14 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
     // The rest of a longer frame is received straight into its own memory, which saves a copy but costs a system call.
     private const int MaxBufferedFrame = 96 << 10;
 
-    // One long frame is usually followed by another, and what the buffer receives of that has to be copied.
+    // One long frame is usually followed by another. Read only a little after it, because whatever part of the next
+    // frame lands in the buffer must be copied.
     private const int ReadSizeAfterLarge = 4 << 10;
 
-    /// <summary>Bytes, with header and tag. It is opened where it was received.</summary>
+    /// <summary>
+    /// The maximum size of a bundle, with its header and tag. A bundle is decrypted in place, so it must fit in the
+    /// buffer.
+    /// </summary>
     public const int MaxBundle = BufferSize;
 
     private readonly PooledBuffer<byte> _buffer = BufferPool.Rent(BufferSize);
@@ -33,7 +38,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
     private int _nextReadSize = BufferSize;
 
     /// <summary>The next frame, or null at the end of the stream.</summary>
-    /// <exception cref="TransportException">Too long, altered, or cut.</exception>
+    /// <exception cref="TransportException">The frame is too long, was altered, or is truncated.</exception>
     public async ValueTask<Frame?> ReceiveAsync(CancellationToken cancellationToken)
     {
         if (_bundleStart < _bundleEnd)
@@ -66,7 +71,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
             : await TakeLargeAsync((int)length, size, cancellationToken);
     }
 
-    /// <summary>Call this when nothing receives any more.</summary>
+    /// <summary>Call this only when no receive is in progress and none will follow.</summary>
     public void Dispose()
     {
         _buffer.Dispose();

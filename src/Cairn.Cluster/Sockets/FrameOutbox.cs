@@ -4,28 +4,29 @@ using Cairn.Primitives.Memory;
 
 namespace Cairn.Cluster.Sockets;
 
-/// <summary>The sending half of a connection: gathers frames of many senders into few writes.</summary>
+/// <summary>The sending half of a connection. It batches the frames of many senders into few writes.</summary>
 /// <remarks>
-/// A sender that finds nobody writing has the pool write, and does not write itself: until the pool comes to it, others
-/// have queued theirs, and the system call, which costs more than all the rest, is shared. With 64 calls in flight this
-/// is a third of the processor time of writing at once.
-/// Small frames that are written together are sealed together, as a bundle, once the other end is known to understand it:
-/// sealing costs a microsecond beside what it costs for each byte, at both ends.
-/// Invariants: frames are sealed in the order in which they are written; queued bytes stay below the limit and one frame.
-/// Concurrency: any caller; one of them writes.
+/// A sender never writes itself. If no write is in progress, it schedules one on the thread pool. Other senders queue
+/// their frames until that write runs, so they share one system call, which costs more than all the other work. With 64
+/// calls in flight, this takes a third of the CPU time of writing each frame immediately.
+/// Small frames in one write are sealed (encrypted) together as a bundle, once the peer is known to support bundles.
+/// This saves a fixed cost of about a microsecond per seal at both ends.
+/// Invariants: frames are sealed in the order in which they are written. The queue exceeds its size limit by less than
+/// one frame.
+/// Concurrency: thread-safe. Only one write runs at a time.
 /// </remarks>
 internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedBytes)
 {
-    // What goes into one write, and so the longest bundle. A larger frame is a write of its own.
+    // The maximum size of one write, and therefore of a bundle. A larger frame is written on its own.
     private const int BatchBytes = FrameInbox.MaxBundle;
 
-    // A larger frame costs more to copy out of a bundle than a seal of its own does.
+    // Copying a larger frame out of a bundle costs more than sealing it separately.
     private const int LargestBundled = 16 << 10;
 
     private readonly Lock _gate = new();
     private readonly Queue<Frame> _queue = new();
 
-    // The writer's own, so that nobody who queues waits for the sealing.
+    // Only the writer uses this list. It seals frames outside the lock, so that senders do not wait for the encryption.
     private readonly List<Frame> _taken = [];
     private PooledBuffer<byte> _batch = BufferPool.Rent(BatchBytes / 8);
     private TaskCompletionSource? _room;
@@ -37,7 +38,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     /// <summary>Called when a write fails.</summary>
     public required Action OnFailed { get; init; }
 
-    /// <summary>Takes the frame over.</summary>
+    /// <summary>Queues a frame, and waits if the queue is full. Takes ownership of the frame.</summary>
     /// <returns>False when the connection has ended.</returns>
     public async ValueTask<bool> SendAsync(Frame frame, CancellationToken cancellationToken)
     {
@@ -78,7 +79,10 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         }
     }
 
-    /// <summary>Takes the frame over; false when there is no room, too.</summary>
+    /// <summary>
+    /// Queues a frame, or returns false if the queue is full or the connection has ended. Takes ownership of the frame
+    /// in either case.
+    /// </summary>
     public bool TrySend(Frame frame)
     {
         if (TryQueue(frame, out _))
@@ -90,10 +94,10 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         return false;
     }
 
-    /// <summary>The other end takes bundles.</summary>
+    /// <summary>Enables bundles, once the peer is known to support them.</summary>
     public void BeginBundles() => _isBundling = seal is not null;
 
-    /// <summary>Nothing more is sent.</summary>
+    /// <summary>Stops sending, and drops the queued frames.</summary>
     public void End()
     {
         TaskCompletionSource? room;
@@ -149,7 +153,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
             {
                 await Task.Yield();
 
-                // First, since it may replace the batch by a larger one.
+                // Fill the batch before reading _batch, because filling may replace it with a larger buffer.
                 int length = FillBatch(Take());
                 await stream.WriteAsync(_batch.Memory[..length], CancellationToken.None);
                 LinkTraffic.CountSent(length);
@@ -163,8 +167,8 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         }
     }
 
-    /// <summary>Takes what goes into the next write off the queue.</summary>
-    /// <returns>How long it can be at most; 0 when the connection has ended meanwhile.</returns>
+    /// <summary>Takes the frames for the next write from the queue.</summary>
+    /// <returns>The maximum size of that write, or 0 if the connection has ended in the meantime.</returns>
     private int Take()
     {
         int length = 0;
@@ -186,8 +190,8 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         return length;
     }
 
-    /// <summary>Moves the frames that were taken into the batch, sealed.</summary>
-    /// <returns>How long it is.</returns>
+    /// <summary>Seals the frames that were taken, and moves them into the batch.</summary>
+    /// <returns>The size of the batch in bytes.</returns>
     private int FillBatch(int atMost)
     {
         if (_batch.Length < atMost)
@@ -212,7 +216,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         return length;
     }
 
-    // 1: the frame goes out as it is.
+    // Returns how many frames to send together. A result of 1 means that the frame is sent without a bundle.
     private int CountBundled(int first)
     {
         int count = 0;
@@ -224,7 +228,8 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         return Math.Max(1, count);
     }
 
-    // Two frames need two tags, and a bundle of them one tag and one header of the same size: it is never longer.
+    // A bundle is never longer than its frames would be separately: it adds one header, but saves at least one tag of
+    // the same size.
     private int WriteBundle(int first, int count, Span<byte> target)
     {
         int length = Frame.HeaderSize;

@@ -4,14 +4,18 @@ using System.Runtime.InteropServices;
 
 namespace Cairn.Cluster.Sockets;
 
-/// <summary>Takes no more connections on a socket that listens, and keeps those that were made.</summary>
+/// <summary>
+/// Stops a listening socket from accepting new connections, but keeps those that are already in its queue.
+/// </summary>
 /// <remarks>
-/// Closing alone resets connections that the kernel has made and the program has not yet accepted: their clients have sent
-/// a request by then, which a proxy that streams it cannot repeat. There is no call that stops listening and keeps the
-/// queue, but a classic BPF filter (Documentation/networking/filter.rst) may drop the segments that begin a connection.
-/// Their senders repeat them after a second (RFC 6298, section 2), and are refused then if the socket is closed.
-/// Some kernels let only root filter a TCP socket. There the socket is bound to a network interface that does not exist, which any
-/// user may do since Linux 5.7: no new segment finds the socket, so new connections are refused at once, and the queue stays.
+/// Closing the socket resets connections that the kernel has established but the server has not accepted yet. Their
+/// clients have already sent a request, which a streaming proxy cannot repeat.
+/// No system call stops listening and keeps the queue. A classic BPF filter (Documentation/networking/filter.rst) can,
+/// however, drop the SYN segments that begin a connection. Clients resend those after a second (RFC 6298, section 2),
+/// and are refused if the socket is closed by then.
+/// Some kernels allow only root to filter a TCP socket. In that case, the socket is bound to a network interface that
+/// does not exist, which any user may do since Linux 5.7. No new segment then finds the socket, so new connections are
+/// refused at once, and the queue is kept.
 /// </remarks>
 public static class ListeningSocket
 {
@@ -20,8 +24,8 @@ public static class ListeningSocket
     private const int BindToInterface = 62;
     private const int NoSuchInterface = int.MaxValue;
 
-    // Each: operation (16 bits), jumps where true and where false (8 bits each), operand (32 bits). The filter sees a
-    // segment from its TCP header on, whose 14th byte holds the flags; SYN is 2.
+    // An instruction has an operation (16 bits), the jumps for true and for false (8 bits each), and an operand (32
+    // bits). The filter sees a segment starting at its TCP header, whose 14th byte holds the flags. The SYN flag is 2.
     private static readonly ulong[] DropBeginnings =
     [
         Instruction(0x30, whereFalse: 0, 13), // load that byte
@@ -30,7 +34,10 @@ public static class ListeningSocket
         Instruction(0x06, whereFalse: 0, uint.MaxValue), // keep all
     ];
 
-    /// <summary>Keeps the kernel from making new connections. If it allows neither method, closing the socket may reset some.</summary>
+    /// <summary>
+    /// Keeps the kernel from establishing new connections. If the kernel allows neither method, closing the socket may
+    /// reset some connections.
+    /// </summary>
     public static void StopConnecting(Socket socket)
     {
         if (!TryFilter(socket))

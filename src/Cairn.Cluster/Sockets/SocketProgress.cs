@@ -4,7 +4,9 @@ using Cairn.Primitives.Resources;
 
 namespace Cairn.Cluster.Sockets;
 
-/// <summary>Asks the kernel how far a TCP connection has got, so that transfers need not count anything themselves.</summary>
+/// <summary>
+/// Reads the progress of a TCP connection from the kernel, so that transfers need not count bytes themselves.
+/// </summary>
 /// <remarks>See: struct tcp_info in linux/tcp.h, which only grows at its end.</remarks>
 public static class SocketProgress
 {

@@ -3,7 +3,7 @@ using Cairn.Cluster.Transport;
 
 namespace Cairn.Cluster.Sockets;
 
-/// <summary>Frames over a stream that two nodes have secured.</summary>
+/// <summary>Sends and receives frames over an authenticated stream between two nodes.</summary>
 internal sealed class StreamConnection : IFrameConnection
 {
     private readonly Stream _stream;

@@ -7,15 +7,18 @@ using Cairn.Primitives.Resources;
 
 namespace Cairn.Cluster.Sockets;
 
-/// <summary>The cluster port: whatever connects has to prove that it is a node before anybody above hears of it.</summary>
+/// <summary>
+/// Listens on the cluster port. A peer must authenticate as a node before its connection reaches the layers above.
+/// </summary>
 /// <remarks>
-/// Invariants: each handshake holds a connection slot, and is limited in time and to a few hundred bytes; what fails is closed,
-/// counted, and logged once per peer and period.
-/// Concurrency: one loop accepts; handshakes run side by side.
+/// Invariants: each handshake holds a connection slot, and is limited in time and in size. A connection whose handshake
+/// fails is closed and counted, and the failure is logged once per peer and period.
+/// Concurrency: one loop accepts connections, and the handshakes run concurrently.
 /// </remarks>
 public sealed class TcpNodeListener : INodeListener
 {
-    // Proved connections that nobody has taken yet; then handshakes wait, within their time.
+    // The maximum number of authenticated connections that wait to be accepted. Further ones wait until their handshake
+    // timeout.
     private const int MaxReady = 64;
 
     private readonly Socket _socket;
@@ -37,10 +40,12 @@ public sealed class TcpNodeListener : INodeListener
         _accepting = Task.Run(AcceptSocketsAsync);
     }
 
-    /// <summary>Where it listens; with the port that was chosen when 0 was asked for.</summary>
+    /// <summary>
+    /// The address that the listener is bound to. If port 0 was requested, it has the port that the system chose.
+    /// </summary>
     public IPEndPoint EndPoint { get; }
 
-    /// <exception cref="SocketException">The port is taken, or not allowed.</exception>
+    /// <exception cref="SocketException">The port is in use, or this process may not bind it.</exception>
     public static TcpNodeListener Listen(
         IPEndPoint endPoint, ClusterSecurity security, RefusalLog refusals, TcpOptions options)
     {
@@ -109,7 +114,7 @@ public sealed class TcpNodeListener : INodeListener
             }
             catch (SocketException e)
             {
-                // Too many open files, or a connection that was reset while it waited: others may still come.
+                // There are too many open files, or a queued connection was reset. Later connections may still succeed.
                 _refusals.Note("the operating system", TransportFault.Refused, "a connection could not be accepted: " + e.Message);
                 await Task.Delay(TimeSpan.FromMilliseconds(50));
             }
@@ -125,7 +130,7 @@ public sealed class TcpNodeListener : INodeListener
         }
         catch (SocketException)
         {
-            // It hung up before it was accepted.
+            // The peer closed the connection before it was accepted.
             socket.Dispose();
             return;
         }
@@ -150,7 +155,8 @@ public sealed class TcpNodeListener : INodeListener
             socket.NoDelay = true;
             SecuredStream secured = await _security.AcceptAsync(new NetworkStream(socket, ownsSocket: true), timeout.Token);
 
-            // Another node's connection is never replaced, and the descriptor budget keeps files for it.
+            // Release the slot, so that an authenticated connection is never evicted for a new one. The budget of file
+            // descriptors has a separate reserve for connections between nodes.
             slot.Dispose();
             connection = new StreamConnection(secured, peer.ToString(), _options.MaxQueuedBytes);
             await _ready.Writer.WriteAsync(connection, timeout.Token);

@@ -13,7 +13,8 @@ public sealed class TcpTransport(ClusterSecurity security, TcpOptions options) :
         Socket? socket = null;
         try
         {
-            // Fails where this process has no descriptor left, which passes as other failures do.
+            // This fails if the process has run out of file descriptors. That is temporary, so it is handled like any
+            // other connection failure.
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             IPAddress[] found = await ResolveAsync(address, cancellationToken);
             await socket.ConnectAsync(found, address.Port, cancellationToken);

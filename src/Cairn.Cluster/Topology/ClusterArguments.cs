@@ -3,24 +3,29 @@ using System.Text;
 
 namespace Cairn.Cluster.Topology;
 
-/// <summary>What must be the same on every node: the endpoints, and the settings that shape the store.</summary>
+/// <summary>
+/// The arguments that must be the same on every node: the endpoints, and the settings that define the store.
+/// </summary>
 /// <remarks>
-/// Purpose: nodes compare fingerprints, which cost nothing to send; where they differ, they exchange the whole and name
-/// the difference. No secrets belong here: send it over authenticated links all the same.
+/// Purpose: nodes compare fingerprints, which are cheap to send. If those differ, the nodes exchange the full arguments
+/// and report the difference. The arguments must not contain secrets, but send them only over authenticated links
+/// anyway.
 /// </remarks>
 public sealed class ClusterArguments
 {
     private readonly SortedDictionary<string, string> _settings;
 
     /// <param name="topology">The endpoints.</param>
-    /// <param name="settings">Name and value as users know them; only those that all nodes must agree on.</param>
+    /// <param name="settings">
+    /// The settings that all nodes must agree on, with the names and values that users know.
+    /// </param>
     public ClusterArguments(ClusterTopology topology, IEnumerable<KeyValuePair<string, string>> settings)
         : this([.. topology.Endpoints.Select(endpoint => endpoint.ToString())], settings)
     {
     }
 
-    /// <param name="endpoints">As another node sent them.</param>
-    /// <param name="settings">As another node sent them; of repeated names the last counts.</param>
+    /// <param name="endpoints">The endpoints that another node sent.</param>
+    /// <param name="settings">The settings that another node sent. If a name is repeated, the last value wins.</param>
     public ClusterArguments(IReadOnlyList<string> endpoints, IEnumerable<KeyValuePair<string, string>> settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
@@ -34,19 +39,22 @@ public sealed class ClusterArguments
         Fingerprint = ComputeFingerprint();
     }
 
-    /// <summary>In their one notation, sorted.</summary>
+    /// <summary>The endpoints in their canonical notation, sorted.</summary>
     public IReadOnlyList<string> Endpoints { get; }
 
     public IReadOnlyDictionary<string, string> Settings => _settings;
 
-    /// <summary>64 lower-case hexadecimal digits; equal exactly when everything is.</summary>
+    /// <summary>
+    /// A hash of the endpoints and settings, as 64 lowercase hexadecimal digits. Equal fingerprints mean equal
+    /// arguments.
+    /// </summary>
     public string Fingerprint { get; }
 
-    /// <summary>Names what differs.</summary>
+    /// <summary>Describes how another node's arguments differ from these.</summary>
     /// <param name="other">The arguments of another node.</param>
-    /// <param name="name">What this node is called.</param>
-    /// <param name="otherName">What the other one is called.</param>
-    /// <returns>Sentences; empty when nothing differs.</returns>
+    /// <param name="name">The name of this node.</param>
+    /// <param name="otherName">The name of the other node.</param>
+    /// <returns>One sentence for each difference. The list is empty if there is none.</returns>
     public IReadOnlyList<string> FindDifferences(ClusterArguments other, string name, string otherName)
     {
         ArgumentNullException.ThrowIfNull(other);
@@ -63,9 +71,12 @@ public sealed class ClusterArguments
         ];
     }
 
-    /// <summary>One of the two has all endpoints of the other, some set aside: it proposes, and contradicts nothing.</summary>
+    /// <summary>
+    /// Returns whether the endpoints of one node include all those of the other. If so, the difference is a proposal to
+    /// change the layout, and not a conflict.
+    /// </summary>
     /// <param name="other">The arguments of another node.</param>
-    /// <param name="isSetAside">Endpoints that do not matter.</param>
+    /// <param name="isSetAside">Selects the endpoints to ignore in the comparison.</param>
     public bool AreNested(ClusterArguments other, Func<string, bool> isSetAside)
     {
         ArgumentNullException.ThrowIfNull(other);
@@ -74,7 +85,9 @@ public sealed class ClusterArguments
         return own.IsSubsetOf(others) || others.IsSubsetOf(own);
     }
 
-    /// <summary>The same settings with the endpoints of another node, to tell whether anything else differs.</summary>
+    /// <summary>
+    /// Returns these settings with the endpoints of another node, to find out whether anything else differs.
+    /// </summary>
     public ClusterArguments WithEndpointsOf(ClusterArguments other)
     {
         ArgumentNullException.ThrowIfNull(other);
@@ -98,7 +111,7 @@ public sealed class ClusterArguments
 
         return Convert.ToHexStringLower(hash.GetHashAndReset());
 
-        // Lengths first: no two lists may come to the same bytes.
+        // Each string is prefixed with its length, so that two different lists cannot produce the same bytes.
         void Append(string key, string value) =>
             hash.AppendData(Encoding.UTF8.GetBytes($"{key.Length}:{key}={value.Length}:{value}\n"));
     }

@@ -4,12 +4,15 @@ using Cairn.Cluster.Transport;
 
 namespace Cairn.Cluster.Topology;
 
-/// <summary>All drives of a store and the nodes they are in, as the arguments say; the same on every node.</summary>
+/// <summary>
+/// The drives of a store and their nodes, according to the command-line arguments. It is the same on every node.
+/// </summary>
 /// <remarks>
-/// Purpose: the first layout comes from it, and a restart with other arguments is noticed by it. It says where drives are
-/// expected, not which ones are there: a drive's identity is on the drive.
-/// Invariants: endpoints are distinct, none lies inside another one of its node, all have one scheme or all are paths.
-/// Nodes and endpoints are sorted, so neither the order nor the notation of the arguments matters.
+/// Purpose: the first layout is created from the topology, and it reveals a restart with different arguments. It says
+/// where drives are expected, and not which drives are there, because a drive's identity is stored on the drive.
+/// Invariants: the endpoints are distinct, and none is inside another endpoint of its node. Either all have the same
+/// scheme, or all are local paths. Nodes and endpoints are sorted, so neither the order nor the notation of the
+/// arguments matters.
 /// </remarks>
 public sealed class ClusterTopology
 {
@@ -29,17 +32,25 @@ public sealed class ClusterTopology
     /// <summary>Sorted by node and path.</summary>
     public IEnumerable<Endpoint> Endpoints => Nodes.SelectMany(node => node.Endpoints);
 
-    /// <summary>In the order of the arguments, for what one node shows; nothing that nodes share may depend on it.</summary>
+    /// <summary>
+    /// The endpoints in the order of the arguments, for display on this node. Nothing that nodes share may depend on
+    /// this order.
+    /// </summary>
     public IReadOnlyList<Endpoint> AsGiven { get; }
 
     /// <summary>Where this node reaches hosts that have moved. Nodes do not compare it.</summary>
     public MovedHosts MovedHosts { get; }
 
-    /// <summary>The arguments name nodes; even if it is one, others may be added later.</summary>
+    /// <summary>
+    /// True if the arguments name nodes. This holds even for a single node, because others may be added later.
+    /// </summary>
     public bool IsDistributed => Nodes[0].Host.Length > 0;
 
-    /// <summary>Where a node listens for others, which is also what membership knows it by.</summary>
-    /// <param name="node">Host and API port. Perhaps only the layout names it: its cluster port lies where all have theirs.</param>
+    /// <summary>Returns the address of a node's cluster port, which is also the node's address in membership.</summary>
+    /// <param name="node">
+    /// The node's host and API port. It may be a node that only the layout names, because all nodes derive their
+    /// cluster port by the same rule.
+    /// </param>
     public NodeAddress AddressOf(string node)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -48,11 +59,14 @@ public sealed class ClusterTopology
         return new NodeAddress(node[..colon].Trim('[', ']'), _clusterPort ?? port + TopologyLimits.ClusterPortOffset);
     }
 
-    /// <summary>Reads the positional arguments.</summary>
-    /// <param name="arguments">As given.</param>
-    /// <param name="options">What completes them.</param>
-    /// <param name="topology">Null when there are problems.</param>
-    /// <returns>Sentence parts, each naming the argument or endpoint and what is accepted; empty when the topology is there.</returns>
+    /// <summary>Parses the positional arguments.</summary>
+    /// <param name="arguments">The arguments as the user gave them.</param>
+    /// <param name="options">The defaults for what the arguments omit.</param>
+    /// <param name="topology">The result, or null if there are problems.</param>
+    /// <returns>
+    /// One sentence fragment for each problem, which names the argument or endpoint and what is accepted. The list is
+    /// empty on success.
+    /// </returns>
     public static IReadOnlyList<string> Parse(
         IReadOnlyList<string> arguments, TopologyOptions options, out ClusterTopology? topology)
     {
@@ -137,7 +151,7 @@ public sealed class ClusterTopology
         }
     }
 
-    // Nodes of one host share its directories: two of them on one directory would take each other's drive.
+    // Nodes on the same host share its directories. Two nodes with the same directory would use each other's drive.
     private static IEnumerable<string> FindSharedPaths(IEnumerable<Endpoint> endpoints)
     {
         Endpoint[] all = [.. endpoints.OrderBy(endpoint => endpoint.Path, StringComparer.Ordinal)];

@@ -2,21 +2,25 @@ using System.Globalization;
 
 namespace Cairn.Cluster.Topology;
 
-/// <summary>Where a drive is: the node by its API address, and a path there. Without a host: a path on this node.</summary>
-/// <param name="Scheme">http or https; empty for a path on this node.</param>
-/// <param name="Host">Lower case; an IPv6 address without brackets; empty for a path on this node.</param>
-/// <param name="Port">Of the node's API; 0 for a path on this node.</param>
-/// <param name="Path">Absolute, without a trailing slash.</param>
+/// <summary>
+/// The location of a drive: a node's API address and a path on that node. An endpoint without a host is a local path.
+/// </summary>
+/// <param name="Scheme">Either http or https. It is empty for a local path.</param>
+/// <param name="Host">
+/// The host in lowercase, without brackets if it is an IPv6 address. It is empty for a local path.
+/// </param>
+/// <param name="Port">The port of the node's API. It is 0 for a local path.</param>
+/// <param name="Path">An absolute path without a trailing slash.</param>
 public sealed record Endpoint(string Scheme, string Host, int Port, string Path)
 {
     public bool IsLocalPath => Host.Length == 0;
 
-    /// <summary>The one way to write it, whatever notation it came in.</summary>
+    /// <summary>Returns the canonical notation, however the endpoint was written.</summary>
     public override string ToString() => IsLocalPath
         ? Path
         : $"{Scheme}://{FormatAddress(Host, Port)}{Path}";
 
-    /// <summary>Formats host and port; an IPv6 address gets its brackets.</summary>
+    /// <summary>Formats a host and a port, with brackets around an IPv6 address.</summary>
     public static string FormatAddress(string host, int port)
     {
         ArgumentNullException.ThrowIfNull(host);

@@ -5,20 +5,20 @@ using System.Net.Sockets;
 
 namespace Cairn.Cluster.Topology;
 
-/// <summary>Reads one endpoint, after its ranges have been expanded.</summary>
+/// <summary>Parses one endpoint, after its ranges have been expanded.</summary>
 /// <remarks>
-/// Not System.Uri: it would decode, complete and rewrite what the operator wrote, and a path of a drive is a path and not
-/// a part of a web address.
+/// It does not use System.Uri, which would decode, complete and rewrite what the operator wrote. A drive's path is a
+/// file system path, and not part of a URL.
 /// </remarks>
 internal static class EndpointParser
 {
     private const int MaxHostLength = 253;
 
-    /// <summary>Reads it.</summary>
-    /// <param name="text">An address with a path, or a path.</param>
-    /// <param name="options">What completes it.</param>
-    /// <param name="endpoint">Null when there is a problem.</param>
-    /// <param name="problem">What is wrong, as a sentence part.</param>
+    /// <summary>Parses an endpoint, and returns false if it is invalid.</summary>
+    /// <param name="text">An address with a path, or a local path.</param>
+    /// <param name="options">The defaults for what the text omits.</param>
+    /// <param name="endpoint">The result, or null if there is a problem.</param>
+    /// <param name="problem">What is wrong, as a sentence fragment.</param>
     public static bool TryParse(
         string text, TopologyOptions options, [NotNullWhen(true)] out Endpoint? endpoint, out string problem)
     {
@@ -146,7 +146,8 @@ internal static class EndpointParser
     private static bool TryReadName(string text, [NotNullWhen(true)] out string? host)
     {
         host = text.EndsWith('.') ? text[..^1].ToLowerInvariant() : text.ToLowerInvariant();
-        // All digits and dots: then it must be a whole IPv4 address, not a shorthand that resolvers read differently.
+        // A host of only digits and dots must be a full IPv4 address, because resolvers interpret shorthand forms
+        // differently.
         if (host.All(c => char.IsAsciiDigit(c) || c == '.'))
         {
             return host.Count(c => c == '.') == 3

@@ -2,7 +2,9 @@ using System.Net;
 
 namespace Cairn.Cluster.Topology;
 
-/// <summary>What this machine is called and where it is: the operating system in production, a table in tests.</summary>
+/// <summary>
+/// Provides this machine's name and addresses. Production asks the operating system, and tests use a table.
+/// </summary>
 public interface IHostAddresses
 {
     /// <summary>The machine's own name; empty when it has none.</summary>
@@ -11,6 +13,8 @@ public interface IHostAddresses
     /// <summary>The addresses of all interfaces, loopback included.</summary>
     IReadOnlyList<IPAddress> GetLocalAddresses();
 
-    /// <summary>Asks the resolver; empty when the name is not known there, or not yet.</summary>
+    /// <summary>
+    /// Resolves a host name. The list is empty if the resolver does not know the name, or does not know it yet.
+    /// </summary>
     Task<IReadOnlyList<IPAddress>> ResolveAsync(string host, CancellationToken cancellationToken);
 }

@@ -2,11 +2,11 @@ using System.Net;
 
 namespace Cairn.Cluster.Topology;
 
-/// <summary>The present addresses of hosts that the layout knows under former ones.</summary>
+/// <summary>The current addresses of hosts that the layout knows by their former addresses.</summary>
 /// <remarks>
-/// Purpose: the layout names a node by its host for good. A host name can be pointed to a new address in DNS, but an IP address
-/// cannot. Only connections go to the new address; names, arguments and certificates keep the former one.
-/// Invariant: a host is looked up once, so two hosts may swap their addresses.
+/// Purpose: the layout permanently names a node by its host. DNS can point a host name to a new address, but it cannot
+/// redirect an IP address. Only connections use the new address. Names, arguments and certificates keep the former one.
+/// Invariant: the mapping is applied only once, so two hosts may swap their addresses.
 /// </remarks>
 public sealed class MovedHosts
 {

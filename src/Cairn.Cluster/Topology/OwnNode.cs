@@ -3,19 +3,24 @@ using System.Net;
 
 namespace Cairn.Cluster.Topology;
 
-/// <summary>Finds out which node of the topology this one is: told, or by the machine's name and addresses.</summary>
+/// <summary>
+/// Determines which node of the topology this process is, from an option or from the machine's name and addresses.
+/// </summary>
 /// <remarks>
-/// Told wins: behind address translation, or with names that only a load balancer resolves, nothing else is right. A node
-/// must listen at the endpoint's port as well, so several nodes of one machine tell themselves apart.
+/// The option takes precedence, because nothing else works behind address translation, or with names that only a load
+/// balancer resolves. Without the option, the node must also listen on the endpoint's port, which distinguishes several
+/// nodes on one machine.
 /// </remarks>
 public static class OwnNode
 {
-    /// <summary>Finds it.</summary>
-    /// <param name="topology">As all nodes have it.</param>
-    /// <param name="apiPort">Where this node's API listens.</param>
-    /// <param name="told">A host, or host and port, as an option says; null: find out.</param>
-    /// <param name="addresses">Of this machine, and those of names.</param>
-    /// <param name="cancellationToken">Ends the questions to the resolver.</param>
+    /// <summary>Finds this node in the topology.</summary>
+    /// <param name="topology">The topology, which is the same on all nodes.</param>
+    /// <param name="apiPort">The port on which this node's API listens.</param>
+    /// <param name="told">
+    /// The host, or host and port, that an option specifies. If it is null, the node is detected.
+    /// </param>
+    /// <param name="addresses">Provides this machine's addresses, and resolves names.</param>
+    /// <param name="cancellationToken">Cancels the name lookups.</param>
     public static async Task<OwnNodeVerdict> FindAsync(
         ClusterTopology topology,
         int apiPort,
@@ -94,7 +99,7 @@ public static class OwnNode
             : Refused($"the name given for this node is '{told}'; accepted: one of {Join(topology.Nodes)}");
     }
 
-    // The same address in its two forms, and without the interface it was found at, is one address.
+    // Makes addresses comparable: an IPv4-mapped address becomes IPv4, and an IPv6 address loses its scope ID.
     private static IPAddress Normalize(IPAddress address) => address.IsIPv4MappedToIPv6
         ? address.MapToIPv4()
         : new IPAddress(address.GetAddressBytes());

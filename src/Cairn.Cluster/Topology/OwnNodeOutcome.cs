@@ -4,9 +4,9 @@ public enum OwnNodeOutcome
 {
     Found,
 
-    /// <summary>No node is this one so far, and some names lead nowhere: ask again later.</summary>
+    /// <summary>No node matches so far, and some names cannot be resolved yet. Try again later.</summary>
     NotYet,
 
-    /// <summary>No node is this one, or more than one is; the arguments have to be changed.</summary>
+    /// <summary>No node matches, or more than one does. The arguments must be changed.</summary>
     Refused,
 }

@@ -1,7 +1,7 @@
 namespace Cairn.Cluster.Topology;
 
-/// <summary>Which node of the topology this one is.</summary>
-/// <param name="Outcome">Whether it was found.</param>
-/// <param name="Node">Null unless found.</param>
-/// <param name="Reason">Why it was not, and what is accepted; empty when found.</param>
+/// <summary>The result of looking for this node in the topology.</summary>
+/// <param name="Outcome">Whether the node was found.</param>
+/// <param name="Node">The node, or null if it was not found.</param>
+/// <param name="Reason">Why the node was not found, and what is accepted. It is empty if the node was found.</param>
 public sealed record OwnNodeVerdict(OwnNodeOutcome Outcome, TopologyNode? Node, string Reason);

@@ -4,17 +4,17 @@ namespace Cairn.Cluster.Topology;
 
 /// <summary>Expands <c>{N...M}</c> ranges in arguments.</summary>
 /// <remarks>
-/// Purpose: the notation operators know. Decimal or hexadecimal, the first number below the last, leading zeros keep
-/// the width, several ranges multiply with the leftmost varying fastest (so that a range of hosts to the left of a
-/// range of drives spreads neighbours over hosts).
+/// Purpose: operators already know this notation. The numbers are decimal or hexadecimal, and the first must be less
+/// than the last. Leading zeros set the width. Several ranges expand to all combinations, and the leftmost varies
+/// fastest, so a range of hosts before a range of drives puts consecutive endpoints on different hosts.
 /// </remarks>
 public static class RangePattern
 {
     /// <summary>Expands one argument.</summary>
     /// <param name="pattern">A path or an address with any number of ranges.</param>
-    /// <param name="limit">Of what it may stand for.</param>
-    /// <param name="paths">What it stands for, in order.</param>
-    /// <param name="problem">What is wrong with the pattern, as a sentence part.</param>
+    /// <param name="limit">The maximum number of results.</param>
+    /// <param name="paths">The results, in order.</param>
+    /// <param name="problem">What is wrong with the pattern, as a sentence fragment.</param>
     public static bool TryExpand(string pattern, int limit, out IReadOnlyList<string> paths, out string problem)
     {
         ArgumentNullException.ThrowIfNull(pattern);

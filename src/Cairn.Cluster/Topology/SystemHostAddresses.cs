@@ -3,7 +3,7 @@ using System.Net.NetworkInformation;
 
 namespace Cairn.Cluster.Topology;
 
-/// <summary>The operating system's view.</summary>
+/// <summary>Gets the machine's name and addresses from the operating system.</summary>
 public sealed class SystemHostAddresses : IHostAddresses
 {
     public string MachineName => Dns.GetHostName();
@@ -23,7 +23,7 @@ public sealed class SystemHostAddresses : IHostAddresses
         }
         catch (System.Net.Sockets.SocketException)
         {
-            // Whatever the resolver's reason: the name leads nowhere at the moment, and the caller asks again.
+            // Whatever the reason, the name cannot be resolved at the moment. The caller tries again later.
             return [];
         }
     }

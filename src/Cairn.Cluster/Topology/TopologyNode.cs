@@ -11,7 +11,9 @@ public sealed class TopologyNode
         Endpoints = endpoints;
     }
 
-    /// <summary>Empty when the arguments are paths: there is one node, this one.</summary>
+    /// <summary>
+    /// The node's host. It is empty if the arguments are local paths, in which case this is the only node.
+    /// </summary>
     public string Host { get; }
 
     /// <summary>The port of its API; 0 when the arguments are paths.</summary>
@@ -22,7 +24,7 @@ public sealed class TopologyNode
     /// <summary>Its drives, sorted by path.</summary>
     public IReadOnlyList<Endpoint> Endpoints { get; }
 
-    /// <summary>Host and API port: what the node is called in messages and in the layout.</summary>
+    /// <summary>The host and the API port, which are the node's name in messages and in the layout.</summary>
     public string Name => Host.Length == 0 ? "this node" : Endpoint.FormatAddress(Host, Port);
 
     /// <summary>Host and cluster port.</summary>

@@ -1,15 +1,18 @@
 namespace Cairn.Cluster.Topology;
 
-/// <summary>What completes the arguments of this node.</summary>
+/// <summary>The settings that supply what this node's arguments omit.</summary>
 public sealed record TopologyOptions
 {
-    /// <summary>The port of endpoints that name none: that of this node's API.</summary>
+    /// <summary>The port for endpoints that specify none, which is the port of this node's API.</summary>
     public int DefaultPort { get; init; } = 9000;
 
-    /// <summary>What relative paths begin at; absolute.</summary>
+    /// <summary>The absolute path against which relative paths are resolved.</summary>
     public string WorkingDirectory { get; init; } = "/";
 
-    /// <summary>The cluster port of every node; null: its API port and <see cref="TopologyLimits.ClusterPortOffset"/>.</summary>
+    /// <summary>
+    /// The cluster port of every node. If it is null, each node uses its API port plus
+    /// <see cref="TopologyLimits.ClusterPortOffset"/>.
+    /// </summary>
     public int? ClusterPort { get; init; }
 
     /// <summary>The present addresses of hosts that have moved.</summary>

@@ -1,6 +1,6 @@
 namespace Cairn.Cluster.Topology;
 
-/// <summary>Collects the endpoints of the arguments, and everything that is wrong with single arguments.</summary>
+/// <summary>Collects the endpoints from the arguments, and the problems of each individual argument.</summary>
 internal sealed class TopologyReading(TopologyOptions options)
 {
     public const string Accepted =
@@ -27,7 +27,7 @@ internal sealed class TopologyReading(TopologyOptions options)
         {
             if (!EndpointParser.TryParse(text, options, out Endpoint? endpoint, out problem))
             {
-                // One mistake in a range shows in all that it stands for: the first is enough.
+                // A mistake in a pattern recurs in each of its expansions, so report only the first.
                 _problems.Add($"'{argument}' {problem}");
                 return;
             }

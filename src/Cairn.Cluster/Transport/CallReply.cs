@@ -1,6 +1,6 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>The answer to a call. Whoever gets it disposes it, and keeps nothing of its payload.</summary>
+/// <summary>The response to a call. The receiver must dispose it, and must not use its payload afterwards.</summary>
 public readonly struct CallReply : IDisposable, IEquatable<CallReply>
 {
     private readonly Frame? _frame;
@@ -18,13 +18,13 @@ public readonly struct CallReply : IDisposable, IEquatable<CallReply>
     /// <summary>Empty unless the status is Ok.</summary>
     public ReadOnlyMemory<byte> Payload => _frame?.Payload ?? default;
 
-    /// <summary>Takes the frame over; its payload is the answer.</summary>
+    /// <summary>Creates a successful response from the frame's payload. Takes ownership of the frame.</summary>
     public static CallReply Of(Frame answer) => new(CallStatus.Ok, answer);
 
-    /// <summary>No answer, and why.</summary>
+    /// <summary>Creates a response that has only a status.</summary>
     public static CallReply Of(CallStatus status) => new(status, null);
 
-    /// <summary>The frame to send, which the caller owns from now on.</summary>
+    /// <summary>Returns the frame to send, and transfers its ownership to the caller.</summary>
     internal Frame TakeFrame(ulong call)
     {
         Frame frame = _frame ?? Frame.Rent(FrameKind.Response);

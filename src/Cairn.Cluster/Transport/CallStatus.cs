@@ -1,23 +1,27 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>What became of a call. On the wire, except for Lost: never renumber.</summary>
+/// <summary>
+/// The outcome of a call. All values except Lost are part of the wire protocol, so never renumber them.
+/// </summary>
 public enum CallStatus : byte
 {
-    /// <summary>Answered.</summary>
+    /// <summary>The service responded.</summary>
     Ok = 0,
 
-    /// <summary>The other node cannot read the request; surely nothing happened.</summary>
+    /// <summary>The other node cannot decode the request. The call had no effect.</summary>
     Malformed = 1,
 
-    /// <summary>The other node has no such service or operation; surely nothing happened.</summary>
+    /// <summary>The other node has no such service or operation. The call had no effect.</summary>
     Unknown = 2,
 
-    /// <summary>Too much is under way; surely nothing happened.</summary>
+    /// <summary>Too many calls are in progress. The call had no effect.</summary>
     Busy = 3,
 
-    /// <summary>The other node met a defect of its own. It may or may not have happened.</summary>
+    /// <summary>The other node had an internal error. The call may or may not have taken effect.</summary>
     Failed = 4,
 
-    /// <summary>There is no connection, or it broke. It may or may not have happened. Never sent.</summary>
+    /// <summary>
+    /// There is no connection, or it broke. The call may or may not have taken effect. This status is never sent.
+    /// </summary>
     Lost = 255,
 }

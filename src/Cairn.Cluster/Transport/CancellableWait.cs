@@ -1,13 +1,15 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>Waits that a token can end.</summary>
+/// <summary>Waits for a task in a way that a token can cancel.</summary>
 /// <remarks>
-/// Task.WaitAsync resumes on a thread of its own when the source runs continuations asynchronously, and would leave the
-/// simulator's scheduler. Here the source itself is cancelled, so it must have one waiter only.
+/// If the source runs its continuations asynchronously, Task.WaitAsync resumes on another thread, outside the
+/// simulator's scheduler. This class cancels the source itself instead, so the source must have only one waiter.
 /// </remarks>
 internal static class CancellableWait
 {
-    /// <exception cref="OperationCanceledException">Cancelled first; the source is spent.</exception>
+    /// <exception cref="OperationCanceledException">
+    /// The token was canceled first. The source cannot be used again.
+    /// </exception>
     public static async ValueTask WaitAsync(this TaskCompletionSource source, CancellationToken cancellationToken)
     {
         using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(

@@ -6,16 +6,20 @@ namespace Cairn.Cluster.Transport;
 
 /// <summary>One message on a connection: a header and a payload, in one pooled buffer.</summary>
 /// <remarks>
-/// Layout of the header, little endian: length of the payload (4), kind (1), service (1), operation (1), status (1), call
-/// (8). Format of the connection's version 1; see docs/design/cluster-transport.md.
-/// Ownership: one owner, who disposes it or passes it on; the buffer goes back to the pool then, so nothing may keep
-/// slices of it. Concurrency: one at a time.
+/// The header is little endian, and has these fields (sizes in bytes): payload length (4), kind (1), service (1),
+/// operation (1), status (1) and call number (8). This is the format of version 1 of the connection. See
+/// docs/design/cluster-transport.md.
+/// Ownership: a frame has one owner, which disposes it or passes it on. Disposal returns the buffer to the pool, so
+/// nothing may keep slices of it.
+/// Concurrency: one caller at a time.
 /// </remarks>
 public sealed class Frame : IBufferWriter<byte>, IDisposable
 {
     public const int HeaderSize = 16;
 
-    /// <summary>Bytes. Far above the record of an upload with ten thousand parts, the largest message there is.</summary>
+    /// <summary>
+    /// The maximum payload in bytes. It is far above the largest message, the record of an upload with 10,000 parts.
+    /// </summary>
     public const int MaxPayload = 16 << 20;
 
     private PooledBuffer<byte> _buffer;
@@ -29,16 +33,18 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
 
     public FrameKind Kind => (FrameKind)Buffer[4];
 
-    /// <summary>Which service of the other node is meant.</summary>
+    /// <summary>The number of the service that the frame is addressed to.</summary>
     public byte Service => Buffer[5];
 
-    /// <summary>What the service is to do.</summary>
+    /// <summary>The operation that the service is asked to perform.</summary>
     public byte Operation => Buffer[6];
 
     /// <summary>Status of a response.</summary>
     public CallStatus Status => (CallStatus)Buffer[7];
 
-    /// <summary>Binds request, response and cancellation; unique within a session.</summary>
+    /// <summary>
+    /// The number that ties a request to its response and its cancellation. It is unique within a session.
+    /// </summary>
     public ulong Call => BinaryPrimitives.ReadUInt64LittleEndian(Buffer[8..]);
 
     public int PayloadLength => _length - HeaderSize;
@@ -50,8 +56,8 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
 
     private Span<byte> Buffer => _buffer.Span;
 
-    /// <param name="kind">What it is for.</param>
-    /// <param name="capacity">Expected bytes of payload; it grows when that is too little.</param>
+    /// <param name="kind">The kind of frame.</param>
+    /// <param name="capacity">The expected size of the payload in bytes. The buffer grows if that is too small.</param>
     public static Frame Rent(FrameKind kind, int capacity = 0)
     {
         Frame frame = new(BufferPool.Rent(HeaderSize + capacity));
@@ -60,7 +66,7 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
         return frame;
     }
 
-    /// <summary>A request or a one-way message, addressed.</summary>
+    /// <summary>Creates a request or a one-way message for an operation of a service.</summary>
     public static Frame To(byte service, byte operation, int capacity = 0)
     {
         Frame frame = Rent(FrameKind.Request, capacity);
@@ -69,7 +75,7 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
         return frame;
     }
 
-    /// <summary>The header of frames that are sealed as one.</summary>
+    /// <summary>Writes the header of a bundle, which is a group of frames that are encrypted together.</summary>
     internal static void WriteBundleHeader(Span<byte> header, int payloadLength)
     {
         header[..HeaderSize].Clear();
@@ -77,10 +83,12 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
         header[4] = (byte)FrameKind.Bundle;
     }
 
-    /// <summary>From the header; not checked yet.</summary>
+    /// <summary>Reads the kind from a header that has not been verified yet.</summary>
     internal static FrameKind ReadKind(ReadOnlySpan<byte> header) => (FrameKind)header[4];
 
-    /// <summary>Length of the payload, from the four bytes that every frame begins with. Not checked yet.</summary>
+    /// <summary>
+    /// Reads the payload length from the first four bytes of a header that has not been verified yet.
+    /// </summary>
     internal static uint ReadPayloadLength(ReadOnlySpan<byte> header) =>
         BinaryPrimitives.ReadUInt32LittleEndian(header);
 
@@ -91,7 +99,9 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
     /// <summary>The header, the payload, and the space for the authentication tag that <see cref="RentReceived"/> left.</summary>
     internal Memory<byte> GetBytesWithTag(int tagSize) => _buffer.Memory[..(_length + tagSize)];
 
-    /// <summary>Room for so many bytes behind the payload; <see cref="Advance"/> takes it.</summary>
+    /// <summary>
+    /// Returns space for at least this many bytes after the payload. <see cref="Advance"/> adds them to the payload.
+    /// </summary>
     internal Memory<byte> Reserve(int size)
     {
         EnsureCapacity(size);
@@ -122,7 +132,7 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
         Buffer[7] = (byte)status;
     }
 
-    /// <summary>Writes the length of the payload into the header: the last thing before it goes out.</summary>
+    /// <summary>Writes the payload length into the header. This is the last step before the frame is sent.</summary>
     internal void Finish() => BinaryPrimitives.WriteInt32LittleEndian(Buffer, PayloadLength);
 
     public void Dispose() => _buffer.Dispose();

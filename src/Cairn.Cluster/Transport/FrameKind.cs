@@ -1,17 +1,17 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>What a frame is for. On the wire: never renumber.</summary>
+/// <summary>The purpose of a frame. The values are part of the wire protocol, so never renumber them.</summary>
 public enum FrameKind : byte
 {
     None = 0,
 
-    /// <summary>The first frame of who connected: a <see cref="Hello"/>.</summary>
+    /// <summary>The first frame from the connecting node, which contains a <see cref="Hello"/>.</summary>
     Hello = 1,
 
-    /// <summary>The answer to it: the version that both speak.</summary>
+    /// <summary>Accepts a hello, and states the version that both nodes will use.</summary>
     Welcome = 2,
 
-    /// <summary>The answer to it, and the end: a sentence that says why not.</summary>
+    /// <summary>Rejects a hello, and gives the reason in a sentence. The connection then ends.</summary>
     Refusal = 3,
 
     Request = 4,
@@ -20,13 +20,16 @@ public enum FrameKind : byte
     /// <summary>The caller no longer waits for the call.</summary>
     Cancel = 6,
 
-    /// <summary>A message without an answer, in either direction.</summary>
+    /// <summary>A one-way message, in either direction.</summary>
     Message = 7,
 
-    /// <summary>Asks for a sign of life.</summary>
+    /// <summary>Checks that the peer is alive. The response is a Pong.</summary>
     Ping = 8,
     Pong = 9,
 
-    /// <summary>Several frames that are sealed as one: header and payload of each behind each other. From version 2 on.</summary>
+    /// <summary>
+    /// Several frames that are encrypted together. The payload is the header and payload of each frame in turn.
+    /// Available from version 2 on.
+    /// </summary>
     Bundle = 10,
 }

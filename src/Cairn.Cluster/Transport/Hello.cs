@@ -2,21 +2,25 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.Transport;
 
-/// <summary>The first message of who connected.</summary>
+/// <summary>The first message of the handshake, which the connecting node sends.</summary>
 /// <remarks>
-/// It is read by releases of every version: fields are only ever appended, and what follows the known ones is skipped.
+/// Every release must be able to read it. New fields are therefore only appended, and a reader ignores whatever follows
+/// the fields that it knows.
 /// </remarks>
-/// <param name="Sender">Who connects, and what it speaks.</param>
+/// <param name="Sender">The connecting node and the versions that it supports.</param>
 /// <param name="Lane">Which of the link's connections this is.</param>
 /// <param name="Number">
-/// Rises with each connection of the lane: the newest one fences all before it, so that nothing sent over an older one
-/// begins any more.
+/// Increases with each connection of the lane. The newest connection fences all earlier ones, so that no call that was
+/// sent over an earlier one can still start.
 /// </param>
 internal sealed record Hello(NodeIdentity Sender, LinkLane Lane, ulong Number)
 {
     private const int MaxNameBytes = 512;
 
-    /// <summary>The node that is meant; null: any. An address may by now belong to another node.</summary>
+    /// <summary>
+    /// The name of the intended node, or null for any node. It is checked because an address may have passed to another
+    /// node.
+    /// </summary>
     public string? Wanted { get; init; }
 
     public Frame Encode()
@@ -34,7 +38,7 @@ internal sealed record Hello(NodeIdentity Sender, LinkLane Lane, ulong Number)
         return frame;
     }
 
-    /// <exception cref="MessageFormatException">Not a hello.</exception>
+    /// <exception cref="MessageFormatException">The frame is not a valid hello.</exception>
     public static Hello Decode(Frame frame)
     {
         ByteReader reader = Expect(frame, FrameKind.Hello);
@@ -44,7 +48,7 @@ internal sealed record Hello(NodeIdentity Sender, LinkLane Lane, ulong Number)
         };
     }
 
-    /// <summary>The answer: the version to speak, and who answers.</summary>
+    /// <summary>Encodes the response to a hello, with the responding node and the version to use.</summary>
     public static Frame EncodeWelcome(NodeIdentity sender, byte version)
     {
         Frame frame = Frame.Rent(FrameKind.Welcome, 64);
@@ -54,7 +58,7 @@ internal sealed record Hello(NodeIdentity Sender, LinkLane Lane, ulong Number)
         return frame;
     }
 
-    /// <exception cref="MessageFormatException">Not a welcome.</exception>
+    /// <exception cref="MessageFormatException">The frame is not a valid welcome.</exception>
     public static (NodeIdentity Sender, byte Version) DecodeWelcome(Frame frame)
     {
         ByteReader reader = Expect(frame, FrameKind.Welcome);

@@ -1,33 +1,35 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>One connection to one node, moving frames both ways.</summary>
+/// <summary>One connection to one node, which carries frames in both directions.</summary>
 /// <remarks>
-/// Invariants: a frame arrives whole and unaltered. Over sockets frames arrive in order and once; code above does not
-/// rest on that, so that a simulated network may lose, repeat and reorder them.
-/// Concurrency: sends from anywhere; one receiver.
-/// Failure: a connection that breaks ends; nobody learns which of the last frames arrived.
+/// Invariants: a frame arrives complete and unaltered. Over sockets, frames also arrive in order and only once. The
+/// layers above do not rely on that, so a simulated network may lose, duplicate and reorder them.
+/// Concurrency: any thread may send, but only one caller may receive.
+/// Failure: a broken connection ends, and the sender cannot tell which of its last frames arrived.
 /// </remarks>
 public interface IFrameConnection : IAsyncDisposable
 {
-    /// <summary>The address of the other end, for people.</summary>
+    /// <summary>The address of the peer, for logs and error messages.</summary>
     string Peer { get; }
 
-    /// <summary>Queues a frame, waiting while too much is queued. Takes the frame over, whatever happens.</summary>
+    /// <summary>Queues a frame, and waits if the queue is full. Always takes ownership of the frame.</summary>
     /// <returns>False when the connection has ended.</returns>
-    /// <exception cref="OperationCanceledException">Cancelled while waiting: the frame will not be sent.</exception>
+    /// <exception cref="OperationCanceledException">The wait was canceled, and the frame will not be sent.</exception>
     ValueTask<bool> SendAsync(Frame frame, CancellationToken cancellationToken);
 
-    /// <summary>Queues a frame if there is room right now. Takes the frame over, whatever happens.</summary>
+    /// <summary>Queues a frame if the queue has space right now. Always takes ownership of the frame.</summary>
     bool TrySend(Frame frame);
 
-    /// <summary>Both ends speak this version from now on; what is sent may make use of it.</summary>
+    /// <summary>Sets the wire version that both ends agreed on. Later frames may use its features.</summary>
     void Speak(byte version)
     {
-        // A connection whose frames look alike in all versions has nothing to change.
+        // A connection that sends frames the same way in all versions has nothing to do.
     }
 
-    /// <summary>The next frame, which the caller disposes; null when the connection has ended.</summary>
-    /// <exception cref="TransportException">The other end sent what no node sends; the connection has ended.</exception>
-    /// <exception cref="OperationCanceledException">Cancelled; the connection is of no more use.</exception>
+    /// <summary>Returns the next frame, which the caller must dispose, or null if the connection has ended.</summary>
+    /// <exception cref="TransportException">The peer violated the protocol, and the connection has ended.</exception>
+    /// <exception cref="OperationCanceledException">
+    /// The call was canceled, and the connection can no longer be used.
+    /// </exception>
     ValueTask<Frame?> ReceiveAsync(CancellationToken cancellationToken);
 }

@@ -1,8 +1,12 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>Takes connections from other nodes. What does not prove that it is one never gets past it.</summary>
+/// <summary>
+/// Accepts connections from other nodes. It never returns a connection whose peer has not authenticated.
+/// </summary>
 public interface INodeListener : IAsyncDisposable
 {
-    /// <summary>The next connection of a node, which the caller disposes; null after the listener was disposed.</summary>
+    /// <summary>
+    /// Returns the next connection, which the caller must dispose, or null after the listener has been disposed.
+    /// </summary>
     ValueTask<IFrameConnection?> AcceptAsync(CancellationToken cancellationToken);
 }

@@ -1,11 +1,13 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>Something that a node does for other nodes.</summary>
+/// <summary>A service that a node provides to other nodes.</summary>
 public interface INodeService
 {
-    /// <summary>Its number on the wire: see <see cref="ServiceNumbers"/>.</summary>
+    /// <summary>The service's number in the wire protocol. See <see cref="ServiceNumbers"/>.</summary>
     byte Number { get; }
 
-    /// <summary>Begins to serve a session; what it holds for the session ends with it.</summary>
+    /// <summary>
+    /// Starts serving a session. Whatever the service holds for the session is released when the session ends.
+    /// </summary>
     IServiceSession Open(IServicePeer peer);
 }

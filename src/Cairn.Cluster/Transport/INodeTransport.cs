@@ -1,12 +1,15 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>Connects to other nodes: TCP in production, a network that misbehaves by seed in the simulator.</summary>
+/// <summary>
+/// Connects to other nodes. Production uses TCP, and the simulator uses a network whose faults are determined by a
+/// seed.
+/// </summary>
 public interface INodeTransport
 {
-    /// <summary>
-    /// Opens a connection to a node that has proved who it is and to whom this node has, too. The caller disposes it.
-    /// </summary>
-    /// <exception cref="TransportException">Not reached or refused; the message says what to do.</exception>
-    /// <exception cref="OperationCanceledException">Cancelled; nothing stays open.</exception>
+    /// <summary>Opens a mutually authenticated connection to a node. The caller must dispose it.</summary>
+    /// <exception cref="TransportException">
+    /// The node was unreachable or refused the connection. The message says what to do.
+    /// </exception>
+    /// <exception cref="OperationCanceledException">The call was canceled, and nothing stays open.</exception>
     ValueTask<IFrameConnection> ConnectAsync(NodeAddress address, CancellationToken cancellationToken);
 }

@@ -7,9 +7,12 @@ public interface IServicePeer
 
     LinkLane Lane { get; }
 
-    /// <summary>The version of messages to speak with it.</summary>
+    /// <summary>The wire version to use with the peer.</summary>
     byte Version { get; }
 
-    /// <summary>Sends a one-way message back, made by <see cref="Frame.To"/>, if there is room. Takes it over.</summary>
+    /// <summary>
+    /// Sends the peer a one-way message, created by <see cref="Frame.To"/>, if the send queue has space. Takes
+    /// ownership of the frame.
+    /// </summary>
     bool TryPost(Frame message);
 }

@@ -2,10 +2,12 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.Transport;
 
-/// <summary>Keeps one lane of a link connected: connects, runs the session, and connects again after a pause.</summary>
+/// <summary>
+/// Keeps one lane of a link connected: it connects, runs the session, and reconnects after a backoff.
+/// </summary>
 /// <remarks>
-/// Invariants: at most one session; each connection has a higher number than those before it.
-/// Concurrency: one loop; the session may be used from anywhere, also after it has ended.
+/// Invariants: there is at most one session, and each connection has a higher number than those before it.
+/// Concurrency: one loop manages the connection. Any thread may use the session, even after it has ended.
 /// </remarks>
 internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport transport, TransportParts parts)
     : IAsyncDisposable
@@ -16,12 +18,12 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
     private volatile LinkSession? _session;
     private ulong _number;
 
-    /// <summary>Null while there is no connection.</summary>
+    /// <summary>The current session, or null while there is no connection.</summary>
     public LinkSession? Session => _session;
 
     public void Start() => parts.Scheduler.Start(RunAsync);
 
-    /// <summary>Ends the pause before the next try, because there is reason to hope.</summary>
+    /// <summary>Ends the current backoff early, because the next attempt is likely to succeed.</summary>
     public void Hurry() => Volatile.Read(ref _wake)?.TrySetResult();
 
     public async ValueTask DisposeAsync()
@@ -56,7 +58,7 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
         _stopped.SetResult();
     }
 
-    /// <returns>Why there is no connection any more.</returns>
+    /// <returns>The reason why the connection failed or ended.</returns>
     private async ValueTask<string> ConnectAndRunAsync()
     {
         try
@@ -98,7 +100,7 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
         return await LinkSession.OpenAsync(connection, parts, hello, link.Receive, either.Token);
     }
 
-    // Nodes that all lost the same one should not all come back at the same instant.
+    // The jitter keeps the nodes that lost the same peer from all reconnecting at the same instant.
     private async ValueTask PauseAsync(TimeSpan pause)
     {
         double chance = (parts.Entropy.NextUInt64() >> 11) * (1.0 / (1UL << 53));

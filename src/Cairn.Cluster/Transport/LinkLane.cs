@@ -1,6 +1,9 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>Which of a link's connections: bulk bytes must not stand in the way of small calls. On the wire.</summary>
+/// <summary>
+/// Selects one of a link's two connections, which are separate so that bulk data does not delay small calls. The values
+/// are part of the wire protocol.
+/// </summary>
 public enum LinkLane : byte
 {
     /// <summary>Small calls and one-way messages.</summary>

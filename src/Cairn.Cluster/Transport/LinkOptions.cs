@@ -3,24 +3,39 @@ namespace Cairn.Cluster.Transport;
 /// <summary>Limits of the links between nodes.</summary>
 public sealed record LinkOptions
 {
-    /// <summary>How often a sign of life is sent and asked for.</summary>
+    /// <summary>How often the connecting node sends a ping, and how often both ends check for silence.</summary>
     public TimeSpan PingPeriod { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A connection that says nothing for so long is given up. Several pings, so that one may get lost.</summary>
+    /// <summary>
+    /// A connection on which nothing arrives for this long is closed. The limit spans several pings, so that one may be
+    /// lost.
+    /// </summary>
     public TimeSpan SilenceLimit { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>For everything until a new connection can be used, and for the first message of one that was accepted.</summary>
+    /// <summary>
+    /// The timeout for establishing a connection, including its handshake, and for the first message on an accepted
+    /// connection.
+    /// </summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Before the first try to connect again; doubled up to the longest.</summary>
+    /// <summary>
+    /// The backoff before the first attempt to reconnect. It doubles with each attempt, up to LongestPause.
+    /// </summary>
     public TimeSpan FirstPause { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Also how late a returned node is noticed, at most.</summary>
+    /// <summary>
+    /// The maximum backoff, and therefore the longest delay before a node that has returned is noticed.
+    /// </summary>
     public TimeSpan LongestPause { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Calls under way in one session, on either end; more are answered Busy.</summary>
+    /// <summary>
+    /// The maximum number of calls in progress in one session, at either end. Further calls get the status Busy.
+    /// </summary>
     public int MaxCalls { get; init; } = 4096;
 
-    /// <summary>Sessions a node serves at once: two for each link of each other node, and some that are being replaced.</summary>
+    /// <summary>
+    /// The maximum number of sessions that a node serves at once. Each link from another node needs two, and a few more
+    /// are needed while sessions are being replaced.
+    /// </summary>
     public int MaxSessions { get; init; } = 1024;
 }

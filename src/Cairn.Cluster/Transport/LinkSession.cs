@@ -2,12 +2,15 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.Transport;
 
-/// <summary>One connection to another node, from the side that made it: calls and one-way messages out, answers in.</summary>
+/// <summary>
+/// The connecting side of one connection to another node. It sends calls and one-way messages, and receives responses.
+/// </summary>
 /// <remarks>
-/// Steps: (1) hello, and the version to speak; (2) answers are matched to calls by number; (3) when the connection ends or
-/// is silent for too long, all calls under way end as Lost.
-/// Invariants: a request is sent once, never again: whether to repeat it only its caller can know.
-/// Concurrency: calls from anywhere; one loop receives.
+/// (1) The handshake identifies the nodes and selects the wire version.
+/// (2) Responses are matched to their calls by number.
+/// (3) When the connection ends or is silent for too long, all calls in progress end with the status Lost.
+/// Invariants: a request is sent only once, because only its caller knows whether a retry is safe.
+/// Concurrency: any thread may make calls, and one loop receives.
 /// </remarks>
 internal sealed class LinkSession : IAsyncDisposable
 {
@@ -34,11 +37,13 @@ internal sealed class LinkSession : IAsyncDisposable
 
     public NodeIdentity Peer { get; }
 
-    /// <summary>The version of messages that both ends speak.</summary>
+    /// <summary>The wire version that both ends use.</summary>
     public byte Version { get; }
 
-    /// <summary>(1) Greets the node. Takes the connection over, also when it fails.</summary>
-    /// <exception cref="TransportException">The other node refuses, or does not speak our language.</exception>
+    /// <summary>(1) Performs the handshake. Takes ownership of the connection, even if the handshake fails.</summary>
+    /// <exception cref="TransportException">
+    /// The other node refuses or closes the connection, or uses an incompatible protocol.
+    /// </exception>
     public static async ValueTask<LinkSession> OpenAsync(
         IFrameConnection connection,
         TransportParts parts,
@@ -81,8 +86,10 @@ internal sealed class LinkSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends a request made by Frame.To, and waits for the answer. Takes the frame over.</summary>
-    /// <exception cref="OperationCanceledException">It may or may not happen.</exception>
+    /// <summary>
+    /// Sends a request created by Frame.To, and waits for the response. Takes ownership of the frame.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The call may or may not take effect.</exception>
     public async ValueTask<CallReply> CallAsync(Frame request, CancellationToken cancellationToken)
     {
         PendingCall call = new();
@@ -127,10 +134,15 @@ internal sealed class LinkSession : IAsyncDisposable
         }
     }
 
-    /// <summary>A number that nothing else in this session has, for what the other node is to keep for it.</summary>
+    /// <summary>
+    /// Returns a number that is unique within this session, to identify a resource that the other node keeps open for
+    /// it.
+    /// </summary>
     public ulong NextHandle() => Interlocked.Increment(ref _lastHandle);
 
-    /// <summary>Sends a one-way message made by Frame.To, if there is room. Takes it over.</summary>
+    /// <summary>
+    /// Sends a one-way message created by Frame.To, if the send queue has space. Takes ownership of the frame.
+    /// </summary>
     public bool TryPost(Frame message)
     {
         message.Address(FrameKind.Message, 0);
@@ -138,7 +150,7 @@ internal sealed class LinkSession : IAsyncDisposable
     }
 
     /// <summary>(2) Receives until the connection ends.</summary>
-    /// <exception cref="TransportException">The other end sent what no node sends.</exception>
+    /// <exception cref="TransportException">The peer violated the protocol.</exception>
     public async Task RunAsync()
     {
         TimeSpan period = _parts.Options.PingPeriod;
@@ -158,7 +170,7 @@ internal sealed class LinkSession : IAsyncDisposable
         }
     }
 
-    /// <summary>(3)</summary>
+    /// <summary>(3) Ends all calls in progress with the status Lost, and closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {
         PendingCall[] lost;
@@ -191,7 +203,7 @@ internal sealed class LinkSession : IAsyncDisposable
                     _pending.Remove(frame.Call, out call);
                 }
 
-                // None: given up, or answered already.
+                // No call is waiting if it was canceled or already has its response.
                 if (call is null)
                 {
                     frame.Dispose();
@@ -226,7 +238,8 @@ internal sealed class LinkSession : IAsyncDisposable
         {
             try
             {
-                // Also while the other end talks: it wants a sign of life as well, and hears nothing of one who only listens.
+                // Ping even while frames are arriving. The peer also watches for silence, and would hear nothing from a
+                // node that only receives.
                 _connection.TrySend(Frame.Rent(FrameKind.Ping));
             }
             catch (OutOfMemoryException)

@@ -1,4 +1,6 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>A message that does not follow its format: cut, too long, or of another release.</summary>
+/// <summary>
+/// A message does not follow its format: it is truncated, is too long, or comes from an incompatible release.
+/// </summary>
 public sealed class MessageFormatException(string message) : Exception(message);

@@ -1,10 +1,13 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>The way to one other node: calls, one-way messages and what it sends back unasked.</summary>
+/// <summary>
+/// The channel to one other node. It carries calls, their responses, and one-way messages in both directions.
+/// </summary>
 /// <remarks>
-/// Purpose: everything that this node wants of another one goes through one link, which keeps itself connected.
-/// Failure: without a connection a call is answered Lost at once; nothing is queued for later and nothing is sent twice.
-/// Concurrency: any caller.
+/// Purpose: all requests from this node to another node go through one link, which reconnects by itself.
+/// Failure: without a connection, a call ends at once with the status Lost. Nothing is queued for later, and nothing is
+/// sent twice.
+/// Concurrency: thread-safe.
 /// </remarks>
 public sealed class NodeLink : IAsyncDisposable
 {
@@ -23,15 +26,22 @@ public sealed class NodeLink : IAsyncDisposable
         _lanes = [.. Enum.GetValues<LinkLane>().Select(lane => new LaneKeeper(this, lane, transport, parts))];
     }
 
-    /// <summary>Raised after IsConnected or Problem changed; the handler must return at once.</summary>
+    /// <summary>
+    /// Raised when a lane connects, disconnects or fails to connect, so IsConnected or Problem may have changed. The
+    /// handler must return immediately.
+    /// </summary>
     public event Action<NodeLink>? Changed;
 
     public NodeAddress Address { get; }
 
-    /// <summary>What the other node calls itself; one of another name refuses the connection. Null: whoever answers.</summary>
+    /// <summary>
+    /// The expected name of the other node. A node with a different name refuses the connection. Null accepts any node.
+    /// </summary>
     public string? Name { get; init; }
 
-    /// <summary>The other node answers; of its small calls' lane, which is what counts for its state.</summary>
+    /// <summary>
+    /// True if the lane for small calls is connected. That lane alone determines whether the other node is reachable.
+    /// </summary>
     public bool IsConnected => Session(LinkLane.Calls) is not null;
 
     /// <summary>Both lanes are connected to the same process of the other node, so large transfers work too.</summary>
@@ -40,13 +50,18 @@ public sealed class NodeLink : IAsyncDisposable
     /// <summary>The node at the other end; null while there is no connection.</summary>
     public NodeIdentity? Peer => Session(LinkLane.Calls)?.Peer;
 
-    /// <summary>Why it is not connected, as a sentence for the operator; null while it is.</summary>
+    /// <summary>
+    /// A sentence that tells the operator why the link is not connected, or null while it is connected.
+    /// </summary>
     public string? Problem { get; private set; } = "not connected yet";
 
-    /// <summary>Begins to connect, and goes on until it is disposed. Subscribe before.</summary>
+    /// <summary>Starts connecting, and keeps reconnecting until the link is disposed. Call Subscribe first.</summary>
     public void Start() => Array.ForEach(_lanes, lane => lane.Start());
 
-    /// <summary>Receives the messages that the other node's service sends back. One per service.</summary>
+    /// <summary>
+    /// Registers the handler for the one-way messages that a service of the other node sends back. Each service can
+    /// have one handler.
+    /// </summary>
     public void Subscribe(byte service, MessageHandler handler)
     {
         lock (_gate)
@@ -55,10 +70,10 @@ public sealed class NodeLink : IAsyncDisposable
         }
     }
 
-    /// <summary>Connects now instead of after the pause: somebody has heard from the node.</summary>
+    /// <summary>Reconnects now instead of after the backoff, because there is evidence that the node is up.</summary>
     public void Hurry() => Array.ForEach(_lanes, lane => lane.Hurry());
 
-    /// <summary>Ends once the node is connected.</summary>
+    /// <summary>Waits until both lanes are connected.</summary>
     public async ValueTask WaitConnectedAsync(CancellationToken cancellationToken)
     {
         TaskCompletionSource connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -82,8 +97,10 @@ public sealed class NodeLink : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends a request made by Frame.To on the lane of small calls. Takes the frame over.</summary>
-    /// <exception cref="OperationCanceledException">It may or may not happen.</exception>
+    /// <summary>
+    /// Sends a request created by Frame.To on the lane for small calls. Takes ownership of the frame.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The call may or may not take effect.</exception>
     public ValueTask<CallReply> CallAsync(Frame request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
@@ -96,8 +113,11 @@ public sealed class NodeLink : IAsyncDisposable
         return ValueTask.FromResult(CallReply.Of(CallStatus.Lost));
     }
 
-    /// <summary>Sends a one-way message made by Frame.To, if there is a connection with room. Takes it over.</summary>
-    /// <returns>False when it was surely not sent.</returns>
+    /// <summary>
+    /// Sends a one-way message created by Frame.To, if there is a connection and its send queue has space. Takes
+    /// ownership of the frame.
+    /// </summary>
+    /// <returns>False if the message was certainly not sent. True does not guarantee delivery.</returns>
     public bool TryPost(Frame message)
     {
         ArgumentNullException.ThrowIfNull(message);
@@ -133,7 +153,8 @@ public sealed class NodeLink : IAsyncDisposable
             TransportLog.LinkConnected(_parts.Logger, Address, session.Version);
         }
 
-        // The node is there: a lane that still waits for its next try would leave it half reachable.
+        // The node is up, so connect the other lane now. Otherwise the node would be only partly reachable until that
+        // lane's backoff ends.
         Hurry();
         Changed?.Invoke(this);
     }

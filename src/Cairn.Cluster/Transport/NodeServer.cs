@@ -1,12 +1,19 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>Serves other nodes: takes their connections, agrees on a version, and hands their calls to the services.</summary>
+/// <summary>
+/// Serves other nodes: it accepts their connections, agrees on a wire version, and passes their calls to the services.
+/// </summary>
 /// <remarks>
-/// Steps for each connection: (1) hello, within the time for it; (2) this node is meant, and there is a version that both
-/// speak, or a refusal that says what to do; (3) end of the older sessions of the same lane; (4) welcome, and serve.
-/// Invariants: of one lane of one process of another node only the newest session begins calls. A call of an older one
-/// that was given up by its caller and is still under way through the network can therefore not overtake a newer one.
-/// Concurrency: one loop accepts; each session has its own.
+/// Each connection goes through these steps.
+/// (1) The hello must arrive before the timeout.
+/// (2) The hello must be addressed to this node, and both nodes must share a version. Otherwise, a refusal says what to
+/// do.
+/// (3) Older sessions of the same lane are fenced.
+/// (4) The server sends the welcome, and serves the session.
+/// Invariants: for each lane of each process of another node, only the newest session can start calls. A call of an
+/// older session may still be in the network after its caller has abandoned it, but it cannot start after a call of a
+/// newer session.
+/// Concurrency: one loop accepts connections, and each session has its own loop.
 /// </remarks>
 public sealed class NodeServer : IAsyncDisposable
 {
@@ -21,10 +28,10 @@ public sealed class NodeServer : IAsyncDisposable
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _isDisposed;
 
-    /// <param name="parts">Who this node is, and its seams.</param>
-    /// <param name="listener">Where nodes come in; disposed with the server.</param>
-    /// <param name="services">What it does for them.</param>
-    /// <param name="refusals">Where refusals are counted.</param>
+    /// <param name="parts">This node's identity and its seams.</param>
+    /// <param name="listener">Accepts the connections. It is disposed with the server.</param>
+    /// <param name="services">The services to provide.</param>
+    /// <param name="refusals">Counts and logs refusals.</param>
     public NodeServer(
         TransportParts parts, INodeListener listener, IEnumerable<INodeService> services, RefusalLog refusals)
     {
@@ -76,7 +83,8 @@ public sealed class NodeServer : IAsyncDisposable
             {
                 if (_running.Count < _parts.Options.MaxSessions)
                 {
-                    // Counted before it runs, or it might take itself off the list before it is on it.
+                    // Register the session before it runs, because it could otherwise try to remove itself before it
+                    // was added.
                     TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
                     _running.Add(ended.Task);
                     _parts.Scheduler.Start(() => ServeAsync(connection, ended));
@@ -151,7 +159,8 @@ public sealed class NodeServer : IAsyncDisposable
 
         Hello hello = Hello.Decode(first);
 
-        // (2) Before (3): who calls another node here must not end the sessions that it has with this one.
+        // (2) This comes before (3), so that a connection meant for another node cannot end the sender's sessions with
+        // this node.
         if (hello.Wanted is { } wanted && wanted != _parts.Identity.Name)
         {
             throw await RefuseAsync(TransportFault.Refused, Mistake(hello.Sender, wanted));
@@ -212,8 +221,8 @@ public sealed class NodeServer : IAsyncDisposable
         return true;
     }
 
-    // A newer session may have taken the place. Before that, the number must stay known, and a process that is gone never
-    // comes back under its instance.
+    // Removes the session, unless a newer one has replaced it and its number must stay known. The entry cannot be kept
+    // forever, because a process that has ended never returns with the same instance.
     private void Leave(ServedSession? session)
     {
         if (session is not null && _newest.TryGetValue(session.Key, out ServedSession? newest)

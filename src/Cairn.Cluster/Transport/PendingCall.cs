@@ -2,24 +2,27 @@ using System.Threading.Tasks.Sources;
 
 namespace Cairn.Cluster.Transport;
 
-/// <summary>A call that waits for its answer.</summary>
+/// <summary>A call that is waiting for its response.</summary>
 /// <remarks>
-/// A caller that waits for a small answer continues where it was received: a change of thread for each of the answers that come
-/// together costs more than most of the callers have left to do. So a caller must not do much before it waits again.
-/// Concurrency: answered and cancelled from anywhere, of which the first counts; one waiter.
+/// After a small response, the caller continues on the thread that received it. Switching threads for each of the
+/// responses that arrive together would cost more than the remaining work of most callers. A caller must therefore do
+/// little work before it awaits again.
+/// Concurrency: any thread may complete or cancel the call, and the first one wins. There is one waiter.
 /// </remarks>
 internal sealed class PendingCall : IValueTaskSource<CallReply>
 {
-    // A larger answer takes time to read, during which nothing else would be received.
+    // A larger response takes time to decode, and the connection would receive nothing in the meantime.
     private const int LargestContinuedHere = 16 << 10;
 
     private ManualResetValueTaskSourceCore<CallReply> _answer = new() { RunContinuationsAsynchronously = true };
     private int _isOver;
 
-    /// <summary>Ask for it once.</summary>
+    /// <summary>Completes with the response. Await it only once.</summary>
     public ValueTask<CallReply> Answered => new(this, _answer.Version);
 
-    /// <summary>Takes the frame over: nobody else gets it when the caller has given up.</summary>
+    /// <summary>
+    /// Completes the call with a response. Takes ownership of the frame, and disposes it if the call has already ended.
+    /// </summary>
     public void Answer(Frame response)
     {
         if (!TryEnd())
@@ -42,7 +45,7 @@ internal sealed class PendingCall : IValueTaskSource<CallReply>
         _answer.SetResult(reply);
     }
 
-    /// <summary>The connection has ended.</summary>
+    /// <summary>Completes the call with the status Lost, because the connection has ended.</summary>
     public void Lose()
     {
         if (TryEnd())
@@ -51,7 +54,7 @@ internal sealed class PendingCall : IValueTaskSource<CallReply>
         }
     }
 
-    /// <summary>The caller gives up.</summary>
+    /// <summary>Cancels the call, unless it has already ended.</summary>
     public void Cancel(CancellationToken cancellationToken)
     {
         if (TryEnd())

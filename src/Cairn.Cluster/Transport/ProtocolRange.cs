@@ -1,52 +1,67 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>The versions of the messages between nodes that a release speaks.</summary>
+/// <summary>
+/// The range of wire versions that a release supports. A wire version defines the messages between nodes.
+/// </summary>
 /// <remarks>
-/// A release speaks every version from the oldest to its own, so that nodes can be upgraded one by one. Both ends of a connection
-/// use the highest version that both know.
+/// A release supports every version from the oldest to its own, so that nodes can be upgraded one at a time. A
+/// connection uses the highest version that both ends support.
 /// </remarks>
 public readonly record struct ProtocolRange(byte Oldest, byte Newest)
 {
-    /// <summary>The first version in which frames may come in bundles, and commits several in a call.</summary>
+    /// <summary>The first version that supports bundles of frames, and several commits in one call.</summary>
     public const byte WithBundles = 2;
 
-    /// <summary>The first version in which a drive is told by which layout it is to drop something.</summary>
+    /// <summary>
+    /// The first version in which a request to evict a register carries the epoch of the layout that requires it.
+    /// </summary>
     public const byte WithFencedDrops = 2;
 
     /// <summary>
-    /// The first version in which a shard can be replaced where it lies, listings leave out partitions that nobody wants, and
-    /// the gates of buckets come in pages; nodes that speak it take their share of the moves of a layout.
+    /// The first version that can replace a shard in place, list selected partitions, and list bucket gates in pages.
+    /// Its nodes also share the work of moving data after a layout change.
     /// </summary>
     public const byte WithReplacement = 3;
 
-    /// <summary>The first version whose nodes heal, move and check documents. The messages are those of the version before.</summary>
+    /// <summary>The first version whose nodes heal, move and check documents. It has no new messages.</summary>
     public const byte WithDocuments = 4;
 
-    /// <summary>The first version whose nodes know that a bucket can have an owner. The messages are those of the version before.</summary>
+    /// <summary>The first version whose nodes support bucket owners. It has no new messages.</summary>
     public const byte WithOwners = 5;
 
-    /// <summary>The first version whose nodes know fields of versions and uploads. The messages are those of the version before.</summary>
+    /// <summary>
+    /// The first version whose nodes support the fields of object versions and uploads. It has no new messages.
+    /// </summary>
     public const byte WithFields = 6;
 
-    /// <summary>The first version whose nodes never delete a locked version. The messages are those of the version before.</summary>
+    /// <summary>The first version whose nodes never delete a locked object version. It has no new messages.</summary>
     public const byte WithLocks = 7;
 
-    /// <summary>The first version whose nodes know encrypted objects. The messages are those of the version before.</summary>
+    /// <summary>The first version whose nodes support encrypted objects. It has no new messages.</summary>
     public const byte WithEncryption = 8;
 
     /// <summary>The first version whose nodes note changes for the change log, and keep that log.</summary>
     public const byte WithChanges = 9;
 
-    /// <summary>The first version whose nodes know ids that another store gave to versions. No other messages.</summary>
+    /// <summary>
+    /// The first version whose nodes support version IDs that another store assigned. It has no new messages.
+    /// </summary>
     public const byte WithOrigins = 10;
 
-    /// <summary>The first version whose nodes count sizes, enforce quotas and send events. A note can be of an amendment.</summary>
+    /// <summary>
+    /// The first version whose nodes count sizes, enforce quotas and send events. A change note can also record an
+    /// amendment.
+    /// </summary>
     public const byte WithUsage = 11;
 
-    /// <summary>The first version whose nodes keep what other sites need to know of a write. No other messages.</summary>
+    /// <summary>
+    /// The first version whose nodes store what other sites need to know about a write. It has no new messages.
+    /// </summary>
     public const byte WithSites = 12;
 
-    /// <summary>The first version whose nodes read compressed segments of the change log. No other messages.</summary>
+    /// <summary>
+    /// The first version whose nodes read compressed segments of the change log. It has no new messages.
+    /// </summary>
     public const byte WithPackedSegments = 13;
 
     /// <summary>The first version in which a shard comes with a checksum, which the receiving node checks before it stores it.</summary>
@@ -97,7 +112,7 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The versions that this release speaks.</summary>
     public static ProtocolRange Current => new(1, WithSafety);
 
-    /// <summary>Null when there is no common version.</summary>
+    /// <summary>Returns the highest version in both ranges, or null if there is none.</summary>
     public byte? Agree(ProtocolRange other)
     {
         byte version = Math.Min(Newest, other.Newest);

@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Cairn.Cluster.Transport;
 
-/// <summary>Counts what was refused on the cluster port, and logs it once per peer and period.</summary>
+/// <summary>Counts refusals on the cluster port, and logs them once per peer and period.</summary>
 /// <remarks>
-/// Invariants: bounded memory, whoever knocks from wherever: past the limit of peers all others share one entry.
-/// Concurrency: any caller.
+/// Invariants: memory is bounded however many peers connect, because all peers beyond the limit share one entry.
+/// Concurrency: thread-safe.
 /// </remarks>
 public sealed class RefusalLog(TimeProvider time, ILogger logger)
 {
@@ -19,11 +19,11 @@ public sealed class RefusalLog(TimeProvider time, ILogger logger)
     /// <summary>How many connections or sessions were refused for this reason since the start.</summary>
     public long CountOf(TransportFault fault) => Interlocked.Read(ref _counts[(int)fault]);
 
-    /// <summary>All reasons together.</summary>
+    /// <summary>The number of refusals for all reasons.</summary>
     public long Count => Enum.GetValues<TransportFault>().Sum(CountOf);
 
-    /// <param name="peer">The address, without the port, which changes with each try.</param>
-    /// <param name="fault">What kind of refusal.</param>
+    /// <param name="peer">The peer's address without the port, because the port changes with each attempt.</param>
+    /// <param name="fault">The kind of refusal.</param>
     /// <param name="reason">A sentence for the operator.</param>
     public void Note(string peer, TransportFault fault, string reason)
     {

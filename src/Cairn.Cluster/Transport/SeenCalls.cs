@@ -1,10 +1,13 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>Which calls of a session have begun or were cancelled, so that a request that comes twice is done once.</summary>
+/// <summary>
+/// Tracks which calls of a session have started or were canceled, so that a duplicated request runs only once.
+/// </summary>
 /// <remarks>
-/// Calls are numbered from 1 and come nearly in order. Invariants: what lies more than the window below the highest
-/// number counts as seen. A new call falls that far behind only if its sender keeps losing the race for a full outbox.
-/// Concurrency: one caller.
+/// Calls are numbered from 1, and arrive almost in order.
+/// Invariants: a number that is a full window or more below the highest one is treated as seen. A new call falls that
+/// far behind only if its sender keeps losing the race for space in a full outbox.
+/// Concurrency: one caller at a time.
 /// </remarks>
 internal sealed class SeenCalls
 {
@@ -16,7 +19,7 @@ internal sealed class SeenCalls
     /// <summary>Returns whether a call is too old to tell if it was seen.</summary>
     public bool IsForgotten(ulong call) => call < _highest && _highest - call >= Window;
 
-    /// <summary>False when the call was seen before.</summary>
+    /// <summary>Marks a call as seen. Returns false if it was seen before, or is too old to tell.</summary>
     public bool TryAdd(ulong call)
     {
         if (call > _highest)

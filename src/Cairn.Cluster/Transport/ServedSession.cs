@@ -2,13 +2,15 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.Transport;
 
-/// <summary>One connection of another node, from the side that serves it.</summary>
+/// <summary>The serving side of one connection from another node.</summary>
 /// <remarks>
-/// Steps: (1) requests begin in the order in which they arrive, each once; (2) their answers go out as they come; (3) at
-/// the end, calls under way are cancelled, and what services hold for the session is let go when they have ended.
-/// Invariants: after FenceAsync no call begins any more. A refusal or a failure is always reported, or else the connection ends,
+/// (1) Requests start in the order of their arrival, and each starts only once.
+/// (2) Each response is sent as soon as it is ready.
+/// (3) When the session ends, the calls in progress are canceled. After they have ended, the services release what they
+/// hold for the session.
+/// Invariants: no call starts after FenceAsync. A refusal or a failure is always reported, or else the connection ends,
 /// because some calls have no timeout.
-/// Concurrency: one loop receives and begins calls; they end anywhere.
+/// Concurrency: one loop receives and starts the calls, and they may complete on any thread.
 /// </remarks>
 internal sealed class ServedSession : IServicePeer
 {
@@ -58,8 +60,8 @@ internal sealed class ServedSession : IServicePeer
         return _connection.TrySend(message);
     }
 
-    /// <summary>Welcomes the other node and serves it until the connection ends.</summary>
-    /// <exception cref="TransportException">The other end sent what no node sends.</exception>
+    /// <summary>Sends the welcome, and serves the other node until the connection ends.</summary>
+    /// <exception cref="TransportException">The peer violated the protocol.</exception>
     public async Task RunAsync()
     {
         TimeSpan period = _parts.Options.PingPeriod;
@@ -89,10 +91,11 @@ internal sealed class ServedSession : IServicePeer
         }
     }
 
-    /// <summary>Lets no call begin any more, and ends the connection.</summary>
+    /// <summary>Prevents any further call from starting, and closes the connection.</summary>
     /// <remarks>
-    /// A call begins on the thread that receives, where a read of a device that hangs may hold it. It has begun, so it is not
-    /// waited for longer than the other node waits for its new connection.
+    /// A call starts on the receive loop, so a read from a hung device can block that loop. Such a call has already
+    /// started, so the fence need not wait for it. The wait is limited to half of the connect timeout, so that the
+    /// other node's new connection does not time out.
     /// </remarks>
     public async ValueTask FenceAsync()
     {
@@ -188,7 +191,7 @@ internal sealed class ServedSession : IServicePeer
         }
         catch (OperationCanceledException)
         {
-            // The caller has given up: nobody waits for an answer.
+            // The call was canceled, so nothing is waiting for a response.
         }
         catch (Exception e)
         {
@@ -208,7 +211,8 @@ internal sealed class ServedSession : IServicePeer
     {
         try
         {
-            // The other node cannot be waiting for this many responses, so it keeps calling without reading them.
+            // A correct peer cannot be waiting for this many responses. This one keeps sending calls without reading
+            // the responses.
             if (Interlocked.Increment(ref _waitingStatuses) > _parts.Options.MaxCalls)
             {
                 Close();
@@ -261,7 +265,7 @@ internal sealed class ServedSession : IServicePeer
         }
     }
 
-    // Seen, so that a request which arrives behind its cancellation does not begin.
+    // Mark the call as seen, so that a request that arrives after its cancellation does not start.
     private void Cancel(ulong call)
     {
         if (_seen.TryAdd(call))

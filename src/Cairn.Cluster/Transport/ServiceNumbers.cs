@@ -1,6 +1,6 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>The services of a node. On the wire: never renumber.</summary>
+/// <summary>The services of a node. The numbers are part of the wire protocol, so never renumber them.</summary>
 public static class ServiceNumbers
 {
     /// <summary>Drives of the node.</summary>
@@ -9,16 +9,20 @@ public static class ServiceNumbers
     /// <summary>Membership: gossip and probes.</summary>
     public const byte Membership = 2;
 
-    /// <summary>What nodes agree on: start, layout.</summary>
+    /// <summary>Agreement between the nodes on startup and on the layout.</summary>
     public const byte Layout = 3;
 
-    /// <summary>Background work: how it stands, and checks of drives. Nodes of the first release do not have it.</summary>
+    /// <summary>
+    /// The status of background jobs, and drive checks. Nodes of the first release do not have this service.
+    /// </summary>
     public const byte Jobs = 4;
 
-    /// <summary>Named questions of upper layers. Nodes of older releases do not have it.</summary>
+    /// <summary>
+    /// Named requests (questions) from the upper layers. Nodes of older releases do not have this service.
+    /// </summary>
     public const byte Questions = 5;
 
-    /// <summary>What a site does for other sites. Served on the port for sites alone.</summary>
+    /// <summary>The service that a site provides to other sites. It is served only on the port for sites.</summary>
     public const byte Sites = 6;
 
     /// <summary>The conversion of MinIO's drives. Only nodes that take part in one, or have done so, have it.</summary>

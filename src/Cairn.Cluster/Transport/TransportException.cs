@@ -1,6 +1,8 @@
 namespace Cairn.Cluster.Transport;
 
-/// <summary>A connection to another node that could not be made or had to be ended. The message is for the operator.</summary>
+/// <summary>
+/// A connection to another node could not be established or had to be closed. The message is for the operator.
+/// </summary>
 public sealed class TransportException(TransportFault fault, string message, Exception? inner = null)
     : Exception(message, inner)
 {

@@ -3,21 +3,25 @@ namespace Cairn.Cluster.Transport;
 /// <summary>Why there is no connection.</summary>
 public enum TransportFault
 {
-    /// <summary>No answer, or nobody listens.</summary>
+    /// <summary>The peer did not respond, or nothing listens at its address.</summary>
     Unreachable,
 
-    /// <summary>One of the two did not prove that it belongs to the cluster.</summary>
+    /// <summary>One of the two nodes did not prove that it belongs to the cluster.</summary>
     Unauthenticated,
 
     /// <summary>The two releases have no version of the protocol in common.</summary>
     Incompatible,
 
-    /// <summary>Bytes that no node sends: cut, altered, replayed, too long, or another protocol.</summary>
+    /// <summary>
+    /// The peer sent invalid bytes: they were truncated, altered, replayed, too long, or of another protocol.
+    /// </summary>
     Malformed,
 
     /// <summary>The handshake took too long.</summary>
     Slow,
 
-    /// <summary>The other node does not want this connection (any more).</summary>
+    /// <summary>
+    /// One of the nodes rejected the connection, for example because it is at a limit or has a newer one.
+    /// </summary>
     Refused,
 }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Cairn.Cluster.Transport;
 
-/// <summary>What links and servers of one node are made of.</summary>
+/// <summary>The dependencies that the links and servers of one node share.</summary>
 public sealed record TransportParts
 {
     public required NodeIdentity Identity { get; init; }

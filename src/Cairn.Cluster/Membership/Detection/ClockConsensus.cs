@@ -1,9 +1,11 @@
 namespace Cairn.Cluster.Membership.Detection;
 
-/// <summary>Finds whose clock is wrong, rather than whose differs from ours.</summary>
+/// <summary>
+/// Finds a reference time that shows which clock is wrong, and not merely which clocks differ from this node's.
+/// </summary>
 /// <remarks>
-/// The median of all clocks, our own included, is taken for right as long as most clocks are. With two clocks nobody can
-/// tell which one is wrong: the median lies between them and both are as far from it.
+/// The reference is the median of all clocks, including this node's. It is correct as long as most clocks are. With
+/// only two clocks, nobody can tell which one is wrong, because both are equally far from the median.
 /// </remarks>
 internal static class ClockConsensus
 {

@@ -1,20 +1,20 @@
 namespace Cairn.Cluster.Membership.Detection;
 
-/// <summary>Whether a clock is to be named as wrong.</summary>
+/// <summary>Decides whether to report a clock as wrong. IsNamed is true while the clock is reported.</summary>
 internal sealed class ClockVerdict
 {
-    // While nodes start one after the other the median is that of a few, perhaps of the wrong ones.
+    // While nodes start one after another, the median comes from only a few clocks, which may be the wrong ones.
     private const int OffensesBeforeNamed = 5;
 
     private int _offenses;
 
     public bool IsNamed { get; private set; }
 
-    /// <summary>Looks at the clock once more.</summary>
-    /// <param name="deviation">From the median of all clocks.</param>
+    /// <summary>Updates the verdict with a new measurement.</summary>
+    /// <param name="deviation">The clock's offset from the median of all clocks.</param>
     /// <param name="limit">
-    /// Beyond it the clock is wrong, below half of it right; in between nothing changes, or a clock at the limit would be
-    /// named again and again.
+    /// A clock that stays beyond this limit is wrong, and a clock within half of it is correct. In between, the verdict
+    /// does not change, because a clock near the limit would otherwise be reported again and again.
     /// </param>
     /// <returns>Whether the verdict changed.</returns>
     public bool Judge(TimeSpan deviation, TimeSpan limit)

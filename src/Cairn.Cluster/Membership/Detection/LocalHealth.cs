@@ -2,19 +2,20 @@ namespace Cairn.Cluster.Membership.Detection;
 
 /// <summary>How far this node should trust its own timeouts.</summary>
 /// <remarks>
-/// Purpose: a node that is starved of processor or network finds everybody else silent. It notices that not even those
-/// it asks for help answer, and becomes slower to judge instead of accusing the healthy.
-/// Invariant: 0 (healthy) to Worst.
+/// Purpose: to a node that is short of CPU time or network capacity, all other nodes seem unresponsive. Such a node
+/// notices that even the members that it asks for indirect probes do not respond. It then lengthens its timeouts
+/// instead of suspecting healthy members.
+/// Invariant: the score is between 0 (healthy) and Worst.
 /// See: Lifeguard, 4.1 (local health multiplier).
 /// </remarks>
 internal sealed class LocalHealth
 {
     private const int Worst = 4;
 
-    /// <summary>0 when all is well.</summary>
+    /// <summary>The score is 0 when this node is healthy, and higher when it is not.</summary>
     public int Score { get; private set; }
 
-    /// <summary>What periods and timeouts are multiplied by.</summary>
+    /// <summary>The factor by which the probe period and the probe timeout are lengthened.</summary>
     public int Multiplier => Score + 1;
 
     public void Improve() => Score = Math.Max(0, Score - 1);

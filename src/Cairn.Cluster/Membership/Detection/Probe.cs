@@ -2,9 +2,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership.Detection;
 
-/// <summary>A question to one member, from the first ping to the verdict.</summary>
+/// <summary>One probe of a member, from the first ping to the verdict.</summary>
 /// <remarks>
-/// Each ping has its own sequence number: an answer then says which ping it answers, and the round trip is exact (Karn).
+/// Each ping has its own sequence number. A response therefore identifies its ping, and the round-trip time is exact
+/// (Karn).
 /// </remarks>
 internal sealed class Probe(Member target, uint sequence, TimeSpan sentAt, TimeSpan timeout)
 {
@@ -17,19 +18,21 @@ internal sealed class Probe(Member target, uint sequence, TimeSpan sentAt, TimeS
 
     public bool IsSecondStage { get; private set; }
 
-    /// <summary>The number that the requests to the helpers carry.</summary>
+    /// <summary>The sequence number of the ping requests that were sent to the helpers.</summary>
     public uint RequestSequence { get; private set; }
 
-    /// <summary>The members that were asked to try.</summary>
+    /// <summary>The members that were asked to ping the target on this node's behalf.</summary>
     public HashSet<NodeId> Helpers { get; } = [];
 
-    /// <summary>Helpers that have not answered at all.</summary>
+    /// <summary>The helpers that have sent neither an Ack nor a Nack.</summary>
     public HashSet<NodeId> SilentHelpers { get; } = [];
 
-    /// <summary>A helper got an answer.</summary>
+    /// <summary>True if the target responded to a helper.</summary>
     public bool IsReachedByOthers { get; set; }
 
-    /// <summary>No answer came in time: the second ping and the requests go out now.</summary>
+    /// <summary>
+    /// Records that the first ping timed out, and that the second ping and the ping requests are being sent.
+    /// </summary>
     public void BeginSecondStage(uint pingSequence, uint requestSequence, TimeSpan now, IReadOnlyList<Member> helpers)
     {
         IsSecondStage = true;
@@ -41,7 +44,7 @@ internal sealed class Probe(Member target, uint sequence, TimeSpan sentAt, TimeS
         NextStep = now + (2 * timeout);
     }
 
-    /// <summary>When the ping of this number was sent; null when it is none of this probe's.</summary>
+    /// <summary>Returns when the ping with this number was sent, or null if it does not belong to this probe.</summary>
     public TimeSpan? FindSentAt(uint pingSequence) =>
         pingSequence == sequence ? sentAt
         : IsSecondStage && pingSequence == _secondSequence ? _secondSentAt

@@ -2,18 +2,20 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership.Detection;
 
-/// <summary>A ping on behalf of another node.</summary>
-/// <param name="Sequence">Of our ping.</param>
-/// <param name="Subject">Whom it went to.</param>
-/// <param name="Requester">Who asked.</param>
-/// <param name="RequesterAddress">Where to answer.</param>
-/// <param name="RequestSequence">What to answer.</param>
+/// <summary>A ping that this node sends on behalf of another node.</summary>
+/// <param name="Sequence">The sequence number of this node's ping.</param>
+/// <param name="Subject">The node that was pinged.</param>
+/// <param name="Requester">The node that requested the ping.</param>
+/// <param name="RequesterAddress">The address to send the result to.</param>
+/// <param name="RequestSequence">The sequence number of the request, which the result repeats.</param>
 internal sealed record Relay(
     uint Sequence, NodeId Subject, NodeId Requester, string RequesterAddress, uint RequestSequence)
 {
-    /// <summary>The next thing to do: to say that there is no answer yet, then to give up.</summary>
+    /// <summary>
+    /// When the next step is due. The first step sends a Nack, and the second one abandons the relay.
+    /// </summary>
     public required TimeSpan NextStep { get; set; }
 
-    /// <summary>The requester knows that this node at least is well.</summary>
+    /// <summary>True once a Nack was sent, which shows the requester that at least this node is responsive.</summary>
     public bool IsNacked { get; set; }
 }

@@ -1,15 +1,15 @@
 namespace Cairn.Cluster.Membership.Detection;
 
-/// <summary>Mean and spread of the round trips to one member, with more weight on the recent ones.</summary>
+/// <summary>The mean and deviation of the round-trip times to one member, with more weight on recent ones.</summary>
 /// <remarks>See: Jacobson, "Congestion Avoidance and Control", 1988, with its gains of 1/8 and 1/4.</remarks>
 internal sealed class RoundTripEstimate
 {
     private double _deviation;
 
-    /// <summary>Null before the first answer.</summary>
+    /// <summary>The mean round-trip time, or null before the first response.</summary>
     public TimeSpan? Mean { get; private set; }
 
-    /// <summary>A time that hardly any answer exceeds; zero before the first one.</summary>
+    /// <summary>A round-trip time that very few responses exceed. It is zero before the first response.</summary>
     public TimeSpan Late => Mean is { } mean ? mean + TimeSpan.FromSeconds(4 * _deviation) : TimeSpan.Zero;
 
     public void Add(TimeSpan sample)

@@ -3,11 +3,15 @@ using Cairn.Cluster.Transport;
 
 namespace Cairn.Cluster.Membership.Links;
 
-/// <summary>Membership over the links between nodes: sends its messages, serves those of others, and passes hints on.</summary>
+/// <summary>
+/// Runs membership over the links between nodes: sends and receives its messages, and passes hints in both directions.
+/// </summary>
 /// <remarks>
-/// A link that broke is a reason to probe the node at once; a message of a node that this one has no connection to is a
-/// reason to connect at once. Messages of strangers do not get here: links prove who is at the other end.
-/// Concurrency: bind the agent before anything is started; then any caller. Links may be added at any time.
+/// When a link breaks, membership probes the node at once. When a message arrives from a node to which this node has no
+/// connection, the link reconnects at once. Links authenticate their peers, so no message from outside the cluster gets
+/// here.
+/// Concurrency: bind the agent before anything starts. After that the class is thread-safe, and links may be added at
+/// any time.
 /// </remarks>
 public sealed class LinkedMembership : IMembershipLink, INodeService
 {
@@ -20,12 +24,12 @@ public sealed class LinkedMembership : IMembershipLink, INodeService
 
     public byte Number => ServiceNumbers.Membership;
 
-    /// <summary>Receives the messages. Set once.</summary>
+    /// <summary>Sets the agent that receives the messages. Call it once.</summary>
     public void Bind(MembershipAgent agent) => _agent = agent;
 
-    /// <summary>Adds the way to another node. Not owned.</summary>
-    /// <param name="name">As the node calls itself in its identity.</param>
-    /// <param name="link">Its address, as text, is the member's address.</param>
+    /// <summary>Adds the link to another node. The caller still owns the link.</summary>
+    /// <param name="name">The name in the other node's identity.</param>
+    /// <param name="link">The link. Its address, as text, is the member's address.</param>
     public void Add(string name, NodeLink link)
     {
         ArgumentNullException.ThrowIfNull(link);
@@ -56,7 +60,8 @@ public sealed class LinkedMembership : IMembershipLink, INodeService
         return new Session(this, _byName.GetValueOrDefault(peer.Identity.Name));
     }
 
-    // Raised for both connections of a link and for each vain try; only the loss itself says something new.
+    // The event is raised for both lanes of a link and for each failed attempt to connect. Only the change from
+    // connected to disconnected is a reason to probe.
     private void NoteChange(LinkState state)
     {
         bool isConnected = state.Link.IsConnected;
@@ -72,7 +77,7 @@ public sealed class LinkedMembership : IMembershipLink, INodeService
 
         public NodeLink Link => link;
 
-        /// <returns>What it was before.</returns>
+        /// <returns>The previous value.</returns>
         public bool Exchange(bool isConnected) => Interlocked.Exchange(ref _wasConnected, isConnected ? 1 : 0) == 1;
     }
 

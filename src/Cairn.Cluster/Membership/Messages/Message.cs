@@ -3,7 +3,9 @@ using Cairn.Primitives.Ids;
 namespace Cairn.Cluster.Membership.Messages;
 
 /// <summary>A message without its updates.</summary>
-/// <remarks>The sender's record order (incarnation, run) lets the receiver see at once which of them knows less.</remarks>
+/// <remarks>
+/// The sender's incarnation and run show the receiver at once whether its record of the sender is out of date.
+/// </remarks>
 internal sealed record Message
 {
     public required MessageKind Kind { get; init; }
@@ -18,21 +20,21 @@ internal sealed record Message
 
     public required string SenderAddress { get; init; }
 
-    /// <summary>Whom it is for; the empty id: whoever is at the address.</summary>
+    /// <summary>The intended receiver. An empty ID means whichever node is at the address.</summary>
     public NodeId Target { get; init; }
 
-    /// <summary>Chosen by whoever asks and repeated by whoever answers.</summary>
+    /// <summary>A number that the sender of a request chooses and that the response repeats.</summary>
     public uint Sequence { get; init; }
 
     /// <summary>The sender's clock, in milliseconds since 1970.</summary>
     public long WallClockMs { get; init; }
 
-    /// <summary>PingRequest: whom to ping.</summary>
+    /// <summary>In a PingRequest, the node to ping.</summary>
     public NodeId Subject { get; init; }
 
-    /// <summary>PingRequest: where the subject is.</summary>
+    /// <summary>In a PingRequest, the address of the node to ping.</summary>
     public string SubjectAddress { get; init; } = "";
 
-    /// <summary>Sync: the sender wants one back.</summary>
+    /// <summary>In a Sync, whether the sender wants the receiver's state in return.</summary>
     public bool WantsReply { get; init; }
 }

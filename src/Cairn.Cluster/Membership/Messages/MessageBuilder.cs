@@ -2,14 +2,14 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.Membership.Messages;
 
-/// <summary>Puts a message together: a header, then as many updates as a budget of bytes holds.</summary>
+/// <summary>Builds a message from a header and as many updates as fit within a size limit.</summary>
 internal sealed class MessageBuilder
 {
     private readonly byte[] _message = new byte[MembershipLimits.MaxMessageBytes];
     private readonly byte[] _update = new byte[UpdateCodec.MaxBytes];
     private int _length;
 
-    /// <summary>Begins a message and forgets the one before.</summary>
+    /// <summary>Begins a new message and discards the previous one.</summary>
     public void Begin(Message header)
     {
         var writer = new ByteWriter(_message);
@@ -18,8 +18,8 @@ internal sealed class MessageBuilder
     }
 
     /// <summary>Appends an update if it fits.</summary>
-    /// <param name="update">What is known of a member.</param>
-    /// <param name="limitBytes">Of the whole message.</param>
+    /// <param name="update">The update about one member.</param>
+    /// <param name="limitBytes">The maximum size of the whole message.</param>
     public bool TryAdd(MemberUpdate update, int limitBytes)
     {
         var writer = new ByteWriter(_update);
@@ -34,6 +34,6 @@ internal sealed class MessageBuilder
         return true;
     }
 
-    /// <summary>The message, in memory of its own.</summary>
+    /// <summary>Returns a copy of the message.</summary>
     public byte[] Detach() => _message.AsSpan(0, _length).ToArray();
 }

@@ -3,10 +3,11 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership.Messages;
 
-/// <summary>Messages to bytes and back; docs/formats/membership.md shows the layout.</summary>
+/// <summary>Encodes and decodes messages. docs/formats/membership.md shows the layout.</summary>
 /// <remarks>
-/// Invariant: the encoding of a message is unique, and what decodes encodes to the same bytes. Rolling updates: a node
-/// writes to each member in the highest format that both read, which the member's record tells.
+/// Invariant: a message has exactly one encoding, so a decoded message encodes to the same bytes.
+/// There is only one format so far. For rolling upgrades, each member's record states the highest format that it reads,
+/// so that a node can write to it in the highest format that both understand.
 /// </remarks>
 internal static class MessageCodec
 {
@@ -16,7 +17,7 @@ internal static class MessageCodec
     /// <summary>The oldest format that this program reads.</summary>
     public const byte OldestVersion = 1;
 
-    /// <summary>Bytes that the largest header takes.</summary>
+    /// <summary>The maximum size of a header in bytes.</summary>
     public const int MaxHeaderBytes = 128 + (4 * NodeId.Size) + (2 * (1 + MembershipLimits.MaxTextBytes));
 
     // The years 1 to 9999: a DateTimeOffset can hold them, and differences between them do not overflow.
@@ -46,7 +47,7 @@ internal static class MessageCodec
         }
     }
 
-    /// <summary>Reads a message whole, or refuses it whole.</summary>
+    /// <summary>Decodes a message. If any part is invalid, the whole message is refused.</summary>
     public static MessageRefusal Decode(ReadOnlySpan<byte> bytes, out Message message, out List<MemberUpdate> updates)
     {
         updates = [];

@@ -2,21 +2,25 @@ namespace Cairn.Cluster.Membership.Messages;
 
 internal enum MessageKind : byte
 {
-    /// <summary>Are you there? Answered by Ack.</summary>
+    /// <summary>Checks whether the receiver is alive. The response is an Ack.</summary>
     Ping = 1,
 
-    /// <summary>I am, or: the subject of your request is.</summary>
+    /// <summary>Confirms that the sender is alive or, in response to a PingRequest, that the subject is.</summary>
     Ack = 2,
 
-    /// <summary>Ping the subject for me. Answered by Ack, or by Nack.</summary>
+    /// <summary>Asks the receiver to ping the subject. The response is an Ack or a Nack.</summary>
     PingRequest = 3,
 
-    /// <summary>The subject of your request has not answered me, but I have answered you.</summary>
+    /// <summary>
+    /// Reports that the subject of a PingRequest has not responded. It also shows that the sender is alive.
+    /// </summary>
     Nack = 4,
 
-    /// <summary>News, and nothing else.</summary>
+    /// <summary>Carries only updates.</summary>
     Gossip = 5,
 
-    /// <summary>Everything the sender knows, or a part of it. Answered in kind when an answer is wanted.</summary>
+    /// <summary>
+    /// Carries the sender's full state, or a part of it. If the sender wants a reply, the response is also a Sync.
+    /// </summary>
     Sync = 6,
 }

@@ -6,17 +6,17 @@ internal enum MessageRefusal
     None,
     Oversized,
 
-    /// <summary>A format that this program no longer, or does not yet, read.</summary>
+    /// <summary>The message has a format that is too old or too new for this release.</summary>
     Version,
     Malformed,
     ForeignCluster,
 
-    /// <summary>For another node, or for a node that was here before.</summary>
+    /// <summary>The message is for another node, perhaps one that had this address before.</summary>
     Misdirected,
 
-    /// <summary>An answer that nobody waits for: too late, twice, or made up.</summary>
+    /// <summary>The message is a response that nothing is waiting for: it is late, duplicated or fabricated.</summary>
     Unsolicited,
 
-    /// <summary>More members, or more requests, than this node takes.</summary>
+    /// <summary>This node has reached its limit of members or of ping requests.</summary>
     OverLimit,
 }

@@ -3,15 +3,15 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership.Messages;
 
-/// <summary>Updates to bytes and back; docs/formats/membership.md shows the layout.</summary>
+/// <summary>Encodes and decodes updates. docs/formats/membership.md shows the layout.</summary>
 internal static class UpdateCodec
 {
-    /// <summary>Bytes that the largest update takes.</summary>
+    /// <summary>The maximum size of an update in bytes.</summary>
     public const int MaxBytes =
         (2 * NodeId.Size) + 64 + (4 * (1 + MembershipLimits.MaxTextBytes))
         + (MembershipLimits.MaxAccusers * NodeId.Size) + MembershipLimits.MaxMetadataBytes;
 
-    // About a century: what an honest sender never exceeds, and no arithmetic overflows.
+    // This is over a century. A correct sender never exceeds it, and arithmetic with it cannot overflow.
     private const ulong MaxAgeSeconds = uint.MaxValue;
 
     public static void Write(ref ByteWriter writer, MemberUpdate update)

@@ -1,9 +1,13 @@
 namespace Cairn.Cluster.RemoteDrives.Messages;
 
-/// <summary>The operations of the service of drives. On the wire: never renumber.</summary>
+/// <summary>
+/// The operations of the drive service. The values are part of the wire protocol, so never renumber them.
+/// </summary>
 internal enum DriveCallKind : byte
 {
-    /// <summary>One-way, back to the caller: the states of all drives of the node.</summary>
+    /// <summary>
+    /// A one-way message from the serving node to the calling node, with the states of all its drives.
+    /// </summary>
     States = 0,
 
     Accept = 1,
@@ -16,12 +20,12 @@ internal enum DriveCallKind : byte
     WriteShard = 8,
     SealShard = 9,
 
-    /// <summary>Removes what was written of a shard that is not sealed.</summary>
+    /// <summary>Removes what has been written of an unsealed shard.</summary>
     DiscardShard = 10,
     OpenShard = 11,
     ReadShard = 12,
 
-    /// <summary>One-way: the reader is not needed any more.</summary>
+    /// <summary>Closes a shard reader. It is normally sent as a one-way message.</summary>
     CloseShard = 13,
     RestoreInline = 14,
     DropShard = 15,
@@ -36,29 +40,37 @@ internal enum DriveCallKind : byte
     ReleaseShards = 22,
 
     /// <summary>
-    /// An accept, prepare, read, list or (from version 2 on) evict in the name of an epoch: number of the epoch, its kind, its
-    /// body.
+    /// Wraps an accept, prepare, read, list or (from version 2 on) evict that is made under a layout epoch. It contains
+    /// the epoch, the kind of the inner call, and that call's body.
     /// </summary>
     AtEpoch = 23,
     Evict = 24,
     ListBucketGates = 25,
 
-    /// <summary>Several commits, each answered with a fault of its own. From version 2 on.</summary>
+    /// <summary>Several commits, each with its own result. Available from version 2 on.</summary>
     Commits = 26,
 
-    /// <summary>As CreateShard, for a shard that is to take the place of a damaged one. From version 3 on.</summary>
+    /// <summary>Like CreateShard, for a shard that will replace a damaged one. Available from version 3 on.</summary>
     ReplaceShard = 27,
 
-    /// <summary>As ListBucketGates, a page of them. From version 3 on.</summary>
+    /// <summary>Like ListBucketGates, but returns one page. Available from version 3 on.</summary>
     ListBucketGatesFrom = 28,
 
-    /// <summary>As List, of some partitions; also in the name of an epoch. From version 3 on.</summary>
+    /// <summary>
+    /// Like List, but only for selected partitions. It can be wrapped in AtEpoch. Available from version 3 on.
+    /// </summary>
     ListSome = 29,
 
-    /// <summary>As Commits, each with the kind of its change, which the drive notes for the change log. From version 9 on.</summary>
+    /// <summary>
+    /// Like Commits, but each commit has the kind of its change, which the drive notes for the change log. Available
+    /// from version 9 on.
+    /// </summary>
     NotedCommits = 30,
 
-    /// <summary>Notes for the change log: those behind a ballot, new ones, and what is to be dropped. From version 9 on.</summary>
+    /// <summary>
+    /// Lists the notes for the change log that follow a ballot. AddNotes adds notes, and ClearNotes removes them. All
+    /// three are available from version 9 on.
+    /// </summary>
     ListNotes = 31,
     AddNotes = 32,
     ClearNotes = 33,

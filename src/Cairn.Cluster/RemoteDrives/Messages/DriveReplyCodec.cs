@@ -10,16 +10,16 @@ namespace Cairn.Cluster.RemoteDrives.Messages;
 /// <remarks>Decoded byte fields are slices of the response.</remarks>
 internal static class DriveReplyCodec
 {
-    /// <summary>Fault and state.</summary>
+    /// <summary>The header has one byte for the fault and one for the drive's state.</summary>
     public const int HeaderSize = 2;
 
     private const byte IsAccepted = 1;
     private const byte IsVoting = 2;
     private const byte IsBucketClosed = 4;
-    // Set by earlier releases for a drive that was not closed in order.
+    // Earlier releases set this bit for a drive that was not shut down cleanly.
     private const byte WasUnclean = 0x80;
 
-    // Length of the name, count of entries, mark of a cut, floor.
+    // A row has at least the length of the name, the number of entries, the truncation flag and the floor.
     private const int MinRowSize = 3 + Ballot.Size;
 
     public static void WriteHeader(Frame frame, DriveFault fault, DriveState state)
@@ -146,7 +146,8 @@ internal static class DriveReplyCodec
         ByteWriter writer = new(frame);
         writer.Number(usage.TotalBytes);
 
-        // The message has no field for inodes. Without them no byte is usable, so every release sees a full drive.
+        // The message has no field for inodes. A drive without free inodes cannot store anything, so it reports no free
+        // space, which every release understands as a full drive.
         writer.Number(usage.IsOutOfInodes ? 0 : usage.FreeBytes);
     }
 

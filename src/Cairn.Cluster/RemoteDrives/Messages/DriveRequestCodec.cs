@@ -10,13 +10,13 @@ namespace Cairn.Cluster.RemoteDrives.Messages;
 /// <remarks>Decoded byte fields are slices of the request, so they are valid only as long as its buffer is.</remarks>
 internal static class DriveRequestCodec
 {
-    // Drive, key with its length, slot, ballot.
+    // A missed write has a drive, a key with its length, a slot and a ballot.
     private const int MinMissedSize = 16 + 1 + RegisterKey.HeaderSize + (2 * Ballot.Size);
 
-    // Key with its length, slot, ballot, kind.
+    // A note has a key with its length, a slot, a ballot and a kind.
     private const int MinNoteSize = 1 + RegisterKey.HeaderSize + (2 * Ballot.Size) + 1;
 
-    // Key with its length, slot, ballot, count of drives.
+    // A commit has a key with its length, a slot, a ballot and the number of drives that missed it.
     private const int MinCommitSize = 1 + RegisterKey.HeaderSize + (2 * Ballot.Size) + 1;
 
     public static void WriteAccept(Frame frame, AcceptRequest request)
@@ -43,7 +43,9 @@ internal static class DriveRequestCodec
             : new AcceptRequest(key, entry, hasInline ? ReadInlineShard(ref reader) : default, hasInline);
     }
 
-    /// <summary>Ends a request that has an inline shard as its last field, if the other node knows checksums.</summary>
+    /// <summary>
+    /// Appends the checksum of the inline shard that ends a request, if the other node supports checksums.
+    /// </summary>
     public static void WriteInlineChecksum(Frame frame, ReadOnlySpan<byte> shard, byte version)
     {
         if (version >= ProtocolRange.WithShardChecksums)
@@ -52,7 +54,9 @@ internal static class DriveRequestCodec
         }
     }
 
-    /// <summary>Reads the checksum at the end of a request. Null if it comes from an older node.</summary>
+    /// <summary>
+    /// Reads the checksum at the end of a request. Returns null if there is none, as with older nodes.
+    /// </summary>
     public static ulong? ReadChecksum(ref ByteReader reader) => reader.Remaining == 0 ? null : reader.LittleEndian64();
 
     private static ReadOnlyMemory<byte> ReadInlineShard(ref ByteReader reader)

@@ -5,10 +5,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives.Messages;
 
-/// <summary>The fields that the messages about registers are made of.</summary>
+/// <summary>Encodes and decodes the fields of messages about registers.</summary>
 /// <remarks>
-/// An entry's slot and ballot mostly equal its birth and are left out then: a listing of a thousand entries is a third
-/// smaller for it.
+/// An entry's slot and ballot usually equal its birth, and are then omitted. This makes a listing of a thousand entries
+/// a third smaller.
 /// </remarks>
 internal static class RegisterFields
 {
@@ -21,7 +21,7 @@ internal static class RegisterFields
     private const byte IsAlone = 64;
     private const byte KnownFlags = 127;
 
-    // Birth, flags, shard index, length of the body, count of data.
+    // An entry has at least its birth, its flags, the shard index, the length of the body and the number of data IDs.
     private const int MinEntrySize = Ballot.Size + 4;
 
     public static void Slot(this ref ByteWriter writer, VersionId value) => writer.Ballot(value.Birth);
