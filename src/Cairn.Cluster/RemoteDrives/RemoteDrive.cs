@@ -130,12 +130,18 @@ public sealed partial class RemoteDrive : IDrive
 
     internal async ValueTask<DriveFault> EvictAsync(RegisterKey key, long epoch, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_node.Link.Session(LinkLane.Calls) is not { } session)
+        {
+            return DriveFault.Offline;
+        }
+
         // Nodes of wire version 1 do not accept an epoch with this call.
-        bool isKnown = _node.Link.Session(LinkLane.Calls)?.Version >= ProtocolRange.WithFencedDrops;
+        bool isKnown = session.Version >= ProtocolRange.WithFencedDrops;
         Frame frame = Request(DriveCallKind.Evict, key.Encoded.Length, isKnown ? epoch : 0);
         ByteWriter writer = new(frame);
         writer.Key(key);
-        return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
+        return await CallForFaultAsync(session, frame, cancellationToken);
     }
 
     public ValueTask<DriveResult<RegisterView>> ReadAsync(
@@ -187,7 +193,12 @@ public sealed partial class RemoteDrive : IDrive
     public async ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(
         DataId data, long size, CancellationToken cancellationToken)
     {
-        if (_node.Link.Session(LinkLane.Bulk)?.Version >= ProtocolRange.WithReplacement)
+        if (_node.Link.Session(LinkLane.Bulk) is not { } session)
+        {
+            return DriveFault.Offline;
+        }
+
+        if (session.Version >= ProtocolRange.WithReplacement)
         {
             return await BeginShardAsync(DriveCallKind.ReplaceShard, data, size, cancellationToken);
         }
