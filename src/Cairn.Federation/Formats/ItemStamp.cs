@@ -5,7 +5,10 @@ namespace Cairn.Federation.Formats;
 /// <param name="Site">Decides between equal times.</param>
 internal readonly record struct ItemStamp(long Ticks, ulong Site)
 {
-    /// <summary>The ticks of what a store had before it became a site. It gives way to what the federation has.</summary>
+    /// <summary>
+    /// The ticks of an item that a store had before it became a site. Any later change wins over it. Between two such items, the
+    /// sites' ids decide.
+    /// </summary>
     public const long BeforeJoining = 1;
 
     public bool IsAfter(ItemStamp other) => (Ticks, Site).CompareTo((other.Ticks, other.Site)) > 0;

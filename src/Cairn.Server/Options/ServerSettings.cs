@@ -292,7 +292,7 @@ internal static class ServerSettings
         "STORAGE_CLASS_RRS",
         "EC:m",
         "The parity of the REDUCED_REDUNDANCY storage class, as EC:m, where m is the number of parity shards. "
-        + "The default tolerates the loss of one drive.",
+        + "The default is half the standard parity, but at least one shard if that has any.",
         StorageClassParity.Accepted)
     {
         IsProtection = true,
