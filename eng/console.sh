@@ -1,9 +1,10 @@
 #!/bin/bash
-# Tests the console's page: eng/console.sh [check | journeys | install] [JUNIT-REPORT]
+# Tests the console's page: eng/console.sh [check | journeys | install | notices] [JUNIT-REPORT]
 #   check      generates the API types, checks all types, runs the unit tests, and compares a new build with wwwroot (the default)
 #   journeys   runs the page in Chromium against real nodes; needs the built server
 #   install    only downloads the packages
-# Needs Node.js 20 or newer and npm.
+#   notices    writes the licenses of the page's packages to eng/notices/console.txt
+# Needs npm and Node.js 24. Node.js 22 and 20.19 also work.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 . eng/prerequisites.sh
@@ -18,9 +19,10 @@ ensure_npm_packages "$PWD"
 case ${1:-check} in
   check) ;;
   install) exit ;;
+  notices) exec node ../../../eng/notices/console.mjs ;;
   journeys) exec npm run --silent journeys -- "${report[@]}" ;;
   *)
-    echo "console.sh: $1 is not an argument; there are check, journeys and install" >&2
+    echo "console.sh: $1 is not an argument; there are check, journeys, install and notices" >&2
     exit 2
     ;;
 esac
