@@ -1,13 +1,16 @@
 #!/bin/bash
 # Builds old commits into artifacts/releases/COMMIT, unless they are there: eng/release.sh [COMMIT...]
-# Without an argument it builds those that the suite "release" updates from. It needs the history of this clone.
+# Without an argument it builds those that the suite "release" updates from: the releases in RELEASES.txt and one more.
+# It needs the history of this clone.
 # CAIRN_RELEASE_<COMMIT> names the executable of a commit that is already built somewhere else.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 . eng/prerequisites.sh
 ensure_dotnet
 if [ $# -eq 0 ]; then
-  set -- acf2481 48af523 d2ce8137 3b1aacda
+  mapfile -t releases < <(awk '/^[0-9]/ { print $2 }' RELEASES.txt)
+  # RollingUpdateTests also needs 48af523, which was never released.
+  set -- "${releases[@]}" 48af523
 fi
 
 source=$(mktemp -d)
