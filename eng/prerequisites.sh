@@ -36,7 +36,7 @@ ensure_packages() {
 ensure_npm_packages() {
   local folder=$1 stamp=$1/node_modules/.installed-lock.json
   if ! command -v npm >/dev/null; then
-    echo "Node.js 20 or newer and npm are missing; see https://nodejs.org/en/download" >&2
+    echo "Node.js and npm are missing; install Node.js 24 from https://nodejs.org/en/download" >&2
     exit 3
   fi
   if ! cmp -s "$folder/package-lock.json" "$stamp"; then

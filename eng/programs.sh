@@ -75,7 +75,7 @@ case ${1:-} in
     ensure_peers
     ;;
   lint)
-    ensure_environment lint ruff=0.16.9
+    ensure_environment lint actionlint=1.7.12 ruff=0.16.9 shellcheck=0.11.0
     ;;
   *)
     echo "Usage: eng/programs.sh interop | release | soak | tpch | minio | lint" >&2
