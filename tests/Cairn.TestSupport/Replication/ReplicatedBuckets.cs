@@ -96,8 +96,9 @@ public static class ReplicatedBuckets
 
     private static string LineOf(ReplicatedRequest version, bool isLatest)
     {
-        // S3 lists whole seconds.
-        string date = version.Find("X-Minio-Source-Mtime")![..19] + ".000Z";
+        // A version from another store is listed with its milliseconds, as its source lists it.
+        string date = DateTimeOffset.Parse(version.Find("X-Minio-Source-Mtime")!, CultureInfo.InvariantCulture)
+            .UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
         string latest = isLatest ? "true" : "false";
         string line = $"{Uri.UnescapeDataString(version.Key)} {version.Version} {latest} {date}";
         if (version.Method == "DELETE")
