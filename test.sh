@@ -19,6 +19,8 @@ gate    Cairn.FunctionalTests 1500
 gate    Cairn.SimulationTests  100
 gate    Cairn.SystemTests        5
 gate    console                100
+slow    Cairn.UnitTests        400
+slow    Cairn.FunctionalTests  120
 sim     Cairn.SimulationTests  125
 sim     Cairn.FunctionalTests    4
 sim     memory-drives         1100

@@ -11,6 +11,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Conversion;
 
 /// <summary>Converts two pools on three nodes with two drives each. in_place_cluster.py kills nodes and uses a real MinIO.</summary>
+[Trait("suite", "slow")]
 public sealed class ClusterInPlaceTests : IDisposable
 {
     private readonly SampleDrives _drives = new();

@@ -10,6 +10,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Conversion;
 
 /// <summary>Tests the states of a conversion in place. in_place.py compares the converted data with a real MinIO.</summary>
+[Trait("suite", "slow")]
 public sealed class InPlaceTests : IDisposable
 {
     private const string Comparison = "It has compared";

@@ -9,6 +9,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Migration;
 
 /// <summary>Migrates between two Cairn stores. The interop script pull.py covers MinIO, its identities, and Garage.</summary>
+[Trait("suite", "slow")]
 public sealed partial class MigrationTests(S3Server server, OldStore old)
     : IClassFixture<OldStore>, IAsyncLifetime, IMigrationObserver
 {

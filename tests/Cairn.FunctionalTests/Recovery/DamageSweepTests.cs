@@ -3,6 +3,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Recovery;
 
 /// <summary>One kind of damage to each file of a backup. <see cref="FullDamageSweepTests"/> tries all kinds on both targets.</summary>
+[Trait("suite", "slow")]
 public sealed class DamageSweepTests
 {
     [Theory]

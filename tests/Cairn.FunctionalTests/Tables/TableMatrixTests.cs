@@ -13,6 +13,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Tables;
 
 /// <summary>Each kind of user gets exactly what the policy says, on every interface.</summary>
+[Trait("suite", "slow")]
 public sealed class TableMatrixTests(S3Server server)
 {
     private const string All = "hr.salaries sales.leads sales.orders";

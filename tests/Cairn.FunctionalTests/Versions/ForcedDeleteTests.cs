@@ -5,6 +5,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Versions;
 
 /// <summary>Method: neighbours of a key in every order that matters, each with a history, and what is left of them.</summary>
+[Trait("suite", "slow")]
 public sealed class ForcedDeleteTests(S3Server server)
 {
     private const string Header = "x-minio-force-delete";

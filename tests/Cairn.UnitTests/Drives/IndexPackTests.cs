@@ -9,6 +9,7 @@ using Xunit;
 namespace Cairn.UnitTests.Drives;
 
 // Large values lie in packs, and nobody who reads notices: not after a crash, not while packs are emptied and go.
+[Trait("suite", "slow")]
 public sealed class IndexPackTests
 {
     [Theory]

@@ -8,6 +8,7 @@ using static Cairn.UnitTests.MinioDrives.MinioSample;
 namespace Cairn.UnitTests.MinioDrives;
 
 /// <summary>The sample has three data shards and two parity shards.</summary>
+[Trait("suite", "slow")]
 public sealed class DamagedDriveTests : IDisposable
 {
     private static readonly string[] ThreeDrives = ["d1", "d2", "d3"];

@@ -13,6 +13,7 @@ namespace Cairn.UnitTests.MinioDrives;
 
 /// <summary>Feeds mutations of real files to each reader, which may only succeed or throw <see cref="InvalidDataException"/>.</summary>
 /// <remarks>CAIRN_FUZZ_ROUNDS sets the number of mutations of each file.</remarks>
+[Trait("suite", "slow")]
 public sealed class FormatFuzzTests : IDisposable
 {
     private static readonly int Rounds =

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Cairn.UnitTests.Api.Audit;
 
+[Trait("suite", "slow")]
 public sealed class AuditQueueTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("cairn-queue-").FullName;

@@ -9,6 +9,7 @@ namespace Cairn.UnitTests.Cli.Backup;
 /// Random histories in which runs, prunings and restores are killed at their first step, then at their second, and so on until one
 /// ends. After each kill, earlier states must be restorable. The seed fixes the history, not the order of parallel steps.
 /// </summary>
+[Trait("suite", "slow")]
 public sealed class BackupKillTests
 {
     private static readonly string[] Keys = ["a", "a/", "a/b", "a\0", "../up", "/", "b c", "\uffee", "\U0001F600", "z"];

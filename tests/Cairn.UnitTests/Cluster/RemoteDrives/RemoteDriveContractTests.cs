@@ -11,6 +11,7 @@ namespace Cairn.UnitTests.Cluster.RemoteDrives;
 // Runs every case of the drive's contract against RemoteDrive: over connections in memory on real threads, over a
 // simulated network without faults and over one that repeats and reorders every frame (three seeds each), and over
 // sockets with a cluster secret, some also with certificates.
+[Trait("suite", "slow")]
 public sealed class RemoteDriveContractTests
 {
     private static readonly Type[] Contracts =

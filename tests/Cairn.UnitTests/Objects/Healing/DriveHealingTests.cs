@@ -18,6 +18,7 @@ namespace Cairn.UnitTests.Objects.Healing;
 /// Drives are taken away while values are written and removed, and come back or are replaced; then what the drive itself
 /// holds is looked at, not what the quorum makes of it.
 /// </summary>
+[Trait("suite", "slow")]
 public sealed class DriveHealingTests
 {
     private static readonly DriveId Predecessor = QuorumFixture.IdOf(90);

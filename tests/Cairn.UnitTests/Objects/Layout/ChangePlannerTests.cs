@@ -5,6 +5,7 @@ using Xunit;
 namespace Cairn.UnitTests.Objects.Layout;
 
 /// <summary>Plans for random stores and random changes: fair, well spread, and no move too many.</summary>
+[Trait("suite", "slow")]
 public sealed class ChangePlannerTests
 {
     private const int Samples = 60;

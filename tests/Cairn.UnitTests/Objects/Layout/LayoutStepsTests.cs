@@ -6,6 +6,7 @@ using Xunit;
 namespace Cairn.UnitTests.Objects.Layout;
 
 /// <summary>Random walks through the steps of a change: what must hold between any two epochs that may be at work at once.</summary>
+[Trait("suite", "slow")]
 public sealed class LayoutStepsTests
 {
     private const int Walks = 8;

@@ -16,6 +16,7 @@ namespace Cairn.UnitTests.Objects.Multipart;
 /// moment chosen by the seed. Whatever won: there is one outcome, the object reads whole, and in the end no upload,
 /// part or unnamed byte is left.
 /// </remarks>
+[Trait("suite", "slow")]
 public sealed class CompletionRaceTests
 {
     private const string Key = "key";

@@ -12,6 +12,7 @@ using Xunit;
 namespace Cairn.UnitTests.Security.Identities;
 
 /// <summary>Method: accounts over simulated drives, and two nodes where one changes what the other serves.</summary>
+[Trait("suite", "slow")]
 public sealed class AccountTests
 {
     private const string Password = "password";
