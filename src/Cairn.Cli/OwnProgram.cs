@@ -11,5 +11,7 @@ internal static class OwnProgram
         : Environment.ProcessPath ?? ShortName;
 
     private static bool IsOnPath(string path) =>
-        path.Split(':', StringSplitOptions.RemoveEmptyEntries).Any(folder => File.Exists(Path.Combine(folder, ShortName)));
+        path.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+            .Any(folder => File.Exists(
+                Path.Combine(folder, OperatingSystem.IsWindows() ? ShortName + ".exe" : ShortName)));
 }

@@ -6,16 +6,19 @@ using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;
 using Cairn.Sql.Worker;
 
-if (Platform.FindProblem(OperatingSystem.IsLinux(), RuntimeInformation.ProcessArchitecture) is { } problem)
+if (Platform.FindProblem(RuntimeInformation.ProcessArchitecture) is { } problem)
 {
     Console.Error.WriteLine($"cairn: {problem}");
     return ExitCodes.Unavailable;
 }
 
-NativeLibraries.Load();
-if (args is [WorkerProgram.CommandName, .. var ofWorker])
+if (OperatingSystem.IsLinux())
 {
-    return WorkerProgram.Run(ofWorker);
+    NativeLibraries.Load();
+    if (args is [WorkerProgram.CommandName, .. var ofWorker])
+    {
+        return WorkerProgram.Run(ofWorker);
+    }
 }
 
 return await CairnCommandLine.RunAsync(

@@ -1,5 +1,4 @@
-using System.Runtime.InteropServices;
-using System.Text;
+using Cairn.Primitives.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Backup.Files;
@@ -11,7 +10,12 @@ public sealed class FolderFiles(string root) : IBackupFiles
     /// <summary>EIO, which the runtime passes on as the HResult.</summary>
     private const int IoErrorNumber = 5;
 
+    /// <summary>ERROR_CRC, with which Windows reports a bad sector.</summary>
+    private const int WindowsDataError = unchecked((int)0x80070017);
+
     private readonly Lock _naming = new();
+
+    public FileNameRules Names { get; init; } = FileNameRules.Current;
 
     public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
         TryWriteAsync(name, content, mayReplace: false, cancellationToken);
@@ -23,7 +27,8 @@ public sealed class FolderFiles(string root) : IBackupFiles
     {
         try
         {
-            await using FileStream file = new(Path.Combine(root, name), FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+            await using FileStream file =
+                new(PathOf(name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, bufferSize: 0);
             byte[] content = new byte[Math.Clamp(file.Length - offset, 0, length)];
             file.Position = offset;
             await file.ReadExactlyAsync(content, cancellationToken);
@@ -33,7 +38,7 @@ public sealed class FolderFiles(string root) : IBackupFiles
         {
             return null;
         }
-        catch (IOException badSector) when (badSector.HResult == IoErrorNumber)
+        catch (IOException badSector) when (badSector.HResult is IoErrorNumber or WindowsDataError)
         {
             // Like a truncated file, this costs only the block that was requested.
             return [];
@@ -43,7 +48,7 @@ public sealed class FolderFiles(string root) : IBackupFiles
     public IAsyncEnumerable<(string Name, long Size)> ListAsync(string prefix, CancellationToken cancellationToken)
     {
         int slash = prefix.LastIndexOf('/');
-        DirectoryInfo folder = new(Path.Combine(root, prefix[..slash]));
+        DirectoryInfo folder = new(PathOf(prefix[..slash]));
         return (folder.Exists ? folder.EnumerateFiles(prefix[(slash + 1)..] + "*", SearchOption.AllDirectories) : [])
             .Where(file => file.Exists)
             .Select(file => (Path.GetRelativePath(root, file.FullName).Replace(Path.DirectorySeparatorChar, '/'), file.Length))
@@ -52,13 +57,13 @@ public sealed class FolderFiles(string root) : IBackupFiles
 
     public Task DeleteAsync(string name, CancellationToken cancellationToken)
     {
-        File.Delete(Path.Combine(root, name));
+        File.Delete(PathOf(name));
         return Task.CompletedTask;
     }
 
     private async Task<bool> TryWriteAsync(string name, ReadOnlyMemory<byte> content, bool mayReplace, CancellationToken cancellationToken)
     {
-        string path = Path.Combine(root, name);
+        string path = PathOf(name);
         string folder = Path.GetDirectoryName(path)!;
         string draft = $"{path}.{Guid.NewGuid():N}.tmp";
         try
@@ -67,12 +72,12 @@ public sealed class FolderFiles(string root) : IBackupFiles
             using (SafeFileHandle file = File.OpenHandle(draft, FileMode.CreateNew, FileAccess.Write))
             {
                 await RandomAccess.WriteAsync(file, content, 0, cancellationToken);
-                RandomAccess.FlushToDisk(file);
+                DiskSync.SyncFile(file);
             }
 
             bool isContested = name.StartsWith("runs/", StringComparison.Ordinal) && !Path.HasExtension(name);
             bool isWritten = TryName(draft, path, isContested, mayReplace);
-            Flush(folder);
+            DiskSync.SyncFolder(folder);
             return isWritten;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -112,23 +117,19 @@ public sealed class FolderFiles(string root) : IBackupFiles
         {
             EnsureFolder(parent);
             Directory.CreateDirectory(folder);
-            Flush(parent);
+            DiskSync.SyncFolder(parent);
         }
     }
 
-    /// <summary>Makes the names in a folder durable. The runtime refuses to open folders.</summary>
-    private static void Flush(string folder)
+    /// <summary>The names contain that of a bucket, which may be one that Windows reserves, such as "aux".</summary>
+    private string PathOf(string name)
     {
-        if (!OperatingSystem.IsWindows())
+        if (Names.FindWindowsProblem(name) is { } problem)
         {
-            int descriptor = Open(Encoding.UTF8.GetBytes(folder + "\0"), flags: 0);
-            using SafeFileHandle handle = descriptor >= 0
-                ? new(descriptor, ownsHandle: true)
-                : throw new IOException($"Cannot open the directory {folder} to sync it to disk");
-            RandomAccess.FlushToDisk(handle);
+            throw new BackupException(
+                $"A folder cannot hold {name}, because {problem}. Use a backup in a bucket instead.");
         }
-    }
 
-    [DllImport("libc", EntryPoint = "open")]
-    private static extern int Open(byte[] path, int flags);
+        return Path.Combine(root, name);
+    }
 }

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using System.CommandLine.Parsing;
 using Cairn.Cli.Commands.Backup;
 using Cairn.Cli.Commands.Objects;
 using Cairn.Cli.Input;
+using Cairn.Cli.Output;
 
 namespace Cairn.Cli.Commands;
 
@@ -19,9 +21,22 @@ public static class CairnCommandLine
     /// <returns>One of <see cref="ExitCodes"/>.</returns>
     public static async Task<int> RunAsync(string[] arguments, IEnumerable<LazyCommand> nodeCommands)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsConsole.UseUtf8();
+        }
+
         arguments = AwsSyntax.Normalize(arguments, ObjectCommands.Contains);
         RootCommand root = BuildRoot(nodeCommands, arguments);
         ParseResult parsed = Parse(root, arguments);
+        if (!OperatingSystem.IsLinux() && FindLinuxCommand(parsed, nodeCommands) is { } name)
+        {
+            await Console.Error.WriteLineAsync(
+                $"cairn {name}: this command runs only on Linux; use a Linux machine or a container. "
+                + "The client commands, such as cp, sync, admin and sql, run on this system.");
+            return ExitCodes.Unavailable;
+        }
+
         IReadOnlyList<string> problems = ArgumentProblems.Find(parsed, arguments);
         if (problems.Count > 0)
         {
@@ -56,25 +71,21 @@ public static class CairnCommandLine
         ? root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null })
         : root.Parse(arguments);
 
+    /// <summary>Returns the top-level command if it needs Linux, unless the command line only asks for help.</summary>
+    internal static string? FindLinuxCommand(ParseResult parsed, IEnumerable<LazyCommand> nodeCommands)
+    {
+        string? name = parsed.RootCommandResult.Children.OfType<CommandResult>().FirstOrDefault()?.Command.Name;
+        bool needsLinux = ListCommands(nodeCommands).Any(command => command.Name == name && command.NeedsLinux);
+        return needsLinux && parsed.Action is not { ClearsParseErrors: true } ? name : null;
+    }
+
     private static string NameOf(Command command) =>
         command is RootCommand ? "" : $"{command.Parents.OfType<Command>().Select(NameOf).FirstOrDefault()} {command.Name}";
 
     /// <summary>Builds the root with the commands that the arguments need. Each further command would slow down every call.</summary>
     internal static RootCommand BuildRoot(IEnumerable<LazyCommand> nodeCommands, string[] arguments)
     {
-        LazyCommand[] all =
-        [
-            .. nodeCommands,
-            .. ObjectCommands.All,
-            new("bench", BenchCommand.Build),
-            new("admin", AdminCommand.Build),
-            new("apply", ProvisioningCommands.BuildApply),
-            new("export", ProvisioningCommands.BuildExport),
-            new("backup", BackupCommand.Build),
-            new("mirror", MirrorCommand.Build),
-            new("sql", SqlCommand.Build),
-            new("dev", DevCommand.Build),
-        ];
+        LazyCommand[] all = ListCommands(nodeCommands);
         LazyCommand[] needed = arguments switch
         {
             ["--version"] => [],
@@ -92,4 +103,18 @@ public static class CairnCommandLine
         help.Action = new HelpWithExamplesAction((HelpAction)help.Action!);
         return root;
     }
+
+    private static LazyCommand[] ListCommands(IEnumerable<LazyCommand> nodeCommands) =>
+    [
+        .. nodeCommands,
+        .. ObjectCommands.All,
+        new("bench", BenchCommand.Build),
+        new("admin", AdminCommand.Build),
+        new("apply", ProvisioningCommands.BuildApply),
+        new("export", ProvisioningCommands.BuildExport),
+        new("backup", BackupCommand.Build),
+        new("mirror", MirrorCommand.Build),
+        new("sql", SqlCommand.Build),
+        new("dev", DevCommand.Build) { NeedsLinux = true },
+    ];
 }

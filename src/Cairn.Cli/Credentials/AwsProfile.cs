@@ -38,7 +38,7 @@ internal sealed class AwsProfile
         string ReadFile(string variable, string fileName)
         {
             string path = environment(variable) is { Length: > 0 } given ? given : $"~/.aws/{fileName}";
-            path = path.StartsWith("~/", StringComparison.Ordinal) ? environment("HOME") + path[1..] : path;
+            path = HomeFolder.Expand(path, environment, OperatingSystem.IsWindows());
             return File.Exists(path) ? TextInput.Decode(File.ReadAllBytes(path), path) : "";
         }
     }

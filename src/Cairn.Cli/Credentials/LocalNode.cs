@@ -35,8 +35,7 @@ public sealed class LocalNode : IDisposable
         try
         {
             File.Delete(note);
-            using StreamWriter writer = new(
-                note, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly });
+            using StreamWriter writer = new(PrivateFile.Open(note, FileMode.CreateNew));
             writer.WriteLine(Environment.ProcessId);
             writer.WriteLine(ReadIdentity(Environment.ProcessId));
             foreach (Uri address in addresses.Select(text => new Uri(text)))
@@ -70,6 +69,11 @@ public sealed class LocalNode : IDisposable
     /// <param name="environment">Looks up a variable.</param>
     internal static S3ClientOptions? Find(S3ClientOptions options, bool hasEndpoint, Func<string, string?> environment)
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            return null;
+        }
+
         Uri? wanted = !hasEndpoint ? null : options.Endpoint.Host == "localhost" ? OnLoopback(options.Endpoint) : options.Endpoint;
         foreach (string file in environment("CAIRN_CREDENTIALS_FILE") is { Length: > 0 } named ? [named] : UsualFiles)
         {

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Cairn.Cli.Credentials;
 
 namespace Cairn.Cli.Dev;
 
@@ -37,13 +38,7 @@ internal sealed record DevSecrets(IReadOnlyDictionary<string, string> Variables,
 
     private static void Write(string path)
     {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-        };
-        using var stream = new FileStream(path, options);
+        using FileStream stream = PrivateFile.Open(path, FileMode.CreateNew);
         using var writer = new StreamWriter(stream);
         writer.Write($"{User}={RandomNumberGenerator.GetString(Letters, 20)}\n");
         writer.Write($"{Password}={RandomNumberGenerator.GetHexString(40, lowercase: true)}\n");

@@ -14,14 +14,16 @@ internal static class DataOutput
     /// <returns>Whose writes throw an IOException when the reader is gone.</returns>
     public static Stream Open()
     {
-        if (OperatingSystem.IsWindows())
+        SafeFileHandle handle =
+            OperatingSystem.IsWindows() ? WindowsConsole.OpenOutput() : new(StandardOutput, ownsHandle: false);
+        if (handle.IsInvalid)
         {
-            return Console.OpenStandardOutput();
+            throw new IOException("standard output is closed; redirect it to a file or a pipe");
         }
 
         // A file is written at the place that other programs of the same script have reached, and leave behind them: a stream of
         // our own would keep count by itself.
-        Stream direct = Open(new SafeFileHandle(StandardOutput, ownsHandle: false));
+        Stream direct = Open(handle);
         return direct.CanSeek ? Console.OpenStandardOutput() : direct;
     }
 

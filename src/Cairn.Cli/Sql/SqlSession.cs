@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
+using Cairn.Cli.Credentials;
 using Cairn.Cli.Output;
 using Cairn.Client.Sql;
 using PrettyPrompt;
@@ -43,14 +44,13 @@ internal sealed class SqlSession(TablesClient client, string format)
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), path = Path.Combine(home, ".cairn_sql_history");
         try
         {
-            FileStreamOptions options = new() { Mode = FileMode.Append, Access = FileAccess.Write };
-            if (!OperatingSystem.IsWindows())
+            if (home.Length == 0)
             {
-                options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+                return null;
             }
 
-            using FileStream? history = home.Length == 0 ? null : new(path, options);
-            return history?.Name;
+            PrivateFile.Open(path, FileMode.OpenOrCreate).Dispose();
+            return path;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -1,3 +1,5 @@
+using Cairn.Cli.Transfers.Local;
+
 namespace Cairn.Cli.Transfers;
 
 /// <summary>The user's choices for a command that copies, compares or deletes.</summary>
@@ -7,6 +9,9 @@ internal sealed record TransferOptions
 
     /// <summary>The number of entries that are handled at once.</summary>
     public int Concurrency { get; init; } = DefaultConcurrency;
+
+    /// <summary>The system that local files are on. Tests choose the code and the rules of other systems.</summary>
+    public LocalFiles Files { get; init; } = LocalFiles.Current;
 
     public NameFilter Filter { get; init; } = new([]);
 

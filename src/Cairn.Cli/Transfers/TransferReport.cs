@@ -18,6 +18,9 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
 
     private const int BarWidth = 12;
     private const int BrokenPipe = 32;
+    private const int WindowsBrokenPipe = unchecked((int)0x8007006D);
+    private const int WindowsClosingPipe = unchecked((int)0x800700E8);
+    private const int WindowsDisconnectedPipe = unchecked((int)0x800700E9);
 
     private readonly Lock _lock = new();
     private readonly long _startedAt = Stopwatch.GetTimestamp();
@@ -49,7 +52,11 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
 
     public static bool IsExpected(Exception failure) => RemoteCall.IsServerFailure(failure) || failure is UnauthorizedAccessException;
 
-    public static bool IsOutputClosed(Exception failure) => failure is IOException { HResult: BrokenPipe };
+    public static bool IsOutputClosed(Exception failure) =>
+        failure is IOException
+        {
+            HResult: BrokenPipe or WindowsBrokenPipe or WindowsClosingPipe or WindowsDisconnectedPipe,
+        };
 
     public static bool IsUnreachable(Exception failure) => failure is HttpRequestException
     {

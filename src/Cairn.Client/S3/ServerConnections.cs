@@ -7,8 +7,8 @@ namespace Cairn.Client.S3;
 /// <summary>Decides how a client connects to a server: its proxy, its TLS checks and its sockets.</summary>
 public static class ServerConnections
 {
-    /// <summary>Linux's TCP_NOTSENT_LOWAT.</summary>
-    private const int UnsentLimitOption = 25;
+    /// <summary>TCP_NOTSENT_LOWAT on macOS and on Linux. Windows has no such option.</summary>
+    private static readonly int UnsentLimitOption = OperatingSystem.IsMacOS() ? 0x201 : 25;
 
     /// <summary>
     /// The kernel would otherwise accept several MiB at once. While a slow server read them, the upload would seem to
@@ -57,7 +57,7 @@ public static class ServerConnections
     {
         try
         {
-            if (OperatingSystem.IsLinux())
+            if (OperatingSystem.IsLinux() || OperatingSystem.IsMacOS())
             {
                 socket.SetRawSocketOption(
                     (int)ProtocolType.Tcp, UnsentLimitOption, BitConverter.GetBytes(MaxUnsentBytes));

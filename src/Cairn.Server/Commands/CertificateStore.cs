@@ -1,3 +1,4 @@
+using Cairn.Cli.Credentials;
 using Cairn.Cluster.Security;
 using Cairn.Hosting;
 
@@ -10,8 +11,8 @@ namespace Cairn.Server.Commands;
 /// </remarks>
 internal sealed class CertificateStore : IDisposable
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode Everyone = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    private const UnixFileMode Everyone =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     // Outlives nodes: replacing it means replacing the certificates of all nodes.
     private static readonly TimeSpan AuthorityValidity = TimeSpan.FromDays(20 * 365);
@@ -40,8 +41,8 @@ internal sealed class CertificateStore : IDisposable
 
         Directory.CreateDirectory(folder);
         CertificateAuthority authority = CertificateAuthority.New(AuthorityValidity, TimeProvider.System, entropy);
-        Write(key, authority.KeyPem, OwnerOnly);
-        Write(certificate, authority.CertificatePem, Everyone);
+        Write(key, authority.KeyPem, isSecret: true);
+        Write(certificate, authority.CertificatePem, isSecret: false);
         return new CertificateStore(folder, authority);
     }
 
@@ -51,25 +52,31 @@ internal sealed class CertificateStore : IDisposable
         string node = Path.Combine(_folder, hosts[0]);
         Directory.CreateDirectory(node);
         (string certificate, string key) = _authority.IssueNode(hosts, validity);
-        Write(Path.Combine(node, "ca.crt"), _authority.CertificatePem, Everyone);
-        Write(Path.Combine(node, "node.key"), key, OwnerOnly);
-        Write(Path.Combine(node, "node.crt"), certificate, Everyone);
+        Write(Path.Combine(node, "ca.crt"), _authority.CertificatePem, isSecret: false);
+        Write(Path.Combine(node, "node.key"), key, isSecret: true);
+        Write(Path.Combine(node, "node.crt"), certificate, isSecret: false);
         return node;
     }
 
     public void Dispose() => _authority.Dispose();
 
-    private static void Write(string path, string text, UnixFileMode mode)
+    private static FileStream CreatePublic(string path)
+    {
+        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = Everyone;
+        }
+
+        return new FileStream(path, options);
+    }
+
+    private static void Write(string path, string text, bool isSecret)
     {
         string unfinished = path + ".new";
         File.Delete(unfinished);
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            UnixCreateMode = mode,
-        };
-        using (var writer = new StreamWriter(unfinished, options))
+        FileStream file = isSecret ? PrivateFile.Open(unfinished, FileMode.CreateNew) : CreatePublic(unfinished);
+        using (var writer = new StreamWriter(file))
         {
             writer.Write(text);
         }

@@ -15,7 +15,8 @@ internal static class ImageCommand
         ["gateway", "s3", .. var rest] => ["server", .. rest],
 
         // Kubernetes runs the first word of a command as the executable, so the image has a link named gateway.
-        ["s3", .. var rest] when Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0')[0]) == "gateway" =>
+        ["s3", .. var rest] when OperatingSystem.IsLinux()
+            && Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0')[0]) == "gateway" =>
             ["server", .. rest],
         _ => arguments,
     };

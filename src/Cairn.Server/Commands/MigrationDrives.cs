@@ -14,6 +14,12 @@ internal static class MigrationDrives
     /// <exception cref="InvalidDataException">A range, a secret or the drives are not valid.</exception>
     public static IMigrationSource Open(IReadOnlyList<string> patterns)
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            throw new InvalidDataException(
+                "MinIO's drives can be read only on Linux; run the command there, or give the URL of a running server");
+        }
+
         // Variables with Cairn's prefix belong to the target.
         var values = new SettingValues(
             _ => null,

@@ -9,11 +9,11 @@ internal static class NodeCommands
     public static IReadOnlyList<LazyCommand> All { get; } =
     [
         new("migrate", () => MigrateCommand.Build(MigrationDrives.Open)),
-        new("server", ServerCommand.Build),
-        new("tables", TablesCommand.Build),
-        new("inspect", InspectCommand.Build),
-        new("drive", DriveCommand.Build),
+        new("server", ServerCommand.Build) { NeedsLinux = true },
+        new("tables", TablesCommand.Build) { NeedsLinux = true },
+        new("inspect", InspectCommand.Build) { NeedsLinux = true },
+        new("drive", DriveCommand.Build) { NeedsLinux = true },
         new("certs", CertsCommand.Build),
-        new("operator", OperatorCommand.Build),
+        new("operator", OperatorCommand.Build) { NeedsLinux = true },
     ];
 }

@@ -82,7 +82,10 @@ internal sealed class NodeRestart(NodeAccess nodes, TimeSpan patience, TextWrite
 
     private static async Task<int> RunCommandAsync(string command, string node, Uri endpoint, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo("/bin/sh", ["-c", command]);
+        // cmd.exe does not understand the quoting of an argument list. With /s, it removes only the outer quotes.
+        ProcessStartInfo start = OperatingSystem.IsWindows()
+            ? new(Path.Join(Environment.SystemDirectory, "cmd.exe"), $"/d /s /c \"{command}\"")
+            : new("/bin/sh", ["-c", command]);
         start.Environment["CAIRN_NODE"] = node;
         start.Environment["CAIRN_HOST"] = endpoint.Host;
         using Process process = Process.Start(start)!;

@@ -232,7 +232,7 @@ internal sealed class ConnectionOptions
         X509Certificate2Collection authorities = [];
         try
         {
-            authorities.ImportFromPemFile(OptionText.ExpandHome(path));
+            authorities.ImportFromPemFile(HomeFolder.Expand(path));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
         {

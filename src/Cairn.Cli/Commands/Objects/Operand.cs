@@ -1,3 +1,6 @@
+using Cairn.Cli.Credentials;
+using Cairn.Cli.Transfers.Local;
+
 namespace Cairn.Cli.Commands.Objects;
 
 /// <summary>An argument that names a local path, or a key or prefix in a bucket.</summary>
@@ -21,18 +24,23 @@ internal sealed record Operand(string? Bucket, string Path, Uri? Server = null)
     public string Prefix => Name.Length == 0 ? Path : Path + "/";
 
     /// <summary>The full path of a local folder with a slash at its end. It is empty for a bucket.</summary>
-    public string FullFolder => IsLocal ? System.IO.Path.GetFullPath(Path).TrimEnd('/') + "/" : "";
+    public string FullFolder =>
+        IsLocal ? LocalFiles.Join(System.IO.Path.GetFullPath(Path), "").TrimEnd('/') + "/" : "";
 
     public bool IsFolder => Name.Length == 0 || (IsLocal && !IsPipe && Directory.Exists(Path));
 
     /// <summary>Parses a local path, an s3:// URL, whose key is taken literally, or an HTTP URL, whose key is percent-encoded.</summary>
-    public static Operand Parse(string text)
+    public static Operand Parse(string text) => Parse(text, OperatingSystem.IsWindows());
+
+    /// <inheritdoc cref="Parse(string)"/>
+    public static Operand Parse(string text, bool isWindows)
     {
-        if (text.Split("://", 2) is not [var scheme, var rest] || !Uri.CheckSchemeName(scheme))
+        if (text.Split("://", 2) is not [var scheme, var rest] || !Uri.CheckSchemeName(scheme)
+            || (isWindows && HasDrive(text)))
         {
             return text.Length == 0 || text.StartsWith("s3:", StringComparison.OrdinalIgnoreCase)
                 ? throw new UsageException($"'{text}' is neither a path nor a URL such as s3://BUCKET/KEY")
-                : new Operand(null, text);
+                : new Operand(null, isWindows ? ConvertWindowsPath(text) : text);
         }
 
         if (scheme is "s3" or "S3")
@@ -58,6 +66,21 @@ internal sealed record Operand(string? Bucket, string Path, Uri? Server = null)
         : throw new UsageException($"{text} names a bucket, but this needs an object such as s3://photos/cat.jpg");
 
     public override string ToString() => IsLocal ? Path : $"{Server?.ToString() ?? Scheme}{Bucket}/{Path}";
+
+    /// <summary>Whether a path starts with a Windows drive, such as C:.</summary>
+    public static bool HasDrive(string path) => path is [var drive, ':', ..] && char.IsAsciiLetter(drive);
+
+    /// <summary>
+    /// Returns the same path with slashes, so that its last segment can be found as on other systems.
+    /// </summary>
+    private static string ConvertWindowsPath(string text)
+    {
+        // The shells of Windows do not expand ~ for programs.
+        string path = HomeFolder.Expand(text, Environment.GetEnvironmentVariable, isWindows: true).Replace('\\', '/');
+
+        // C:name is a name in the current folder of drive C.
+        return HasDrive(path) && path is not [_, _, '/', ..] ? path.Insert(2, "./") : path;
+    }
 
     private static Operand ParseKey(string text, Uri? server)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Cairn.Cli.Credentials;
 
 namespace Cairn.Cli.Commands.Objects;
 
@@ -24,16 +25,13 @@ internal static partial class OptionText
 
         try
         {
-            return File.ReadAllText(ExpandHome(value[FileScheme.Length..]));
+            return File.ReadAllText(HomeFolder.Expand(value[FileScheme.Length..]));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new UsageException($"{option}: {value} cannot be read: {failure.Message}");
         }
     }
-
-    public static string ExpandHome(string path) =>
-        path.StartsWith("~/", StringComparison.Ordinal) ? Environment.GetEnvironmentVariable("HOME") + path[1..] : path;
 
     /// <summary>
     /// Converts a date or a number of seconds since 1970 to an HTTP date. A date without a zone is in UTC.

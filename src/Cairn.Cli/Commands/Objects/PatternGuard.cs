@@ -2,6 +2,7 @@ using System.Net;
 using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers;
 using Cairn.Client.S3;
+using Cairn.Primitives.Files;
 
 namespace Cairn.Cli.Commands.Objects;
 
@@ -28,7 +29,8 @@ internal static class PatternGuard
         session.Options = session.Options with { Filter = session.Options.Filter.Below(folder) };
         foreach ((string pattern, bool isIncluded) in session.Options.Filter.Rules)
         {
-            string? problem = FindImpossiblePath(pattern, folder)
+            string? problem = FindWindowsPath(pattern, folder, session.Options.Files.Names)
+                ?? FindImpossiblePath(pattern, folder)
                 ?? await FindRepeatedPathAsync(session, sides, pattern)
                 ?? await FindBareFolderAsync(session, sides, NameFilter.MakeRelative(pattern, folder), isIncluded);
             Report(session, pattern, problem, deletes);
@@ -41,7 +43,12 @@ internal static class PatternGuard
         NameFilter filter = session.Options.Filter;
         foreach ((string pattern, _) in filter.Rules)
         {
-            string?[] problems = [.. files.Select(file => FindImpossibleName(pattern, file.Parent.FullFolder))];
+            string?[] problems =
+            [
+                .. files.Select(file => file.Parent.FullFolder).Select(folder =>
+                    FindWindowsPath(pattern, folder, session.Options.Files.Names)
+                        ?? FindImpossibleName(pattern, folder)),
+            ];
             Report(session, pattern, problems.Contains(null) ? null : problems[0], deletes);
         }
 
@@ -100,6 +107,24 @@ internal static class PatternGuard
         }
 
         return null;
+    }
+
+    /// <summary>Returns why a pattern that is written like a Windows path does not match that path, or null.</summary>
+    public static string? FindWindowsPath(string pattern, string folder, FileNameRules names)
+    {
+        if (!names.IsWindows)
+        {
+            return null;
+        }
+
+        // Brackets are the only wildcards that a name on Windows can contain, so nothing else needs an escape.
+        string relative = NameFilter.MakeRelative(pattern, folder);
+        if (relative.Split('\\').Skip(1).Any(escaped => escaped is not ['[' or ']', ..]))
+        {
+            return "a backslash escapes the next character; separate folders with /";
+        }
+
+        return Operand.HasDrive(relative) ? $"it starts with a drive; {WriteRelative}" : null;
     }
 
     private static string? FindImpossibleName(string pattern, string folder)

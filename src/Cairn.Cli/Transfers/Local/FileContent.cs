@@ -11,14 +11,16 @@ internal sealed class FileContent : ContentReader
     /// <summary>Text in a legacy encoding usually has its first invalid UTF-8 sequence within so many bytes.</summary>
     private const int SampleBytes = 4096;
 
+    private readonly LocalFiles _files;
     private readonly SafeFileHandle _file;
     private readonly TreeEntry _opened;
     private long _position;
 
-    public FileContent(string path)
+    public FileContent(string path, LocalFiles files)
     {
-        _file = FileCalls.Open(path);
-        _opened = FileCalls.Stat(_file).ToEntry(path);
+        _files = files;
+        _file = files.OpenFile(path);
+        _opened = files.Stat(_file).ToEntry(path);
         Size = _opened.Size;
     }
 
@@ -32,7 +34,7 @@ internal sealed class FileContent : ContentReader
             _position += length;
         }
 
-        return _position > Size || (filled < buffer.Length && !FileCalls.Stat(_file).Matches(_opened))
+        return _position > Size || (filled < buffer.Length && !_files.Stat(_file).Matches(_opened))
             ? throw new IOException("the file changed while it was read; run the command again")
             : new(filled);
     }

@@ -1,39 +1,42 @@
-using System.Runtime.InteropServices;
-
 namespace Cairn.Cli.Transfers.Local;
 
-/// <summary>The kernel's struct statx, which has the same layout on all processors.</summary>
-[StructLayout(LayoutKind.Explicit, Size = 256)]
-internal readonly struct FileStatus
+/// <summary>What the operating system knows about a file, a folder or a link.</summary>
+/// <param name="Kind">The type of the entry.</param>
+/// <param name="Size">The size in bytes.</param>
+/// <param name="ModifiedAt">The modification time, which programs can set.</param>
+/// <param name="ChangedAt">The time of the last change to the content or the metadata.</param>
+/// <param name="Identity">The same value for all paths that lead to this entry.</param>
+internal readonly record struct FileStatus(
+    FileKind Kind, long Size, DateTimeOffset ModifiedAt, DateTimeOffset ChangedAt, (ulong Device, ulong Inode) Identity)
 {
-    private const int TypeMask = 0xF000;
+    /// <summary>The permission bits. Windows has none.</summary>
+    public UnixFileMode Permissions { get; private init; }
 
-    [FieldOffset(28)] private readonly ushort _mode;
-    [FieldOffset(32)] private readonly ulong _inode;
-    [FieldOffset(40)] private readonly long _size;
-    [FieldOffset(96)] private readonly long _changedSeconds;
-    [FieldOffset(104)] private readonly uint _changedNanoseconds;
-    [FieldOffset(112)] private readonly long _modifiedSeconds;
-    [FieldOffset(120)] private readonly uint _modifiedNanoseconds;
-    [FieldOffset(136)] private readonly ulong _device;
+    public bool IsFile => Kind == FileKind.File;
 
-    public bool IsFile => (_mode & TypeMask) == 0x8000;
+    public bool IsFolder => Kind == FileKind.Folder;
 
-    public bool IsFolder => (_mode & TypeMask) == 0x4000;
+    public bool IsLink => Kind == FileKind.Link;
 
-    public bool IsLink => (_mode & TypeMask) == 0xA000;
+    public static FileStatus FromUnix(
+        int mode, long size, DateTimeOffset modifiedAt, DateTimeOffset changedAt, (ulong, ulong) identity)
+    {
+        FileKind kind = (mode & 0xF000) switch
+        {
+            0x8000 => FileKind.File,
+            0x4000 => FileKind.Folder,
+            0xA000 => FileKind.Link,
+            _ => FileKind.Special,
+        };
+        return new(kind, size, modifiedAt, changedAt, identity) { Permissions = (UnixFileMode)(mode & 0x1FF) };
+    }
 
-    public UnixFileMode Permissions => (UnixFileMode)(_mode & 0x1FF);
+    public static DateTimeOffset ToTime(long unixSeconds, long nanoseconds) => DateTimeOffset
+        .FromUnixTimeSeconds(Math.Clamp(unixSeconds, 0, DateTimeOffset.MaxValue.ToUnixTimeSeconds()))
+        .AddTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
 
-    public (ulong Device, ulong Inode) Identity => (_device, _inode);
-
-    public TreeEntry ToEntry(string name) =>
-        new(name, _size, ToTime(_modifiedSeconds, _modifiedNanoseconds)) { ChangedAt = ToTime(_changedSeconds, _changedNanoseconds) };
+    public TreeEntry ToEntry(string name) => new(name, Size, ModifiedAt) { ChangedAt = ChangedAt };
 
     /// <summary>Whether the file still has the size and the modification time of the entry.</summary>
-    public bool Matches(TreeEntry entry) => _size == entry.Size && ToTime(_modifiedSeconds, _modifiedNanoseconds) == entry.ModifiedAt;
-
-    private static DateTimeOffset ToTime(long seconds, uint nanoseconds) => DateTimeOffset
-        .FromUnixTimeSeconds(Math.Clamp(seconds, 0, DateTimeOffset.MaxValue.ToUnixTimeSeconds()))
-        .AddTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
+    public bool Matches(TreeEntry entry) => Size == entry.Size && ModifiedAt == entry.ModifiedAt;
 }

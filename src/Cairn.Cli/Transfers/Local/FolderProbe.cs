@@ -1,7 +1,7 @@
 namespace Cairn.Cli.Transfers.Local;
 
 /// <summary>Finds out what a target folder already has at the path of a download. It changes nothing and follows no link.</summary>
-internal sealed class FolderProbe(string root)
+internal sealed class FolderProbe(string root, LocalFiles files)
 {
     /// <summary>
     /// Returns the files that have to be deleted before a name can be written: a file where the name needs a folder, or the files of
@@ -11,7 +11,7 @@ internal sealed class FolderProbe(string root)
     public List<string>? FindObstacles(string name)
     {
         string[] segments = name.Split('/');
-        for (int count = 1; count <= segments.Length && FolderWriter.IsFileName(segments[count - 1]); count++)
+        for (int count = 1; count <= segments.Length && files.Names.Allows(segments[count - 1]); count++)
         {
             string path = string.Join('/', segments[..count]);
             FileStatus? status = Find(path);
@@ -23,8 +23,8 @@ internal sealed class FolderProbe(string root)
 
             if (isLast)
             {
-                List<string> files = [];
-                return TryCollectFiles(path, files) ? files : null;
+                List<string> found = [];
+                return TryCollectFiles(path, found) ? found : null;
             }
         }
 
@@ -37,7 +37,7 @@ internal sealed class FolderProbe(string root)
         string parent = "";
         foreach (string segment in name.Split('/')[..^1])
         {
-            if (!FolderWriter.IsFileName(segment) || Find(Path.Join(parent, segment)) is not { IsFolder: true } folder)
+            if (!files.Names.Allows(segment) || Find(Path.Join(parent, segment)) is not { IsFolder: true } folder)
             {
                 return false;
             }
@@ -55,12 +55,12 @@ internal sealed class FolderProbe(string root)
         return false;
     }
 
-    private FileStatus? Find(string name) => FileCalls.Find(FileCalls.WorkingFolder, Path.Join(root, name), followsLink: false);
+    private FileStatus? Find(string name) => files.Find(Path.Join(root, name), followsLink: false);
 
     private IEnumerable<string> ReadNames(string folder) =>
         Directory.EnumerateFileSystemEntries(Path.Join(root, folder)).Select(path => Path.GetFileName(path));
 
-    private bool TryCollectFiles(string folder, List<string> files)
+    private bool TryCollectFiles(string folder, List<string> found)
     {
         foreach (string child in ReadNames(folder))
         {
@@ -68,9 +68,9 @@ internal sealed class FolderProbe(string root)
             FileStatus? status = Find(name);
             if (status is { IsFile: true })
             {
-                files.Add(name);
+                found.Add(name);
             }
-            else if (status is not { IsFolder: true } || !TryCollectFiles(name, files))
+            else if (status is not { IsFolder: true } || !TryCollectFiles(name, found))
             {
                 return false;
             }

@@ -3,15 +3,15 @@ namespace Cairn.Cli.Transfers.Local;
 /// <summary>The files below a local folder.</summary>
 internal sealed class FolderTree(string root, TransferOptions options, TransferReport report) : ITree
 {
-    private readonly FolderWriter _writer = new(root, options.IsMove, report.Advance);
+    private readonly FolderWriter _writer = new(root, options.Files, options.IsMove, report.Advance);
     private int _listings;
 
     /// <summary>Whether the folder receives the copies. It may then be missing, and its links are never followed.</summary>
     public bool IsTarget { get; init; }
 
-    public FolderProbe Probe { get; } = new(root);
+    public FolderProbe Probe { get; } = new(root, options.Files);
 
-    public string Describe(string name) => Path.Join(root, name);
+    public string Describe(string name) => LocalFiles.Join(root, name);
 
     public IAsyncEnumerable<TreeEntry> ListAsync(bool isSorted, CancellationToken cancellationToken)
     {
@@ -31,7 +31,7 @@ internal sealed class FolderTree(string root, TransferOptions options, TransferR
         {
             path = Path.Join(path, segment);
             FileStatus? status =
-                FolderWriter.IsFileName(segment) ? FileCalls.Find(FileCalls.WorkingFolder, path, options.FollowsLinks) : null;
+                options.Files.Names.Allows(segment) ? options.Files.Find(path, options.FollowsLinks) : null;
             if (status is not { IsFolder: true })
             {
                 return status is { } found && (!found.IsFile || index == segments.Length - 1);
@@ -42,7 +42,7 @@ internal sealed class FolderTree(string root, TransferOptions options, TransferR
     }
 
     public Task<TreeEntry> StatAsync(string name, CancellationToken cancellationToken) =>
-        FileCalls.Find(FileCalls.WorkingFolder, Describe(name), followsLink: true) switch
+        options.Files.Find(Describe(name), followsLink: true) switch
         {
             { IsFile: true } file => Task.FromResult(file.ToEntry(name)),
             null => throw new FileNotFoundException("there is no such file"),
@@ -50,10 +50,10 @@ internal sealed class FolderTree(string root, TransferOptions options, TransferR
         };
 
     public Task<bool> ContainsAsync(string name, CancellationToken cancellationToken) =>
-        Task.FromResult(Path.Exists(Describe(name)));
+        Task.FromResult(options.Files.Names.FindWindowsProblem(name) is null && Path.Exists(Describe(name)));
 
     public ValueTask<ContentReader> OpenAsync(TreeEntry entry, CancellationToken cancellationToken) =>
-        new(new FileContent(Describe(entry.Name)));
+        new(new FileContent(Describe(entry.Name), options.Files));
 
     public Task WriteAsync(string name, ContentReader content, CancellationToken cancellationToken) =>
         _writer.WriteAsync(name, content, cancellationToken);

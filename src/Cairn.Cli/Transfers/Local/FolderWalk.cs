@@ -17,7 +17,7 @@ internal sealed class FolderWalk(string root, bool isSorted, TransferOptions opt
     /// <summary>Whether each link or special file that is skipped causes a warning.</summary>
     public bool Warns { get; init; }
 
-    public IEnumerable<TreeEntry> List() => FileCalls.Find(FileCalls.WorkingFolder, root, followsLink: true) is { IsFolder: true } folder
+    public IEnumerable<TreeEntry> List() => options.Files.Find(root, followsLink: true) is { IsFolder: true } folder
         ? List("", folder)
         : throw new DirectoryNotFoundException($"{root} is not a folder");
 
@@ -25,7 +25,8 @@ internal sealed class FolderWalk(string root, bool isSorted, TransferOptions opt
     {
         if (!_ancestors.Add(folder.Identity))
         {
-            report.Fail(Path.Join(root, prefix), "the link leads to a folder that contains it; leave it out with --exclude");
+            report.Fail(
+                LocalFiles.Join(root, prefix), "the link leads to a folder that contains it; leave it out with --exclude");
             yield break;
         }
 
@@ -52,7 +53,8 @@ internal sealed class FolderWalk(string root, bool isSorted, TransferOptions opt
             }
             else if (Warns && (options.WarnsOfLinks || !status.IsLink))
             {
-                report.Warn($"skipped {Path.Join(root, name)}, which is {(status.IsLink ? "a symbolic link" : "not a regular file")}");
+                string kind = status.IsLink ? "a symbolic link" : "not a regular file";
+                report.Warn($"skipped {LocalFiles.Join(root, name)}, which is {kind}");
             }
         }
 
@@ -70,23 +72,30 @@ internal sealed class FolderWalk(string root, bool isSorted, TransferOptions opt
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            report.Fail(Path.Join(root, prefix), failure.Message);
+            report.Fail(LocalFiles.Join(root, prefix), failure.Message);
             return [];
         }
     }
 
     private FileStatus? Find(string name)
     {
+        // Other systems can create such names on a shared drive. Windows would open another file or a device instead.
+        if (options.Files.Names.FindWindowsProblem(name) is { } problem)
+        {
+            report.Fail(LocalFiles.Join(root, name), $"{problem}; rename the file, or leave it out with --exclude");
+            return null;
+        }
+
         try
         {
-            return FileCalls.Find(FileCalls.WorkingFolder, Path.Join(root, name), options.FollowsLinks)
+            return options.Files.Find(Path.Join(root, name), options.FollowsLinks)
                 ?? throw new IOException(name.Contains('\ufffd', StringComparison.Ordinal)
                     ? "the name is not valid UTF-8, which S3 requires; rename the file"
                     : "the file was removed in the meantime, or it is a broken link");
         }
         catch (IOException failure)
         {
-            report.Fail(Path.Join(root, name), failure.Message);
+            report.Fail(LocalFiles.Join(root, name), failure.Message);
             return null;
         }
     }

@@ -1,23 +1,24 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using System.Text;
+using Cairn.Backup.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Cli.Transfers.Local;
 
 /// <summary>Creates and deletes files below one folder, and nowhere else.</summary>
 /// <remarks>
-/// Invariants: a name is resolved one segment at a time from the open root, without following links. A link that appears during the
-/// transfer therefore cannot redirect a write either. A file gets its name only after all of its content has been verified.
+/// Invariants: a name is resolved one segment at a time from the open root, without following links.
+/// On Linux, a link that appears during a write cannot redirect it either. A file gets its name only after all of its
+/// content has been verified.
 /// Failure: a process that is killed may leave temporary files, which listings ignore.
 /// </remarks>
 /// <param name="root">The folder. It is created by the first write, and may itself be a link.</param>
+/// <param name="files">The operations and the naming rules of the system.</param>
 /// <param name="isMove">Whether sources are deleted. Each file is then durable when its write returns, and not only after Flush.</param>
 /// <param name="onWritten">Called with the number of bytes of each write.</param>
-internal sealed class FolderWriter(string root, bool isMove, Action<long> onWritten) : IDisposable
+internal sealed class FolderWriter(string root, LocalFiles files, bool isMove, Action<long> onWritten) : IDisposable
 {
     private const string DraftPrefix = ".cairn-download-";
-    private const int MaxNameBytes = 255;
 
     /// <summary>A few files are synced one by one. For more, one sync of the file system is faster.</summary>
     private const int MaxSingleSyncs = 16;
@@ -26,17 +27,14 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
     private const int WritebackBytes = 32 << 20;
 
     private readonly string _draftStem = DraftPrefix + RandomNumberGenerator.GetHexString(12, lowercase: true);
-    private readonly Lazy<SafeFileHandle> _root = new(() => OpenRoot(Path.GetFullPath(root)));
+    private readonly Lazy<IOpenFolder> _root = new(() => OpenRoot(files, Path.GetFullPath(root)));
 
-    /// <summary>One open folder for each file system that has unsynced files.</summary>
-    private readonly ConcurrentDictionary<ulong, SafeFileHandle> _unsynced = [];
+    /// <summary>One open folder for each group of folders that has unsynced files.</summary>
+    private readonly ConcurrentDictionary<object, IOpenFolder> _unsynced = [];
     private readonly Lock _naming = new();
     private long _files;
 
     public static bool IsDraft(string fileName) => fileName.StartsWith(DraftPrefix, StringComparison.Ordinal);
-
-    public static bool IsFileName(string segment) => segment is not ("" or "." or "..")
-        && !segment.Contains('\0', StringComparison.Ordinal) && Encoding.UTF8.GetByteCount(segment) <= MaxNameBytes;
 
     public async Task WriteAsync(string name, ContentReader content, CancellationToken cancellationToken)
     {
@@ -44,7 +42,7 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
         string[] segments = Split(isMarker ? name[..^1] : name);
         long number = Interlocked.Increment(ref _files);
         bool syncs = isMove || number <= MaxSingleSyncs;
-        using SafeFileHandle folder = OpenFolder(isMarker ? segments : segments.AsSpan(..^1), creates: true, syncs);
+        using IOpenFolder folder = OpenFolder(isMarker ? segments : segments.AsSpan(..^1), creates: true, syncs);
         if (!isMarker)
         {
             await ReplaceAsync(folder, $"{_draftStem}-{number}", segments[^1], content, syncs, cancellationToken);
@@ -52,11 +50,11 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
 
         if (syncs)
         {
-            RandomAccess.FlushToDisk(folder);
+            folder.Sync();
         }
         else
         {
-            _unsynced.GetOrAdd(FileCalls.Stat(folder).Identity.Device, static (_, open) => OpenAgain(open), folder);
+            _unsynced.GetOrAdd(folder.ReadSyncGroup(), static (_, open) => open.Reopen(), folder);
         }
     }
 
@@ -68,8 +66,7 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
         string path = root;
         foreach ((int index, string segment) in segments.Index())
         {
-            path = Path.Join(path, segment);
-            if (FileCalls.Find(FileCalls.WorkingFolder, path, followsLink: false) is not { } found)
+            if (files.Find(Path.Join(path, segment), followsLink: false) is not { } found)
             {
                 return;
             }
@@ -80,8 +77,11 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
             }
             else if (!found.IsFolder)
             {
-                throw FileCalls.FolderNeeded(segment);
+                throw LocalFiles.FolderNeeded(segment);
             }
+
+            files.RequireSpelling(path, segment);
+            path = Path.Join(path, segment);
         }
     }
 
@@ -89,33 +89,33 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
     public void DeleteEmptyFolders(string name)
     {
         string[] segments = Split(name.TrimEnd('/'));
-        if (FileCalls.Find(FileCalls.WorkingFolder, Path.Join(root, name), followsLink: false) is not { IsFolder: true })
+        if (files.Find(Path.Join(root, name), followsLink: false) is not { IsFolder: true })
         {
             return;
         }
 
-        using SafeFileHandle parent = OpenFolder(segments.AsSpan(..^1), creates: false, syncs: false);
+        using IOpenFolder parent = OpenFolder(segments.AsSpan(..^1), creates: false, syncs: false);
         foreach (string child in Directory.GetDirectories(Path.Join(root, name)))
         {
-            DeleteEmptyFolders(Path.Join(name, Path.GetFileName(child)));
+            DeleteEmptyFolders(LocalFiles.Join(name, Path.GetFileName(child)));
         }
 
-        FileCalls.DeleteEmptyFolder(parent, segments[^1]);
+        parent.DeleteEmptyFolder(segments[^1]);
     }
 
     public void DeleteUnchanged(TreeEntry entry)
     {
         string[] segments = Split(entry.Name);
-        using SafeFileHandle folder = OpenFolder(segments.AsSpan(..^1), creates: false, syncs: false);
-        if (FileCalls.Find(folder, segments[^1], followsLink: true)?.Matches(entry) != true)
+        using IOpenFolder folder = OpenFolder(segments.AsSpan(..^1), creates: false, syncs: false);
+        if (folder.Find(segments[^1], followsLink: true)?.Matches(entry) != true)
         {
             throw new IOException("the file has changed in the meantime, so it was not deleted; run the command again");
         }
 
-        FileCalls.Delete(folder, segments[^1]);
+        folder.Delete(segments[^1]);
     }
 
-    public void Flush() => _unsynced.Values.ToList().ForEach(FileCalls.SyncFileSystem);
+    public void Flush() => _unsynced.Values.ToList().ForEach(folder => folder.SyncGroup());
 
     public void Dispose()
     {
@@ -126,15 +126,6 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
         }
     }
 
-    private static string[] Split(string name)
-    {
-        string[] segments = name.Split('/');
-        return Array.TrueForAll(segments, IsFileName)
-            ? segments
-            : throw new IOException("the key is not a safe path, because a segment is empty, '.', '..', too long or contains NUL; "
-                + "read the object with cairn cat, or leave it out with --exclude");
-    }
-
     private static void RequireFile(FileStatus? old, string name)
     {
         if (old is { IsFile: false })
@@ -143,73 +134,85 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
         }
     }
 
-    private static SafeFileHandle OpenRoot(string path)
+    private static IOpenFolder OpenRoot(LocalFiles files, string path)
     {
         path = Path.TrimEndingDirectorySeparator(path);
-        if (!Path.Exists(path))
+        if (!Path.Exists(path) && Path.GetDirectoryName(path) is { } parentPath)
         {
-            using SafeFileHandle parent = OpenRoot(Path.GetDirectoryName(path)!);
+            using IOpenFolder parent = OpenRoot(files, parentPath);
             Directory.CreateDirectory(path);
-            RandomAccess.FlushToDisk(parent);
+            parent.Sync();
         }
 
-        return Directory.Exists(path) ? FileCalls.Open(path) : throw new IOException($"{path} is not a folder");
+        return Directory.Exists(path) ? files.OpenFolder(path) : throw new IOException($"{path} is not a folder");
     }
 
-    private static SafeFileHandle OpenAgain(SafeFileHandle folder) => FileCalls.TryOpenFolder(folder, ".") ?? throw FolderRemoved();
-
-    private static IOException FolderRemoved() => new("the folder was removed in the meantime");
-
-    private SafeFileHandle OpenFolder(ReadOnlySpan<string> segments, bool creates, bool syncs)
+    private string[] Split(string name)
     {
-        SafeFileHandle? folder = null;
+        string[] segments = name.Split('/');
+        if (Array.TrueForAll(segments, files.Names.Allows))
+        {
+            return segments;
+        }
+
+        string cause = files.Names.FindWindowsProblem(name)
+            ?? "a segment is empty, '.', '..', too long or contains NUL";
+        throw new IOException(
+            $"the key is not a safe path, because {cause}; "
+            + "read the object with cairn cat, or leave it out with --exclude");
+    }
+
+    private IOpenFolder OpenFolder(ReadOnlySpan<string> segments, bool creates, bool syncs)
+    {
+        IOpenFolder? folder = null;
         foreach (string segment in segments)
         {
-            using SafeFileHandle? previous = folder;
-            SafeFileHandle parent = previous ?? _root.Value;
-            folder = FileCalls.TryOpenFolder(parent, segment);
+            using IOpenFolder? previous = folder;
+            IOpenFolder parent = previous ?? _root.Value;
+            folder = parent.TryOpenFolder(segment);
             if (folder is null && creates)
             {
-                FileCalls.EnsureFolder(parent, segment);
+                parent.EnsureFolder(segment);
             }
 
             // A folder that exists may have just been created by another worker, which has not synced it yet.
-            folder ??= FileCalls.TryOpenFolder(parent, segment) ?? throw FolderRemoved();
+            folder ??= parent.TryOpenFolder(segment) ?? throw LocalFiles.FolderRemoved();
             if (syncs)
             {
-                RandomAccess.FlushToDisk(parent);
+                parent.Sync();
             }
         }
 
-        return folder ?? OpenAgain(_root.Value);
+        return folder ?? _root.Value.Reopen();
     }
 
-    private void Publish(SafeFileHandle folder, string draft, string name)
+    private void Publish(IOpenFolder folder, string draft, string name)
     {
-        if (!isMove || FileCalls.Find(folder, draft.ToUpperInvariant(), followsLink: false) is null)
+        if (!isMove || files.ChecksSpelling || folder.Find(draft.ToUpperInvariant(), followsLink: false) is null)
         {
-            FileCalls.Rename(folder, draft, name);
+            folder.Rename(draft, name);
             return;
         }
 
         // The file system ignores case, so an existing file may be the only copy of another key that was just moved.
         lock (_naming)
         {
-            if (FileCalls.Find(folder, name, followsLink: false) is not null)
+            if (folder.Find(name, followsLink: false) is not null)
             {
                 throw new IOException($"{name} exists on a file system that ignores case; move the object to another name");
             }
 
-            FileCalls.Rename(folder, draft, name);
+            folder.Rename(draft, name);
         }
     }
 
     private async Task ReplaceAsync(
-        SafeFileHandle folder, string draft, string name, ContentReader content, bool syncs, CancellationToken cancellationToken)
+        IOpenFolder folder, string draft, string name, ContentReader content, bool syncs,
+        CancellationToken cancellationToken)
     {
-        FileStatus? old = FileCalls.Find(folder, name, followsLink: false);
+        FileStatus? old = folder.Find(name, followsLink: false);
         RequireFile(old, name);
-        using SafeFileHandle file = FileCalls.Create(folder, draft, old?.Permissions);
+        using SafeFileHandle file = folder.CreateDraft(draft, name, old);
         try
         {
             await content.CopyInAnyOrderAsync(Write, cancellationToken);
@@ -218,14 +221,21 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
             // Without this sync, a power failure after the rename could lose both the old and the new content.
             if (syncs || old is not null)
             {
-                RandomAccess.FlushToDisk(file);
+                DiskSync.SyncFile(file);
+            }
+            else
+            {
+                files.PrepareGroupSync(file);
             }
 
+            // Windows neither renames nor deletes a file that is open.
+            file.Dispose();
             Publish(folder, draft, name);
         }
         catch (Exception)
         {
-            FileCalls.Delete(folder, draft);
+            file.Dispose();
+            folder.Delete(draft);
             throw;
         }
 
@@ -235,7 +245,7 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
             onWritten(bytes.Length);
             if ((offset + bytes.Length) / WritebackBytes > offset / WritebackBytes)
             {
-                FileCalls.StartWriteback(file);
+                files.StartWriteback(file);
             }
         }
     }

@@ -106,7 +106,7 @@ public sealed class AwsOptionTests
         DirectoryInfo folder = Directory.CreateTempSubdirectory("cairn-types-");
         string path = Path.Join(folder.FullName, "a.txt");
         File.WriteAllBytes(path, [.. new byte[offset], .. Convert.FromHexString(bytes)]);
-        using FileContent content = new(path);
+        using FileContent content = new(path, LocalFiles.Current);
         folder.Delete(recursive: true);
 
         Assert.Equal(

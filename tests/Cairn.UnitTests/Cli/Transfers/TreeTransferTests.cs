@@ -11,23 +11,28 @@ using Xunit;
 namespace Cairn.UnitTests.Cli.Transfers;
 
 /// <summary>Copies, moves, syncs and comparisons between a real folder and a server with faults. Durability is not tested.</summary>
-public sealed class TreeTransferTests : IAsyncLifetime
+public abstract class TreeTransferTests : IAsyncLifetime
 {
     private readonly string _scratch = Directory.CreateTempSubdirectory("cairn-transfers-").FullName;
     private readonly FakeBucket _server = new();
     private readonly StringWriter _output = new();
     private readonly List<IDisposable> _trees = [];
     private readonly TransferReport _report;
+    private readonly LocalFiles _files;
     private TransferOptions _options = new();
     private S3Client _client = null!;
 
-    public TreeTransferTests() => _report = new TransferReport("test", _output, TextWriter.Null);
+    private protected TreeTransferTests(LocalFiles files)
+    {
+        _files = files;
+        _report = new TransferReport("test", _output, TextWriter.Null);
+    }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private string Root => Directory.CreateDirectory($"{_scratch}/root").FullName;
 
-    private ITree Folder => Keep(new FolderTree(Root, _options, _report));
+    private ITree Folder => Keep(new FolderTree(Root, _options with { Files = _files }, _report));
 
     private ITree Bucket => Keep(new BucketTree(new S3Location(_client, "b", ""), "s3://", _options, _report));
 
@@ -194,7 +199,7 @@ public sealed class TreeTransferTests : IAsyncLifetime
     public async Task A_file_that_changes_while_it_is_read_is_not_uploaded()
     {
         Arrange("k=old", "");
-        using FileContent content = new($"{Root}/k");
+        using FileContent content = new($"{Root}/k", _files);
         File.SetLastWriteTimeUtc($"{Root}/k", DateTime.UnixEpoch);
 
         await Assert.ThrowsAsync<IOException>(() => Bucket.WriteAsync("k", content, Token));
@@ -358,7 +363,7 @@ public sealed class TreeTransferTests : IAsyncLifetime
     {
         await using StringWriter lines = new();
         TransferReport report = new("test", lines, lines);
-        TransferOptions options = new() { IsDryRun = isDryRun, Filter = new([("*.log", false)]) };
+        TransferOptions options = new() { Files = _files, IsDryRun = isDryRun, Filter = new([("*.log", false)]) };
         using FolderTree folder = new(Root, options, report) { IsTarget = !isUpload };
         using BucketTree bucket = new(new S3Location(_client, "b", ""), "s3://", options, report);
         await new TreeSync(isUpload ? folder : bucket, isUpload ? bucket : folder, options, report) { Deletes = true }.RunAsync(Token);

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Cairn.Cli.Credentials;
 using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 
@@ -55,10 +56,7 @@ internal sealed class SupportBundle
     /// <summary>Writes a new file that only its owner can read.</summary>
     public void Write(string path)
     {
-        using FileStream file = new(path, new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-        });
+        using FileStream file = PrivateFile.Open(path, FileMode.CreateNew);
         using ZipArchive archive = new(file, ZipArchiveMode.Create);
         foreach ((string name, string text) in _files)
         {

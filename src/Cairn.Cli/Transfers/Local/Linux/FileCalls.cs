@@ -1,11 +1,13 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
-namespace Cairn.Cli.Transfers.Local;
+namespace Cairn.Cli.Transfers.Local.Linux;
 
 /// <summary>The Linux calls that work relative to an open folder. The runtime only takes paths, and follows the links in them.</summary>
 /// <remarks>Failure: an IOException with the system's description of the error.</remarks>
+[SupportedOSPlatform("linux")]
 internal static class FileCalls
 {
     private const int NoEntry = 2;
@@ -31,12 +33,13 @@ internal static class FileCalls
 
     /// <returns>Null if the name does not exist.</returns>
     public static FileStatus? Find(SafeFileHandle folder, string name, bool followsLink) =>
-        StatAt(folder, Encode(name), followsLink ? 0 : StatLinkItself, BasicStatus, out FileStatus status) == 0 ? status
+        StatAt(folder, Encode(name), followsLink ? 0 : StatLinkItself, BasicStatus, out Statx status) == 0
+        ? status.ToStatus()
         : Marshal.GetLastPInvokeError() is NoEntry or NotAFolder ? null
         : throw LastError();
 
     public static FileStatus Stat(SafeFileHandle file) =>
-        StatAt(file, [0], StatHandleItself, BasicStatus, out FileStatus status) == 0 ? status : throw LastError();
+        StatAt(file, [0], StatHandleItself, BasicStatus, out Statx status) == 0 ? status.ToStatus() : throw LastError();
 
     /// <summary>Opens a file or a folder for reading, and follows links.</summary>
     public static SafeFileHandle Open(string path) => Own(OpenAt(WorkingFolder, Encode(path), NonBlocking | CloseOnExec, 0));
@@ -49,13 +52,10 @@ internal static class FileCalls
         return (descriptor < 0 ? Marshal.GetLastPInvokeError() : 0) switch
         {
             NoEntry => null,
-            NotAFolder => throw FolderNeeded(name),
+            NotAFolder => throw LocalFiles.FolderNeeded(name),
             _ => Own(descriptor),
         };
     }
-
-    public static IOException FolderNeeded(string name) =>
-        new($"a folder named {name} is needed, but a file or a symbolic link has that name");
 
     public static void EnsureFolder(SafeFileHandle parent, string name)
     {
@@ -88,7 +88,7 @@ internal static class FileCalls
     private static IOException LastError() => new(Marshal.GetLastPInvokeErrorMessage());
 
     [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
-    private static extern int StatAt(SafeFileHandle folder, byte[] name, int flags, int mask, out FileStatus status);
+    private static extern int StatAt(SafeFileHandle folder, byte[] name, int flags, int mask, out Statx status);
 
     [DllImport("libc", EntryPoint = "openat", SetLastError = true)]
     private static extern int OpenAt(SafeFileHandle folder, byte[] name, int flags, int mode);

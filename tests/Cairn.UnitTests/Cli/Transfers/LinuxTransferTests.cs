@@ -1,0 +1,5 @@
+using Cairn.Cli.Transfers.Local;
+
+namespace Cairn.UnitTests.Cli.Transfers;
+
+public sealed class LinuxTransferTests() : TreeTransferTests(LocalFiles.Current);
