@@ -43,6 +43,9 @@ public sealed class WindowsClient : IAsyncLifetime
         });
         _environment["WINEPREFIX"] = _scratch.CreateFolder("wine");
         _environment["WINEDEBUG"] = "-all";
+
+        // Under Wine 8, the runtime crashes when it frees generated code that it has mapped twice for this protection.
+        _environment["DOTNET_EnableWriteXorExecute"] = "0";
         _environment["AWS_ENDPOINT_URL"] = Endpoint;
         _environment["TABLES_ENDPOINT"] = $"http://127.0.0.1:{port}";
         _environment["AWS_ACCESS_KEY_ID"] = _node.AccessKey;
