@@ -14,6 +14,14 @@ public static class DiskSync
     /// <summary>FILE_FLAG_BACKUP_SEMANTICS, without which Windows does not open a folder.</summary>
     private const FileOptions AllowFolder = (FileOptions)0x02000000;
 
+    private const int Interrupted = 4;
+
+    // EINVAL, EROFS and ENOTSUP mean that the file system cannot sync this kind of file, not that a write was lost.
+    private const int InvalidArgument = 22;
+    private const int ReadOnlyFileSystem = 30;
+    private static readonly int UnsupportedOperation = OperatingSystem.IsMacOS() ? 45 : 95;
+
+    // With these errors, Windows says that it cannot sync a folder.
     private const int InvalidFunction = unchecked((int)0x80070001);
     private const int NotSupported = unchecked((int)0x80070032);
     private const int InvalidParameter = unchecked((int)0x80070057);
@@ -23,7 +31,30 @@ public static class DiskSync
         // Network file systems lack the full sync. If the device has failed, the ordinary sync fails too.
         if (!OperatingSystem.IsMacOS() || Control(file, FullSync) < 0)
         {
+            SendToDevice(file);
+        }
+    }
+
+    /// <summary>Like <see cref="SyncFile"/>, but on macOS the data is durable only after the next full sync.</summary>
+    public static void SendToDevice(SafeFileHandle file)
+    {
+        if (OperatingSystem.IsWindows())
+        {
             RandomAccess.FlushToDisk(file);
+            return;
+        }
+
+        // RandomAccess.FlushToDisk does not report a failed fsync.
+        int error;
+        do
+        {
+            error = Sync(file) < 0 ? Marshal.GetLastPInvokeError() : 0;
+        }
+        while (error == Interrupted);
+
+        if (error is not (0 or InvalidArgument or ReadOnlyFileSystem) && error != UnsupportedOperation)
+        {
+            throw new IOException($"the sync to disk failed: {Marshal.GetPInvokeErrorMessage(error)}");
         }
     }
 
@@ -64,6 +95,9 @@ public static class DiskSync
 
     [DllImport("libc", EntryPoint = "open")]
     private static extern int Open(byte[] path, int flags);
+
+    [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static extern int Sync(SafeFileHandle file);
 
     [DllImport("libc", EntryPoint = "fcntl")]
     private static extern int Control(SafeFileHandle file, int command);

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Cairn.Backup.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Cli.Transfers.Local.Linux;
@@ -25,7 +26,7 @@ internal sealed class LinuxFolder(SafeFileHandle handle) : IOpenFolder
 
     public void DeleteEmptyFolder(string name) => FileCalls.DeleteEmptyFolder(handle, name);
 
-    public void Sync() => RandomAccess.FlushToDisk(handle);
+    public void Sync() => DiskSync.SyncFile(handle);
 
     public object ReadSyncGroup() => FileCalls.Stat(handle).Identity.Device;
 

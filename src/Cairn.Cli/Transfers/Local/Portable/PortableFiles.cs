@@ -1,3 +1,4 @@
+using Cairn.Backup.Files;
 using Cairn.Primitives.Files;
 using Microsoft.Win32.SafeHandles;
 
@@ -27,5 +28,5 @@ internal sealed class PortableFiles(IStatusReader status, FileNameRules names) :
     /// <remarks>
     /// These systems cannot sync a whole file system. The sync of the folder empties the device's cache.
     /// </remarks>
-    public override void PrepareGroupSync(SafeFileHandle file) => RandomAccess.FlushToDisk(file);
+    public override void PrepareGroupSync(SafeFileHandle file) => DiskSync.SendToDevice(file);
 }
