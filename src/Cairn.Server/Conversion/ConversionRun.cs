@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Cairn.Backup.Files;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
 using Cairn.Cluster.Transport;
@@ -97,7 +98,8 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
             MigrationReport report = await Migrator.RunAsync(
                 source, node.OwnApi.Options, options, new ConversionObserver(node, findings, _logger, checkSpace), stop);
             await findings.WriteLineAsync(Summarize(report));
-            file.Flush(flushToDisk: true);
+            await file.FlushAsync(CancellationToken.None);
+            DiskSync.SyncFile(file.SafeFileHandle);
             return report;
         }
         catch (IOException failure)
