@@ -18,5 +18,6 @@ if (args is [WorkerProgram.CommandName, .. var ofWorker])
     return WorkerProgram.Run(ofWorker);
 }
 
+CompressedAssemblies.Enable();
 return await CairnCommandLine.RunAsync(
     MinioStart.Translate(ImageCommand.Translate(args, ServerCommand.Variables), ServerCommand.Variables), NodeCommands.All);
