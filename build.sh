@@ -1,98 +1,159 @@
 #!/bin/bash
-# Makes what other machines install, for the kind of processor that this one has:
-#   artifacts/cairn/                                the program with the runtime, OpenSSL and its manual page
-#   artifacts/packages/cairn-VERSION-linux-x64.tar.gz   the same folder
-#   artifacts/packages/cairn_VERSION_amd64.deb          where dpkg-deb is installed
-#   artifacts/packages/cairn-VERSION-linux-x64.oci.tar  a container image, with the argument "--image"
-#   artifacts/packages/Cairn.*.VERSION.nupkg            the libraries for .NET, which suit every processor
-# With the argument "folder" only the first. Needs the .NET SDK, neither root nor other packages. What fails leaves the
-# results of an earlier build as they were.
+# Builds what other machines install. It needs the .NET SDK, but neither root nor other packages.
+# A step that fails leaves the results of an earlier build as they were.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
-case ${1:-} in
-  '' | folder | --image) ;;
-  *)
-    echo "build.sh: $1 is not an argument; there are folder and --image" >&2
-    exit 2
-    ;;
-esac
-. eng/prerequisites.sh
-ensure_dotnet
 
-version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' Directory.Build.props)
+usage='Usage: ./build.sh [--arch x64|arm64] [folder | --image]
+       ./build.sh clients
+Without arguments, it builds for the processor of this machine:
+  artifacts/cairn/                                   Cairn with the .NET runtime, OpenSSL and the manual page
+  artifacts/packages/cairn-VERSION-linux-x64.tar.gz  the same folder as an archive
+  artifacts/packages/cairn_VERSION_amd64.deb         a Debian package, if dpkg-deb is installed
+  artifacts/packages/Cairn.*.VERSION.nupkg           the libraries for .NET, which suit every processor
+folder   Builds only the folder.
+--image  Also builds a container image, cairn-VERSION-linux-x64.oci.tar.
+--arch   Builds for that processor, into artifacts/cairn-linux-ARCH, and omits the libraries for .NET.
+         OpenSSL for another processor is downloaded with apt-get.
+clients  Builds archives with the client commands for Windows and macOS.'
+
+refuse() {
+  echo "build.sh: $1" >&2
+  exit 2
+}
+
 case $(uname -m) in
-  x86_64) platform=x64 debian=amd64 ;;
-  aarch64) platform=arm64 debian=arm64 ;;
+  x86_64) host=x64 ;;
+  aarch64) host=arm64 ;;
   *)
     echo "Cairn runs on x86_64 and aarch64, not on $(uname -m)" >&2
     exit 3
     ;;
 esac
 
-# .NET itself loads OpenSSL, so a machine that can restore packages has it.
-ssl=$(find_library 'libssl[.]so[.]3')
-crypto=$(find_library 'libcrypto[.]so[.]3')
-if [ -z "$ssl" ] || [ -z "$crypto" ]; then
-  echo "OpenSSL 3 is missing, which the folder is to bring along; on Debian and Ubuntu it is the package libssl3" >&2
-  exit 3
+goal=packages
+requested=''
+while [ $# -gt 0 ]; do
+  case $1 in
+    folder | --image | clients)
+      [ "$goal" = packages ] || refuse "$goal and $1 cannot be combined"
+      goal=$1
+      ;;
+    --arch)
+      [[ ${2:-} =~ ^(x64|arm64)$ ]] || refuse '--arch needs x64 or arm64'
+      requested=$2
+      shift
+      ;;
+    -h | --help)
+      echo "$usage"
+      exit
+      ;;
+    *) refuse "$1 is not an argument."$'\n'"$usage" ;;
+  esac
+  shift
+done
+platform=${requested:-$host}
+debian=${platform/x64/amd64}
+if [ "$goal" = clients ] && [ -n "$requested" ]; then
+  refuse 'clients builds for all of its processors, so omit --arch'
 fi
+if [ "$goal" = --image ] && [ "$platform" != "$host" ]; then
+  refuse "the image takes its system libraries from the machine that builds it, so build it on an $platform machine, or omit --image"
+fi
+
+. eng/prerequisites.sh
+ensure_dotnet
+version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' Directory.Build.props)
 
 # The same commit gives the same files: all have its time.
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 mkdir -p artifacts/packages
-unfinished=$(mktemp -d artifacts/build.XXXXXX)
+unfinished=$(mktemp -d "$PWD/artifacts/build.XXXXXX")
 trap 'rm -rf "$unfinished"' EXIT
 folder=$unfinished/cairn
 
-# Intermediate files of their own: the runtime-specific restore must not disturb the development build's.
-# Analyzers take half the time of a build, and ./test.sh runs them.
-dotnet publish src/Cairn.Server/Cairn.Server.csproj -c Release --nologo -v quiet -r "linux-$platform" --self-contained \
-  -p:RunAnalyzers=false -p:PublishReadyToRun=true -p:DebugType=none -p:GenerateDocumentationFile=true \
-  -p:ArtifactsPath="$PWD/artifacts/publish" -o "$folder"
-rm -f "$folder"/*.xml "$folder"/*.pdb
+# Publishes Cairn and the runtime into the folder: publish RID [MSBUILD-OPTION...]
+publish() {
+  # The intermediate files are apart, because the restore for one runtime must not disturb the development build.
+  # All runtimes share the compiled libraries there. Analyzers take half the time of a build, and ./test.sh runs them.
+  dotnet publish src/Cairn.Server/Cairn.Server.csproj -c Release --nologo -v quiet -r "$1" --self-contained \
+    -p:RunAnalyzers=false -p:DebugType=none -p:GenerateDocumentationFile=true \
+    -p:ArtifactsPath="$PWD/artifacts/publish" -o "$folder" "${@:2}"
+  rm -f "$folder"/*.xml "$folder"/*.pdb
+  dotnet run --file eng/packaging/shrink.cs -- "$folder"
+  cp LICENSE README.md "$folder/"
+}
 
-# What every machine has that can run .NET: the C library and the compiler's runtime.
-base='^(linux-vdso|ld-linux.*|libc|libm|libdl|librt|libpthread|libgcc_s|libstdc\+\+)\.so'
-mkdir "$folder/native"
-for library in "$ssl" "$crypto" $(ldd "$ssl" "$crypto" | awk '$2 == "=>" { print $3 }'); do
-  if ! basename "$library" | grep -qE "$base"; then
-    # Under the name that others ask for, which is the link's and not that of the file behind it.
-    cp --dereference "$library" "$folder/native/$(basename "$library")"
-  fi
-done
-cp LICENSE README.md deploy/systemd/cairn.service deploy/systemd/cairn-mounts "$folder/"
-eng/packaging/manual.sh "$version" "$(date -u -d "@$SOURCE_DATE_EPOCH" +%F)" >"$folder/cairn.1"
-chmod -R u=rwX,go=rX "$folder"
-find "$folder" -exec touch --no-dereference --date "@$SOURCE_DATE_EPOCH" {} +
+# Adds the notices, which describe the other files, and gives all files their modes and their time: finish RID
+finish() {
+  eng/packaging/notices.sh "$folder" "$1"
+  chmod -R u=rwX,go=rX "$folder"
+  find "$folder" -exec touch --no-dereference --date "@$SOURCE_DATE_EPOCH" {} +
+}
 
-if [ "${1:-}" != folder ]; then
-  for library in Cairn.Testing Cairn.Aspire.Hosting; do
-    dotnet pack "src/$library" --nologo -v quiet -p:RunAnalyzers=false -p:ArtifactsPath="$PWD/artifacts/pack" -o "$unfinished"
+deliver() {
+  mv "$unfinished/$1" artifacts/packages/
+  echo "artifacts/packages/$1"
+}
+
+deliver_tarball() {
+  tar -C "$unfinished" --sort=name --owner=0 --group=0 --numeric-owner -c cairn | gzip -n >"$unfinished/cairn-$version-$1.tar.gz"
+  deliver "cairn-$version-$1.tar.gz"
+}
+
+if [ "$goal" = clients ]; then
+  for runtime in win-x64 osx-arm64 osx-x64; do
+    publish "$runtime"
+    finish "$runtime"
+    if [ "$runtime" = win-x64 ]; then
+      TZ=UTC dotnet run --file eng/packaging/zip.cs -- "$folder" "$unfinished/cairn-$version-$runtime.zip"
+      deliver "cairn-$version-$runtime.zip"
+    else
+      deliver_tarball "$runtime"
+    fi
+    rm -r "$folder"
   done
-  tarball=cairn-$version-linux-$platform.tar.gz
-  tar -C "$unfinished" --sort=name --owner=0 --group=0 --numeric-owner -c cairn | gzip -n >"$unfinished/$tarball"
-  mv "$unfinished/$tarball" artifacts/packages/
-  echo "artifacts/packages/$tarball"
+  exit
+fi
+
+# OpenSSL comes first, so that a machine that cannot provide it fails before the compilation.
+if [ "$platform" = "$host" ]; then
+  eng/packaging/openssl.sh "$folder/native"
+else
+  eng/packaging/openssl.sh "$folder/native" "$debian"
+fi
+publish "linux-$platform" -p:PublishReadyToRun=true
+cp deploy/systemd/cairn.service deploy/systemd/cairn-mounts "$folder/"
+eng/packaging/manual.sh "$version" "$(date -u -d "@$SOURCE_DATE_EPOCH" +%F)" >"$folder/cairn.1"
+finish "linux-$platform"
+
+if [ "$goal" != folder ]; then
+  deliver_tarball "linux-$platform"
   if command -v dpkg-deb >/dev/null; then
-    package=cairn_${version}_$debian.deb
-    eng/packaging/debian.sh "$folder" "$version" "$debian" "$unfinished/$package"
-    mv "$unfinished/$package" artifacts/packages/
-    echo "artifacts/packages/$package"
+    # Debian sorts 0.3.0~dev before 0.3.0, but 0.3.0-dev after it.
+    debian_version=${version/-/'~'}
+    eng/packaging/debian.sh "$folder" "$debian_version" "$debian" "$unfinished/cairn_${debian_version}_$debian.deb"
+    deliver "cairn_${debian_version}_$debian.deb"
   else
     echo "No Debian package: dpkg-deb is not installed" >&2
   fi
-  for package in "$unfinished"/*.nupkg; do
-    mv "$package" artifacts/packages/
-    echo "artifacts/packages/$(basename "$package")"
+fi
+if [ "$goal" != folder ] && [ -z "$requested" ]; then
+  for library in Cairn.Testing Cairn.Aspire.Hosting; do
+    dotnet pack "src/$library" --nologo -v quiet -p:RunAnalyzers=false -p:ArtifactsPath="$PWD/artifacts/pack" -o "$unfinished"
+    deliver "$library.$version.nupkg"
   done
 fi
-if [ "${1:-}" = --image ]; then
-  image=cairn-$version-linux-$platform.oci.tar
-  eng/packaging/image.sh "$folder" "$version" "$debian" "$unfinished/$image"
-  mv "$unfinished/$image" artifacts/packages/
-  echo "artifacts/packages/$image"
+if [ "$goal" = --image ]; then
+  eng/packaging/image.sh "$folder" "$version" "$debian" "$unfinished/cairn-$version-linux-$platform.oci.tar"
+  deliver "cairn-$version-linux-$platform.oci.tar"
 fi
-rm -rf artifacts/cairn
-mv "$folder" artifacts/cairn
-echo "artifacts/cairn ($(du -sh artifacts/cairn | cut -f1)): $(artifacts/cairn/cairn --version)"
+
+result=artifacts/cairn${requested:+-linux-$requested}
+rm -rf "$result"
+mv "$folder" "$result"
+if [ "$platform" = "$host" ]; then
+  version=$("$result/cairn" --version)
+fi
+echo "$result ($(du -s --apparent-size --si "$result" | cut -f1)): $version"

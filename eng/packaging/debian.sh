@@ -6,6 +6,7 @@ version=$2
 architecture=$3
 output=$(readlink -m "$4")
 cd "$(dirname "$(readlink -f "$0")")/../.."
+. eng/owner.env
 
 tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
@@ -21,12 +22,19 @@ sed 's|/opt/cairn/cairn |/usr/bin/cairn |; s|^Documentation=.*|Documentation=man
 cp "$folder/cairn-mounts" "$tree/usr/lib/systemd/system-generators/"
 gzip -9n <"$folder/cairn.1" >"$tree/usr/share/man/man1/cairn.1.gz"
 cp "$folder/LICENSE" "$tree/usr/share/doc/cairn/copyright"
+# The notices are written again, because this package does not contain OpenSSL.
+eng/packaging/notices.sh "$tree/usr/lib/cairn" "linux-${architecture/amd64/x64}"
+mv "$tree"/usr/lib/cairn/{THIRD-PARTY-NOTICES.txt,sbom.cdx.json} "$tree/usr/share/doc/cairn/"
 cp deploy/debian/cairn.env "$tree/etc/cairn/"
 chmod 640 "$tree/etc/cairn/cairn.env"
 
 cp deploy/debian/{conffiles,postinst,prerm,postrm} "$tree/DEBIAN/"
 size=$(du -sk --exclude=DEBIAN "$tree" | cut -f1)
-sed "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$size/" deploy/debian/control >"$tree/DEBIAN/control"
+{
+  sed "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$size/" deploy/debian/control
+  echo "Maintainer: ${CAIRN_MAINTAINER:-The Cairn authors}"
+  [ -z "$CAIRN_PROJECT_URL" ] || echo "Homepage: $CAIRN_PROJECT_URL"
+} >"$tree/DEBIAN/control"
 (cd "$tree" && find usr -type f -print0 | sort -z | xargs -0 md5sum) >"$tree/DEBIAN/md5sums"
 chmod 644 "$tree"/DEBIAN/{control,conffiles,md5sums}
 find "$tree" -exec touch --no-dereference --date "@${SOURCE_DATE_EPOCH:-0}" {} +

@@ -8,16 +8,18 @@ version=$2
 architecture=$3
 output=$(readlink -m "$4")
 . "$(dirname "$(readlink -f "$0")")/../prerequisites.sh"
+. "$repository/eng/owner.env"
 time=${SOURCE_DATE_EPOCH:-0}
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 umask 022
 root=$work/root
-mkdir -p "$root"/{etc/ssl/certs,tmp,usr/bin,usr/lib,usr/share/doc,var/lib/cairn} "$root"/data{,1,2,3,4}
+mkdir -p "$root"/{etc/ssl/certs,tmp,usr/bin,usr/lib,usr/share/doc/cairn,var/lib/cairn} "$root"/data{,1,2,3,4}
 cp -r "$folder" "$root/usr/lib/cairn"
 # OpenSSL lies where the system has it.
 rm -r "$root"/usr/lib/cairn/{native,cairn.1,cairn.service,cairn-mounts,README.md}
+mv "$root"/usr/lib/cairn/{THIRD-PARTY-NOTICES.txt,sbom.cdx.json} "$root/usr/share/doc/cairn/"
 ln -s ../lib/cairn/cairn "$root/usr/bin/cairn"
 # Kubernetes takes the first word of MinIO's "gateway s3 /data" for the program.
 ln -s cairn "$root/usr/bin/gateway"
@@ -36,8 +38,8 @@ if [ -x /usr/bin/curl ]; then
 else
   echo "The image is made without curl: it is not installed here" >&2
 fi
-# What these and the programs are linked with. One library is left out: it loads the tracing system LTTng, if there is one.
-mapfile -t programs < <(find "$folder" -maxdepth 1 -type f \( -name '*.so' -o -name cairn \) ! -name '*traceprovider*')
+# What these and the programs are linked with.
+mapfile -t programs < <(find "$folder" -maxdepth 1 -type f \( -name '*.so' -o -name cairn \))
 mapfile -t libraries < <(
   {
     printf '%s\n' "${loaded[@]}"
@@ -91,6 +93,12 @@ difference=$(sum "$work/layer.tar")
 gzip -n "$work/layer.tar"
 layer=$(store layer.v1.tar+gzip "$work/layer.tar.gz")
 
+# Prints a label as a JSON member with a leading comma, unless its value is empty: label NAME VALUE
+label() {
+  [ -z "$2" ] || printf ', "org.opencontainers.image.%s": "%s"' "$1" "$(sed 's/["\\]/\\&/g' <<<"$2")"
+}
+owner=$(label authors "$CAIRN_MAINTAINER")$(label url "$CAIRN_PROJECT_URL")$(label source "$CAIRN_PROJECT_URL")
+
 created=$(date -u -d "@$time" +%FT%TZ)
 # Data outlives a container that somebody replaces without having named volumes. The folder of secrets is no such volume: the
 # server makes master keys only where they stay, and a volume without a name looks as if it did.
@@ -120,7 +128,7 @@ cat >"$work/config" <<END
     "Labels": {
       "org.opencontainers.image.title": "Cairn",
       "org.opencontainers.image.version": "$version",
-      "org.opencontainers.image.licenses": "Apache-2.0"
+      "org.opencontainers.image.licenses": "Apache-2.0"$owner
     }
   },
   "rootfs": {"type": "layers", "diff_ids": ["sha256:$difference"]},
