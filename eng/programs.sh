@@ -57,6 +57,8 @@ case ${1:-} in
   release)
     # The oldest release loads the system's RocksDB.
     ensure_packages adduser curl haproxy librocksdb-dev
+    # The arm64 server runs under an emulator.
+    ensure_packages libc6-arm64-cross libstdc++6-arm64-cross qemu-user-static
     ensure_current_programs
     ;;
   soak)

@@ -14,19 +14,26 @@ public sealed class BuiltPackages : IAsyncLifetime
 
     private readonly ScratchFolder _scratch = new();
 
+    /// <summary>The files that describe the third-party code of a package.</summary>
+    public static IReadOnlyList<string> Notices { get; } = ["THIRD-PARTY-NOTICES.txt", "sbom.cdx.json"];
+
     /// <summary>Where install.sh has put the program.</summary>
     public string Prefix => _scratch.Combine("prefix");
 
     public string Clone => _scratch.Combine("clone");
 
-    public string Tarball => Single(Path.Combine(Clone, "artifacts", "packages"), "cairn-*.tar.gz");
+    public string Folder => Path.Combine(Clone, "artifacts", "cairn");
 
-    public string DebianPackage => Single(Path.Combine(Clone, "artifacts", "packages"), "cairn_*.deb");
+    public string Tarball => FindPackage("cairn-*-linux-*.tar.gz");
 
-    public string Image => Single(Path.Combine(Clone, "artifacts", "packages"), "cairn-*.oci.tar");
+    public string DebianPackage => FindPackage("cairn_*.deb");
+
+    public string Image => FindPackage("cairn-*.oci.tar");
 
     /// <summary>The tool package.</summary>
     public string Tool => Single(_scratch.Combine("tools"), "cairn.*.nupkg");
+
+    public string FindPackage(string pattern) => Single(Path.Combine(Clone, "artifacts", "packages"), pattern);
 
     public async ValueTask InitializeAsync()
     {

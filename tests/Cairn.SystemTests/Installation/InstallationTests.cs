@@ -10,7 +10,8 @@ namespace Cairn.SystemTests.Installation;
 /// and read again after a restart. The Debian package is installed into a copy of this system.
 /// </remarks>
 [Trait("suite", "release")]
-public sealed class InstallationTests(BuiltPackages built) : IClassFixture<BuiltPackages>
+[Collection(PackagesGroup.Name)]
+public sealed class InstallationTests(BuiltPackages built)
 {
     private static readonly string[] Serve = ["server", "data{1...4}"];
 
@@ -19,6 +20,7 @@ public sealed class InstallationTests(BuiltPackages built) : IClassFixture<Built
     {
         using var folder = new ScratchFolder();
         await RunAsync("/usr/bin/tar", folder, "-xzf", built.Tarball);
+        AssertNotices(folder.Combine("cairn"));
         await DoMainJobAsync([folder.Combine("cairn", "cairn"), .. Serve], OrdinaryUser.Id);
     }
 
@@ -29,7 +31,8 @@ public sealed class InstallationTests(BuiltPackages built) : IClassFixture<Built
         File.Copy(built.Tool, home.Combine(Path.GetFileName(built.Tool)));
         await OrdinaryUser.OwnAsync(home.Location);
         string dotnet = Path.Combine(Environment.GetEnvironmentVariable("DOTNET_ROOT") ?? "/usr/bin", "dotnet");
-        string[] install = [.. OrdinaryUser.Prefix, dotnet, "tool", "install", "--global", "--source", home.Location, "cairn"];
+        string[] install =
+            [.. OrdinaryUser.Prefix, dotnet, "tool", "install", "--global", "--prerelease", "--source", home.Location, "cairn"];
         await RunAsync(install[0], home, install[1..]);
         await DoMainJobAsync([home.Combine(".dotnet", "tools", "cairn"), .. Serve], OrdinaryUser.Id);
     }
@@ -82,6 +85,7 @@ public sealed class InstallationTests(BuiltPackages built) : IClassFixture<Built
             await root.AddVolumeAsync(folder, image.UserId);
         }
 
+        AssertNotices(root.At("/usr/share/doc/cairn"));
         Assert.NotEqual(0, image.UserId);
         await root.MakeReadOnlyAsync();
         string[] start = ["/usr/bin/env", .. image.Environment, "/usr/sbin/chroot", $"--userspec={image.UserId}:{image.UserId}"];
@@ -103,6 +107,7 @@ public sealed class InstallationTests(BuiltPackages built) : IClassFixture<Built
         await DoMainJobAsync(ReadCommand(root), user: null);
         Assert.True(File.Exists(root.At("/var/lib/cairn/.cairn-drives")), "The service does not remember its drives.");
         Assert.True(File.Exists(root.At("/usr/share/man/man1/cairn.1.gz")));
+        AssertNotices(root.At("/usr/share/doc/cairn"));
         await root.CallAsync("/usr/lib/systemd/system-generators/cairn-mounts", "/generated");
         Assert.Contains(
             "After=mnt-cairn-drive3.mount",
@@ -120,6 +125,22 @@ public sealed class InstallationTests(BuiltPackages built) : IClassFixture<Built
             Directory.EnumerateFileSystemEntries(root.At("/var/lib/cairn")).Order(StringComparer.Ordinal));
         Assert.NotEmpty(Directory.EnumerateFileSystemEntries(root.At("/var/lib/cairn/drive4")));
         Assert.NotEmpty(Directory.EnumerateFileSystemEntries(root.At("/mnt/cairn/drive1")));
+    }
+
+    /// <summary>With a hyphen instead of the tilde, apt would refuse the release as a downgrade from its prerelease.</summary>
+    [Fact]
+    public Task Debian_package_does_not_sort_after_the_release_of_its_version() => BuiltPackages.CallAsync(
+        """version=$(dpkg-deb --field "$1" Version); dpkg --compare-versions "$version" le "${version%%[-~]*}";""",
+        built.DebianPackage);
+
+    private static void AssertNotices(string folder)
+    {
+        foreach (string text in BuiltPackages.Notices.Select(file => File.ReadAllText(Path.Combine(folder, file))))
+        {
+            Assert.Contains("RocksDB", text, StringComparison.Ordinal);
+            // This assembly is shipped compressed, under another file name.
+            Assert.Contains("KubernetesClient", text, StringComparison.Ordinal);
+        }
     }
 
     /// <summary>What systemd makes of the installed unit: its user, its environment and its command line.</summary>
