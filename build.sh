@@ -7,7 +7,7 @@ cd "$(dirname "$(readlink -f "$0")")"
 usage='Usage: ./build.sh [--arch x64|arm64] [folder | --image]
        ./build.sh clients
 Without arguments, it builds for the processor of this machine:
-  artifacts/cairn/                                   Cairn with the .NET runtime, OpenSSL and the manual page
+  artifacts/cairn/                                   Cairn with the .NET runtime, OpenSSL, the manual and deploy/
   artifacts/packages/cairn-VERSION-linux-x64.tar.gz  the same folder as an archive
   artifacts/packages/cairn_VERSION_amd64.deb         a Debian package, if dpkg-deb is installed
   artifacts/packages/Cairn.*.VERSION.nupkg           the libraries for .NET, which suit every processor
@@ -82,7 +82,7 @@ publish() {
     -p:ArtifactsPath="$PWD/artifacts/publish" -o "$folder" "${@:2}"
   rm -f "$folder"/*.xml "$folder"/*.pdb
   dotnet run --file eng/packaging/shrink.cs -- "$folder"
-  cp LICENSE README.md "$folder/"
+  cp -r LICENSE README.md CHANGELOG.md SECURITY.md docs "$folder/"
 }
 
 # Adds the notices, which describe the other files, and gives all files their modes and their time: finish RID
@@ -124,7 +124,7 @@ else
   eng/packaging/openssl.sh "$folder/native" "$debian"
 fi
 publish "linux-$platform" -p:PublishReadyToRun=true
-cp deploy/systemd/cairn.service deploy/systemd/cairn-mounts "$folder/"
+cp -r deploy deploy/systemd/cairn.service deploy/systemd/cairn-mounts "$folder/"
 eng/packaging/manual.sh "$version" "$(date -u -d "@$SOURCE_DATE_EPOCH" +%F)" >"$folder/cairn.1"
 finish "linux-$platform"
 
@@ -156,4 +156,4 @@ mv "$folder" "$result"
 if [ "$platform" = "$host" ]; then
   version=$("$result/cairn" --version)
 fi
-echo "$result ($(du -s --apparent-size --si "$result" | cut -f1)): $version"
+echo "$result ($(du -sm --apparent-size "$result" | cut -f1) MiB): $version"

@@ -27,7 +27,7 @@ sim     memory-drives         1100
 system  Cairn.SystemTests      100
 interop Cairn.SystemTests      145
 interop console                 20
-release Cairn.SystemTests       14
+release Cairn.SystemTests       35
 soak    Cairn.UnitTests          2
 soak    Cairn.SystemTests       38
 '

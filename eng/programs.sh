@@ -59,6 +59,8 @@ case ${1:-} in
     ensure_packages adduser curl haproxy librocksdb-dev
     # The arm64 server runs under an emulator.
     ensure_packages libc6-arm64-cross libstdc++6-arm64-cross qemu-user-static
+    # The Windows client runs under Wine.
+    ensure_packages wine64
     ensure_current_programs
     ;;
   soak)

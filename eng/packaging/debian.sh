@@ -15,7 +15,8 @@ umask 022
 mkdir -p "$tree"/{DEBIAN,etc/cairn,usr/bin,usr/lib/systemd/{system,system-generators},usr/share/{doc/cairn,man/man1}}
 cp -r "$folder" "$tree/usr/lib/cairn"
 # Debian keeps OpenSSL safe itself.
-rm -r "$tree"/usr/lib/cairn/{native,cairn.1,cairn.service,cairn-mounts,LICENSE,README.md}
+rm -r "$tree"/usr/lib/cairn/{native,cairn.1,cairn.service,cairn-mounts,LICENSE}
+mv "$tree"/usr/lib/cairn/{README.md,CHANGELOG.md,SECURITY.md,docs,deploy} "$tree/usr/share/doc/cairn/"
 ln -s ../lib/cairn/cairn "$tree/usr/bin/cairn"
 sed 's|/opt/cairn/cairn |/usr/bin/cairn |; s|^Documentation=.*|Documentation=man:cairn(1)|' \
   "$folder/cairn.service" >"$tree/usr/lib/systemd/system/cairn.service"

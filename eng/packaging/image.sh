@@ -18,7 +18,7 @@ root=$work/root
 mkdir -p "$root"/{etc/ssl/certs,tmp,usr/bin,usr/lib,usr/share/doc/cairn,var/lib/cairn} "$root"/data{,1,2,3,4}
 cp -r "$folder" "$root/usr/lib/cairn"
 # OpenSSL lies where the system has it.
-rm -r "$root"/usr/lib/cairn/{native,cairn.1,cairn.service,cairn-mounts,README.md}
+rm -r "$root"/usr/lib/cairn/{native,cairn.1,cairn.service,cairn-mounts,README.md,CHANGELOG.md,SECURITY.md,docs,deploy}
 mv "$root"/usr/lib/cairn/{THIRD-PARTY-NOTICES.txt,sbom.cdx.json} "$root/usr/share/doc/cairn/"
 ln -s ../lib/cairn/cairn "$root/usr/bin/cairn"
 # Kubernetes takes the first word of MinIO's "gateway s3 /data" for the program.

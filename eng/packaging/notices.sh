@@ -72,7 +72,8 @@ describe_openssl() {
 if [ "$platform" = nuget ]; then
   cat >"$work/files"
 else
-  find "$folder" -type f >"$work/files"
+  # A compressed assembly belongs to the same component as the uncompressed one.
+  find "$folder" -type f | sed 's/[.]dll[.]br$/.dll/' >"$work/files"
   describe_runtime >"$work/components"
 fi
 # The libraries contain no NuGet package, and packing them does not restore the server's packages.
