@@ -1,6 +1,5 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
-using Cairn.Drives.Registers;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
