@@ -1,4 +1,3 @@
-using System.Text;
 using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Checksums.Folding;
 using Xunit;
