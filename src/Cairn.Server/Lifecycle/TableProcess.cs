@@ -1,4 +1,5 @@
 using Cairn.Cli;
+using Cairn.Hosting;
 using Cairn.Http.Audit;
 using Cairn.Server.Diagnostics;
 using Cairn.TablesApi.Hosting;
@@ -32,7 +33,7 @@ public static class TableProcess
             return signals.First.IsCompleted ? ExitCodes.Success : ExitCodes.Unavailable;
         }
 
-        Console.WriteLine($"Cairn {TableHost.Version}");
+        Console.WriteLine($"Cairn {ProgramVersion.Text}");
         Console.WriteLine($"  Store         {parts.Model.Store!.Endpoint}{parts.Model.Bucket}");
         Console.WriteLine($"  Memory        {parts.Memory.Limit}");
         host.WriteSummary(Console.Out, isSecretShown: false, credentialsFile: null);

@@ -184,8 +184,6 @@ public sealed class TableHost : IAsyncDisposable
         _stop.Dispose();
     }
 
-    public static string Version => NodeCalls.Version;
-
     private static async ValueTask<string?> RequireAsync(
         ObjectStore? store, StoreFeature feature, string subject, CancellationToken cancellationToken) =>
         store is not null && await store.RequireAsync(feature, cancellationToken) is { } obstacle
