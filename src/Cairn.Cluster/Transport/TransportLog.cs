@@ -23,7 +23,7 @@ internal static partial class TransportLog
     [LoggerMessage(3005, LogLevel.Error, "The certificates in {Folder} cannot be read; the previous ones remain in use: {Reason}")]
     public static partial void CertificatesUnreadable(ILogger logger, string folder, string reason);
 
-    [LoggerMessage(3006, LogLevel.Information, "Loaded the certificates in {Folder}; valid until {NotAfter}")]
+    [LoggerMessage(3006, LogLevel.Information, "Loaded the certificates in {Folder}; valid until {NotAfter:u}")]
     public static partial void CertificatesRead(ILogger logger, string folder, DateTimeOffset notAfter);
 
     [LoggerMessage(3007, LogLevel.Error, "A session with {Peer} failed")]

@@ -4,7 +4,7 @@ namespace Cairn.Http.Hosting;
 
 internal static partial class Log
 {
-    [LoggerMessage(9031, LogLevel.Information, "Read the certificate {File}; valid until {NotAfter}")]
+    [LoggerMessage(9031, LogLevel.Information, "Read the certificate {File}; valid until {NotAfter:u}")]
     public static partial void CertificateRead(ILogger logger, string file, DateTimeOffset notAfter);
 
     [LoggerMessage(9032, LogLevel.Error, "The previous certificate remains in use: {Reason}")]

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Cairn.SystemTests.Harness;
 
 /// <summary>The real executable under test.</summary>
@@ -9,6 +11,13 @@ namespace Cairn.SystemTests.Harness;
 internal static class CairnExecutable
 {
     public static string FilePath { get; } = Find();
+
+    /// <summary>The version that its nodes report, with the first eight digits of the commit.</summary>
+    public static string ReadVersion()
+    {
+        string[] parts = FileVersionInfo.GetVersionInfo(FilePath + ".dll").ProductVersion!.Split('+');
+        return parts is [string version, string commit] ? $"{version}+{commit[..8]}" : parts[0];
+    }
 
     private static string Find()
     {

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Cairn.SystemTests.Harness;
 
-/// <summary>A copy of the program that says it is another version.</summary>
+/// <summary>A copy of the program that reports another commit.</summary>
 /// <remarks>
 /// The version is a text in the assembly; one of its digits is replaced by another, so that everything keeps its place.
 /// What differs is what nodes tell each other of themselves. Releases that differ in more are tested where there are any.
@@ -24,7 +24,7 @@ internal sealed class OtherVersion : IDisposable
     {
         string source = Path.GetDirectoryName(CairnExecutable.FilePath)!;
         string program = Path.Combine(source, VersionAssembly);
-        string current = System.Diagnostics.FileVersionInfo.GetVersionInfo(program).ProductVersion!.Split('+')[0];
+        string current = CairnExecutable.ReadVersion();
         string version = current[..^1] + (current[^1] == '9' ? '8' : '9');
         OtherVersion other = new(version);
         foreach (string file in Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories))

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -35,10 +34,10 @@ public sealed class RollingUpdateTests
 
         await using SteadyLoad load = await SteadyLoad.StartAsync([balancer.Endpoint], workers: 4, size: 16_000);
 
-        // Two builds may have the same version, so each start also records which of them it runs.
+        // Each start records which build it runs, so that the order of the restarts can be checked.
         using ScratchFolder scratch = new();
         string starts = scratch.Combine("starts");
-        string current = FileVersionInfo.GetVersionInfo(CairnExecutable.FilePath + ".dll").ProductVersion!.Split('+')[0];
+        string current = CairnExecutable.ReadVersion();
         dev.InstallProgram($"echo new >>{starts}; exec {CairnExecutable.FilePath} \"$@\"");
         (await dev.AdminAsync("restart", "--rolling", "--patience", "60")).EnsureSuccess();
         Assert.All((await StatusAsync(dev)).Nodes, node => Assert.Equal(current, node.Version));
