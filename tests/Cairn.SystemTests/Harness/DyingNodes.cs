@@ -39,7 +39,7 @@ internal sealed class DyingNodes : IDisposable
                 _ = ServeAsync(await listener.AcceptTcpClientAsync());
             }
         }
-        catch (Exception ended) when (ended is SocketException or ObjectDisposedException)
+        catch (Exception ended) when (ended is SocketException or InvalidOperationException)
         {
             // The test is over.
         }

@@ -40,8 +40,10 @@ internal sealed class ByteProxy : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync();
-        _listener.Dispose();
+
+        // The loop may be about to accept again, which a disposed listener does not allow.
         await _running;
+        _listener.Dispose();
         _closing.Dispose();
     }
 

@@ -74,7 +74,11 @@ internal sealed class ScriptedServer : IAsyncDisposable
         return Task.CompletedTask;
     }
 
-    public static Task StaySilentAsync(HttpContext call) => Task.Delay(Timeout.Infinite, call.RequestAborted);
+    /// <remarks>
+    /// The delay is finite so that a timer keeps the request reachable. Nothing else refers to a connection whose input buffer is
+    /// full, so the garbage collector would close its socket, and the client would see a reset instead of silence.
+    /// </remarks>
+    public static Task StaySilentAsync(HttpContext call) => Task.Delay(TimeSpan.FromDays(1), call.RequestAborted);
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 }
