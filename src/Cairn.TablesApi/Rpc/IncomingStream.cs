@@ -38,9 +38,11 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
     {
         Task writing = Task.CompletedTask;
         (List<DataRecord> waiting, string table, long sizeBytes) = ([], "", 0);
+        using CancellationTokenSource reading = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<bool> next = messages.MoveNext(reading.Token);
         try
         {
-            for (Task<bool> next = messages.MoveNext(cancellation); ;)
+            while (true)
             {
                 if (waiting.Count > 0 && (writing.IsCompleted || await Task.WhenAny(next, writing) == writing))
                 {
@@ -64,7 +66,7 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
 
                 waiting.AddRange(message.Records);
                 sizeBytes += message.CalculateSize();
-                next = messages.MoveNext(cancellation);
+                next = messages.MoveNext(reading.Token);
             }
 
             await FlushAsync();
@@ -82,6 +84,12 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
             }
 
             throw;
+        }
+        finally
+        {
+            // The web server reuses this call's input for the connection's next call, which a read that is still pending would break.
+            await reading.CancelAsync();
+            await next.ContinueWith(ended => ended.Exception, TaskScheduler.Default);
         }
 
         long untold = _handled - _answer.RecordsCount - _answer.Errors.Count;
