@@ -109,6 +109,9 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes can convert the drives of a MinIO cluster together.</summary>
     public const byte WithConversion = 22;
 
+    /// <summary>The first version whose nodes understand the tables and views of PostgreSQL sessions.</summary>
+    public const byte WithPostgresTables = 22;
+
     /// <summary>The versions that this release speaks.</summary>
     public static ProtocolRange Current => new(1, WithSafety);
 

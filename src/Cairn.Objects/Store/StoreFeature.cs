@@ -37,4 +37,7 @@ public enum StoreFeature
 
     /// <summary>Storage limits of access keys.</summary>
     KeyStorageLimits = ProtocolRange.WithKeyStorageLimits,
+
+    /// <summary>The tables and views that docs/formats/versions.md lists for this version.</summary>
+    PostgresTables = ProtocolRange.WithPostgresTables,
 }

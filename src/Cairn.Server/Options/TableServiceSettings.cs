@@ -48,6 +48,16 @@ internal static class TableServiceSettings
         Default = "100",
     };
 
+    public static readonly Setting PostgresSemantics = new(
+        "TABLES_POSTGRES_SEMANTICS",
+        "on|off",
+        "Whether /, ~, ::numeric and CREATE TABLE have PostgreSQL's meaning on the PostgreSQL port. "
+        + "A session can change this with SET cairn.postgres_semantics.",
+        Switch)
+    {
+        Default = "off",
+    };
+
     public static readonly Setting NodeId = new(
         "TABLES_NODE_ID", "name", "The name of this node among the nodes that serve the same tables. The default is its host and port.",
         "1 to 128 letters, digits, '.', '_' and '-'")
@@ -248,7 +258,7 @@ internal static class TableServiceSettings
     /// <summary>All rows, in the order of the help text and of the reference page.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Enable, File, Rest, Grpc, Metrics, Postgres, PostgresConnections,
+        Enable, File, Rest, Grpc, Metrics, Postgres, PostgresConnections, PostgresSemantics,
         NodeId, Endpoint, AccessKey, SecretKey, StoreTls, Region, Bucket, AdminKeys, WriteKeys, ReadKeys,
         Authentication, TokenSecret, Tls, Certificate, PrivateKey, FoldRows, FoldInterval, ResultCache, SharedCache, CacheLife, Folder,
         FolderSize, Memory, Timeout, Workers, Backup, BackupInterval, BackupDays, Leave, LogFormat, LogLevel,

@@ -54,6 +54,7 @@ internal sealed class TableServiceValidator(SettingValues values, MinIODBConfigu
             Postgres = ReadAddress(TableServiceSettings.Postgres),
             PostgresSetting = TableServiceSettings.Postgres.Flag,
             PostgresConnections = (int)(ReadNumber(TableServiceSettings.PostgresConnections, Things, 1, 10_000) ?? 1),
+            HasPostgresSemantics = ReadSwitch(TableServiceSettings.PostgresSemantics) == true,
             Store = ReadStore(),
             File = values[TableServiceSettings.File] is { Length: > 0 } file ? Path.GetFullPath(file) : null,
             Bucket = ReadText(TableServiceSettings.Bucket, BucketName.IsValid)!,

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
 
 namespace Cairn.Tables.Queries;
 
@@ -19,4 +20,9 @@ public sealed record QueryRequest(string Sql, TableAccess Access)
 
     /// <summary>Allows a cached answer of this age, even if rows were written since.</summary>
     public TimeSpan MaxAge { get; init; }
+
+    public SqlDialect Dialect { get; init; } = SqlDialect.Native;
+
+    /// <summary>Receives each warning about the statement. The same warning can arrive more than once.</summary>
+    public Action<string> Warn { get; init; } = static _ => { };
 }

@@ -32,6 +32,9 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>The same check for the entries of the catalog that need wire version 19.</summary>
     public Func<string, CancellationToken, ValueTask<string?>> AllowFullCatalogAsync { get; init; } = static (_, _) => default;
 
+    /// <summary>The same check for the tables and views that need wire version 22.</summary>
+    public Func<string, CancellationToken, ValueTask<string?>> AllowPostgresTablesAsync { get; init; } = static (_, _) => default;
+
     /// <summary>Reserves memory for a large body or result, and waits briefly for it.</summary>
     /// <exception cref="TableException">Unavailable: other requests have it.</exception>
     public async ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
@@ -42,6 +45,15 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     internal async Task RequireFullCatalogAsync(string feature, CancellationToken cancellationToken)
     {
         if (await AllowFullCatalogAsync(feature, cancellationToken) is { } obstacle)
+        {
+            throw TableException.Invalid(obstacle);
+        }
+    }
+
+    /// <exception cref="TableException">Invalid: a node does not know the feature yet.</exception>
+    internal async Task RequirePostgresTablesAsync(string feature, CancellationToken cancellationToken)
+    {
+        if (await AllowPostgresTablesAsync(feature, cancellationToken) is { } obstacle)
         {
             throw TableException.Invalid(obstacle);
         }

@@ -73,26 +73,24 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
     }
 
     /// <summary>Runs any statement for its whole result. The caller disposes of it.</summary>
-    public async Task<StatementResult> ExecuteAsync(
-        string sql, IReadOnlyList<JsonElement> parameters, long maxBytes, Caller caller, CancellationToken cancellationToken)
+    public async Task<StatementResult> ExecuteAsync(QueryRequest request, CancellationToken cancellationToken)
     {
         long start = Stopwatch.GetTimestamp();
         bool? isCached = null;
         try
         {
-            QueryRequest request = new(sql, caller.Access) { Parameters = parameters, MaxBytes = maxBytes };
             StatementResult result = await service.Queries.ExecuteAsync(request, cancellationToken);
             isCached = false;
             return result;
         }
         finally
         {
-            metrics.CountQuery(StatementParser.KindOf(sql), table: null, isCached, Stopwatch.GetElapsedTime(start));
+            metrics.CountQuery(StatementParser.KindOf(request.Sql), table: null, isCached, Stopwatch.GetElapsedTime(start));
         }
     }
 
-    public Task<StatementDescription> DescribeAsync(string sql, Caller caller, CancellationToken cancellationToken) =>
-        service.Queries.DescribeAsync(new QueryRequest(sql, caller.Access), cancellationToken);
+    public Task<StatementDescription> DescribeAsync(QueryRequest request, CancellationToken cancellationToken) =>
+        service.Queries.DescribeAsync(request, cancellationToken);
 
     public Task<CatalogListing> ListAsync(Caller caller, CancellationToken cancellationToken) =>
         service.Queries.ListAsync(caller.Access, cancellationToken);

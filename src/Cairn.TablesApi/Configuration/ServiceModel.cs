@@ -38,6 +38,8 @@ public sealed record ServiceModel
 
     public int PostgresConnections { get; init; }
 
+    public bool HasPostgresSemantics { get; init; }
+
     /// <summary>The name of the setting for <see cref="Rest"/>, for the message that its port is in use.</summary>
     public string RestSetting { get; init; } = "";
 

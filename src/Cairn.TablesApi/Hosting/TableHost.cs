@@ -80,6 +80,7 @@ public sealed class TableHost : IAsyncDisposable
             AllowWiderTablesAsync = (subject, token) => parts.Store?.Documents.AllowWiderSettingsAsync(subject, token) ?? default,
             AllowSqlDefinitionsAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.SqlDefinitions, subject, token),
             AllowFullCatalogAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.FullCatalog, subject, token),
+            AllowPostgresTablesAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.PostgresTables, subject, token),
         });
         service.Events.Folded += metrics.CountFold;
         service.Events.Noted += sentence => Log.Noted(logger, sentence);

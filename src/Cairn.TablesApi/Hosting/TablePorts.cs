@@ -28,7 +28,10 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
     public HttpEndpoint? Postgres { get; private set; }
 
     public PostgresEndpoint PostgresEndpoint { get; } = new(
-        calls, https, parts.Model.PostgresConnections, new(parts.Memory, parts.Model.PostgresConnections, parts.Model.Engine.CacheBytes));
+        calls, https, parts.Model.PostgresConnections, new(parts.Memory, parts.Model.PostgresConnections, parts.Model.Engine.CacheBytes))
+    {
+        HasPostgresSemantics = parts.Model.HasPostgresSemantics,
+    };
 
     /// <exception cref="IOException">A port is taken, and the process serves nothing but tables.</exception>
     public async Task OpenAsync(RestEndpoint rest)

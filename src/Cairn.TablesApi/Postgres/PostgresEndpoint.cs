@@ -38,6 +38,9 @@ internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterO
 
     public TimeSpan SignInTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>The value that <see cref="SessionSettings.Semantics"/> has unless a session sets it.</summary>
+    public bool HasPostgresSemantics { get; init; }
+
     public async Task ServeAsync(ConnectionContext connection)
     {
         await using MessageChannel channel = new(new DuplexStream(connection.Transport));
@@ -48,7 +51,8 @@ internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterO
                 Handshake handshake = new(channel, calls, FindTlsOptions(connection));
                 if (await SignInAsync(handshake, connection) is { } client)
                 {
-                    await RunSessionAsync(channel, new SessionSettings(channel, handshake.Settings), client, connection);
+                    SessionSettings settings = new(channel, handshake.Settings, HasPostgresSemantics);
+                    await RunSessionAsync(channel, settings, client, connection);
                 }
             }
             catch (Exception failure) when (!IsDisconnect(failure))

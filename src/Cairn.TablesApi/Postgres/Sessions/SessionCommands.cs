@@ -117,6 +117,9 @@ internal static class SessionCommands
             case ["time", "zone", var zone]:
                 session.Settings.Set("TimeZone", isDefault ? null : zone);
                 break;
+            case [var prefix, ".", var name, .. var rest]:
+                Set([$"{prefix}.{name}", .. rest], isDefault, session);
+                break;
             case [var name, "=" or "to", _, ..]:
                 session.Settings.Set(name, isDefault && words.Length == 3 ? null : string.Concat(words[2..]));
                 break;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
 using Cairn.TablesApi.Postgres.Catalog;
 using Cairn.TablesApi.Postgres.Wire;
 
@@ -9,12 +10,15 @@ namespace Cairn.TablesApi.Postgres.Sessions;
 /// <summary>The run-time parameters of a session. A value is accepted only if the server behaves as that value says.</summary>
 internal sealed partial class SessionSettings
 {
+    public const string Semantics = "cairn.postgres_semantics";
+
     private const int MaxValueLength = 256;
 
     private static readonly Setting[] All =
     [
         new("application_name", "", ".*") { IsReported = true, IsVariable = true },
         new("bytea_output", "hex"),
+        new(Semantics, "off", "on|off") { IsVariable = true },
         new("client_encoding", "UTF8", "'?utf-?8'?|unicode|sql_ascii") { IsReported = true },
         new("client_min_messages", "warning", "debug[1-5]?|log|notice|warning"),
         new("DateStyle", "ISO, MDY", "iso(, ?(mdy|ymd))?") { IsReported = true },
@@ -41,9 +45,11 @@ internal sealed partial class SessionSettings
     private readonly Dictionary<string, string> _initial;
 
     /// <summary>Applies the parameters of the startup message and reports the resulting values to the client.</summary>
-    public SessionSettings(MessageChannel channel, IEnumerable<KeyValuePair<string, string>> requested)
+    public SessionSettings(
+        MessageChannel channel, IEnumerable<KeyValuePair<string, string>> requested, bool hasPostgresSemantics)
     {
         _channel = channel;
+        _values[Semantics] = hasPostgresSemantics ? "on" : "off";
         Array.ForEach(All, Report);
         foreach ((string name, string value) in requested)
         {
@@ -64,6 +70,13 @@ internal sealed partial class SessionSettings
     public IReadOnlyDictionary<string, string> Values => _values;
 
     public bool IsReadOnly => _values["default_transaction_read_only"].Equals("on", StringComparison.OrdinalIgnoreCase);
+
+    public SqlDialect Dialect => new()
+    {
+        IsPostgres = true,
+        HasPostgresSemantics = _values[Semantics].Equals("on", StringComparison.OrdinalIgnoreCase),
+        TimeZone = _values["TimeZone"],
+    };
 
     public TimeSpan StatementTimeout
     {

@@ -1,3 +1,5 @@
+using Cairn.Tables.Queries;
+using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
@@ -25,6 +27,27 @@ internal sealed class SessionState(MessageChannel channel, SessionSettings setti
 
     public NamedObjects<Portal> Portals { get; } =
         new("portal", MaxPortals, memory.Retained, SqlState.UnknownPortal, SqlState.DuplicatePortal);
+
+    /// <summary>Returns a request with this session's settings. It sends each distinct warning to the client once.</summary>
+    public QueryRequest NewRequest(string sql, Caller caller)
+    {
+        HashSet<string> sent = [];
+        return new QueryRequest(sql, caller.Access)
+        {
+            MaxBytes = Memory.FreeFileBytes,
+            Dialect = Settings.Dialect,
+            Warn = warning =>
+            {
+                lock (sent)
+                {
+                    if (sent.Add(warning))
+                    {
+                        channel.SendWarning(warning);
+                    }
+                }
+            },
+        };
+    }
 
     public void Dispose()
     {

@@ -38,7 +38,8 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         try
         {
             Caller caller = await AdmitAsync(cancellationToken);
-            return await calls.Queries.DescribeAsync(statement.TranslateUnbound().Sql, caller, cancellationToken);
+            QueryRequest request = session.NewRequest(statement.TranslateUnbound().Sql, caller);
+            return await calls.Queries.DescribeAsync(request, cancellationToken);
         }
         catch (Exception failure)
         {
@@ -110,7 +111,8 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(session.Settings.StatementTimeout);
             hasStarted = true;
-            return await calls.Queries.ExecuteAsync(translated.Sql, values, session.Memory.FreeFileBytes, caller, timeout.Token);
+            QueryRequest request = session.NewRequest(translated.Sql, caller) with { Parameters = values };
+            return await calls.Queries.ExecuteAsync(request, timeout.Token);
         }
         catch (Exception failure)
         {
@@ -139,7 +141,8 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         }
 
         PreparedStatement untyped = new(portal.Statement.Sql, [.. portal.Parameters.Select(p => IsAmbiguous(p) ? 0 : p.Type?.Oid ?? 0)]);
-        StatementDescription inferred = await calls.Queries.DescribeAsync(untyped.TranslateUnbound().Sql, caller, cancellationToken);
+        QueryRequest request = session.NewRequest(untyped.TranslateUnbound().Sql, caller);
+        StatementDescription inferred = await calls.Queries.DescribeAsync(request, cancellationToken);
         return [.. portal.Parameters.Select((parameter, index) =>
             IsAmbiguous(parameter) && inferred.ParameterTypes.ElementAtOrDefault(index) == "BLOB"
                 ? Parameter.Read(index + 1, PostgresType.Of("BLOB"), new(Encoding.UTF8.GetBytes($"{parameter.Value}")), isBinary: false)

@@ -1,0 +1,17 @@
+namespace Cairn.Tables.Engine;
+
+/// <summary>Decides what the expressions of a statement mean.</summary>
+public sealed record SqlDialect
+{
+    /// <summary>DuckDB's meaning, which REST, gRPC and the command line have.</summary>
+    public static SqlDialect Native { get; } = new();
+
+    /// <summary>The statement arrived on the PostgreSQL port.</summary>
+    public bool IsPostgres { get; init; }
+
+    /// <summary>The documented differences of that port also follow PostgreSQL.</summary>
+    public bool HasPostgresSemantics { get; init; }
+
+    /// <summary>The name of the zone in which times without an offset are read, and dates are computed.</summary>
+    public string TimeZone { get; init; } = "UTC";
+}
