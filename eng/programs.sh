@@ -35,6 +35,11 @@ ensure_peers() {
     nginx=1.31.1 opentofu=1.11.5 pyarrow=25.0.0 pyiceberg=0.11.1 terraform-provider-aws=6.46.0
 }
 
+ensure_analysts() {
+  ensure_environment analysts python=3.13 asyncpg=0.31.0 boto3=1.43.107 pandas=2.3.3 polars=1.44.2 postgresql=16.14 psycopg=3.2.3 \
+    psycopg2=2.9.9 pyarrow=25.0.0 pyiceberg=0.11.1 requests=2.34.2 sqlalchemy=2.1.4
+}
+
 ensure_trino() {
   ensure_environment trino trino-server=434
 }
@@ -51,6 +56,11 @@ case ${1:-} in
     ensure_environment moto python=3.13 moto=5.1.22
     ensure_environment hugo hugo=0.162.1
     ensure_environment psycopg python=3.13 psycopg=3.2.3 sqlalchemy=2.1.4
+    ensure_analysts
+    # These drivers need older versions of Python than the other tools.
+    ensure_environment adbc python=3.10 adbc-driver-postgresql=0.11.0 psqlodbc=17_00_0002 pyarrow=24.0.0 pyodbc=5.3.0
+    ensure_environment connectorx python=3.8 connectorx=0.3.3 pandas=2.0.3 pyarrow=17.0.0
+    ensure_environment superset python=3.11 superset=4.1.2 psycopg2
     ensure_environment kubernetes etcd=3.4.16 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 kubernetes-server=1.34.3
     ensure_npm_packages "$clients/JavaScript"
     ;;

@@ -11,6 +11,9 @@ internal static class InstalledPrograms
     /// <summary>A Python with MinIO, Garage, OpenTofu and PyIceberg beside it.</summary>
     public static string PeersPython { get; } = Find("peers", "bin/python");
 
+    /// <summary>A Python with pandas, Polars, PyArrow and PostgreSQL's drivers, and with PostgreSQL beside it.</summary>
+    public static string AnalystsPython { get; } = Find("analysts", "bin/python");
+
     public static string PsycopgPython { get; } = Find("psycopg", "bin/python");
 
     public static string MotoServer { get; } = Find("moto", "bin/moto_server");
