@@ -68,10 +68,13 @@ internal static class RowChecks
         }
 
         List<string> cases = job.Kind == ChangeKind.Merge ? [$"WHEN NOT {ChangeJob.KeptColumn} THEN NULL"] : [];
-        cases.Add(Refuse($"{value} IS NULL", $"The column {column.Name} cannot be null."));
+        cases.Add(Refuse($"{value} IS NULL", $"The column {column.Name} cannot be null.", SqlCondition.NotNullViolation));
         if (column == FixedColumns.Timestamp)
         {
-            cases.Add(Refuse($"coalesce(year({value}), 0) NOT BETWEEN 1 AND 9999", "A timestamp must be within the years 1 to 9999."));
+            cases.Add(Refuse(
+                $"coalesce(year({value}), 0) NOT BETWEEN 1 AND 9999",
+                "A timestamp must be within the years 1 to 9999.",
+                SqlCondition.DatetimeOverflow));
         }
         else if (column.Id == FixedColumns.Id.Id && job.Kind != ChangeKind.Update)
         {
@@ -90,7 +93,8 @@ internal static class RowChecks
 
     private static string CheckSize(IReadOnlyList<Column> columns) => Refuse(
         $"{SumSizes(columns)} > {TableLimits.RowBytes}",
-        $"A row must not exceed {TableLimits.RowBytes >> 20} MiB. Store large values as S3 objects.");
+        $"A row must not exceed {TableLimits.RowBytes >> 20} MiB. Store large values as S3 objects.",
+        SqlCondition.LimitExceeded);
 
     /// <summary>The same rules that RowIds applies to the rows of the log.</summary>
     private static IEnumerable<string> CheckId(string id, TableSettings rules)
@@ -111,5 +115,6 @@ internal static class RowChecks
         }
     }
 
-    private static string Refuse(string condition, string problem) => $"WHEN {condition} THEN error({SqlText.Text(problem)})";
+    private static string Refuse(string test, string problem, SqlCondition condition = SqlCondition.CheckViolation) =>
+        $"WHEN {test} THEN {SqlFailure.Raise(condition, problem)}";
 }

@@ -1,3 +1,4 @@
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Worker;
@@ -5,6 +6,9 @@ namespace Cairn.Sql.Worker;
 /// <summary>One line of JSON on a worker's standard output.</summary>
 internal sealed record WorkerAnswer
 {
+    /// <summary>The kind of an error that Cairn has raised. Its message is complete.</summary>
+    public const string OwnError = "Cairn";
+
     public IReadOnlyList<string> Texts { get; init; } = [];
 
     public IReadOnlyList<ResultColumn> Columns { get; init; } = [];
@@ -15,6 +19,8 @@ internal sealed record WorkerAnswer
 
     /// <summary>DuckDB's name for the kind of error, such as Binder; null after a success.</summary>
     public string? ErrorKind { get; init; }
+
+    public SqlCondition Condition { get; init; }
 
     public string Message { get; init; } = "";
 

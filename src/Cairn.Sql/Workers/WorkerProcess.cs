@@ -115,7 +115,12 @@ internal sealed class WorkerProcess : IDisposable
             "FATAL" or "INTERNAL" => throw new WorkerLostException(message.Split('\n')[0]),
             "Out of Memory" => throw OutOfMemory(),
             "IO" => throw new IOException(message),
-            _ => throw new TableException(TableError.Invalid, $"{answer.ErrorKind} error: {message}") { Position = answer.Position },
+            WorkerAnswer.OwnError => throw TableException.Invalid(answer.Condition, message),
+            _ => throw new TableException(TableError.Invalid, $"{answer.ErrorKind} error: {message}")
+            {
+                Condition = answer.Condition,
+                Position = answer.Position,
+            },
         };
     }
 
@@ -138,7 +143,10 @@ internal sealed class WorkerProcess : IDisposable
     private TableException OutOfMemory() => new(
         TableError.Stopped,
         $"The statement was stopped because it needs more than {Limits.StatementBytes >> 20} MiB of memory. Select fewer rows, columns "
-        + "or groups, or give the node more memory (--memory, or its container's limit) and check --tables-query-memory.");
+        + "or groups, or give the node more memory (--memory, or its container's limit) and check --tables-query-memory.")
+    {
+        Condition = SqlCondition.OutOfMemory,
+    };
 
     /// <summary>A statement that ran out of memory is not repeated, because it would run out again.</summary>
     private async Task<Exception> ExplainEndAsync()

@@ -65,7 +65,8 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
     {
         if (merge.Clauses.Count > MaxMergeClauses)
         {
-            throw TableException.Invalid($"A MERGE can have at most {MaxMergeClauses} WHEN clauses. Combine some of them with CASE.");
+            throw TableException.LimitExceeded(
+                $"A MERGE can have at most {MaxMergeClauses} WHEN clauses. Combine some of them with CASE.");
         }
 
         string source = $"{Source} AS {SqlText.Name(merge.SourceAlias)}";
@@ -119,7 +120,9 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
     {
         if (!table.Settings.HasUniqueIds)
         {
-            throw TableException.Invalid($"ON CONFLICT needs a primary key, and the table {insert.Table} has none. Use MERGE instead.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidColumnReference,
+                $"ON CONFLICT needs a primary key, and the table {insert.Table} has none. Use MERGE instead.");
         }
 
         MergeClause add = new(MergeMatch.NotMatchedByTarget, null, ChangeKind.Insert)
@@ -137,7 +140,7 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
     private static string ListValues(IReadOnlyList<IReadOnlyList<string>> rows, IReadOnlyList<Column> columns, TargetTable table) =>
         rows.All(row => row.Count == columns.Count)
             ? "VALUES " + SqlText.List(rows.Select(row => $"({SqlText.List(columns.Zip(row, table.Cast))})"))
-            : throw TableException.Invalid("All rows of VALUES must have the same number of values.");
+            : throw TableException.Invalid(SqlCondition.SyntaxError, "All rows of VALUES must have the same number of values.");
 
     private static bool HasId(IReadOnlyList<Column> columns) => columns.Any(column => column.Id == FixedColumns.Id.Id);
 

@@ -11,21 +11,21 @@ namespace Cairn.Tables.Queries;
 /// <summary>Lets a MERGE fetch only the key columns of the files in which no row matches.</summary>
 /// <remarks>
 /// Steps: (1) a query on the key columns finds the files with matches; (2) the MERGE reads the other columns only from those files.
-/// Failure: a source such as a sample can return different rows in (2). A match in another file then fails with <see cref="Missed"/>
-/// before anything is written, and the MERGE runs again without pruning.
+/// Failure: a source such as a sample can return different rows in (2). A match in another file then fails with the condition
+/// UnstableSource before anything is written, and the MERGE runs again without pruning.
 /// </remarks>
 /// <param name="Keys">The id and the columns of the ON condition.</param>
 /// <param name="Matched">The indexes of the target's files that have matches.</param>
 internal sealed record MergePruning(IReadOnlyList<string> Keys, IReadOnlySet<int> Matched)
 {
-    public const string Missed = "The source of the MERGE returned different rows when it was read again.";
+    private const string Missed = "The source of the MERGE returned different rows when it was read again.";
 
     // The engine fetches all columns of smaller files anyway.
     private const long MinFileBytes = 4 << 20;
 
     /// <summary>The first WHEN for matched rows.</summary>
-    public string Guard =>
-        $"WHEN {ChangeJob.FileColumn} NOT IN ({string.Join(", ", Matched.Append(-1))}) THEN error({SqlText.Text(Missed)})";
+    public string Guard => $"WHEN {ChangeJob.FileColumn} NOT IN ({string.Join(", ", Matched.Append(-1))}) "
+        + $"THEN {SqlFailure.Raise(SqlCondition.UnstableSource, Missed)}";
 
     /// <summary>Returns null if the MERGE has to read all files in full.</summary>
     public static async Task<MergePruning?> FindAsync(

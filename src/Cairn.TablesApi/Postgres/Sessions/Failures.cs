@@ -23,21 +23,10 @@ internal static class Failures
         ? StatusCodes.Status400BadRequest
         : Refusal.Of(failure, Operation.QueryData, NullLogger.Instance).Status;
 
-    private static string StateOf(Exception failure) => (failure as TableException)?.Error switch
+    private static string StateOf(Exception failure) => failure switch
     {
-        null when failure is NotSignedInException => SqlState.InvalidPassword,
-        TableError.Invalid when failure.Message.StartsWith("Parser", StringComparison.Ordinal) => SqlState.SyntaxError,
-        TableError.Invalid when failure.Message.StartsWith("Conversion", StringComparison.Ordinal) => SqlState.DataException,
-        TableError.Invalid => SqlState.InvalidStatement,
-        TableError.NotFound => SqlState.UndefinedTable,
-        TableError.Exists when failure.Message.StartsWith("Duplicate key", StringComparison.Ordinal) => SqlState.UniqueViolation,
-        TableError.Exists => SqlState.DuplicateTable,
-        // This is not serialization_failure, because clients would then repeat the statements that are already committed.
-        TableError.Conflict => SqlState.ObjectInUse,
-        TableError.Forbidden => SqlState.InsufficientPrivilege,
-        TableError.Busy => SqlState.InsufficientResources,
-        TableError.Stopped => SqlState.Canceled,
-        TableError.Unavailable => SqlState.SystemError,
+        TableException known => SqlStates.Of(known),
+        NotSignedInException => SqlState.InvalidPassword,
         _ => SqlState.InternalError,
     };
 }
