@@ -163,13 +163,17 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         if (job.Kind is ChangeKind.Merge or ChangeKind.Update && await worker.ReadTextAsync(Repeated, cancellationToken) is [_])
         {
             throw TableException.Invalid(
+                SqlCondition.CardinalityViolation,
                 "Several source rows would change the same row of the table. Nothing was changed; remove the duplicates from the source.");
         }
 
         if (job.ChecksUniqueIds && await worker.ReadTextAsync(RowChecks.SelectDuplicateId(job, Hits, kept), cancellationToken) is [var id])
         {
             throw new TableException(TableError.Exists, $"Duplicate key: more than one row would have the ID {id}. Nothing was changed. "
-                + "To update existing rows, use ON CONFLICT or MERGE.");
+                + "To update existing rows, use ON CONFLICT or MERGE.")
+            {
+                Condition = SqlCondition.UniqueViolation,
+            };
         }
     }
 

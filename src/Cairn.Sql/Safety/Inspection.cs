@@ -84,6 +84,7 @@ internal static partial class Inspection
         {
             throw new TableException(TableError.Invalid, $"Parser error: {tree["error_message"]}")
             {
+                Condition = SqlCondition.SyntaxError,
                 Position = int.TryParse((string?)tree["position"], CultureInfo.InvariantCulture, out int place)
                     ? Math.Min(place, sql.Length)
                     : null,

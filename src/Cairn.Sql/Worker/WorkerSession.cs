@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using DuckDB.NET.Data;
@@ -58,35 +56,19 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         }
         catch (DuckDBException failure)
         {
-            WorkerAnswer answer = Describe(failure.Message);
+            WorkerAnswer answer = EngineErrors.Describe(failure.Message);
             int? bytes = isDescribing ? answer.Position - DescribePrefix.Length : null;
             return answer with { Position = bytes >= 0 ? CountCharacters(request.Sql, bytes.Value) : null };
         }
         catch (Exception failure) when (failure is OperationCanceledException or InvalidOperationException or IOException or FormatException
             or ArgumentException or InvalidCastException or OverflowException)
         {
-            return new WorkerAnswer { ErrorKind = failure is IOException ? "IO" : "Parameter", Message = failure.Message };
-        }
-    }
-
-    private static WorkerAnswer Describe(string message)
-    {
-        try
-        {
-            JsonNode error = JsonNode.Parse(message[Math.Max(0, message.IndexOf('{'))..])!;
             return new WorkerAnswer
             {
-                ErrorKind = $"{error["exception_type"]}",
-                Message = $"{error["exception_message"]}",
-                Position = int.TryParse($"{error["position"]}", CultureInfo.InvariantCulture, out int position) ? position : null,
+                ErrorKind = failure is IOException ? "IO" : "Parameter",
+                Condition = failure is OverflowException ? SqlCondition.NumericOutOfRange : SqlCondition.InvalidText,
+                Message = failure.Message,
             };
-        }
-        catch (Exception failure) when (JsonText.IsMalformed(failure))
-        {
-            // Some errors come as text: "Kind Error: message".
-            return message.Split(" Error: ", 2) is [var kind, var text]
-                ? new() { ErrorKind = kind, Message = text }
-                : new() { ErrorKind = "SQL", Message = message };
         }
     }
 
@@ -109,7 +91,7 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
     {
         if (PendingStatement.Run(connection, request.Sql) is { } message)
         {
-            return Describe(message) with { Position = null };
+            return EngineErrors.Describe(message) with { Position = null };
         }
 
         if (request.FilteredIdType is { } type)

@@ -86,7 +86,7 @@ public sealed class TableChanges
         {
             return await RunWithAsync(new(_core, _planner) { PrunesMerges = true });
         }
-        catch (TableException failure) when (failure.Message.EndsWith(MergePruning.Missed, StringComparison.Ordinal))
+        catch (TableException failure) when (failure.Condition == SqlCondition.UnstableSource)
         {
             return await RunWithAsync(new(_core, _planner));
         }

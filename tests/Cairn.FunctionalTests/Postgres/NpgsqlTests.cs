@@ -54,7 +54,7 @@ public sealed class NpgsqlTests(S3Server server)
         await db.ReadAsync(@"SELECT 'AB'::bytea = '\x4142'").FailsWithAsync("42P18");
         await db.RunAsync("CREATE TABLE bytes (b bytea, s text)");
         await db.RunAsync("INSERT INTO bytes VALUES ($1, $2)", @"\x4142", @"\x4142");
-        await db.RunAsync("INSERT INTO bytes (b) SELECT lower($1)", @"\x4142").FailsWithAsync("42000");
+        await db.RunAsync("INSERT INTO bytes (b) SELECT lower($1)", @"\x4142").FailsWithAsync("22023");
         Assert.Equal(["AB"u8.ToArray(), @"\x4142"], await db.ReadAsync("SELECT b, s FROM bytes WHERE b = $1", @"\x4142"));
         await db.RunAsync("DROP TABLE bytes");
         await db.ReadAsync("SELECT {'a': 'nan'::double}").FailsWithAsync("22000");
