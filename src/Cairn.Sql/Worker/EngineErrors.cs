@@ -68,7 +68,7 @@ internal static class EngineErrors
     /// <param name="message">An error as JSON, or in the form "Kind Error: text".</param>
     public static WorkerAnswer Describe(string message)
     {
-        JsonNode error = Parse(message);
+        JsonObject error = Parse(message);
         string kind = $"{error["exception_type"]}";
         string text = $"{error["exception_message"]}";
         if (kind == "Invalid Input" && SqlFailure.Decode(text) is { } raised)
@@ -85,7 +85,7 @@ internal static class EngineErrors
         };
     }
 
-    private static JsonNode Parse(string message)
+    private static JsonObject Parse(string message)
     {
         try
         {
@@ -99,7 +99,7 @@ internal static class EngineErrors
         }
     }
 
-    private static SqlCondition? FindBySubtype(JsonNode error) => ($"{error["error_subtype"]}", $"{error["type"]}") switch
+    private static SqlCondition? FindBySubtype(JsonObject error) => ($"{error["error_subtype"]}", $"{error["type"]}") switch
     {
         ("COLUMN_NOT_FOUND", _) => SqlCondition.UndefinedColumn,
         ("NO_MATCHING_FUNCTION", _) => SqlCondition.UndefinedFunction,
