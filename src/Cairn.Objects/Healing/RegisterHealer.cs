@@ -19,6 +19,8 @@ namespace Cairn.Objects.Healing;
 /// Invariants: only chosen values are sent, and a drive never gives up a higher ballot for a lower one, so healing and
 /// writers may run at once. The commit is the mark of what was read back, also for the next pass and after a restart:
 /// a value that was brought and could not be read is not taken for healed because it is found there.
+/// If no other drive has committed the value, none has noted it for the change log, and this commit may be the only one
+/// that ever arrives. It therefore carries the note.
 /// </remarks>
 /// <param name="engine">The store.</param>
 /// <param name="pace">Of a worker that is to leave clients their share; null to heal as fast as can be.</param>
@@ -94,7 +96,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
 
             // (2)
             Proposal late = Proposal.Again(key, chosen, views.DataShardsOf(chosen), chosen.Ballot);
-            if (await BringAsync(partition, late, target, cancellationToken) is { } outcome)
+            if (await BringAsync(partition, late, chosen.IsCommitted, target, cancellationToken) is { } outcome)
             {
                 return outcome;
             }
@@ -130,13 +132,13 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
         Partition partition = prepared.Views.Partition;
         return partition.PositionOf(target) < 0
             ? new HealOutcome(HealVerdict.Nothing)
-            : await BringAsync(partition, again, target, cancellationToken)
+            : await BringAsync(partition, again, winner.IsCommitted, target, cancellationToken)
             ?? new HealOutcome(HealVerdict.Unavailable);
     }
 
     /// <returns>Null when the drive has promised a higher ballot.</returns>
     private async ValueTask<HealOutcome?> BringAsync(
-        Partition partition, Proposal chosen, DriveHandle target, CancellationToken cancellationToken)
+        Partition partition, Proposal chosen, bool isNoted, DriveHandle target, CancellationToken cancellationToken)
     {
         int position = partition.PositionOf(target);
         DriveReplica drive = partition.MemberAt(position, target);
@@ -162,7 +164,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             if (damaged.Count == 0)
             {
                 return !read.IsOk ? new HealOutcome(HealVerdict.Unavailable)
-                    : isAccepted ? await CommitAsync(partition, chosen, drive, read.Value)
+                    : isAccepted ? await CommitAsync(partition, chosen, isNoted, drive, read.Value)
                     : new HealOutcome(HealVerdict.Healed, read.Value);
             }
 
@@ -179,7 +181,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
                 case DriveFault.Corrupt:
                     // Tried again now and then: the others may come back.
                     engine.Repairs.Add(new RepairTicket(chosen.Key, chosen.Slot));
-                    return !isAccepted || (await CommitAsync(partition, chosen, drive, 0)).IsWhole
+                    return !isAccepted || (await CommitAsync(partition, chosen, isNoted, drive, 0)).IsWhole
                         ? new HealOutcome(HealVerdict.Lost)
                         : new HealOutcome(HealVerdict.Unavailable);
                 default:
@@ -244,10 +246,15 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
 
     // (6)
     private async ValueTask<HealOutcome> CommitAsync(
-        Partition partition, Proposal chosen, DriveReplica drive, long bytes)
+        Partition partition, Proposal chosen, bool isNoted, DriveReplica drive, long bytes)
     {
-        DriveFault fault = await ChangeAsync(() => drive.CommitAsync(
-            new CommitRequest(chosen.Key, chosen.Slot, chosen.Ballot, [])));
+        CommitRequest request = new(chosen.Key, chosen.Slot, chosen.Ballot, []);
+        if (!isNoted)
+        {
+            request = request with { Noted = await engine.Commits.FindNoteAsync(chosen) };
+        }
+
+        DriveFault fault = await ChangeAsync(() => drive.CommitAsync(request));
         if (fault != DriveFault.None)
         {
             return new HealOutcome(HealVerdict.Unavailable);

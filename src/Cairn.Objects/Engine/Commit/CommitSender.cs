@@ -110,6 +110,13 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
         PositionSet.Of(position),
         isForgotten: false);
 
+    /// <summary>Returns what the commit of a value must note for the change log: None if nobody follows it.</summary>
+    public async ValueTask<ChangeKind> FindNoteAsync(Proposal proposal)
+    {
+        ChangeKind change = KindOf(proposal.Key, proposal.IsRemoved, proposal.IsAmendment, proposal.Body);
+        return change != ChangeKind.None && await IsFollowed() ? change : ChangeKind.None;
+    }
+
     private DriveId[] Tell(Partition partition, PositionSet missing)
     {
         if (missing.IsEmpty)

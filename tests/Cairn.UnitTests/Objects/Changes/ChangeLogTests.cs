@@ -325,6 +325,31 @@ public sealed class ChangeLogTests
         Assert.Equal([note], (await store.Drives[0].ListNotesAsync(Ballot.Zero, 10, default)).Value!);
     });
 
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public void Healing_notes_a_write_only_if_no_drive_has_committed_it(bool areCommitsLost, int notes) =>
+        QuorumFixture.Run(4, async store =>
+        {
+            await store.MakeBucketAsync();
+            store.Engine.Commits.KindOf = static (_, _, _, _) => ChangeKind.Put;
+            store.Engine.Commits.IsFollowed = static () => ValueTask.FromResult(true);
+            store.Drives[0].Refuse = static _ => DriveFault.Busy;
+            foreach (FaultyDrive drive in store.Drives[1..])
+            {
+                drive.Refuse = call => areCommitsLost && call == "Commit" ? DriveFault.Busy : DriveFault.None;
+            }
+
+            RegisterKey key = QuorumFixture.Key("k");
+            Assert.True((await store.WriteAsync(key, "text")).IsOk);
+            await store.DelayAsync(TimeSpan.FromMilliseconds(200));
+            store.Drives[0].Refuse = null;
+            DriveHandle target = store.Engine.Drives[0];
+            HealOutcome outcome = await new RegisterHealer(store.Engine).HealRegisterAsync(key, target, default);
+            Assert.Equal(HealVerdict.Healed, outcome.Verdict);
+            Assert.Equal(notes, (await store.Drives[0].ListNotesAsync(Ballot.Zero, 10, default)).Value!.Count);
+        });
+
     /// <summary>Has the log end at a number, with the segments that a search for the end looks at.</summary>
     private static async Task<long> LengthenAsync(StoreFixture store, int above)
     {
