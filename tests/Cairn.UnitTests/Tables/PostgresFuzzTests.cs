@@ -40,7 +40,7 @@ public sealed class PostgresFuzzTests
         {
             MessageChannel channel = new(Stream.Null);
             PortMemory memory = new(MemoryBudget.CreateAmple(TimeProvider.System), 1, 1);
-            using SessionState session = new(channel, new SessionSettings(channel, []), memory, 1);
+            using SessionState session = new(channel, new SessionSettings(channel, [], hasPostgresSemantics: false), memory, 1);
             foreach (string text in PreparedStatement.Split(Encoding.UTF8.GetString(bytes)).Where(text => text.Length > 0))
             {
                 PreparedStatement statement = new(text, []);
