@@ -59,21 +59,14 @@ internal sealed class CatalogViews(TableCore core, QueryPlanner planner, Catalog
         return await core.Names.DropViewAsync(name, cancellationToken) ? CatalogAnswer.Empty : throw NotFound(name);
     }
 
-    /// <summary>A rename takes two writes. A failure between them leaves the view under both names, and never loses it.</summary>
     public async Task<CatalogAnswer> RenameAsync(JsonObject body, CancellationToken cancellationToken)
     {
         (TableName from, TableName to) = CatalogAccess.DemandRename(access, body);
         StoredObject file = await ReadAsync(from, cancellationToken);
         await namespaces.ReadAsync(to.Namespace, cancellationToken);
         await namespaces.AllowNameAsync(to.Table, cancellationToken);
-        if (await core.Names.IsTakenAsync(to, cancellationToken)
-            || !await core.Names.PutViewAsync(to, file.Content, replaces: false, cancellationToken))
-        {
-            throw TableNames.Taken(to);
-        }
-
-        return await core.Names.TryReplaceViewAsync(from, file, null, cancellationToken) ? CatalogAnswer.Empty : throw new TableException(
-            TableError.Conflict, $"Another request changed the view {from} during the rename. {to} has the earlier definition.");
+        await ViewRename.RunAsync(core, from, file, to, cancellationToken);
+        return CatalogAnswer.Empty;
     }
 
     private static TableException NotFound(TableName name) => new(TableError.NotFound, $"There is no view {name}.");
@@ -89,8 +82,15 @@ internal sealed class CatalogViews(TableCore core, QueryPlanner planner, Catalog
     {
         access.Demand(TableAction.Read, name);
         StoredObject file = await core.Names.FindViewFileAsync(name, cancellationToken) ?? throw NotFound(name);
-        return await _reader.MaySeeAsync(ViewMetadata.Decode(file.Content, name), cancellationToken) ? file : throw new TableException(
-            TableError.Forbidden, $"You do not have permission to read all that the view {name} uses. Ask for a policy that allows it.");
+        ViewMetadata view = ViewMetadata.Decode(file.Content, name);
+        if (!await new ViewVisibility(core, access).MaySeeAsync(view, cancellationToken))
+        {
+            throw new TableException(
+                TableError.Forbidden,
+                $"You do not have permission to read all that the view {name} uses. Ask for a policy that allows it.");
+        }
+
+        return file;
     }
 
     private async Task<byte[]> FinishAsync(TableName name, ViewEdit edit, CancellationToken cancellationToken)

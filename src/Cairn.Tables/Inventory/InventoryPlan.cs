@@ -51,6 +51,18 @@ internal sealed class InventoryPlan
         return plan;
     }
 
+    /// <summary>Checks only the caller's permissions. The bucket and its tables need not exist.</summary>
+    /// <exception cref="TableException">Forbidden: the caller may not read the inventory or the journal.</exception>
+    public static async Task DemandAsync(
+        InventoryFiles files, InventoryReference reference, TableAccess caller, CancellationToken cancellationToken)
+    {
+        InventoryAccess access = await AuthorizeAsync(reference, caller, cancellationToken);
+        if (reference.IsJournal && access.Model is { } model)
+        {
+            DemandVersions(reference, access, await files.ReadRootAsync(model.Id, cancellationToken));
+        }
+    }
+
     public QueryJob AddTo(QueryJob job) => Reads.Count == 0 ? job : job with
     {
         Scans = [.. job.Scans, .. _scans.Values],
@@ -91,6 +103,11 @@ internal sealed class InventoryPlan
                 + $"Wait until 'cairn admin inventory status {reference.Bucket}' shows ACTIVE.");
         }
 
+        DemandVersions(reference, access, root);
+    }
+
+    private static void DemandVersions(InventoryReference reference, InventoryAccess access, InventoryRoot root)
+    {
         if (reference.IsJournal && root.HasVersions && access.Listing.Versions!.IsEmpty)
         {
             throw new TableException(

@@ -96,7 +96,16 @@ internal sealed class CallGuard(TableCalls calls) : Interceptor
     {
         // A message begins with a flag for compression and four bytes of length.
         const int PrefixBytes = 5;
-        ReadResult read = await http.Request.BodyReader.ReadAtLeastAsync(PrefixBytes, http.RequestAborted);
+        ReadResult read;
+        try
+        {
+            read = await http.Request.BodyReader.ReadAtLeastAsync(PrefixBytes, http.RequestAborted);
+        }
+        catch (Exception failure) when (ClientGoneException.IsCause(failure))
+        {
+            throw new ClientGoneException(failure);
+        }
+
         byte[] prefix = read.Buffer.Length < PrefixBytes ? new byte[PrefixBytes] : read.Buffer.Slice(0, PrefixBytes).ToArray();
         http.Request.BodyReader.AdvanceTo(read.Buffer.Start);
         long size = prefix[0] == 0 ? BinaryPrimitives.ReadUInt32BigEndian(prefix.AsSpan(1)) : long.MaxValue;
@@ -156,7 +165,7 @@ internal sealed class CallGuard(TableCalls calls) : Interceptor
 
     private Status Refuse(CallState call, Exception failure, bool isCancelled)
     {
-        Refusal refusal = isCancelled || failure is IOException
+        Refusal refusal = isCancelled || failure is ClientGoneException
             ? new(StatusCodes.Status499ClientClosedRequest, "The call was aborted.")
             : Refusal.Of(failure, call.Operation, calls.Logger);
         (call.Code, call.Status) = (CodeOf(failure, refusal.Status), refusal.Status);

@@ -39,7 +39,7 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
         Task writing = Task.CompletedTask;
         (List<DataRecord> waiting, string table, long sizeBytes) = ([], "", 0);
         using CancellationTokenSource reading = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task<bool> next = messages.MoveNext(reading.Token);
+        Task<bool> next = ReadAsync(messages, reading.Token);
         try
         {
             while (true)
@@ -66,7 +66,7 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
 
                 waiting.AddRange(message.Records);
                 sizeBytes += message.CalculateSize();
-                next = messages.MoveNext(reading.Token);
+                next = ReadAsync(messages, reading.Token);
             }
 
             await FlushAsync();
@@ -101,6 +101,19 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
         {
             await writing;
             (writing, waiting, sizeBytes) = (WriteAsync(table, waiting), [], 0);
+        }
+    }
+
+    private static async Task<bool> ReadAsync(
+        IAsyncStreamReader<StreamWriteRequest> messages, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await messages.MoveNext(cancellationToken);
+        }
+        catch (Exception failure) when (failure is not InvalidProtocolBufferException && ClientGoneException.IsCause(failure))
+        {
+            throw new ClientGoneException(failure);
         }
     }
 

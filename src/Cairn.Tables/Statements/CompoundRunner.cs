@@ -1,0 +1,88 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Syntax;
+
+namespace Cairn.Tables.Statements;
+
+/// <summary>Runs a compound statement as a sequence of simple ones.</summary>
+/// <remarks>
+/// Invariant: this class changes nothing itself. Each step is authorized, and joins a transaction, like a statement of
+/// its own.
+/// Failure: the earlier steps remain. The warnings name what CASCADE has dropped up to then.
+/// </remarks>
+/// <param name="core">The catalog.</param>
+/// <param name="request">Its caller has the permissions for the parts that the statement names.</param>
+/// <param name="runAsync">Runs one step.</param>
+internal sealed class CompoundRunner(TableCore core, QueryRequest request, Func<Command, Task> runAsync)
+{
+    /// <summary>PostgreSQL has the same limit for its notice.</summary>
+    private const int MaxNamedDrops = 100;
+
+    public Task RunAsync(CompoundCommand command, CancellationToken cancellationToken) => command switch
+    {
+        CompoundCommand.DropList drops => DropAsync(drops, cancellationToken),
+        CompoundCommand.AlterIfExists alter => AlterIfExistsAsync(alter, cancellationToken),
+        CompoundCommand.AlterView alter => AlterViewAsync(alter.Rename, cancellationToken),
+        _ => throw new ArgumentOutOfRangeException(nameof(command)),
+    };
+
+    private async Task DropAsync(CompoundCommand.DropList drops, CancellationToken cancellationToken)
+    {
+        int named = 0;
+        int unnamed = 0;
+        try
+        {
+            foreach (DropStep step in await new DropPlanner(core, request.Access).PlanAsync(drops, cancellationToken))
+            {
+                await runAsync(step.Drop);
+                if (step.Description is { } description && named < MaxNamedDrops)
+                {
+                    named++;
+                    request.Warn($"CASCADE dropped {description}.");
+                }
+                else if (step.IsCascaded)
+                {
+                    unnamed++;
+                }
+            }
+        }
+        finally
+        {
+            if (unnamed > 0)
+            {
+                request.Warn($"CASCADE dropped {unnamed} other {(unnamed == 1 ? "table or view" : "tables or views")}.");
+            }
+        }
+    }
+
+    private async Task AlterIfExistsAsync(CompoundCommand.AlterIfExists alter, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await runAsync(alter.Alter);
+        }
+        catch (TableException failure) when (failure.Error == TableError.NotFound)
+        {
+            // The error can also be about a column or a tag, or about a name of the wrong kind.
+            if (await core.Names.IsTakenAsync(alter.Name, cancellationToken))
+            {
+                throw;
+            }
+        }
+    }
+
+    private async Task AlterViewAsync(Command.RenameTable rename, CancellationToken cancellationToken)
+    {
+        TableName name = rename.Name;
+        if (!await core.Names.IsViewAsync(name, cancellationToken))
+        {
+            bool isTable = await core.Names.IsTakenAsync(name, cancellationToken);
+            throw new TableException(
+                TableError.NotFound,
+                isTable ? $"{name} is a table, not a view. Use ALTER TABLE." : $"There is no view {name}.");
+        }
+
+        await runAsync(rename);
+    }
+}
