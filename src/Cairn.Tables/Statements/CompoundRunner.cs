@@ -77,10 +77,15 @@ internal sealed class CompoundRunner(TableCore core, QueryRequest request, Func<
         TableName name = rename.Name;
         if (!await core.Names.IsViewAsync(name, cancellationToken))
         {
-            bool isTable = await core.Names.IsTakenAsync(name, cancellationToken);
-            throw new TableException(
-                TableError.NotFound,
-                isTable ? $"{name} is a table, not a view. Use ALTER TABLE." : $"There is no view {name}.");
+            if (await core.Names.IsTakenAsync(name, cancellationToken))
+            {
+                throw new TableException(TableError.NotFound, $"{name} is a table, not a view. Use ALTER TABLE.")
+                {
+                    Condition = SqlCondition.WrongObjectType,
+                };
+            }
+
+            throw new TableException(TableError.NotFound, $"There is no view {name}.");
         }
 
         await runAsync(rename);

@@ -33,7 +33,7 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
 
         if (cascaded.Count > MaxCascadedDrops)
         {
-            throw TableException.Invalid(
+            throw TableException.LimitExceeded(
                 $"CASCADE can drop at most {MaxCascadedDrops} tables and views. Drop some of them by name first.");
         }
 
@@ -48,6 +48,9 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
                 .Select(drop => new DropStep(drop with { IfExists = true })),
         ];
     }
+
+    private static TableException NotEmpty(string message) =>
+        new(TableError.Conflict, message) { Condition = SqlCondition.DependentObjects };
 
     private static TableName NameOf(Command drop) =>
         drop is Command.DropTable table ? table.Name : ((Command.DropView)drop).Name;
@@ -72,8 +75,7 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
             List<string> related = await core.Namespaces.ListAsync(space + ".", TableAccess.Full, cancellationToken);
             if (related.Except(spaces).Any(other => TableNamespaces.ParentOf(other) == space))
             {
-                throw new TableException(
-                    TableError.Conflict, $"The namespace {space} contains other namespaces. Drop them first.");
+                throw NotEmpty($"The namespace {space} contains other namespaces. Drop them first.");
             }
 
             List<TableName> names = await core.Names.ListNamesAsync(space, cancellationToken);
@@ -81,9 +83,7 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
             members.AddRange(found.OfType<Entry>());
             if (members.Count > 0 && !cascades)
             {
-                throw new TableException(
-                    TableError.Conflict,
-                    $"The namespace {space} still has tables or views. Drop them first, or add CASCADE.");
+                throw NotEmpty($"The namespace {space} still has tables or views. Drop them first, or add CASCADE.");
             }
         }
 

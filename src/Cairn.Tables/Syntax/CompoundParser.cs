@@ -45,7 +45,8 @@ internal static class CompoundParser
         List<Command> drops = [.. reader.ReadList(readDrop).Distinct()];
         if (drops.Count > MaxNames)
         {
-            throw TableException.Invalid($"A DROP can have at most {MaxNames} names. Split it into several statements.");
+            throw TableException.LimitExceeded(
+                $"A DROP can have at most {MaxNames} names. Split it into several statements.");
         }
 
         bool cascades = ReadCascade(reader);

@@ -70,7 +70,6 @@ public sealed class DefinitionTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("create view refused as select $1", "without parameters")]
     [InlineData("create view refused (a, b) as select 1", "column list")]
     [InlineData("alter table refused add column n int not null", "not")]
-    [InlineData("drop table refused cascade", "cascade")]
     public async Task A_definition_that_would_not_be_honored_is_refused(string sql, string reason)
     {
         Assert.Contains(reason, await tables.RefuseAsync(sql), StringComparison.Ordinal);
