@@ -89,36 +89,12 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
 
     private async Task<Relation?> FindViewAsync(TableName name, CancellationToken cancellationToken)
     {
-        if (await core.Names.FindViewAsync(name, cancellationToken) is not { } view || !await MaySeeAsync(view, cancellationToken))
+        if (await core.Names.FindViewAsync(name, cancellationToken) is not { } view
+            || !await new ViewVisibility(core, access).MaySeeAsync(view, cancellationToken))
         {
             return null;
         }
 
         return new Relation(name, [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false))], view.Sql);
-    }
-
-    /// <summary>Whether the caller may read everything that a view uses.</summary>
-    public async Task<bool> MaySeeAsync(ViewMetadata view, CancellationToken cancellationToken)
-    {
-        if (!await access.MayRepeatAsync(view.Objects, cancellationToken))
-        {
-            return false;
-        }
-
-        HashSet<TableName> seen = [.. view.Reads];
-        for (Queue<TableName> pending = new(view.Reads); pending.TryDequeue(out TableName? source);)
-        {
-            if (!access.May(TableAction.Read, source))
-            {
-                return false;
-            }
-
-            foreach (TableName below in (await core.Names.FindViewAsync(source, cancellationToken))?.Reads.Where(seen.Add) ?? [])
-            {
-                pending.Enqueue(below);
-            }
-        }
-
-        return true;
     }
 }

@@ -23,6 +23,10 @@ internal sealed class CommandRunner(
                     return await changes.RunAsync(change, request, cancellationToken);
                 case Command.CreateTable create:
                     return await new TableCreation(core, planner).RunAsync(create, request, cancellationToken);
+                case CompoundCommand compound:
+                    CompoundRunner runner = new(core, request, step => RunAsync(step, request, cancellationToken));
+                    await runner.RunAsync(compound, cancellationToken);
+                    return null;
                 default:
                     await DefineAsync(command, request.Access, cancellationToken);
                     return null;
@@ -68,6 +72,16 @@ internal sealed class CommandRunner(
     /// <summary>Covers what the statement changes. <see cref="NameResolver"/> covers what its expressions read.</summary>
     private static void Authorize(Command command, TableAccess access)
     {
+        if (command is CompoundCommand compound)
+        {
+            foreach (Command part in compound.Parts)
+            {
+                Authorize(part, access);
+            }
+
+            return;
+        }
+
         (TableAction, TableName)[] needed = command switch
         {
             Command.Insert { OnConflict: null } insert => [(TableAction.Write, insert.Table)],
@@ -124,6 +138,11 @@ internal sealed class CommandRunner(
 
     private async Task RenameAsync(Command.RenameTable rename, CancellationToken cancellationToken)
     {
+        if (await ViewRename.TryRunAsync(core, rename.Name, rename.NewName.RequirePlain(), cancellationToken))
+        {
+            return;
+        }
+
         TableState table = await core.Names.ReadAsync(rename.Name, cancellationToken);
         if (!await core.Names.NameAsync(table.Id, rename.NewName.RequirePlain(), renamedFrom: rename.Name, cancellationToken))
         {

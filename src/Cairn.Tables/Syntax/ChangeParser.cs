@@ -53,9 +53,14 @@ internal static class ChangeParser
 
     public static Command ReadTruncate(SqlReader reader)
     {
-        reader.Usage = "TRUNCATE [TABLE] table";
+        reader.Usage = "TRUNCATE [TABLE] table [{RESTART | CONTINUE} IDENTITY] [CASCADE | RESTRICT]";
         reader.TryRead("table");
-        return new Command.Delete(reader.ReadTableName(), null);
+        TableName table = reader.ReadTableName();
+
+        // These options concern sequences and foreign keys, which no table has.
+        _ = reader.TryRead("restart identity") || reader.TryRead("continue identity");
+        CompoundParser.ReadCascade(reader);
+        return new Command.Delete(table, null);
     }
 
     public static Command ReadMerge(SqlReader reader)

@@ -39,11 +39,14 @@ internal static class DefinitionParser
 
     public static Command ReadAlter(SqlReader reader)
     {
-        reader.Usage = "ALTER TABLE table {ADD COLUMN name type | DROP COLUMN name | RENAME COLUMN name TO name | "
+        reader.Usage = "ALTER TABLE [IF EXISTS] table {ADD COLUMN name type | DROP COLUMN name | RENAME COLUMN name TO name | "
             + "ALTER COLUMN name {TYPE type | DROP NOT NULL} | RENAME TO name | SET SCHEMA name | SET (option = value, ...) | "
             + "CREATE {BRANCH | TAG} name [AS OF VERSION id] | DROP {BRANCH | TAG} name | {ENABLE | DISABLE} MAINTENANCE}";
-        reader.Expect("table");
-        TableName name = reader.IsAt("if exists") ? throw reader.Unexpected() : reader.ReadTableName();
+        return CompoundParser.ReadAlter(reader, ReadTableChange);
+    }
+
+    private static Command ReadTableChange(SqlReader reader, TableName name)
+    {
         if (reader.TryRead("rename to"))
         {
             return new Command.RenameTable(name, TableName.Of(name.Namespace, reader.ReadName()));
@@ -66,15 +69,15 @@ internal static class DefinitionParser
 
     public static Command ReadDrop(SqlReader reader)
     {
-        reader.Usage = "DROP {TABLE | VIEW | SCHEMA} [IF EXISTS] name";
+        reader.Usage = "DROP {TABLE | VIEW | SCHEMA} [IF EXISTS] name, ... [CASCADE | RESTRICT]";
         string kind = reader.IsAt("table", "view", "schema") ? reader.ReadWord().ToLowerInvariant() : throw reader.Unexpected();
         bool ifExists = reader.TryRead("if exists");
-        return kind switch
+        return CompoundParser.ReadDrops(reader, _ => kind switch
         {
             "table" => new Command.DropTable(reader.ReadTableName(), ifExists),
             "view" => new Command.DropView(reader.ReadTableName(), ifExists),
             _ => new Command.DropSchema(TableName.CheckNamespace(reader.ReadName()), ifExists),
-        };
+        });
     }
 
     private static Command.CreateTable ReadCreateTable(SqlReader reader)

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using Cairn.Primitives.Resources;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Sessions;
@@ -68,8 +67,22 @@ internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterO
         }
     }
 
-    private static bool IsDisconnect(Exception failure) =>
-        failure is IOException or OperationCanceledException or AuthenticationException or SocketException or ObjectDisposedException;
+    private static bool IsDisconnect(Exception failure) => failure is ClientGoneException or OperationCanceledException;
+
+    /// <summary>An idle session has no timeout, so only TCP can discover that its client has vanished.</summary>
+    private static void EnableKeepAlive(ConnectionContext connection)
+    {
+        try
+        {
+            Socket socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
+        }
+        catch (Exception failure) when (ClientGoneException.IsCause(failure))
+        {
+            throw new ClientGoneException(failure);
+        }
+    }
 
     private SslServerAuthenticationOptions? FindTlsOptions(ConnectionContext connection)
     {
@@ -130,10 +143,7 @@ internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterO
         slot?.BeginRequest();
         slot?.NoteAuthenticated();
 
-        // An idle session has no timeout, so only TCP can discover that its client has vanished.
-        Socket socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
+        EnableKeepAlive(connection);
         using SessionState state = new(channel, settings, memory, Interlocked.Increment(ref _lastProcessId));
         try
         {

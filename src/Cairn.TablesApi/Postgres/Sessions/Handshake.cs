@@ -84,7 +84,7 @@ internal sealed partial class Handshake(MessageChannel channel, TableCalls calls
             client = new(calls, proof with { Secret = secret }, address, channel.IsEncrypted);
             await client.AdmitAsync(cancellationToken);
         }
-        catch (Exception failure) when (failure is not IOException)
+        catch (Exception failure) when (failure is not ClientGoneException)
         {
             client.Audit("SignIn", null, Failures.HttpStatusOf(failure), startedAt);
             throw;

@@ -106,7 +106,7 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
             await HandleAsync(type, await channel.ReadBodyAsync(closed), running);
             return true;
         }
-        catch (Exception failure) when (failure is not IOException && !closed.IsCancellationRequested)
+        catch (Exception failure) when (failure is not ClientGoneException && !closed.IsCancellationRequested)
         {
             SqlStateException error = Failures.Translate(failure, calls.Logger);
             if (error.IsFatal)

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Security;
+using Cairn.TablesApi.Calls;
 
 namespace Cairn.TablesApi.Postgres.Wire;
 
@@ -27,16 +28,31 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
     /// <summary>Counts the flushes, after each of which the client may have waited for any length of time.</summary>
     public long Flushes { get; private set; }
 
-    public Task EncryptAsync(SslServerAuthenticationOptions options, CancellationToken cancellationToken)
+    public async Task EncryptAsync(SslServerAuthenticationOptions options, CancellationToken cancellationToken)
     {
         SslStream tls = new(_stream);
         _stream = tls;
-        return tls.AuthenticateAsServerAsync(options, cancellationToken);
+        try
+        {
+            await tls.AuthenticateAsServerAsync(options, cancellationToken);
+        }
+        catch (Exception failure) when (ClientGoneException.IsCause(failure))
+        {
+            throw new ClientGoneException(failure);
+        }
     }
 
     public async Task<char> ReadTypeAsync(CancellationToken cancellationToken)
     {
-        await _stream.ReadExactlyAsync(_header.AsMemory(0, 1), cancellationToken);
+        try
+        {
+            await _stream.ReadExactlyAsync(_header.AsMemory(0, 1), cancellationToken);
+        }
+        catch (Exception failure) when (ClientGoneException.IsCause(failure))
+        {
+            throw new ClientGoneException(failure);
+        }
+
         return (char)_header[0];
     }
 
@@ -94,9 +110,9 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
         {
             await _stream.WriteAsync(_output.Written, timeout.Token);
         }
-        catch (OperationCanceledException failure)
+        catch (Exception failure) when (failure is OperationCanceledException || ClientGoneException.IsCause(failure))
         {
-            throw new IOException("The client has stopped reading.", failure);
+            throw new ClientGoneException(failure);
         }
 
         // An idle connection must not keep the buffer of its largest row.
@@ -120,9 +136,9 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
         {
             await _stream.ReadExactlyAsync(buffer, timeout.Token);
         }
-        catch (OperationCanceledException failure)
+        catch (Exception failure) when (failure is OperationCanceledException || ClientGoneException.IsCause(failure))
         {
-            throw new IOException("The client has not completed its message.", failure);
+            throw new ClientGoneException(failure);
         }
     }
 }
