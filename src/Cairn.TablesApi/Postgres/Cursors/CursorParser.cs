@@ -1,0 +1,99 @@
+using System.Globalization;
+using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.TablesApi.Postgres.Sessions;
+
+namespace Cairn.TablesApi.Postgres.Cursors;
+
+/// <summary>Parses the statements that use cursors.</summary>
+internal static class CursorParser
+{
+    /// <summary>No result has this many rows, and adding it to a position cannot overflow.</summary>
+    public const long AllRows = long.MaxValue / 2;
+
+    /// <summary>Returns null for any other statement.</summary>
+    public static CursorCommand? Parse(List<SqlNode> nodes) => nodes.FirstOrDefault()?.Word switch
+    {
+        "declare" => ReadDeclare(new(nodes[1..], "DECLARE name [BINARY] [[NO] SCROLL] CURSOR [WITH HOLD] FOR query")),
+        "fetch" => ReadFetch(new(nodes[1..], "FETCH [direction] [FROM] name"), isMove: false),
+        "move" => ReadFetch(new(nodes[1..], "MOVE [direction] [FROM] name"), isMove: true),
+        "close" => ReadClose(new(nodes[1..], "CLOSE name or CLOSE ALL")),
+        _ => null,
+    };
+
+    private static CursorCommand.Declare ReadDeclare(PortCommandReader reader)
+    {
+        string name = reader.ReadName();
+        HashSet<string> options = [];
+        while (!reader.TryRead("cursor"))
+        {
+            bool isNegated = reader.TryRead("no");
+            string option = reader.Peek().Word;
+            reader.Demand(option == "scroll" || (!isNegated && option is "binary" or "insensitive" or "asensitive"));
+            reader.Demand(option != "scroll" || !options.Contains(isNegated ? "scroll" : "no scroll"));
+            options.Add(isNegated ? "no scroll" : option);
+            reader.Read();
+        }
+
+        bool isHeld = !reader.TryRead("without", "hold") && reader.TryRead("with", "hold");
+        reader.Expect("for");
+        return new(name, options.Contains("binary"), !options.Contains("no scroll"), isHeld) { Query = reader.ReadRest() };
+    }
+
+    private static CursorCommand.Fetch ReadFetch(PortCommandReader reader, bool isMove)
+    {
+        // A cursor may have a name such as "next", so the last word is never a direction.
+        (FetchDirection direction, long count) =
+            reader.Peek(1) == SqlNode.None ? (FetchDirection.Range, 1) : ReadDirection(reader);
+        _ = reader.TryRead("from") || reader.TryRead("in");
+        string name = reader.ReadName();
+        reader.ExpectEnd();
+        bool isCurrentRow = direction == FetchDirection.Range && count == 0;
+        return new(name, isCurrentRow ? FetchDirection.Relative : direction, count, isMove);
+    }
+
+    private static (FetchDirection Direction, long Count) ReadDirection(PortCommandReader reader)
+    {
+        if (reader.Peek().Word is not ("next" or "prior" or "first" or "last" or "absolute" or "relative" or "forward"
+            or "backward"))
+        {
+            return (FetchDirection.Range, ReadRange(reader));
+        }
+
+        return reader.Read().Word switch
+        {
+            "next" => (FetchDirection.Range, 1),
+            "prior" => (FetchDirection.Range, -1),
+            "first" => (FetchDirection.Absolute, 1),
+            "last" => (FetchDirection.Absolute, -1),
+            "absolute" => (FetchDirection.Absolute, ReadNumber(reader)),
+            "relative" => (FetchDirection.Relative, ReadNumber(reader)),
+            "forward" => (FetchDirection.Range, ReadRange(reader)),
+            _ => (FetchDirection.Range, -ReadRange(reader)),
+        };
+    }
+
+    private static long ReadRange(PortCommandReader reader)
+    {
+        if (reader.TryRead("all"))
+        {
+            return AllRows;
+        }
+
+        return reader.Peek().IsName ? 1 : ReadNumber(reader);
+    }
+
+    private static long ReadNumber(PortCommandReader reader)
+    {
+        int sign = !reader.TryRead("+") && reader.TryRead("-") ? -1 : 1;
+        reader.Demand(long.TryParse(reader.Peek().Text, NumberStyles.None, CultureInfo.InvariantCulture, out long number));
+        reader.Read();
+        return sign * Math.Min(number, AllRows);
+    }
+
+    private static CursorCommand.Close ReadClose(PortCommandReader reader)
+    {
+        string? name = reader.TryRead("all") ? null : reader.ReadName();
+        reader.ExpectEnd();
+        return new(name);
+    }
+}
