@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Cairn.Import;
 using Cairn.Import.Files;
+using Cairn.Sql.Bulk;
 using Cairn.Sql.Engine;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
@@ -25,6 +26,9 @@ internal sealed class LoadCalls(TableService service, FileImport import, SqlEngi
     private const int MaxLoads = 4;
 
     private int _loads;
+
+    /// <summary>Begins the rows of one bulk write. The caller disposes of them.</summary>
+    public BulkRows NewBulkRows(int columnCount) => new(engine, columnCount);
 
     public async Task<Answers.Loaded> LoadAsync(
         string table, HttpRequest request, ImportOptions options, Caller caller, CancellationToken cancellationToken)

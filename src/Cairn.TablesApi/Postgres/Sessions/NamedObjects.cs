@@ -15,6 +15,8 @@ internal sealed class NamedObjects<T>(string noun, int maxCount, MemoryShare mem
 
     public IEnumerable<T> Values => _items.Values.Select(item => item.Value);
 
+    public bool Contains(string name) => _items.ContainsKey(name);
+
     public T Get(string name) => _items.TryGetValue(name, out var item)
         ? item.Value
         : throw new SqlStateException(unknownState, $"The {noun} \"{name}\" does not exist.");
@@ -57,5 +59,8 @@ internal sealed class NamedObjects<T>(string noun, int maxCount, MemoryShare mem
         }
     }
 
-    public void Clear() => _items.Keys.ToList().ForEach(Remove);
+    public void RemoveAll(Func<T, bool> isRemoved) =>
+        _items.Keys.Where(name => isRemoved(_items[name].Value)).ToList().ForEach(Remove);
+
+    public void Clear() => RemoveAll(_ => true);
 }

@@ -1,6 +1,7 @@
 using Cairn.Tables;
 using Cairn.Tables.Syntax;
 using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
 
@@ -9,19 +10,44 @@ namespace Cairn.TablesApi.Postgres.Sessions;
 /// <summary>A statement's text and types. It holds no plan and no permission: both are determined again for each execution.</summary>
 internal sealed class PreparedStatement
 {
+    /// <summary>An estimate of the memory that a statement, a portal or a parameter needs besides its text.</summary>
+    private const int OverheadBytes = 256;
+
     public PreparedStatement(string sql, IReadOnlyList<int> declaredOids)
+        : this(sql, declaredOids, outer: null)
+    {
+    }
+
+    private PreparedStatement(string sql, IReadOnlyList<int> declaredOids, PreparedStatement? outer)
     {
         List<SqlNode> nodes = SqlNode.Parse(sql);
+        Command = outer is null ? CursorParser.Parse(nodes) : null;
         Sql = SessionCommands.TranslateShow(nodes) ?? sql;
-        Kind = nodes.Count == 0 || SessionCommands.IsCommand(nodes[0].Word) ? null : StatementParser.KindOf(Sql);
+        bool isForTables = nodes.Count > 0 && Command is null && !SessionCommands.IsCommand(nodes[0].Word);
+        Kind = isForTables ? StatementParser.KindOf(Sql) : null;
         int count = Math.Max(declaredOids.Count, SqlNode.Flatten(nodes).Max(node => node.ParameterNumber) ?? 0);
-        ParameterTypes = [.. Enumerable.Range(0, count).Select(index => TypeOf(declaredOids.ElementAtOrDefault(index)))];
+        ParameterTypes = outer?.ParameterTypes
+            ?? [.. Enumerable.Range(0, count).Select(index => TypeOf(declaredOids.ElementAtOrDefault(index)))];
+        Query = Command?.Query is { } query ? new(query, [], this) : null;
+        if (Query is { Kind: not StatementParser.QueryKind })
+        {
+            throw new SqlStateException(
+                SqlState.NotSupported, "DECLARE and COPY can contain only a query. Run the inner statement by itself.");
+        }
     }
 
     public string Sql { get; }
 
-    /// <summary>The kind, such as "insert". It is null for a session command and for an empty statement.</summary>
+    /// <summary>The kind, such as "insert". It is null for a command of the session or the port, and for an empty statement.</summary>
     public string? Kind { get; }
+
+    public PortCommand? Command { get; }
+
+    /// <summary>The query inside <see cref="Command"/>. It shares the parameters of this statement.</summary>
+    public PreparedStatement? Query { get; }
+
+    public int SizeBytes => (sizeof(char) * (Sql.Length + (2 * (Query?.Sql.Length ?? 0))))
+        + (OverheadBytes * (1 + ParameterTypes.Length));
 
     public bool IsQuery => Kind == "select";
 
@@ -38,6 +64,16 @@ internal sealed class PreparedStatement
             .DefaultIfEmpty("")]
         : throw new SqlStateException(
             SqlState.LimitExceeded, $"A query can have at most {TableLimits.StatementLength} characters. Send large values as parameters.");
+
+    /// <summary>Refuses to send rows that differ from the description that the client has received.</summary>
+    public void DemandShape(RowLayout layout)
+    {
+        if (DescribedShape is { } shape && shape != layout.Shape)
+        {
+            const string Message = "The columns of the result have changed. Prepare the statement again.";
+            throw new SqlStateException(SqlState.NotSupported, Message) { Routine = "RevalidateCachedQuery" };
+        }
+    }
 
     public StatementTranslator TranslateUnbound() =>
         new(Sql, [.. ParameterTypes.Select((type, index) => Parameter.Read(index + 1, type, value: null, isBinary: false))]);

@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
 
@@ -8,8 +8,7 @@ namespace Cairn.TablesApi.Postgres.Sessions;
 /// <remarks>Invariant: a handler reads its whole message before it acts, so a malformed message changes nothing.</remarks>
 internal sealed class QueryProtocol(MessageChannel channel, SessionState session, StatementRunner runner)
 {
-    /// <summary>An estimate of the memory that a statement, a portal or a parameter needs besides its text.</summary>
-    private const int OverheadBytes = 256;
+    private readonly CursorRunner _cursors = new(channel, session, runner);
 
     public async Task QueryAsync(FieldReader message, CancellationToken cancellationToken)
     {
@@ -17,11 +16,13 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
         message.End();
         session.Statements.Remove("");
         session.Portals.Remove("");
-        foreach (string text in PreparedStatement.Split(sql))
+        List<string> texts = PreparedStatement.Split(sql);
+        foreach (string text in texts)
         {
-            using Portal portal = new(new PreparedStatement(text, []), [], FormatCodes.Text);
-            DemandValues(portal.Statement, 0);
-            if (portal.Statement.IsQuery)
+            PreparedStatement statement = new(text, []);
+            using Portal portal = new(statement, [], FormatCodes.Text) { IsSimple = true, IsInScript = texts.Count > 1 };
+            DemandValues(statement, 0);
+            if (statement.IsQuery || statement.Command is CursorCommand.Fetch { IsMove: false })
             {
                 await DescribeAsync(portal, cancellationToken);
             }
@@ -47,12 +48,12 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
         PreparedStatement statement = PreparedStatement.Split(sql) is [var text]
             ? new(text, oids)
             : throw new SqlStateException(SqlState.SyntaxError, "A prepared statement cannot contain several statements.");
-        if (statement.Kind is not null && statement.ParameterTypes.Contains(null))
+        if ((statement.Query ?? statement) is { Kind: not null } typed && typed.ParameterTypes.Contains(null))
         {
-            statement.InferTypes((await runner.DescribeAsync(statement, cancellationToken)).ParameterTypes);
+            typed.InferTypes((await runner.DescribeAsync(typed, cancellationToken)).ParameterTypes);
         }
 
-        session.Statements.Add(name, statement, (sizeof(char) * name.Length) + SizeOf(statement));
+        session.Statements.Add(name, statement, (sizeof(char) * name.Length) + statement.SizeBytes);
         channel.Send(BackendMessage.ParseComplete);
     }
 
@@ -68,8 +69,8 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
         bool[] isBinary = formats.Expand(values.Count);
         Parameter[] parameters =
             [.. values.Select((value, index) => Parameter.Read(index + 1, statement.ParameterTypes[index], value, isBinary[index]))];
-        int sizeBytes = (sizeof(char) * name.Length) + parameters.Sum(parameter => JsonMarshal.GetRawUtf8Value(parameter.Value).Length);
-        session.Portals.Add(name, new Portal(statement, parameters, resultFormats), sizeBytes + SizeOf(statement));
+        Portal portal = new(statement, parameters, resultFormats);
+        session.Portals.Add(name, portal, (sizeof(char) * name.Length) + portal.SizeBytes);
         channel.Send(BackendMessage.BindComplete);
     }
 
@@ -95,9 +96,6 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
         remove(name);
         channel.Send(BackendMessage.CloseComplete);
     }
-
-    private static int SizeOf(PreparedStatement statement) =>
-        (sizeof(char) * statement.Sql.Length) + (OverheadBytes * (1 + statement.ParameterTypes.Length));
 
     private static (bool IsPortal, string Name) ReadTarget(FieldReader message)
     {
@@ -125,9 +123,16 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
             parameters.Int32((types[index] ??= PostgresType.Text).Oid);
         }
 
-        RowLayout? layout = statement.IsQuery
-            ? new((await runner.DescribeAsync(statement, cancellationToken)).Columns, FormatCodes.Text)
-            : null;
+        RowLayout? layout = null;
+        if (statement.IsQuery)
+        {
+            layout = new((await runner.DescribeAsync(statement, cancellationToken)).Columns, FormatCodes.Text);
+        }
+        else if (statement.Command is CursorCommand.Fetch { IsMove: false } fetch && session.Portals.Contains(fetch.Name))
+        {
+            layout = await _cursors.DescribeAsync(fetch, FormatCodes.Text, cancellationToken);
+        }
+
         channel.Send(BackendMessage.ParameterDescription, parameters);
         SendDescription(statement, layout);
     }
@@ -135,12 +140,17 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
     /// <summary>Runs a query already, which gives its exact columns and saves planning it twice.</summary>
     private async Task DescribeAsync(Portal portal, CancellationToken cancellationToken)
     {
-        if (portal.Statement.IsQuery && portal.Rows is null)
+        RowLayout? layout = null;
+        if (portal.Statement.IsQuery)
         {
-            (portal.Rows, portal.RanAtFlush) = (await runner.QueryAsync(portal, cancellationToken), channel.Flushes);
+            layout = (await _cursors.OpenAsync(portal, cancellationToken)).Layout;
+        }
+        else if (portal.Statement.Command is CursorCommand.Fetch { IsMove: false } fetch)
+        {
+            layout = await _cursors.DescribeAsync(fetch, portal.IsSimple ? null : portal.Formats, cancellationToken);
         }
 
-        SendDescription(portal.Statement, portal.Rows?.Layout);
+        SendDescription(portal.Statement, layout);
     }
 
     private void SendDescription(PreparedStatement statement, RowLayout? layout)
@@ -153,56 +163,56 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
 
     private async Task ExecuteAsync(Portal portal, int maxRows, CancellationToken cancellationToken)
     {
-        bool isResumed = portal.IsExecuted;
-        portal.IsExecuted = true;
         if (portal.Statement.Sql.Length == 0)
         {
             channel.Send(BackendMessage.EmptyQueryResponse);
-            return;
         }
-
-        if (!portal.Statement.IsQuery)
+        else if (await RunAsync(portal, maxRows, cancellationToken) is { } tag)
         {
-            Complete(isResumed
-                ? throw new SqlStateException(SqlState.UnknownPortal, "The portal has already run. Bind the statement again.")
-                : await runner.RunAsync(portal, cancellationToken));
-            return;
-        }
-
-        if (portal.Rows is null)
-        {
-            portal.Rows = await runner.QueryAsync(portal, cancellationToken);
-        }
-        else if (isResumed || portal.RanAtFlush != channel.Flushes)
-        {
-            // The caller may have lost the permission to read the tables since the query ran.
-            await runner.DescribeAsync(portal.Statement, cancellationToken);
+            channel.Send(BackendMessage.CommandComplete, new FieldWriter().Text(tag));
         }
         else
         {
-            await runner.RecheckAsync(cancellationToken);
+            channel.Send(BackendMessage.PortalSuspended);
         }
-
-        if (portal.Statement.DescribedShape is { } shape && shape != portal.Rows.Layout.Shape)
-        {
-            throw new SqlStateException(SqlState.NotSupported, "The columns of the result have changed. Prepare the statement again.")
-            {
-                Routine = "RevalidateCachedQuery",
-            };
-        }
-
-        for (long count = 0; maxRows <= 0 || count < maxRows; count++)
-        {
-            if (portal.IsDisposed || !await portal.Rows.SendNextAsync(channel, cancellationToken))
-            {
-                portal.Dispose();
-                Complete($"SELECT {count}");
-                return;
-            }
-        }
-
-        channel.Send(BackendMessage.PortalSuspended);
     }
 
-    private void Complete(string tag) => channel.Send(BackendMessage.CommandComplete, new FieldWriter().Text(tag));
+    /// <returns>The command tag, or null if the portal may have more than maxRows rows.</returns>
+    private async Task<string?> RunAsync(Portal portal, int maxRows, CancellationToken cancellationToken)
+    {
+        if (portal.Statement.IsQuery)
+        {
+            return await SendRowsAsync(portal, maxRows, cancellationToken);
+        }
+
+        if (portal.IsExecuted && portal.Statement.Command is not CursorCommand.Fetch { IsMove: false })
+        {
+            throw new SqlStateException(SqlState.UnknownPortal, "The portal has already run. Bind the statement again.");
+        }
+
+        portal.IsExecuted = true;
+        return portal.Statement.Command switch
+        {
+            CursorCommand => await _cursors.RunAsync(portal, maxRows, cancellationToken),
+            _ => await runner.RunAsync(portal, cancellationToken),
+        };
+    }
+
+    private async Task<string?> SendRowsAsync(Portal portal, int maxRows, CancellationToken cancellationToken)
+    {
+        ResultRows rows = await _cursors.ResumeAsync(portal, cancellationToken);
+        portal.Statement.DemandShape(rows.Layout);
+        Action<ReadOnlyMemory<byte>> send = row => channel.Send(BackendMessage.DataRow, rows.Layout.Encode(row));
+        for (long count = 0; maxRows <= 0 || count < maxRows; count++)
+        {
+            if (!await portal.MoveToAsync(portal.Position + 1, cancellationToken))
+            {
+                return $"SELECT {count}";
+            }
+
+            await rows.SendNextAsync(channel, send, cancellationToken);
+        }
+
+        return null;
+    }
 }

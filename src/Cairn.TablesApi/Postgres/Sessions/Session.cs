@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Cairn.Primitives.Memory;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
@@ -155,7 +156,7 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
         if (!state.Transaction.IsInBlock)
         {
             state.Transaction.End(isCommit: true);
-            state.Portals.Clear();
+            state.Portals.EndTransaction(isCommit: true);
         }
 
         channel.Send(BackendMessage.ReadyForQuery, new FieldWriter().Byte(state.Transaction.Status));
