@@ -72,6 +72,13 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
         _isRepeatable &= statement.IsRepeatable;
         _listings.AddRange(statement.Tables.Where(table => table.IsListing));
         TableReference[] references = [.. statement.Tables.Where(table => !table.IsListing)];
+        if (request.Bulk is { } bulk && _path.Count == 0 && references.FirstOrDefault(BulkSource.IsNamedBy) is { } rows)
+        {
+            _isRepeatable = false;
+            _views.Add(new NamedQuery(rows.View, bulk.Sql));
+            references = [.. references.Where(table => table != rows)];
+        }
+
         TableName[] fresh = [.. references.Select(Authorize).Except(_found.Keys)];
         int scans = references.Concat(_tables.Select(pair => pair.Reference)).DistinctBy(table => table.View).Count();
         if (Math.Max(scans, _found.Count + fresh.Length) > MaxNames)

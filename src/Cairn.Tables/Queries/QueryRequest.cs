@@ -15,6 +15,9 @@ public sealed record QueryRequest(string Sql, TableAccess Access)
     /// <summary>Values for $1, $2 and so on: text, numbers, booleans or null.</summary>
     public IReadOnlyList<JsonElement> Parameters { get; init; } = [];
 
+    /// <summary>Rows that the statement can read as <see cref="BulkSource.Table"/>.</summary>
+    public BulkSource? Bulk { get; init; }
+
     /// <summary>A result that is not paged is cut after the row that exceeds this size.</summary>
     public long MaxBytes { get; init; } = long.MaxValue;
 

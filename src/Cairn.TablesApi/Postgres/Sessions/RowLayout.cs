@@ -18,6 +18,9 @@ internal sealed class RowLayout(IReadOnlyList<ResultColumn> columns, FormatCodes
     public int Shape => columns.Zip(_types).Aggregate(
         0, (hash, pair) => HashCode.Combine(hash, pair.First.Name.Contains('$') ? "" : pair.First.Name, pair.Second.Oid));
 
+    /// <summary>Returns the layout of the same rows in other formats.</summary>
+    public RowLayout In(FormatCodes other) => new(columns, other);
+
     /// <param name="hasModifiers">Whether to report the precision and scale of decimals.</param>
     public FieldWriter Describe(bool hasModifiers)
     {

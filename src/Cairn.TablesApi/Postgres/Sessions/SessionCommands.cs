@@ -1,4 +1,5 @@
 using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
@@ -7,7 +8,7 @@ namespace Cairn.TablesApi.Postgres.Sessions;
 internal static class SessionCommands
 {
     public static bool IsCommand(string firstWord) => firstWord is "begin" or "start" or "commit" or "end" or "rollback" or "abort"
-        or "savepoint" or "release" or "set" or "reset" or "discard" or "deallocate" or "close" or "unlisten";
+        or "savepoint" or "release" or "set" or "reset" or "discard" or "deallocate" or "unlisten";
 
     /// <summary>Returns the query that implements SHOW for a run-time parameter, or null for any other statement.</summary>
     public static string? TranslateShow(List<SqlNode> nodes)
@@ -42,7 +43,7 @@ internal static class SessionCommands
         switch (words)
         {
             case ["commit" or "end" or "rollback" or "abort"]:
-                session.Portals.Clear();
+                session.Portals.EndTransaction(isCommit: words[0] is "commit" or "end" && transaction.Status != 'E');
                 return transaction.End(isCommit: words[0] is "commit" or "end");
             case ["rollback", "to", _] or ["rollback", "to", "savepoint", _]:
                 transaction.RollBackTo(words[^1]);
@@ -86,9 +87,6 @@ internal static class SessionCommands
             case ["deallocate", _] or ["deallocate", "prepare", _]:
                 session.Statements.Remove(words[^1]);
                 return "DEALLOCATE";
-            case ["close", "all"]:
-                session.Portals.Clear();
-                return "CLOSE CURSOR ALL";
             case ["discard", "all"]:
                 session.Portals.Clear();
                 session.Statements.Clear();

@@ -111,7 +111,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(session.Settings.StatementTimeout);
             hasStarted = true;
-            QueryRequest request = session.NewRequest(translated.Sql, caller) with { Parameters = values };
+            QueryRequest request = session.NewRequest(translated.Sql, caller) with { Parameters = values, Bulk = portal.Bulk };
             return await calls.Queries.ExecuteAsync(request, timeout.Token);
         }
         catch (Exception failure)
