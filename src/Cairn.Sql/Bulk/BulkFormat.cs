@@ -61,7 +61,7 @@ internal sealed class BulkFormat(int columnCount)
             AddText(_groups, NameOf(index));
             AddFields(_groups, (4, Int32, Uncompressed), (5, Int64, rowCount), (6, Int64, sizeBytes));
             AddFields(_groups, (7, Int64, sizeBytes), (9, Int64, offsets[index]));
-            _groups.AddRange(0, 0);
+            _groups.AddRange([0, 0]);
         }
 
         AddFields(_groups, (2, Int64, offsets[^1] - offsets[0]), (3, Int64, rowCount));
