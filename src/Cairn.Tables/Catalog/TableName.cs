@@ -29,6 +29,10 @@ public sealed partial record TableName
     public static TableName Parse(string text) =>
         text.LastIndexOf('.') is >= 0 and var last ? Of(text[..last], text[(last + 1)..]) : Of(DefaultNamespace, text);
 
+    /// <summary>Reads "namespace.table", or returns null if that is not a valid name.</summary>
+    public static TableName? TryParse(string text) =>
+        text.LastIndexOf('.') is > 0 and var last && IsValidNamespace(text[..last]) && IsValidName(text[(last + 1)..]) ? Parse(text) : null;
+
     public static TableName Of(string space, string table) => new(CheckNamespace(space), CheckName(table, "table"));
 
     /// <summary>Whether SQL uses the name for something of its own.</summary>
@@ -54,12 +58,21 @@ public sealed partial record TableName
         }
 
         string[] levels = [.. space.Split('.').Select(level => CheckName(level, "namespace"))];
-        return levels[0] is "main" or "temp" or "system" or "memory" or "information_schema" or "_cairn"
+        return IsReserved(levels[0])
             ? throw TableException.Invalid($"The name '{levels[0]}' is reserved in SQL. Choose another namespace.")
             : string.Join('.', levels);
     }
 
-    private static string CheckName(string name, string kind) => ValidName().IsMatch(name) && !IsSystemName(name)
+    internal static bool IsValidName(string name) => ValidName().IsMatch(name) && !IsSystemName(name);
+
+    internal static bool IsValidNamespace(string space) => space.Length <= MaxNamespaceLength
+        && space.Split('.').All(IsValidName)
+        && !IsReserved(space.Split('.')[0].ToLowerInvariant());
+
+    private static bool IsReserved(string level) =>
+        level is "main" or "temp" or "system" or "memory" or "information_schema" or "_cairn";
+
+    private static string CheckName(string name, string kind) => IsValidName(name)
         ? name.ToLowerInvariant()
         : throw TableException.Invalid($"'{(name.Length > 80 ? name[..80] : name)}' is not a valid {kind} name. Use up to 64 "
             + "letters, digits, underscores or hyphens, and do not begin with a hyphen, duckdb_, sqlite_, pragma_ or pg_.");

@@ -40,6 +40,8 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         return [.. found.OfType<Relation>()];
     }
 
+    private static IReadOnlyList<string> KeyOf(TableOutline table) => table.Settings.HasUniqueIds ? [FixedColumns.Id.Name] : [];
+
     private static long SizeOf(Relation relation) => ItemBytes + (relation.ViewSql?.Length ?? 0)
         + relation.Columns.Sum(column => (long)ItemBytes + column.Name.Length + column.Type.Length);
 
@@ -75,7 +77,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         if (!withColumns)
         {
             TableOutline? outline = await core.Names.FindOutlineAsync(name, cancellationToken);
-            return outline is null ? null : new Relation(name, [], null) { HasPrimaryKey = outline.Settings.HasUniqueIds };
+            return outline is null ? null : new Relation(name, [], null) { PrimaryKey = KeyOf(outline) };
         }
 
         if (await core.Log.FindAsync(name, cancellationToken) is not TableView table)
@@ -84,7 +86,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         }
 
         IReadOnlyList<Column> columns = await core.Log.ReadColumnsAsync(table, cancellationToken);
-        return new Relation(name, [.. columns.Select(Describe)], null) { HasPrimaryKey = table.State.Settings.HasUniqueIds };
+        return new Relation(name, [.. columns.Select(Describe)], null) { PrimaryKey = KeyOf(table.State.Outline) };
     }
 
     private async Task<Relation?> FindViewAsync(TableName name, CancellationToken cancellationToken)
@@ -95,6 +97,9 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
             return null;
         }
 
-        return new Relation(name, [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false))], view.Sql);
+        return new Relation(name, [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false))], view.Sql)
+        {
+            Reads = view.Reads,
+        };
     }
 }

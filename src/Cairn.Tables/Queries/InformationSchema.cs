@@ -20,10 +20,10 @@ internal static class InformationSchema
             table => table.ViewSql is null ? [] : [[.. NameOf(table), table.ViewSql, "NONE", "NO"]]),
         ["columns"] = ($"{TableColumns} column_name ordinal_position# column_default is_nullable data_type character_maximum_length# "
             + "numeric_precision# numeric_scale# column_key", ListColumns),
-        ["table_constraints"] = ($"{ConstraintColumns} constraint_type",
-            table => table.HasPrimaryKey ? [[.. KeyOf(table), "PRIMARY KEY"]] : []),
-        ["key_column_usage"] = ($"{ConstraintColumns} column_name ordinal_position#",
-            table => table.HasPrimaryKey ? [[.. KeyOf(table), FixedColumns.Id.Name, 1]] : []),
+        ["table_constraints"] = ($"{ConstraintColumns} constraint_type is_deferrable initially_deferred",
+            table => table.PrimaryKey.Count > 0 ? [[.. KeyOf(table), "PRIMARY KEY", "NO", "NO"]] : []),
+        ["key_column_usage"] = ($"{ConstraintColumns} column_name ordinal_position# position_in_unique_constraint#",
+            table => table.PrimaryKey.Select(object?[] (column, index) => [.. KeyOf(table), column, index + 1])),
     };
 
     /// <returns>A SELECT of constants, and the tables and views that it describes.</returns>
@@ -66,7 +66,7 @@ internal static class InformationSchema
             yield return
             [
                 .. NameOf(table), column.Name, index + 1, null, column.IsRequired ? "NO" : "YES", column.Type, null,
-                digits?.Precision, digits?.Scale, table.HasPrimaryKey && column.Name == FixedColumns.Id.Name ? "PRI" : null,
+                digits?.Precision, digits?.Scale, table.PrimaryKey.Contains(column.Name) ? "PRI" : null,
             ];
         }
     }

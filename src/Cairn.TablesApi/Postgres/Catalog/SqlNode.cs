@@ -8,7 +8,7 @@ namespace Cairn.TablesApi.Postgres.Catalog;
 /// <summary>A token of a statement, or a pair of brackets with the nodes between them.</summary>
 /// <param name="Space">The white space and the comments before it.</param>
 /// <param name="Text">The token, or the opening bracket.</param>
-internal sealed record SqlNode(string Space, string Text)
+internal sealed partial record SqlNode(string Space, string Text)
 {
     /// <summary>This bounds the recursion of the translator.</summary>
     private const int MaxDepth = 200;
@@ -25,7 +25,19 @@ internal sealed record SqlNode(string Space, string Text)
 
     public bool IsName => Text is [var first, ..] && (char.IsLetter(first) || first is '_' or '"') && !IsString;
 
-    public bool IsString => Text.EndsWith('\'');
+    public bool IsString => Text.EndsWith('\'') || (Text is ['$', .., '$'] && DollarQuoted().IsMatch(Text));
+
+    /// <summary>The name that an identifier stands for, or an empty string for any other node.</summary>
+    public string Name => IsName ? Value : "";
+
+    /// <summary>The content of a string or a quoted name. Any other token is in lower case.</summary>
+    public string Value => Text switch
+    {
+        [('"' or '\'') and var quote, .. var inner, var last] when last == quote => inner.Replace($"{quote}{quote}", $"{quote}"),
+        ['e' or 'E', '\'', .. var inner, '\''] => Escape().Replace(inner, Unescape),
+        _ when IsString && Text[0] == '$' => Text[(Text.IndexOf('$', 1) + 1)..^(Text.IndexOf('$', 1) + 1)],
+        _ => Word,
+    };
 
     /// <summary>The n of $n, or null if this is not a parameter.</summary>
     public int? ParameterNumber =>
@@ -86,4 +98,20 @@ internal sealed record SqlNode(string Space, string Text)
     }
 
     public override string ToString() => Space + Text + string.Concat(Children) + Closing;
+
+    private static string Unescape(Match escape) => escape.Value[1] switch
+    {
+        'n' => "\n",
+        'r' => "\r",
+        't' => "\t",
+        'b' or 'f' or 'x' or 'u' or 'U' or (>= '0' and <= '7') =>
+            throw new SqlStateException(SqlState.NotSupported, "This escape is not supported here. Write the character itself."),
+        _ => escape.Value[1..],
+    };
+
+    [GeneratedRegex(@"\\.|''", RegexOptions.Singleline)]
+    private static partial Regex Escape();
+
+    [GeneratedRegex(@"^(\$\w*\$).*\1\z", RegexOptions.Singleline)]
+    private static partial Regex DollarQuoted();
 }

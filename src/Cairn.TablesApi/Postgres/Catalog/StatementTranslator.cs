@@ -1,6 +1,10 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Cairn.Tables;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Queries;
+using Cairn.TablesApi.Access;
+using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
 
@@ -16,30 +20,40 @@ internal sealed partial class StatementTranslator
     /// <summary>Nested text is counted once for each level, so this is a multiple of what the engine accepts.</summary>
     private const int MaxGeneratedLength = 5 * TableLimits.StatementLength;
 
-    private static readonly HashSet<string> Clauses =
-        ["select", "from", "where", "group", "having", "order", "limit", "offset", "union", "except", "intersect", "window", "set"];
-
     private static readonly HashSet<string> JoinWords = ["join", "left", "right", "full", "inner", "cross", "natural", "on", "using"];
 
     private static readonly HashSet<string> Arithmetic = ["+", "-", "*", "/", "%"];
 
+    /// <summary>PostgreSQL numbers the elements of these columns of pg_index from 0, and prints them without braces.</summary>
+    private static readonly HashSet<string> Vectors = ["indkey", "indoption", "indclass", "indcollation"];
+
     private readonly IReadOnlyList<Parameter> _parameters;
     private readonly List<SystemRelation> _relations = [];
 
-    /// <summary>Only in a query that reads a system catalog do patterns follow PostgreSQL instead of DuckDB.</summary>
+    /// <summary>A query that reads a system catalog has PostgreSQL's meaning, whatever the session's setting says.</summary>
     private readonly bool _isCatalogQuery;
 
+    /// <summary>The word USER can mean no column of the caller's own tables.</summary>
+    private readonly bool _isUserKeyword;
+
     private int _generatedLength;
+    private int _assignmentCount;
 
     public StatementTranslator(string sql, IReadOnlyList<Parameter> parameters)
     {
         _parameters = parameters;
-        List<SqlNode> nodes = RemoveQualifiers(SqlNode.Parse(sql));
-        string[] words = [.. SqlNode.Flatten(nodes).Select(node => node.Word)];
-        _isCatalogQuery = words is ["select" or "with", ..]
-            && words.Zip(words.Skip(1)).Any(pair => pair.First is "from" or "join" && SystemRelations.Find(pair.Second) is not null);
+        List<SqlNode> nodes = Qualifiers.Remove(SqlNode.Parse(sql));
+        SqlNode[] all = [.. SqlNode.Flatten(nodes).Where(node => node.Text != "(")];
+        bool isQuery = all is [{ Word: "select" or "with" }, ..];
+        _isCatalogQuery = isQuery && all.Zip(all.Skip(1)).Any(pair => pair.First.Word is "from" or "join"
+            && (pair.Second.Name == "information_schema" || SystemRelations.Find(pair.Second.Name) is not null));
+        _isUserKeyword = _isCatalogQuery || (isQuery && !all.Any(node => node.Word == "from"));
+        Assignments = ConstantArguments.ReadAssignments(nodes, parameters);
         Sql = Translate(nodes);
     }
+
+    public static IReadOnlySet<string> Clauses { get; } = new HashSet<string>(
+        ["select", "from", "where", "group", "having", "order", "limit", "offset", "union", "except", "intersect", "window", "set"]);
 
     public string Sql { get; }
 
@@ -49,6 +63,18 @@ internal sealed partial class StatementTranslator
     /// <summary>The numbers of the untyped parameters that are arrays. The translation uses them as single elements.</summary>
     /// <remarks>The engine infers the type of an element but not of an array. Such a translation is only described, never run.</remarks>
     public HashSet<int> UntypedArrays { get; } = [];
+
+    /// <summary>The calls of set_config, which the session applies after the statement has succeeded.</summary>
+    public IReadOnlyList<SettingAssignment> Assignments { get; }
+
+    /// <summary>The constants among the arguments of functions such as has_table_privilege.</summary>
+    public HashSet<string> AskedNames { get; } = [];
+
+    public QueryRequest NewRequest(SessionState session, Caller caller)
+    {
+        QueryRequest request = session.NewRequest(Sql, caller);
+        return _isCatalogQuery ? request with { Dialect = request.Dialect with { HasPostgresSemantics = true } } : request;
+    }
 
     private static SqlNode At(List<SqlNode> nodes, int index) => nodes.ElementAtOrDefault(index) ?? SqlNode.None;
 
@@ -63,24 +89,28 @@ internal sealed partial class StatementTranslator
             clause = Clauses.Contains(node.Word) && before is not ("." or "as" or "distinct") ? node.Word : clause;
             bool isTable = clause == "from" && before is "from" or "join" or "," or "";
             sql.Append(node.Space);
-            if (isTable && At(nodes, index + 1).Text != "." && SystemRelations.Find(node.Word) is { } relation)
+            if (isTable && At(nodes, index + 1).Text != "." && SystemRelations.Find(node.Name) is { } relation)
             {
-                SqlNode next = At(nodes, ++index);
-                bool hasAlias = next.IsName && !Clauses.Contains(next.Word) && !JoinWords.Contains(next.Word);
+                bool hasAlias = IsAlias(At(nodes, ++index));
                 sql.Append(Select(relation)).Append(hasAlias ? "" : $" AS \"{relation.Name.Split('.')[^1]}\"");
             }
             else if (isTable && node.Text == "(")
             {
                 sql.Append('(').Append(Translate(nodes[index++].Children, clause)).Append(')');
             }
+            else if (isTable && At(nodes, index + 1).Text == "("
+                && (node.Name == "string_to_array" || FindFunction(nodes, index) is not null))
+            {
+                sql.Append(ReadFunctionAsTable(nodes, ref index));
+            }
             else
             {
-                bool isFunction = FindFunction(nodes, index) is not null;
-                string term = ReadCasts(ReadOperand(nodes, ref index), IsConstant(node), nodes, ref index);
+                bool isFunction = !isTable && FindFunction(nodes, index) is not null;
+                string term = isTable && node.Word == "user" ? nodes[index++].Text : ReadTerm(nodes, ref index);
                 string after = At(nodes, index).Word;
                 sql.Append(_isCatalogQuery && IsConstant(node) ? TranslatePattern(before, term, after) : term);
                 sql.Append(isFunction && (clause, before, after) is ("select", "select" or ",", "" or "," or "from")
-                    ? $" AS \"{node.Word}\""
+                    ? $" AS {SqlText.Name(node.Name)}"
                     : "");
             }
         }
@@ -88,37 +118,48 @@ internal sealed partial class StatementTranslator
         return sql.ToString();
     }
 
-    /// <summary>Removes "pg_catalog.", OPERATOR() around an operator, and the collations that sort by bytes.</summary>
-    private static List<SqlNode> RemoveQualifiers(List<SqlNode> nodes)
-    {
-        List<SqlNode> kept = [];
-        foreach (SqlNode node in nodes)
-        {
-            kept.Add(node with { Children = RemoveQualifiers(node.Children) });
-            if (kept is [.., { Word: "pg_catalog" } schema, { Text: "." }, _])
-            {
-                kept[^1] = node with { Space = schema.Space };
-                kept.RemoveRange(kept.Count - 3, 2);
-            }
+    private static bool IsAlias(SqlNode node) => node.IsName && !Clauses.Contains(node.Word) && !JoinWords.Contains(node.Word);
 
-            if (kept is [.., { Word: "operator" }, { Children: [{ IsName: false, IsString: false } symbol] }])
-            {
-                kept[^2] = symbol with { Space = " " };
-                kept.RemoveAt(kept.Count - 1);
-            }
-            else if (kept is [.., { Word: "collate" }, { Word: "default" or "\"default\"" or "\"c\"" }])
-            {
-                kept.RemoveRange(kept.Count - 2, 2);
-            }
-            else if (kept is [.., { Word: "information_schema" }, { Text: "." }, { Word: "_pg_expandarray" or "columns" }])
-            {
-                kept[^1] = new SqlNode(" ", $"information_schema.{node.Word}");
-                kept.RemoveRange(kept.Count - 3, 2);
-            }
+    /// <summary>PostgreSQL allows any function in FROM. Its alias then names both the table and the only column.</summary>
+    private string ReadFunctionAsTable(List<SqlNode> nodes, ref int index)
+    {
+        string alias = nodes[index].Text;
+        string call = ReadOperand(nodes, ref index);
+        index += At(nodes, index).Word == "as" ? 1 : 0;
+        if (IsAlias(At(nodes, index)))
+        {
+            alias = nodes[index++].Text;
         }
 
-        return kept;
+        return $"(SELECT {call} AS {alias}) AS {alias}";
     }
+
+    /// <summary>Reads an operand with the casts that follow it.</summary>
+    private string ReadTerm(List<SqlNode> nodes, ref int index)
+    {
+        SqlNode first = nodes[index];
+        string operand = ReadOperand(nodes, ref index);
+        SqlNode last = nodes[index - 1];
+        SqlNode next = At(nodes, index);
+        if (_isCatalogQuery && Vectors.Contains(last.Name) && next.Text == "[")
+        {
+            operand = $"{operand}[({Translate(nodes[index++].Children)}) + 1]";
+        }
+        else if (_isCatalogQuery && Vectors.Contains(last.Name) && next.Text == "::" && IsText(At(nodes, index + 1)))
+        {
+            operand = $"array_to_string({operand}, ' ')";
+        }
+        else if (_isCatalogQuery && first.Name is "generate_subscripts" or "array_lower" or "array_upper"
+            && last.Children is [.., var array, { Text: "," }, _] && Vectors.Contains(array.Name))
+        {
+            operand = $"({operand} - 1)";
+        }
+
+        // A cast to regclass gives the name of a column's OID, and the OID of any other value.
+        return ReadCasts(operand, wantsOid: !last.IsName, nodes, ref index);
+    }
+
+    private static bool IsText(SqlNode type) => type.Name is "text" or "varchar" or "name";
 
     /// <summary>In DuckDB, a regular expression must match the whole text, and LIKE has no default escape character.</summary>
     private static string TranslatePattern(string before, string pattern, string after) => before switch
@@ -128,10 +169,26 @@ internal sealed partial class StatementTranslator
         _ => pattern,
     };
 
-    private static string? FindFunction(List<SqlNode> nodes, int index) =>
-        At(nodes, index - 1).Word is "." or "as" or "into" or "table" or "exists" or "with"
-            ? null
-            : SystemFunctions.Find(nodes[index].Word, hasArguments: At(nodes, index + 1).Text == "(");
+    private string? FindFunction(List<SqlNode> nodes, int index)
+    {
+        if (At(nodes, index - 1).Word is "." or "as" or "into" or "table" or "exists" or "with")
+        {
+            return null;
+        }
+
+        SqlNode node = nodes[index];
+        SqlNode next = At(nodes, index + 1);
+        if (next.Text != "(")
+        {
+            return SystemFunctions.Find(node.Word == "user" && _isUserKeyword && next.Text != "." ? "current_user" : node.Word, null);
+        }
+
+        return node.Name == "set_config"
+            ? SystemFunctions.Assignment(_assignmentCount)
+            : SystemFunctions.Find(node.Name, SplitArguments(next).Count);
+    }
+
+    private static List<List<SqlNode>> SplitArguments(SqlNode call) => call.Children.Count == 0 ? [] : SqlNode.Split(call.Children, ",");
 
     private string ReadOperand(List<SqlNode> nodes, ref int index)
     {
@@ -139,8 +196,14 @@ internal sealed partial class StatementTranslator
         (SqlNode node, SqlNode next) = (nodes[index++], At(nodes, index));
         if (function is not null)
         {
-            List<SqlNode> arguments = next.Text == "(" ? nodes[index++].Children : [];
-            List<List<SqlNode>> parts = arguments.Count == 0 ? [] : SqlNode.Split(arguments, ",");
+            List<List<SqlNode>> parts = next.Text == "(" ? SplitArguments(nodes[index++]) : [];
+            _assignmentCount += node.Name == "set_config" ? 1 : 0;
+            if (node.Name.EndsWith("_privilege", StringComparison.Ordinal))
+            {
+                AskedNames.UnionWith(
+                    parts.Where(ConstantArguments.IsConstant).Select(part => ConstantArguments.Read(part, _parameters) ?? ""));
+            }
+
             return Expand(function, [.. parts.Select(part => new Lazy<string>(() => Translate(part)))]);
         }
 
@@ -158,7 +221,7 @@ internal sealed partial class StatementTranslator
         }
 
         if (node.Word == "cast" && next.Children is [_, .., { Word: "as" }, var type] cast
-            && SystemFunctions.FindCast(type.Word, IsConstant(cast[0])) is { } template)
+            && SystemFunctions.FindCast(type.Name, wantsOid: !cast[^3].IsName) is { } template)
         {
             index++;
             return Expand(template, [new(Translate(cast[..^2]))]);
@@ -229,19 +292,19 @@ internal sealed partial class StatementTranslator
         return 0;
     }
 
-    private string ReadCasts(string operand, bool isConstant, List<SqlNode> nodes, ref int index)
+    private string ReadCasts(string operand, bool wantsOid, List<SqlNode> nodes, ref int index)
     {
         for (; At(nodes, index).Text == "::" && At(nodes, index + 1) is { IsName: true } type; index += 2)
         {
-            if (SystemFunctions.FindCast(type.Word, isConstant) is not { } template)
+            SqlNode following = At(nodes, index + 2).Text == "::" ? At(nodes, index + 3) : SqlNode.None;
+            if (SystemFunctions.FindCast(type.Name, wantsOid || following.Name == "oid") is not { } template)
             {
                 operand = Charge($"{operand}::{type.Word switch { "name" => "VARCHAR", "jsonb" => "JSON", _ => type.Text }}");
                 continue;
             }
 
             operand = Expand(template, [new(operand)]);
-            if (isConstant && (At(nodes, index + 2).Text, At(nodes, index + 3).Word) is ("::", "text" or "varchar" or "name")
-                && SystemFunctions.FindCast(type.Word, isConstant: false) is { } toName)
+            if (wantsOid && IsText(following) && SystemFunctions.FindCast(type.Name, wantsOid: false) is { } toName)
             {
                 operand = Expand(toName, [new(operand)]);
             }

@@ -1,4 +1,5 @@
-using Cairn.Tables.Catalog;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
 
 namespace Cairn.TablesApi.Postgres.Catalog;
 
@@ -6,67 +7,125 @@ namespace Cairn.TablesApi.Postgres.Catalog;
 /// <remarks>In a template, {0} is the first argument, {*} is the list of all arguments, and {pg_class} is that system catalog.</remarks>
 internal static class SystemFunctions
 {
-    private const string User = "(SELECT rolname FROM {pg_roles})";
-    private const string Unqualified =
-        $"regexp_replace(lower(replace({{0}}, '\"', '')), '^(pg_catalog|{TableName.DefaultNamespace})[.]', '')";
+    private const string User = "(SELECT usename FROM {pg_user})";
+    private const string Path = "(SELECT regexp_extract_all(names, '[^ ]+') FROM {pg_search_path})";
+    private const string Keys = "unnest(string_split(keys, ' '))";
+    private const string Unqualified = "regexp_replace(lower(replace({0}, '\"', '')), '^pg_catalog[.]', '')";
+    private const string Identifier = """'"(?:[^"]|"")+"|[^."[:space:]]+'""";
 
     // A function that ignores its arguments must still mention them, because one may be a parameter or an aggregate.
     private const string NoText = "CASE WHEN row({*}) IS NULL THEN NULL::VARCHAR END";
 
-    private static readonly string RelationOid = Lookup("pg_relation_names", "unnest([name, oid::VARCHAR])", "oid", Unqualified);
+    private static readonly string RelationOid = Lookup("pg_relation_names", Keys, "oid", KeyOf(0));
     private static readonly string TypeOid = Lookup("pg_type", "unnest([typname, sqlname])", "oid", Unqualified);
+    private static readonly string Setting = Lookup("pg_settings", "lower(name)", "setting", "lower({0})");
 
-    public static string? Find(string name, bool hasArguments) => name switch
+    /// <param name="name">In lower case.</param>
+    /// <param name="count">The number of arguments, or null if no parentheses follow.</param>
+    public static string? Find(string name, int? count) => name switch
     {
         "current_user" or "session_user" or "current_role" => User,
-        "current_schema" => $"'{TableName.DefaultNamespace}'",
+        "current_schema" => $"list_extract({Path}, 1)",
         "current_catalog" => $"'{CatalogSnapshot.Database}'",
-        _ when !hasArguments => null,
+        _ when count is null => null,
+        _ => FindOfSession(name, count.Value) ?? FindOfObjects(name, count.Value) ?? FindOfPrivileges(name, count.Value),
+    };
+
+    /// <summary>The result of one of the statement's calls of set_config.</summary>
+    public static string Assignment(int index) => $"coalesce({NoText}, {Lookup("pg_assignments", "number", "setting", $"{index}")})";
+
+    /// <summary>A regclass is both a name and an OID, so the statement decides which of them a cast gives.</summary>
+    public static string? FindCast(string type, bool wantsOid) => (type, wantsOid) switch
+    {
+        ("regclass", true) => $"coalesce({RelationOid}, {Fail(SqlCondition.UndefinedTable, "relation", "Check search_path.")})",
+        ("regclass", false) => Lookup("pg_relation_names", Keys, "name", KeyOf(0)),
+        ("regtype", true) => TypeOid,
+        ("regtype", false) => Lookup("pg_type", "unnest([typname, oid::VARCHAR])", "sqlname", "{0}::VARCHAR"),
+        ("regnamespace", true) => Lookup("pg_namespace", "unnest([nspname, oid::VARCHAR])", "oid", KeyOf(0)),
+        ("regnamespace", false) => Lookup("pg_namespace", "unnest([nspname, oid::VARCHAR])", "nspname", KeyOf(0)),
+        ("regproc", true) => Unqualified,
+        _ => null,
+    };
+
+    private static string? FindOfSession(string name, int count) => name switch
+    {
         "current_database" => $"'{CatalogSnapshot.Database}'",
-        "current_schemas" => $"list_concat(if({{0}}, ['pg_catalog'], []), ['{TableName.DefaultNamespace}'])",
-        "current_setting" => Lookup("pg_settings", "lower(name)", "setting", "lower({0})"),
+        "current_schemas" => $"list_concat(if({{0}}, ['pg_catalog'], []), {Path})",
+        "current_setting" =>
+            $"coalesce({Setting}, if({(count > 1 ? "{1}" : "false")}, NULL, {Fail(SqlCondition.UndefinedObject, "parameter", "Use SHOW ALL.")}))",
         "version" => $"'PostgreSQL {CatalogSnapshot.ServerVersion} (Cairn)'",
         "pg_backend_pid" => "(SELECT pid FROM {pg_stat_activity})",
         "pg_is_in_recovery" => "false",
+        "pg_my_temp_schema" => "0::BIGINT",
         "pg_advisory_unlock_all" => "''",
-        "pg_get_userbyid" => $"if({{0}} = {CatalogSnapshot.OwnerOid}, '{CatalogSnapshot.Database}', NULL)",
+        "pg_client_encoding" or "getdatabaseencoding" => "'UTF8'",
         "pg_encoding_to_char" => "if({0} = 6, 'UTF8', '')",
-        "pg_table_is_visible" => Lookup("pg_relation_names", "oid", "name NOT LIKE '%.%'"),
-        "pg_type_is_visible" or "pg_function_is_visible" or "pg_collation_is_visible" => "({0} IS NOT NULL)",
-        "pg_relation_is_publishable" => "({0} IS NULL)",
-        "pg_partition_ancestors" => "unnest([{0}::BIGINT][:0])",
-        "pg_get_viewdef" => Lookup("pg_views", "oid", "definition"),
-        // The only constraints and indexes are primary keys, which are always on the column id.
-        "pg_get_constraintdef" => "if(list_value({*})[1] IS NULL, NULL, 'PRIMARY KEY (id)')",
-        "pg_get_indexdef" => "if(list_value({*})[2] > 0, 'id', '(id)')",
-        "to_regclass" => RelationOid,
-        "to_regtype" => TypeOid,
-        "format_type" => $"({Lookup("pg_type", "oid", "sqlname")} "
-            + "|| if({1} >= 4, '(' || (({1} - 4) >> 16) || ',' || (({1} - 4) & 65535) || ')', ''))",
-        "quote_ident" => """if({0} ~ '[a-z_][a-z0-9_]*' AND {0} <> 'default', {0}, '"' || replace({0}, '"', '""') || '"')""",
+        "quote_ident" => """if(regexp_full_match({0}, '[a-z_][a-z0-9_]*') AND {0} <> 'default', {0}, '"' || replace({0}, '"', '""') || '"')""",
+        "parse_ident" => $"list_transform(regexp_extract_all({{0}}, {Identifier}), "
+            + """lambda _x: if(starts_with(_x, '"'), replace(substr(_x, 2, length(_x) - 2), '""', '"'), lower(_x)))""",
+        "array_lower" => "if(len({0}) > 0 AND {1} = 1, 1, NULL)",
         "array_upper" => "nullif(array_length({*}), 0)",
         "json_build_object" => "json_object({*})",
         "information_schema._pg_expandarray" => "unnest(list_transform({0}, lambda _x, _n: struct_pack(x := _x, n := _n)))",
         "pg_size_pretty" => "format_bytes({0}::BIGINT)",
-        "pg_table_size" or "pg_relation_size" or "pg_total_relation_size" => $"({NoText})::BIGINT",
+        _ => null,
+    };
+
+    private static string? FindOfObjects(string name, int count) => name switch
+    {
+        "pg_get_userbyid" => Lookup("pg_roles", "oid", "rolname"),
+        "pg_table_is_visible" => Lookup("pg_relation_names", "oid", "visible"),
+        "pg_type_is_visible" or "pg_function_is_visible" or "pg_collation_is_visible" => "({0} IS NOT NULL)",
+        "pg_relation_is_publishable" or "pg_is_other_temp_schema" => "({0} IS NULL)",
+        "pg_partition_ancestors" => "unnest([{0}::BIGINT][:0])",
+        "pg_get_viewdef" => $"coalesce({NoText}, {Lookup("pg_views", "oid", "definition", RelationOid)})",
+        "pg_get_constraintdef" => $"coalesce({NoText}, {Lookup("pg_key_definitions", "oid", "constraintdef")})",
+        "pg_get_indexdef" when count == 1 => Lookup("pg_key_definitions", "oid", "indexdef"),
+        "pg_get_indexdef" => $"coalesce({NoText}, list_extract("
+            + $"{Lookup("pg_key_definitions", "oid", "list_prepend(indexdef, from_json(names, '[\"VARCHAR\"]'))")}, {{1}} + 1))",
+        "to_regclass" => RelationOid,
+        "to_regtype" => TypeOid,
+        "to_regnamespace" => FindCast("regnamespace", wantsOid: true),
+        "format_type" => $"({Lookup("pg_type", "oid", "sqlname")} "
+            + "|| if({1} >= 4, '(' || (({1} - 4) >> 16) || ',' || (({1} - 4) & 65535) || ')', ''))",
+        "pg_table_size" or "pg_relation_size" or "pg_total_relation_size" or "pg_indexes_size" or "pg_database_size" =>
+            $"({NoText})::BIGINT",
         "obj_description" or "col_description" or "shobj_description" or "pg_get_expr"
             or "pg_get_serial_sequence" or "pg_get_statisticsobjdef_columns" or "pg_get_triggerdef" or "pg_get_ruledef"
             or "pg_get_partkeydef" or "pg_get_function_result" or "pg_get_function_arguments" => $"({NoText})",
         _ => null,
     };
 
-    /// <summary>A regclass is both a name and an OID. Clients cast a constant to get the OID, and a column to get the name.</summary>
-    public static string? FindCast(string type, bool isConstant) => (type, isConstant) switch
+    private static string? FindOfPrivileges(string name, int count) => name switch
     {
-        ("regclass", true) => $"coalesce({RelationOid}, error('The relation ' || {{0}} || ' does not exist.'))",
-        ("regclass", false) => Lookup("pg_relation_names", "oid", "name"),
-        ("regtype", true) => TypeOid,
-        ("regtype", false) => Lookup("pg_type", "unnest([typname, oid::VARCHAR])", "sqlname", "{0}::VARCHAR"),
-        ("regnamespace", true) => Lookup("pg_namespace", "nspname", "oid"),
-        ("regnamespace", false) => Lookup("pg_namespace", "oid", "nspname"),
-        ("regproc", true) => Unqualified,
+        "has_table_privilege" or "has_any_column_privilege" => Privilege("pg_table_privileges", count, hasUser: count == 3),
+        "has_column_privilege" => Privilege("pg_table_privileges", count, hasUser: count == 4),
+        "has_schema_privilege" => Privilege("pg_schema_privileges", count, hasUser: count == 3),
+        "has_database_privilege" => Privilege("pg_database_privileges", count, hasUser: count == 3),
+        "pg_has_role" when count == 3 => ForCaller($"coalesce(({NoText})::BOOLEAN, {IsCaller(1)})"),
+        "pg_has_role" => $"coalesce(({NoText})::BOOLEAN, {IsCaller(0)})",
         _ => null,
     };
+
+    /// <summary>The last argument lists privileges, of which any one is enough. The result is NULL for an unknown object.</summary>
+    private static string Privilege(string relation, int count, bool hasUser)
+    {
+        string granted = $"string_split({Lookup(relation, Keys, "granted", KeyOf(hasUser ? 1 : 0))}, ' ')";
+        string asked = $"regexp_split_to_array(upper(trim({{{Math.Clamp(count - 1, 1, 9)}}}::VARCHAR)), ' *, *')";
+        string test = $"coalesce(({NoText})::BOOLEAN, list_has_any({granted}, {asked}))";
+        return hasUser ? ForCaller(test) : test;
+    }
+
+    private static string IsCaller(int argument) => $"({{{argument}}}::VARCHAR IN ({User}, '{CatalogSnapshot.UserOid}'))";
+
+    private static string ForCaller(string test) => $"if({IsCaller(0)}, {test}, "
+        + $"{SqlFailure.Raise(SqlCondition.NotSupported, "Cairn reports only your own privileges. Omit the user.")})";
+
+    private static string KeyOf(int argument) => $"lower(replace({{{argument}}}::VARCHAR, '\"', ''))";
+
+    /// <summary>The expression fails unless its argument is NULL.</summary>
+    private static string Fail(SqlCondition condition, string kind, string remedy) =>
+        $"error({SqlText.Text(SqlFailure.Encode(condition, $"There is no {kind} "))} || {{0}}::VARCHAR || '. {remedy}')";
 
     // The columns are renamed so that they cannot hide a column that the argument refers to.
     private static string Lookup(string relation, string key, string value, string argument = "{0}") =>

@@ -36,9 +36,9 @@ internal sealed partial class Handshake(MessageChannel channel, TableCalls calls
         SaslFinal = 12,
     }
 
-    /// <summary>The run-time parameters that the client has asked for.</summary>
+    /// <summary>The user, and the run-time parameters that the client has asked for.</summary>
     public IEnumerable<KeyValuePair<string, string>> Settings =>
-        _parameters.Where(pair => pair.Key is not ("user" or "database" or "options" or "session_token") && !IsExtension(pair.Key));
+        _parameters.Where(pair => pair.Key is not ("database" or "options" or "session_token") && !IsExtension(pair.Key));
 
     /// <returns>The key in a request to cancel a statement, or null if the client wants a session.</returns>
     public async Task<(int ProcessId, int Secret)?> ReadStartupAsync(CancellationToken cancellationToken)

@@ -1,142 +1,191 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-using Cairn.Tables.Catalog;
+using System.Collections.Immutable;
+using Cairn.Tables;
 using Cairn.Tables.Engine;
-using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.Tables.Names;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
 
-/// <summary>The run-time parameters of a session. A value is accepted only if the server behaves as that value says.</summary>
-internal sealed partial class SessionSettings
+/// <summary>The run-time parameters of a session.</summary>
+/// <remarks>Invariant: as in PostgreSQL, a rollback undoes SET, and every end of a transaction undoes SET LOCAL.</remarks>
+internal sealed class SessionSettings
 {
     public const string Semantics = "cairn.postgres_semantics";
 
-    private const int MaxValueLength = 256;
+    // Every savepoint can keep its own values, so both limits are small.
+    private const int MaxValueLength = 1_024;
+    private const int MaxCustomParameters = 32;
 
-    private static readonly Setting[] All =
-    [
-        new("application_name", "", ".*") { IsReported = true, IsVariable = true },
-        new("bytea_output", "hex"),
-        new(Semantics, "off", "on|off") { IsVariable = true },
-        new("client_encoding", "UTF8", "'?utf-?8'?|unicode|sql_ascii") { IsReported = true },
-        new("client_min_messages", "warning", "debug[1-5]?|log|notice|warning"),
-        new("DateStyle", "ISO, MDY", "iso(, ?(mdy|ymd))?") { IsReported = true },
-        new("default_transaction_isolation", "read committed"),
-        new("default_transaction_read_only", "off", "on|off") { IsReported = true, IsVariable = true },
-        new("extra_float_digits", "1", "[1-3]"),
-        new("in_hot_standby", "off") { IsReported = true },
-        new("integer_datetimes", "on") { IsReported = true },
-        new("IntervalStyle", "postgres") { IsReported = true },
-        new("max_identifier_length", "64"),
-        new("max_index_keys", "32"),
-        new("search_path", $"\"{TableName.DefaultNamespace}\"", $"\"?{TableName.DefaultNamespace}\"?"),
-        new("server_encoding", "UTF8") { IsReported = true },
-        new("server_version", CatalogSnapshot.ServerVersion) { IsReported = true },
-        new("server_version_num", "140000"),
-        new("standard_conforming_strings", "on") { IsReported = true },
-        new("statement_timeout", "0", "[0-9]{1,9} ?(ms)?|[0-9]{1,4} ?(s|min)") { IsVariable = true },
-        new("TimeZone", "UTC", "(etc/)?(utc|gmt)|[+]?00?(:00)?") { IsReported = true },
-        new("transaction_isolation", "read committed"),
-    ];
+    private static readonly ImmutableDictionary<string, string> Defaults =
+        SettingRule.All.ToImmutableDictionary(rule => rule.Name, rule => rule.Default);
+
+    private static readonly string[] ReportedNames = [.. SettingRule.All.Where(rule => rule.IsReported).Select(rule => rule.Name)];
 
     private readonly MessageChannel _channel;
-    private readonly Dictionary<string, string> _values = All.ToDictionary(setting => setting.Name, setting => setting.Default);
-    private readonly Dictionary<string, string> _initial;
+    private readonly Dictionary<string, string> _reported = [];
+    private readonly ImmutableDictionary<string, string> _initial;
+    private ImmutableDictionary<string, string> _committed;
+    private SettingValues _values;
+    private (string Text, SearchPath Path)? _parsedPath;
 
     /// <summary>Applies the parameters of the startup message and reports the resulting values to the client.</summary>
     public SessionSettings(
         MessageChannel channel, IEnumerable<KeyValuePair<string, string>> requested, bool hasPostgresSemantics)
     {
         _channel = channel;
-        _values[Semantics] = hasPostgresSemantics ? "on" : "off";
-        Array.ForEach(All, Report);
-        foreach ((string name, string value) in requested)
+        Dictionary<string, string> startup = new(requested);
+        startup.Remove("user", out string? user);
+        _initial = Defaults.SetItem(Semantics, hasPostgresSemantics ? "on" : "off").SetItem("session_authorization", user ?? "");
+        _values = new SettingValues(_initial, []);
+        Report();
+        foreach ((string name, string value) in startup)
         {
             try
             {
                 Set(name, value);
             }
-            catch (SqlStateException failure) when (Find(name) is null or { Name: "TimeZone" or "DateStyle" or "client_encoding" })
+            catch (SqlStateException failure)
+                when (SettingRule.Find(name) is null or { Name: "TimeZone" or "DateStyle" or "client_encoding" })
             {
                 // Drivers send their machine's time zone and the like by themselves, and then use the values that the server reports.
                 channel.SendWarning(failure.Message);
             }
         }
 
-        _initial = new(_values);
+        _initial = _values.Session;
+        _committed = _initial;
     }
 
-    public IReadOnlyDictionary<string, string> Values => _values;
+    /// <summary>The current values, sorted by name.</summary>
+    public IEnumerable<(string Name, string Value)> Values =>
+        _values.Session.Keys.Order(StringComparer.OrdinalIgnoreCase).Select(name => (name, Get(name)));
 
-    public bool IsReadOnly => _values["default_transaction_read_only"].Equals("on", StringComparison.OrdinalIgnoreCase);
+    public bool IsReadOnly => Get("transaction_read_only") == "on";
+
+    /// <summary>The isolation level of the current transaction, in lower case.</summary>
+    public string Isolation => Get("transaction_isolation");
 
     public SqlDialect Dialect => new()
     {
         IsPostgres = true,
-        HasPostgresSemantics = _values[Semantics].Equals("on", StringComparison.OrdinalIgnoreCase),
-        TimeZone = _values["TimeZone"],
+        HasPostgresSemantics = Get(Semantics) == "on",
+        TimeZone = Get("TimeZone"),
     };
 
-    public TimeSpan StatementTimeout
+    public SearchPath SearchPath
     {
         get
         {
-            GroupCollection parts = Duration().Match(_values["statement_timeout"].ToLowerInvariant()).Groups;
-            long count = long.Parse(parts[1].ValueSpan, CultureInfo.InvariantCulture);
-            long unitMs = parts[2].Value switch { "min" => 60_000, "s" => 1_000, _ => 1 };
-            return count == 0 ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(count * unitMs);
+            string text = Get("search_path");
+            if (_parsedPath?.Text != text)
+            {
+                _parsedPath = (text, SearchPath.Parse(text, Get("session_authorization"))!);
+            }
+
+            return _parsedPath.Value.Path;
         }
     }
 
-    /// <summary>Returns the standard spelling of a parameter's name, or null if there is no such parameter.</summary>
-    public static string? FindName(string name) => Find(name)?.Name;
+    public TimeSpan StatementTimeout => GetTimeout("statement_timeout");
+
+    public TimeSpan IdleTransactionTimeout => GetTimeout("idle_in_transaction_session_timeout");
+
+    /// <summary>Returns the current value of a parameter, given the standard spelling of its name.</summary>
+    public string Get(string name) =>
+        _values.Local.GetValueOrDefault(name) ?? _values.Session[IsOfTransaction(name) ? $"default_{name}" : name];
 
     /// <summary>A null value restores the value that the session started with.</summary>
-    public void Set(string name, string? value)
+    public void Set(string name, string? value, bool isLocal = false)
     {
-        Setting setting = Find(name)
-            ?? throw new SqlStateException(SqlState.UndefinedObject, $"Cairn has no parameter {name}. SHOW ALL lists the parameters.");
-        value ??= _initial[setting.Name];
-        if (value.Length > MaxValueLength || !Regex.IsMatch(value, $@"(?is)^({setting.Accepted ?? setting.Default})\z"))
+        SettingRule rule = FindRule(name);
+        string accepted = Check(name, value);
+        ImmutableDictionary<string, string> session = _values.Session;
+        if (!session.ContainsKey(rule.Name))
+        {
+            if (session.Count == Defaults.Count + MaxCustomParameters)
+            {
+                throw new SqlStateException(
+                    SqlState.LimitExceeded, $"A session can define {MaxCustomParameters} parameters of its own. Reuse their names.");
+            }
+
+            session = session.Add(rule.Name, rule.Default);
+        }
+
+        Restore(isLocal || IsOfTransaction(rule.Name)
+            ? new SettingValues(session, _values.Local.SetItem(rule.Name, accepted))
+            : new SettingValues(session.SetItem(rule.Name, accepted), _values.Local.Remove(rule.Name)));
+    }
+
+    /// <summary>Returns the value that <see cref="Set"/> would store, or throws its error.</summary>
+    public string Check(string name, string? value)
+    {
+        SettingRule rule = FindRule(name);
+        if (value is null)
+        {
+            return _initial.GetValueOrDefault(rule.Name, rule.Default);
+        }
+
+        if (value.Length <= MaxValueLength && rule.Read(value) is { } accepted)
+        {
+            return accepted;
+        }
+
+        if (rule.IsLimited)
         {
             throw new SqlStateException(
-                SqlState.NotSupported, $"Cairn does not support this value for {setting.Name}, which remains '{_values[setting.Name]}'.");
+                SqlState.NotSupported, $"Cairn does not support this value for {rule.Name}, which remains '{Get(rule.Name)}'.");
         }
 
-        if (setting.IsVariable && _values[setting.Name] != value)
+        throw TableException.Invalid(
+            SqlCondition.InvalidParameterValue, $"The value for {rule.Name} is invalid or too long. Use a value such as '{rule.Default}'.");
+    }
+
+    public void Apply(IEnumerable<SettingAssignment> assignments)
+    {
+        foreach ((string name, string? value, bool isLocal) in assignments)
         {
-            _values[setting.Name] = value;
-            Report(setting);
+            Set(name, value, isLocal);
         }
     }
 
-    public void Reset()
+    /// <summary>Restores the values that the session started with. The modes of the current transaction remain.</summary>
+    public void Reset() =>
+        Restore(new SettingValues(_initial, _values.Local.RemoveRange(_values.Local.Keys.Where(name => !IsOfTransaction(name)))));
+
+    public SettingValues Save() => _values;
+
+    public void Restore(SettingValues values)
     {
-        foreach (Setting setting in All.Where(setting => setting.IsVariable))
+        if (values != _values)
         {
-            Set(setting.Name, null);
+            _values = values;
+            Report();
         }
     }
 
-    private static Setting? Find(string name) => Array.Find(All, setting => setting.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
-
-    private void Report(Setting setting)
+    public void EndTransaction(bool isCommit)
     {
-        if (setting.IsReported)
-        {
-            _channel.Send(BackendMessage.ParameterStatus, new FieldWriter().Text(setting.Name).Text(_values[setting.Name]));
-        }
+        _committed = isCommit ? _values.Session : _committed;
+        Restore(new SettingValues(_committed, []));
     }
 
-    [GeneratedRegex("([0-9]+) ?(.*)")]
-    private static partial Regex Duration();
+    public void Warn(string message) => _channel.SendWarning(message);
 
-    /// <summary>Accepted is a regular expression. Unless the setting is variable, all accepted values mean the default.</summary>
-    private sealed record Setting(string Name, string Default, string? Accepted = null)
+    /// <summary>Such a parameter lasts for one transaction, and otherwise follows its counterpart with the prefix default_.</summary>
+    private static bool IsOfTransaction(string name) => name is "transaction_isolation" or "transaction_read_only";
+
+    private static SettingRule FindRule(string name) => SettingRule.Find(name)
+        ?? throw new SqlStateException(SqlState.UndefinedObject, $"Cairn has no parameter {name}. SHOW ALL lists the parameters.");
+
+    private TimeSpan GetTimeout(string name) =>
+        SettingRule.ReadMilliseconds(Get(name)) is > 0 and int ms ? TimeSpan.FromMilliseconds(ms) : Timeout.InfiniteTimeSpan;
+
+    private void Report()
     {
-        public bool IsReported { get; init; }
-
-        public bool IsVariable { get; init; }
+        foreach (string name in ReportedNames.Where(name => _reported.GetValueOrDefault(name) != Get(name)))
+        {
+            _reported[name] = Get(name);
+            _channel.Send(BackendMessage.ParameterStatus, new FieldWriter().Text(name).Text(_reported[name]));
+        }
     }
 }

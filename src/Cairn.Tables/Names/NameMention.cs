@@ -1,0 +1,15 @@
+using System.Text.RegularExpressions;
+
+namespace Cairn.Tables.Names;
+
+/// <summary>A name in the text of a statement.</summary>
+/// <param name="Parts">The tokens between its periods.</param>
+/// <param name="Use">What it stands for.</param>
+internal sealed record NameMention(IReadOnlyList<Match> Parts, NameUse Use)
+{
+    /// <summary>The parts without their quotes, in lower case.</summary>
+    public string[] Names { get; } = [.. Parts.Select(part => Unquote(part.Value))];
+
+    public static string Unquote(string token) =>
+        (token is ['"' or '\'', .. var inner, _] ? inner : token).ToLowerInvariant();
+}

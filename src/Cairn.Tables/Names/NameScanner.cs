@@ -1,0 +1,330 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Cairn.Primitives.Codecs;
+
+namespace Cairn.Tables.Names;
+
+/// <summary>Finds the places where a statement of any kind names a table or a view.</summary>
+/// <remarks>
+/// Purpose: DuckDB provides a syntax tree only for a SELECT, and the names must be replaced in the text, which a view stores.
+/// Invariant: this is not a security boundary. Permissions are checked on the names that the final text contains.
+/// Failure: a malformed statement gives some list of names, and its parser reports the mistake later.
+/// </remarks>
+internal sealed class NameScanner
+{
+    private static readonly HashSet<string> EndsOfFrom =
+    [
+        "select", "values", "where", "group", "having", "window", "qualify", "order", "limit", "offset", "fetch", "for",
+        "union", "except", "intersect", "set", "returning",
+    ];
+
+    /// <summary>These words are followed by one table or by a query.</summary>
+    private static readonly HashSet<string> Prefixes =
+        ["table", "describe", "summarize", "show", "pivot", "pivot_wider", "pivot_longer", "unpivot"];
+
+    private readonly Match[] _tokens;
+    private readonly string[] _words;
+    private readonly List<NameMention> _mentions = [];
+    private readonly Stack<Level> _outer = [];
+    private Level _level = new([]);
+    private int _next;
+
+    /// <summary>The AS of a CREATE, or the USING of a DELETE or a MERGE, until it has been read.</summary>
+    private string? _awaited;
+
+    private NameScanner(string sql)
+    {
+        _tokens = [.. SqlTokens.Split(sql)];
+        _words = [.. _tokens.Select(token => token.Value.ToLowerInvariant())];
+    }
+
+    /// <returns>The names in the order of the text. The names of WITH clauses are left out.</returns>
+    public static List<NameMention> Scan(string sql)
+    {
+        NameScanner scanner = new(sql);
+        if (scanner.ReadHead())
+        {
+            while (scanner._next < scanner._words.Length)
+            {
+                scanner.ReadToken();
+            }
+        }
+
+        return scanner._mentions;
+    }
+
+    private static bool IsName(string word) =>
+        word is ['"', _, .., '"'] || (word is [var first, ..] && (first == '_' || char.IsLetter(first)) && word[^1] != '\'');
+
+    private string Peek(int ahead = 0) => _words.ElementAtOrDefault(_next + ahead) ?? "";
+
+    private bool TryRead(params ReadOnlySpan<string> words)
+    {
+        bool isFound = _words.AsSpan(Math.Min(_next, _words.Length)).StartsWith(words);
+        _next += isFound ? words.Length : 0;
+        return isFound;
+    }
+
+    /// <summary>Reads the words up to the table that the statement changes.</summary>
+    /// <returns>False if the rest of the statement cannot name a table.</returns>
+    private bool ReadHead()
+    {
+        TryRead("explain");
+        string verb = Peek();
+        if (TryRead("insert", "into") || TryRead("update") || TryRead("delete", "from") || TryRead("merge", "into"))
+        {
+            _awaited = verb is "delete" or "merge" ? "using" : null;
+            ReadTarget(NameUse.Existing);
+            return true;
+        }
+
+        if (TryRead("create"))
+        {
+            return ReadCreate();
+        }
+
+        if (TryRead("alter") || TryRead("drop") || TryRead("truncate"))
+        {
+            bool isOfTables = TryRead("table") || TryRead("view") || verb == "truncate";
+            TryRead("if", "exists");
+            while (isOfTables)
+            {
+                ReadTarget(NameUse.Existing);
+                isOfTables = TryRead(",");
+            }
+
+            return false;
+        }
+
+        if ((Peek(1) != "(" && TryRead("copy")) || TryRead("show", "columns", "from") || TryRead("show", "columns", "in"))
+        {
+            ReadTarget(NameUse.Existing);
+            return false;
+        }
+
+        _level.ExpectsTable = TryRead("desc");
+        return verb != "show" || Peek(1) is not ("tables" or "views" or "schemas" or "namespaces" or "databases" or "all");
+    }
+
+    private bool ReadCreate()
+    {
+        TryRead("or", "replace");
+        bool isTemporary = false;
+        while (Peek() is "local" or "global" or "temp" or "temporary" or "unlogged")
+        {
+            isTemporary |= Peek() is "temp" or "temporary";
+            _next++;
+        }
+
+        if (!TryRead("table") && !TryRead("view"))
+        {
+            return false;
+        }
+
+        TryRead("if", "not", "exists");
+        if (!isTemporary)
+        {
+            ReadTarget(NameUse.Created);
+        }
+
+        _awaited = "as";
+        return true;
+    }
+
+    private void ReadTarget(NameUse use)
+    {
+        if (IsName(Peek(1)) && Peek(1) is not ("set" or "where"))
+        {
+            TryRead("only");
+        }
+
+        if (IsName(Peek()))
+        {
+            _mentions.Add(new NameMention(ReadParts(), use));
+        }
+    }
+
+    private List<Match> ReadParts()
+    {
+        List<Match> parts = [_tokens[_next++]];
+        for (; Peek() == "." && (IsName(Peek(1)) || Peek(1) == "*"); _next += 2)
+        {
+            parts.Add(_tokens[_next + 1]);
+        }
+
+        return parts;
+    }
+
+    private void ReadToken()
+    {
+        string word = Peek();
+        bool expectsTable = _level.ExpectsTable;
+        _level.ExpectsTable = false;
+        if (word is "(" or "[" or "{")
+        {
+            Open(expectsTable);
+        }
+        else if (word is ")" or "]" or "}" && _outer.Count > 0)
+        {
+            _level = _outer.Pop();
+        }
+        else if (word == _awaited && _outer.Count == 0)
+        {
+            _awaited = null;
+            _level.IsInFrom = word == "using";
+            _level.ExpectsTable = word == "using";
+        }
+        else if (word == "as")
+        {
+            // A keyword that follows AS is an ordinary name.
+            _next += IsName(Peek(1)) ? 1 : 0;
+        }
+        else if (TryReadKeyword(word, expectsTable))
+        {
+            return;
+        }
+        else if (IsName(word) || (expectsTable && word is ['\'', .., '\'']))
+        {
+            ReadName(expectsTable);
+            return;
+        }
+
+        _next++;
+    }
+
+    private void Open(bool expectsTable)
+    {
+        _outer.Push(_level);
+        _level = new Level(_level.Scope)
+        {
+            IsInFrom = expectsTable,
+            ExpectsTable = expectsTable,
+            HasFromOperands = Peek(-1) is "extract" or "substring" or "trim" or "overlay",
+            RecursiveName = Peek(-1) == "(" ? _level.RecursiveName : null,
+        };
+    }
+
+    private bool TryReadKeyword(string word, bool expectsTable)
+    {
+        if (Peek(-1) == ".")
+        {
+            return false;
+        }
+
+        if (word == "with" || (word == "," && _level.IsInWith && Peek(-1) == ")"))
+        {
+            _next++;
+            ReadWithClause(isFirst: word == "with");
+            return true;
+        }
+
+        if (word == "join" || (word == "from" && !_level.HasFromOperands && Peek(-1) != "distinct"))
+        {
+            _level.IsInWith = false;
+            _level.IsInFrom = true;
+            _level.ExpectsTable = true;
+        }
+        else if (word == "," || (expectsTable && word is "lateral" or "only"))
+        {
+            _level.ExpectsTable = _level.IsInFrom || expectsTable;
+        }
+        else if (EndsOfFrom.Contains(word) || (Prefixes.Contains(word) && (expectsTable || !_level.IsInFrom)))
+        {
+            _level.IsInWith = false;
+            _level.IsInFrom = false;
+            _level.ExpectsTable = Prefixes.Contains(word);
+            if (word == "union" && _level.RecursiveName is { } name)
+            {
+                _level.Scope = _level.Scope.Add(name);
+            }
+        }
+        else
+        {
+            return false;
+        }
+
+        _next++;
+        return true;
+    }
+
+    /// <summary>Reads up to the query of one WITH clause. It reads nothing of other phrases, such as WITH TIME ZONE.</summary>
+    private void ReadWithClause(bool isFirst)
+    {
+        int start = _next;
+        bool isRecursive = isFirst ? TryRead("recursive") : _level.IsRecursive;
+        string name = Peek();
+        _next++;
+        SkipColumnList();
+        if (TryRead("using", "key"))
+        {
+            SkipColumnList();
+        }
+
+        if (!IsName(name)
+            || !(TryRead("as", "(") || TryRead("as", "materialized", "(") || TryRead("as", "not", "materialized", "(")))
+        {
+            _next = start;
+            return;
+        }
+
+        // The clause's own query still sees the table of that name.
+        Level body = new(_level.Scope) { RecursiveName = isRecursive ? NameMention.Unquote(name) : null };
+        _level.Scope = _level.Scope.Add(NameMention.Unquote(name));
+        _level.IsRecursive = isRecursive;
+        _level.IsInWith = true;
+        _level.IsInFrom = false;
+        _outer.Push(_level);
+        _level = body;
+    }
+
+    private void SkipColumnList()
+    {
+        if (TryRead("("))
+        {
+            while (IsName(Peek()) || Peek() == ",")
+            {
+                _next++;
+            }
+
+            TryRead(")");
+        }
+    }
+
+    private void ReadName(bool expectsTable)
+    {
+        NameMention mention = new(ReadParts(), expectsTable ? NameUse.Existing : NameUse.Column);
+        if (expectsTable && TryRead(":"))
+        {
+            // DuckDB allows an alias before its table.
+            _level.ExpectsTable = true;
+            return;
+        }
+
+        bool isTable = expectsTable && Peek() != "(" && !(mention.Names is [var only] && _level.Scope.Contains(only));
+        if (isTable || (!expectsTable && mention.Parts.Count > 3))
+        {
+            _mentions.Add(mention);
+        }
+    }
+
+    /// <summary>The state of the statement itself, or of one pair of brackets.</summary>
+    private sealed class Level(ImmutableHashSet<string> scope)
+    {
+        /// <summary>The names of the WITH clauses that are visible here.</summary>
+        public ImmutableHashSet<string> Scope { get; set; } = scope;
+
+        /// <summary>The name of the recursive WITH clause that this level defines. It is visible after UNION.</summary>
+        public string? RecursiveName { get; init; }
+
+        /// <summary>FROM separates the arguments of a function here.</summary>
+        public bool HasFromOperands { get; init; }
+
+        public bool IsInWith { get; set; }
+
+        public bool IsRecursive { get; set; }
+
+        public bool IsInFrom { get; set; }
+
+        public bool ExpectsTable { get; set; }
+    }
+}
