@@ -17,7 +17,7 @@ internal static class SystemCatalog
         IReadOnlyList<SystemRelation> relations = translated.Relations;
         QueryRequest request = session.NewRequest("", caller);
         bool needsTables = !relations.All(relation => relation.IsIndependent);
-        CatalogListing listing = needsTables ? await calls.Queries.ListAsync(caller, cancellationToken) : new([], []);
+        CatalogListing listing = needsTables ? await calls.Queries.ListAsync(request, cancellationToken) : new([], []);
         List<string> path = needsTables || relations.Any(relation => relation.Name == LookupRelations.PathName)
             ? await calls.Queries.ListPathAsync(request, cancellationToken)
             : [];

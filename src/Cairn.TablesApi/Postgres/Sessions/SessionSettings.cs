@@ -136,8 +136,9 @@ internal sealed class SessionSettings
                 SqlState.NotSupported, $"Cairn does not support this value for {rule.Name}, which remains '{Get(rule.Name)}'.");
         }
 
-        throw TableException.Invalid(
-            SqlCondition.InvalidParameterValue, $"The value for {rule.Name} is invalid or too long. Use a value such as '{rule.Default}'.");
+        throw new SqlStateException(
+            SqlStates.Of(SqlCondition.InvalidParameterValue),
+            $"The value for {rule.Name} is invalid or too long. Use a value such as '{rule.Default}'.");
     }
 
     public void Apply(IEnumerable<SettingAssignment> assignments)
