@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Names;
 
 namespace Cairn.Tables.Queries;
 
@@ -25,6 +26,9 @@ public sealed record QueryRequest(string Sql, TableAccess Access)
     public TimeSpan MaxAge { get; init; }
 
     public SqlDialect Dialect { get; init; } = SqlDialect.Native;
+
+    /// <summary>Null if names without a namespace always mean the default one.</summary>
+    public SearchPath? SearchPath { get; init; }
 
     /// <summary>Receives each warning about the statement. The same warning can arrive more than once.</summary>
     public Action<string> Warn { get; init; } = static _ => { };

@@ -3,6 +3,7 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
+using Cairn.Tables.Names;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Syntax;
 
@@ -59,6 +60,17 @@ public sealed class TableQueries
 
     /// <summary>Runs any statement and returns its whole result.</summary>
     public async Task<StatementResult> ExecuteAsync(QueryRequest request, CancellationToken cancellationToken) =>
+        await RunAsync(await QualifyAsync(request, cancellationToken), cancellationToken);
+
+    /// <summary>Applies the request's search path to the table names in its text.</summary>
+    public Task<QueryRequest> QualifyAsync(QueryRequest request, CancellationToken cancellationToken) =>
+        new NameQualifier(_core, request).QualifyAsync(cancellationToken);
+
+    /// <summary>Lists the namespaces of the request's search path that exist.</summary>
+    public Task<List<string>> ListPathAsync(QueryRequest request, CancellationToken cancellationToken) =>
+        new NameQualifier(_core, request).ListPathAsync(cancellationToken);
+
+    private async Task<StatementResult> RunAsync(QueryRequest request, CancellationToken cancellationToken) =>
         StatementParser.Parse(request.Sql) is { } command
             ? new(StatementParser.KindOf(request.Sql), await _commands.RunAsync(command, request, cancellationToken), null)
             : new(StatementParser.QueryKind, null, await ExportAsync(request, ResultFormat.JsonLines, cancellationToken));
@@ -83,6 +95,7 @@ public sealed class TableQueries
     /// <summary>Finds the types of a statement's parameters and result, without running it or fetching data files.</summary>
     public async Task<StatementDescription> DescribeAsync(QueryRequest request, CancellationToken cancellationToken)
     {
+        request = await QualifyAsync(request, cancellationToken);
         QueryShape shape = await WithPlanAsync(
             request,
             async job => job is null ? new QueryShape([], []) : await _core.Parts.Engine.DescribeAsync(job, cancellationToken),

@@ -92,8 +92,14 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
     public Task<StatementDescription> DescribeAsync(QueryRequest request, CancellationToken cancellationToken) =>
         service.Queries.DescribeAsync(request, cancellationToken);
 
-    public Task<CatalogListing> ListAsync(Caller caller, CancellationToken cancellationToken) =>
-        service.Queries.ListAsync(caller.Access, cancellationToken);
+    public Task<QueryRequest> QualifyAsync(QueryRequest request, CancellationToken cancellationToken) =>
+        service.Queries.QualifyAsync(request, cancellationToken);
+
+    public Task<List<string>> ListPathAsync(QueryRequest request, CancellationToken cancellationToken) =>
+        service.Queries.ListPathAsync(request, cancellationToken);
+
+    public Task<CatalogListing> ListAsync(QueryRequest request, CancellationToken cancellationToken) =>
+        service.Queries.ListAsync(request.Access, cancellationToken);
 
     private static QueryRequest Read(Requests.Query query, Caller caller)
     {

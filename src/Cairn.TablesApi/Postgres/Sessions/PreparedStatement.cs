@@ -22,7 +22,7 @@ internal sealed class PreparedStatement
     {
         List<SqlNode> nodes = SqlNode.Parse(sql);
         Command = outer is null ? CursorParser.Parse(nodes) : null;
-        Sql = SessionCommands.TranslateShow(nodes) ?? sql;
+        Sql = SettingCommands.TranslateShow(nodes) ?? sql;
         bool isForTables = nodes.Count > 0 && Command is null && !SessionCommands.IsCommand(nodes[0].Word);
         Kind = isForTables ? StatementParser.KindOf(Sql) : null;
         int count = Math.Max(declaredOids.Count, SqlNode.Flatten(nodes).Max(node => node.ParameterNumber) ?? 0);

@@ -10,25 +10,6 @@ internal static class SessionCommands
     public static bool IsCommand(string firstWord) => firstWord is "begin" or "start" or "commit" or "end" or "rollback" or "abort"
         or "savepoint" or "release" or "set" or "reset" or "discard" or "deallocate" or "unlisten";
 
-    /// <summary>Returns the query that implements SHOW for a run-time parameter, or null for any other statement.</summary>
-    public static string? TranslateShow(List<SqlNode> nodes)
-    {
-        string? name = WordsOf(nodes) switch
-        {
-            ["show", "all"] => "all",
-            ["show", "time", "zone"] => "TimeZone",
-            ["show", "transaction", "isolation", "level"] => "transaction_isolation",
-            ["show", var word] => SessionSettings.FindName(word),
-            _ => null,
-        };
-        return name switch
-        {
-            null => null,
-            "all" => "SELECT name, setting FROM pg_settings",
-            _ => $"SELECT setting AS {name} FROM pg_settings WHERE name = '{name}'",
-        };
-    }
-
     /// <returns>The command tag.</returns>
     public static string Run(string sql, SessionState session)
     {
@@ -51,6 +32,11 @@ internal static class SessionCommands
         }
 
         transaction.DemandUsable();
+        if (SettingCommands.TryRun(nodes, session) is { } tag)
+        {
+            return tag;
+        }
+
         switch (words)
         {
             case ["begin" or "start", .. var modes]:
@@ -64,7 +50,7 @@ internal static class SessionCommands
                 transaction.Release(words[^1]);
                 return "RELEASE";
             case ["set", .. var rest]:
-                Set(rest is ["session", ..] ? rest[1..] : rest, isDefault: nodes[^1].Word == "default", session);
+                Set(rest is ["session", ..] ? rest[1..] : rest, session);
                 return "SET";
             default:
                 return Discard(words, session);
@@ -75,12 +61,6 @@ internal static class SessionCommands
     {
         switch (words)
         {
-            case ["reset", "all"]:
-                session.Settings.Reset();
-                return "RESET";
-            case ["reset", var name]:
-                session.Settings.Set(name, null);
-                return "RESET";
             case ["deallocate", "all"] or ["deallocate", "prepare", "all"]:
                 session.Statements.Clear();
                 return "DEALLOCATE ALL";
@@ -100,7 +80,7 @@ internal static class SessionCommands
         }
     }
 
-    private static void Set(string[] words, bool isDefault, SessionState session)
+    private static void Set(string[] words, SessionState session)
     {
         switch (words)
         {
@@ -109,17 +89,6 @@ internal static class SessionCommands
                 break;
             case ["characteristics", "as", "transaction", .. var modes]:
                 session.Settings.Set("default_transaction_read_only", (ReadModes(modes) ?? session.Settings.IsReadOnly) ? "on" : "off");
-                break;
-            case ["authorization", "default"]:
-                break;
-            case ["time", "zone", var zone]:
-                session.Settings.Set("TimeZone", isDefault ? null : zone);
-                break;
-            case [var prefix, ".", var name, .. var rest]:
-                Set([$"{prefix}.{name}", .. rest], isDefault, session);
-                break;
-            case [var name, "=" or "to", _, ..]:
-                session.Settings.Set(name, isDefault && words.Length == 3 ? null : string.Concat(words[2..]));
                 break;
             default:
                 throw Unsupported("set");

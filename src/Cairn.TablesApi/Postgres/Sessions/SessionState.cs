@@ -36,6 +36,7 @@ internal sealed class SessionState(MessageChannel channel, SessionSettings setti
         {
             MaxBytes = Memory.FreeFileBytes,
             Dialect = Settings.Dialect,
+            SearchPath = Settings.SearchPath,
             Warn = warning =>
             {
                 lock (sent)

@@ -38,7 +38,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         try
         {
             Caller caller = await AdmitAsync(cancellationToken);
-            QueryRequest request = session.NewRequest(statement.TranslateUnbound().Sql, caller);
+            QueryRequest request = statement.TranslateUnbound().NewRequest(session, caller);
             return await calls.Queries.DescribeAsync(request, cancellationToken);
         }
         catch (Exception failure)
@@ -105,14 +105,16 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
             {
                 values.AddRange(portal.Statement.Kind == "create view"
                     ? throw TableException.Invalid("A view cannot use pg_catalog or functions that depend on the session.")
-                    : await ReadCatalogAsync(translated.Relations, caller, cancellationToken));
+                    : await SystemCatalog.ReadAsync(translated, calls, session, caller, cancellationToken));
             }
 
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(session.Settings.StatementTimeout);
             hasStarted = true;
-            QueryRequest request = session.NewRequest(translated.Sql, caller) with { Parameters = values, Bulk = portal.Bulk };
-            return await calls.Queries.ExecuteAsync(request, timeout.Token);
+            QueryRequest request = translated.NewRequest(session, caller) with { Parameters = values, Bulk = portal.Bulk };
+            StatementResult result = await calls.Queries.ExecuteAsync(request, timeout.Token);
+            session.Settings.Apply(translated.Assignments);
+            return result;
         }
         catch (Exception failure)
         {
@@ -141,21 +143,11 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         }
 
         PreparedStatement untyped = new(portal.Statement.Sql, [.. portal.Parameters.Select(p => IsAmbiguous(p) ? 0 : p.Type?.Oid ?? 0)]);
-        QueryRequest request = session.NewRequest(untyped.TranslateUnbound().Sql, caller);
+        QueryRequest request = untyped.TranslateUnbound().NewRequest(session, caller);
         StatementDescription inferred = await calls.Queries.DescribeAsync(request, cancellationToken);
         return [.. portal.Parameters.Select((parameter, index) =>
             IsAmbiguous(parameter) && inferred.ParameterTypes.ElementAtOrDefault(index) == "BLOB"
                 ? Parameter.Read(index + 1, PostgresType.Of("BLOB"), new(Encoding.UTF8.GetBytes($"{parameter.Value}")), isBinary: false)
                 : parameter)];
-    }
-
-    private async Task<IEnumerable<JsonElement>> ReadCatalogAsync(
-        IReadOnlyList<SystemRelation> relations, Caller caller, CancellationToken cancellationToken)
-    {
-        CatalogListing listing = relations.All(relation => relation.IsIndependent)
-            ? new([], [])
-            : await calls.Queries.ListAsync(caller, cancellationToken);
-        CatalogSnapshot catalog = new(listing) { User = client.User, ProcessId = session.ProcessId, Settings = session.Settings.Values };
-        return relations.Select(relation => JsonElement.Parse(JsonText.Encode(JsonText.EncodeText(relation.Rows!(catalog)))));
     }
 }

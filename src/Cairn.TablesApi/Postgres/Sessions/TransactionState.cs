@@ -58,6 +58,7 @@ internal sealed class TransactionState(MessageChannel channel, SessionSettings s
         (bool isRollback, long writes) = (!isCommit || _isFailed, Writes);
         (IsInBlock, _isFailed, _isReadOnly, Writes) = (false, false, null, 0);
         _savepoints.Clear();
+        settings.EndTransaction(!isRollback);
         DemandNoWrites(isRollback ? writes : 0);
         return isRollback ? "ROLLBACK" : "COMMIT";
     }
