@@ -15,8 +15,7 @@ namespace Cairn.Tables.Names;
 /// </remarks>
 /// <param name="core">The catalog.</param>
 /// <param name="request">The statement, with the caller's path and permissions.</param>
-/// <param name="exists">Finds out whether a table or a view has a name.</param>
-internal sealed class NameQualifier(TableCore core, QueryRequest request, Func<TableName, CancellationToken, Task<bool>> exists)
+internal sealed class NameQualifier(TableCore core, QueryRequest request)
 {
     /// <summary>This bounds the reads of the store, and is more than a query may name.</summary>
     private const int MaxNames = 256;
@@ -140,7 +139,7 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request, Func<T
             .Where(name => Enum.GetValues<TableAction>().Any(action => request.Access.May(action, name)))];
         foreach (TableName name in candidates.Length > 1 ? candidates : [])
         {
-            if (await exists(name, cancellationToken))
+            if (await core.Names.IsTakenAsync(name, cancellationToken))
             {
                 return name.Namespace;
             }

@@ -26,6 +26,8 @@ public sealed class PostgresAccessTests(S3Server server)
         foreach (string source in new[]
         {
             "pg_class", "pg_catalog.pg_attribute", "pg_namespace", "pg_tables", "pg_views", "information_schema.columns",
+            "pg_stat_user_tables", "pg_relation_names", "pg_table_privileges", "pg_schema_privileges",
+            "information_schema.table_privileges", "information_schema.column_privileges", "information_schema.view_table_usage",
             $"(SELECT pg_get_viewdef({oid}))", $"(SELECT {oid}::regclass)",
         })
         {
@@ -39,8 +41,8 @@ public sealed class PostgresAccessTests(S3Server server)
         await db.Command("FROM hidden_view").PrepareAsync().FailsWithAsync("42501");
         await db.RunAsync("DELETE FROM shown WHERE true").FailsWithAsync("42501");
         await db.RunAsync("FROM pg_class, duckdb_views()").FailsWithAsync("42000");
-        await db.RunAsync("FROM \"pg_catalog\".\"pg_class\"").FailsWithAsync("42000");
-        Assert.Equal([DBNull.Value], await db.ReadAsync("SELECT current_setting('allowed_directories')"));
+        Assert.Equal(["shown"], await db.ReadAsync("SELECT relname FROM \"pg_catalog\".\"pg_class\""));
+        await db.RunAsync("SELECT current_setting('allowed_directories')").FailsWithAsync("42704");
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Primitives.Memory;
+using Cairn.Tables;
 using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
@@ -34,6 +35,9 @@ public sealed class PostgresFuzzTests
     [Theory]
     [InlineData("BEGIN READ ONLY; SAVEPOINT a; ROLLBACK TO a; SET statement_timeout = '5s'; SHOW TimeZone; RESET ALL; DEALLOCATE x; END")]
     [InlineData(@"SELECT format_type(a, $1::numeric), CAST('t' AS regclass), '\x00'::bytea FROM pg_catalog.pg_class c WHERE c.a ~ 'b'")]
+    [InlineData(@"SET LOCAL search_path TO a, 'b', ""C""; SET a.b=-1; SET TIME ZONE INTERVAL '+00:00' HOUR; SET a.c = E'\t'; RESET a.b")]
+    [InlineData("SELECT set_config('a.b', $1::text, true), has_table_privilege(user, $$t$$, 'select'), pg_get_indexdef(1, 2, true)")]
+    [InlineData("SELECT indkey[0], indkey::text, array_lower(indkey, 1) FROM cairn.information_schema.columns, version() AS v")]
     public void Damaged_statements_are_translated_or_refused(string sql) => Mutations.Run(
         Encoding.UTF8.GetBytes(sql),
         bytes =>
@@ -53,5 +57,5 @@ public sealed class PostgresFuzzTests
         IsRefusal,
         "(", ")", "'", "\"", "::", ",", ".", ";", " $9", " $0", " pg_catalog.", " AS ", " OPERATOR(a.~)", " COLLATE default", "--");
 
-    private static bool IsRefusal(Exception failure) => failure is SqlStateException;
+    private static bool IsRefusal(Exception failure) => failure is SqlStateException or TableException;
 }

@@ -14,6 +14,12 @@ internal static class ConstantArguments
     {
         SqlNode[] all = [.. SqlNode.Flatten(statement)];
         int count = all.Zip(all.Skip(1)).Count(pair => pair is ({ Name: "set_config" }, { Text: "(" }));
+        if (count > SessionSettings.MaxCustomParameters)
+        {
+            throw new SqlStateException(
+                SqlState.LimitExceeded, $"A statement can call set_config {SessionSettings.MaxCustomParameters} times. Split it.");
+        }
+
         List<SettingAssignment> assignments = [];
         if (count > 0 && statement[0].Word == "select")
         {

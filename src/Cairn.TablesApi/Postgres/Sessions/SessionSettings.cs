@@ -13,8 +13,8 @@ internal sealed class SessionSettings
     public const string Semantics = "cairn.postgres_semantics";
 
     // Every savepoint can keep its own values, so both limits are small.
+    public const int MaxCustomParameters = 32;
     private const int MaxValueLength = 1_024;
-    private const int MaxCustomParameters = 32;
 
     private static readonly ImmutableDictionary<string, string> Defaults =
         SettingRule.All.ToImmutableDictionary(rule => rule.Name, rule => rule.Default);
@@ -44,8 +44,8 @@ internal sealed class SessionSettings
             {
                 Set(name, value);
             }
-            catch (SqlStateException failure)
-                when (SettingRule.Find(name) is null or { Name: "TimeZone" or "DateStyle" or "client_encoding" })
+            catch (Exception failure) when (failure is SqlStateException or TableException
+                && SettingRule.Find(name) is null or { Name: "TimeZone" or "DateStyle" or "client_encoding" })
             {
                 // Drivers send their machine's time zone and the like by themselves, and then use the values that the server reports.
                 channel.SendWarning(failure.Message);
@@ -95,31 +95,18 @@ internal sealed class SessionSettings
         _values.Local.GetValueOrDefault(name) ?? _values.Session[IsOfTransaction(name) ? $"default_{name}" : name];
 
     /// <summary>A null value restores the value that the session started with.</summary>
-    public void Set(string name, string? value, bool isLocal = false)
-    {
-        SettingRule rule = FindRule(name);
-        string accepted = Check(name, value);
-        ImmutableDictionary<string, string> session = _values.Session;
-        if (!session.ContainsKey(rule.Name))
-        {
-            if (session.Count == Defaults.Count + MaxCustomParameters)
-            {
-                throw new SqlStateException(
-                    SqlState.LimitExceeded, $"A session can define {MaxCustomParameters} parameters of its own. Reuse their names.");
-            }
-
-            session = session.Add(rule.Name, rule.Default);
-        }
-
-        Restore(isLocal || IsOfTransaction(rule.Name)
-            ? new SettingValues(session, _values.Local.SetItem(rule.Name, accepted))
-            : new SettingValues(session.SetItem(rule.Name, accepted), _values.Local.Remove(rule.Name)));
-    }
+    public void Set(string name, string? value, bool isLocal = false) => Store(FindRule(name), Check(name, value), isLocal);
 
     /// <summary>Returns the value that <see cref="Set"/> would store, or throws its error.</summary>
     public string Check(string name, string? value)
     {
         SettingRule rule = FindRule(name);
+        if (!_values.Session.ContainsKey(rule.Name) && _values.Session.Count >= Defaults.Count + MaxCustomParameters)
+        {
+            throw new SqlStateException(
+                SqlState.LimitExceeded, $"A session can define {MaxCustomParameters} parameters of its own. Reuse their names.");
+        }
+
         if (value is null)
         {
             return _initial.GetValueOrDefault(rule.Name, rule.Default);
@@ -136,16 +123,17 @@ internal sealed class SessionSettings
                 SqlState.NotSupported, $"Cairn does not support this value for {rule.Name}, which remains '{Get(rule.Name)}'.");
         }
 
-        throw new SqlStateException(
-            SqlStates.Of(SqlCondition.InvalidParameterValue),
-            $"The value for {rule.Name} is invalid or too long. Use a value such as '{rule.Default}'.");
+        throw TableException.Invalid(
+            SqlCondition.InvalidParameterValue, $"The value for {rule.Name} is invalid or too long. Use a value such as '{rule.Default}'.");
     }
 
+    /// <summary>This cannot fail if each assignment has passed <see cref="Check"/> before.</summary>
     public void Apply(IEnumerable<SettingAssignment> assignments)
     {
-        foreach ((string name, string? value, bool isLocal) in assignments)
+        (SettingAssignment Call, string Value)[] accepted = [.. assignments.Select(call => (call, Check(call.Name, call.Value)))];
+        foreach ((SettingAssignment call, string value) in accepted)
         {
-            Set(name, value, isLocal);
+            Store(FindRule(call.Name), value, call.IsLocal);
         }
     }
 
@@ -177,6 +165,20 @@ internal sealed class SessionSettings
 
     private static SettingRule FindRule(string name) => SettingRule.Find(name)
         ?? throw new SqlStateException(SqlState.UndefinedObject, $"Cairn has no parameter {name}. SHOW ALL lists the parameters.");
+
+    private void Store(SettingRule rule, string value, bool isLocal)
+    {
+        ImmutableDictionary<string, string> session = _values.Session;
+        if (isLocal || IsOfTransaction(rule.Name))
+        {
+            session = session.ContainsKey(rule.Name) ? session : session.Add(rule.Name, rule.Default);
+            Restore(new SettingValues(session, _values.Local.SetItem(rule.Name, value)));
+        }
+        else
+        {
+            Restore(new SettingValues(session.SetItem(rule.Name, value), _values.Local.Remove(rule.Name)));
+        }
+    }
 
     private TimeSpan GetTimeout(string name) =>
         SettingRule.ReadMilliseconds(Get(name)) is > 0 and int ms ? TimeSpan.FromMilliseconds(ms) : Timeout.InfiniteTimeSpan;
