@@ -137,7 +137,7 @@ public sealed class ProtocolTests(S3Server server)
         {
             byte[][] messages =
             [
-                Message("P", "s", "SET application_name = $1", (short)1, 23),
+                Message("P", "s", "SET application_name = a1", (short)1, 23),
                 Message("B", "p", "s", (short)1, (short)1, (short)1, 4, 7, (short)1, (short)0),
                 Message("D", "Ss"), Message("D", "Pp"), Execute("p"), Message("C", "Pp"),
             ];

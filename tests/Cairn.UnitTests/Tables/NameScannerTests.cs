@@ -1,5 +1,7 @@
 using System.Text;
+using Cairn.Tables;
 using Cairn.Tables.Names;
+using Cairn.Tables.Syntax;
 using Xunit;
 
 namespace Cairn.UnitTests.Tables;
@@ -44,10 +46,15 @@ public sealed class NameScannerTests
     [InlineData("WITH RECURSIVE t(n) USING KEY (n) AS (FROM u UNION FROM t) SELECT cairn.s.t.n FROM t, x: 'v' JOIN (a.b) ON c")]
     [InlineData("CREATE OR REPLACE TEMP TABLE IF NOT EXISTS t AS TABLE u")]
     [InlineData("DROP TABLE IF EXISTS ONLY a, b.c")]
-    public void Damaged_statements_are_scanned_without_an_error(string sql) => Mutations.Run(
+    public void Damaged_statements_are_scanned_and_left_for_the_parser_to_refuse(string sql) => Mutations.Run(
         Encoding.UTF8.GetBytes(sql),
-        bytes => NameScanner.Scan(Encoding.UTF8.GetString(bytes)),
-        _ => false,
+        bytes =>
+        {
+            string damaged = Encoding.UTF8.GetString(bytes);
+            Assert.All(NameScanner.Scan(damaged), name => Assert.NotEmpty(name.Names));
+            _ = new SqlReader(damaged);
+        },
+        failure => failure is TableException,
         "(", ")", ".", ",", "'", "\"", " WITH ", " AS ", " FROM ");
 
     [Theory]

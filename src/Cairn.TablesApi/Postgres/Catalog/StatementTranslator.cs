@@ -155,9 +155,12 @@ internal sealed partial class StatementTranslator
             operand = $"({operand} - 1)";
         }
 
-        // A cast to regclass gives the name of a column's OID, and the OID of any other value.
-        return ReadCasts(operand, wantsOid: !last.IsName, nodes, ref index);
+        bool wantsOid = At(nodes, index).Text == "::" && HasConstant([last]);
+        return ReadCasts(operand, wantsOid, nodes, ref index);
     }
+
+    /// <summary>Clients cast a text to regclass to get an OID, and an OID to get a name. A constant marks an operand as text.</summary>
+    private static bool HasConstant(List<SqlNode> operand) => SqlNode.Flatten(operand).Any(IsConstant);
 
     private static bool IsText(SqlNode type) => type.Name is "text" or "varchar" or "name";
 
@@ -220,8 +223,8 @@ internal sealed partial class StatementTranslator
             return ReadParameter(number, isCastToBytea, nodes, ref index);
         }
 
-        if (node.Word == "cast" && next.Children is [_, .., { Word: "as" }, var type] cast
-            && SystemFunctions.FindCast(type.Name, wantsOid: !cast[^3].IsName) is { } template)
+        if (node.Word == "cast" && next.Children is [_, .., { Word: "as" }, { Name: ['r', 'e', 'g', ..] } type] cast
+            && SystemFunctions.FindCast(type.Name, wantsOid: HasConstant(cast)) is { } template)
         {
             index++;
             return Expand(template, [new(Translate(cast[..^2]))]);
