@@ -9,7 +9,7 @@ internal enum CellKind
     Plain,
     Floating,
 
-    /// <summary>A time with six digits behind the second.</summary>
+    /// <summary>A time with six or nine decimal places.</summary>
     LocalTime,
     UtcTime,
     Json,

@@ -68,7 +68,8 @@ internal sealed partial class ResultWriter
     /// <summary>Returns the SQL that turns a value of this type into text, and the kind of that text.</summary>
     public static (CellKind Kind, string Sql) Choose(string type, string value)
     {
-        string Time() => $"CASE WHEN isfinite({value}) THEN strftime(make_timestamp(epoch_us({value})), '%Y-%m-%dT%H:%M:%S.%f') "
+        string Time(string? timestamp = null, string fraction = "%f") => $"CASE WHEN isfinite({value}) "
+            + $"THEN strftime({timestamp ?? $"make_timestamp(epoch_us({value}))"}, '%Y-%m-%dT%H:%M:%S.{fraction}') "
             + $"ELSE {value}::VARCHAR END";
         return type switch
         {
@@ -76,14 +77,15 @@ internal sealed partial class ResultWriter
             _ when PlainType().IsMatch(type) => (CellKind.Plain, $"{value}::VARCHAR"),
             "DOUBLE" or "FLOAT" => (CellKind.Floating, $"{value}::VARCHAR"),
             "TIMESTAMP WITH TIME ZONE" => (CellKind.UtcTime, Time()),
-            "TIMESTAMP" or "TIMESTAMP_S" or "TIMESTAMP_MS" or "TIMESTAMP_NS" => (CellKind.LocalTime, Time()),
+            "TIMESTAMP" or "TIMESTAMP_S" or "TIMESTAMP_MS" => (CellKind.LocalTime, Time()),
+            "TIMESTAMP_NS" => (CellKind.LocalTime, Time(value, "%n")),
             "BLOB" => (CellKind.Text, $"to_base64({value})"),
             _ => (CellKind.Text, $"{value}::VARCHAR"),
         };
     }
 
     /// <summary>JSON has no NaN and no infinity, so these become texts.</summary>
-    private static (string Text, bool IsText) Finish(string text, CellKind kind) => (kind, text) switch
+    private (string Text, bool IsText) Finish(string text, CellKind kind) => (kind, text) switch
     {
         (CellKind.Plain, ['.', ..]) => ($"0{text}", false),
         (CellKind.Plain, ['-', '.', ..]) => ($"-0{text[1..]}", false),
@@ -93,6 +95,8 @@ internal sealed partial class ResultWriter
         (CellKind.Plain or CellKind.Floating, _) => (text, false),
         (CellKind.UtcTime or CellKind.LocalTime, [.., not 'y']) =>
             (text.TrimEnd('0').TrimEnd('.') + (kind == CellKind.UtcTime ? "Z" : ""), true),
+        // The space tells the JSON value null from SQL's NULL, for readers that keep the two apart.
+        (CellKind.Json, _) when !_isCsv && text.AsSpan().Trim() is "null" => ("null ", false),
         (CellKind.Json, _) when IsJson(text) => (text.Replace('\n', ' '), false),
         _ => (text, true),
     };

@@ -60,7 +60,6 @@ public sealed class NpgsqlTests(S3Server server)
         await db.ReadAsync("SELECT {'a': 'nan'::double}").FailsWithAsync("22000");
         Assert.Equal(100_000, (await db.ReadAsync("FROM range(100000)")).Count);
         await db.ReadAsync("FROM range(3) WHERE range = $1", Untyped("1.5")).FailsWithAsync("22P02");
-        await db.ReadAsync("SELECT DATE '12000-01-01'").FailsWithAsync("22000");
 
         static NpgsqlParameter Untyped(string text) => new() { Value = text, NpgsqlDbType = NpgsqlDbType.Unknown };
     }

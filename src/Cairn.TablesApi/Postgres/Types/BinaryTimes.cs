@@ -1,65 +1,86 @@
+using System.Globalization;
+using Cairn.Tables;
+using Cairn.Tables.Values;
 using Cairn.TablesApi.Postgres.Wire;
-using static System.Globalization.CultureInfo;
+using static System.TimeSpan;
 
 namespace Cairn.TablesApi.Postgres.Types;
 
 /// <summary>The binary format of dates and times, which counts days or microseconds since the start of the year 2000.</summary>
 internal static class BinaryTimes
 {
-    private const string DateFormat = "yyyy-MM-dd";
-    private const string TimeFormat = "HH:mm:ss.FFFFFF";
-    private const string TimestampFormat = $"{DateFormat} {TimeFormat}";
-
     private static readonly DateTime Epoch = new(2000, 1, 1);
+    private static readonly CivilTime CivilEpoch = new((Epoch - DateTime.UnixEpoch).Days, 0);
 
     public static int EncodeDate(string text) => text switch
     {
         "infinity" => int.MaxValue,
         "-infinity" => int.MinValue,
-        _ => (DateTime.ParseExact(text, DateFormat, InvariantCulture) - Epoch).Days,
+        _ when TryParseUsual(text, "yyyy-MM-dd", out DateTime date) => (date - Epoch).Days,
+        _ => (int)(PostgresTimes.Parse(text).Time.Day - CivilEpoch.Day),
     };
 
     public static string DecodeDate(int days) => days switch
     {
         int.MaxValue => "infinity",
         int.MinValue => "-infinity",
-        _ => Epoch.AddDays(days).ToString(DateFormat, InvariantCulture),
+        _ => new CivilTime(CivilEpoch.Day + days, 0).ToPostgresText(hasTime: false),
     };
 
-    public static long EncodeTimestamp(string text) => text switch
+    /// <param name="text">A timestamp without a zone, or in UTC.</param>
+    public static long EncodeTimestamp(string text)
     {
-        "infinity" => long.MaxValue,
-        "-infinity" => long.MinValue,
-        _ => (DateTime.ParseExact(text.Replace("+00", ""), TimestampFormat, InvariantCulture) - Epoch).Ticks / TimeSpan.TicksPerMicrosecond,
-    };
+        if (text is "infinity" or "-infinity")
+        {
+            return text[0] == '-' ? long.MinValue : long.MaxValue;
+        }
 
-    public static string DecodeTimestamp(long microseconds) => microseconds switch
+        if (TryParseUsual(text.Replace("+00", ""), "yyyy-MM-dd HH:mm:ss.FFFFFF", out DateTime usual))
+        {
+            return (usual - Epoch).Ticks / TicksPerMicrosecond;
+        }
+
+        if (PostgresTimes.HasNanoseconds(text))
+        {
+            throw TableException.Invalid(
+                SqlCondition.DatetimeOverflow, "The binary format of a timestamp has no nanoseconds. Cast the value to timestamp or text.");
+        }
+
+        CivilTime time = PostgresTimes.Parse(text).Time;
+        return ((time.Day - CivilEpoch.Day) * MicrosecondsPerDay) + time.Microseconds;
+    }
+
+    /// <param name="microseconds">The binary value.</param>
+    /// <param name="offset">The text that follows the time of day.</param>
+    public static string DecodeTimestamp(long microseconds, string offset) => microseconds switch
     {
         long.MaxValue => "infinity",
         long.MinValue => "-infinity",
-        _ => (Epoch + TimeSpan.FromMicroseconds(microseconds)).ToString(TimestampFormat, InvariantCulture),
+        _ => CivilEpoch.Add(microseconds).ToPostgresText(hasTime: true, offset),
     };
 
-    /// <summary>Also accepts the time part of an interval, which can be negative or longer than a day.</summary>
-    public static long EncodeTime(string text)
+    public static string DecodeTime(long microseconds) => microseconds is >= 0 and <= MicrosecondsPerDay
+        ? CivilTime.FormatClock((ulong)microseconds)
+        : throw TableException.Invalid(SqlCondition.DatetimeOverflow, "A time must be between 00:00 and 24:00.");
+
+    /// <summary>The binary format counts the seconds west of UTC.</summary>
+    public static FieldWriter EncodeZonedTime(string text, FieldWriter output)
     {
-        decimal seconds = text.TrimStart('-').Split(':').Aggregate(0m, (sum, part) => (sum * 60) + decimal.Parse(part, InvariantCulture));
-        return (long)((text[0] == '-' ? -seconds : seconds) * TimeSpan.MicrosecondsPerSecond);
+        (long microseconds, string zone) = PostgresTimes.ParseTime(text);
+        return output.Int64(microseconds).Int32(zone.Length == 0 ? 0 : -PostgresTimes.FindOffset(zone, text) ?? 0);
     }
 
-    public static string DecodeTime(long microseconds) =>
-        TimeOnly.FromTimeSpan(TimeSpan.FromMicroseconds(microseconds)).ToString(TimeFormat, InvariantCulture);
+    public static string DecodeZonedTime(long microseconds, int secondsWest) => secondsWest is > -86_400 and < 86_400
+        ? DecodeTime(microseconds) + PostgresTimes.FormatOffset(-secondsWest)
+        : throw TableException.Invalid(SqlCondition.InvalidTimeZoneOffset, "The offset of a time must be less than 16 hours.");
 
-    /// <summary>Encodes a text such as "1 year 2 mons 3 days 04:05:06".</summary>
-    public static FieldWriter EncodeInterval(string text, FieldWriter output)
-    {
-        string[] words = text.Split(' ');
-        int Count(string unit)
-        {
-            int index = Array.FindIndex(words, word => word.StartsWith(unit, StringComparison.Ordinal));
-            return index > 0 ? int.Parse(words[index - 1], InvariantCulture) : 0;
-        }
+    public static FieldWriter EncodeInterval(Interval interval, FieldWriter output) =>
+        output.Int64(interval.Microseconds).Int32(interval.Days).Int32(interval.Months);
 
-        return output.Int64(text.Contains(':') ? EncodeTime(words[^1]) : 0).Int32(Count("day")).Int32((12 * Count("year")) + Count("mon"));
-    }
+    public static string DecodeInterval(FieldReader input) =>
+        new Interval(Microseconds: input.Int64(), Days: input.Int32(), Months: input.Int32()).ToPostgresText();
+
+    /// <summary>This is several times faster than the parser that knows all years.</summary>
+    private static bool TryParseUsual(string text, string format, out DateTime time) =>
+        DateTime.TryParseExact(text, format, CultureInfo.InvariantCulture, DateTimeStyles.None, out time);
 }

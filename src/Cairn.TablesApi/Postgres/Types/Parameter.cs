@@ -1,8 +1,6 @@
-using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Cairn.Tables;
-using Cairn.Tables.Schemas;
+using Cairn.Tables.Values;
 using Cairn.TablesApi.Postgres.Wire;
 using static System.Globalization.CultureInfo;
 
@@ -11,7 +9,7 @@ namespace Cairn.TablesApi.Postgres.Types;
 /// <summary>A parameter as the engine receives it. The value never becomes part of the SQL text.</summary>
 /// <param name="Sql">The expression that replaces $n and gives the value its type.</param>
 /// <param name="Value">A string, an integer or null.</param>
-internal sealed partial record Parameter(string Sql, JsonElement Value)
+internal sealed record Parameter(string Sql, JsonElement Value)
 {
     public PostgresType? Type { get; private init; }
 
@@ -23,7 +21,7 @@ internal sealed partial record Parameter(string Sql, JsonElement Value)
     public string CastIfNumber() => Value.ToString() switch
     {
         var text when int.TryParse(text, InvariantCulture, out _) => $"CAST({Sql} AS INTEGER)",
-        var text when SqlTypes.FindForNumber(text) is { } type => $"CAST({Sql} AS {type})",
+        var text when ExactNumber.Parse(text) is { } number && ExactNumber.FindType(number) is { } type => $"CAST({Sql} AS {type})",
         _ => Sql,
     };
 
@@ -47,41 +45,38 @@ internal sealed partial record Parameter(string Sql, JsonElement Value)
             string? text = isBinary && value is not null ? BinaryValues.Decode(type, value) : value?.RestAsText();
             return FromText($"${number}", type, text) with { Type = type };
         }
-        catch (Exception failure) when (BinaryValues.IsInvalidValue(failure))
+        catch (TableException failure)
         {
-            throw new SqlStateException(SqlState.InvalidText, $"The value of ${number} is invalid or out of range for {type.SqlName}.");
+            throw new SqlStateException(SqlStates.Of(failure), $"The parameter ${number} cannot be read. {failure.Message}");
         }
     }
+
+    /// <summary>Reads a value in PostgreSQL's text format, and returns the text for <see cref="Convert"/>.</summary>
+    /// <exception cref="TableException">The text is not a value of the type.</exception>
+    public static string Normalize(PostgresType type, string text) => type.Name == "oid"
+        ? PostgresInput.ReadInteger(text, 0, uint.MaxValue, type.Name)
+        : PostgresInput.Read(type.EngineName, text);
+
+    /// <inheritdoc cref="PostgresInput.Convert"/>
+    public static string Convert(string engineType, string sql) => PostgresInput.Convert(engineType, sql);
 
     private static Parameter Create(string sql, object? value) => new(sql, JsonElement.Parse(JsonText.Encode(value)));
 
     private static Parameter FromText(string name, PostgresType type, string? text)
     {
-        if (type.Element is { } element)
+        string? value = text is null ? null : Normalize(type, text);
+        return type.Name switch
         {
-            string? items = text is null ? null : JsonText.EncodeText(ArrayText.Parse(text).Select(item => Normalize(element, item)));
-            return Create($"CAST(from_json(CAST({name} AS VARCHAR), '[\"VARCHAR\"]') AS {type.EngineName})", items);
-        }
-
-        string sql = type.Name switch
-        {
-            "bytea" => $"unhex(CAST({name} AS VARCHAR))",
-            "numeric" => $"CAST({name} AS {SqlTypes.FindForNumber(text ?? "0") ?? throw new FormatException()})",
-            _ => $"CAST({name} AS {type.EngineName})",
+            "int2" or "int4" or "int8" or "oid" when value is not null =>
+                Create(Convert(type.EngineName, name), long.Parse(value, InvariantCulture)),
+            "numeric" => Create(Convert(ChooseDecimal([value]), name), value),
+            "_numeric" => Create(Convert($"{ChooseDecimal(text is null ? [] : ArrayText.Parse(text))}[]", name), value),
+            _ => Create(Convert(type.EngineName, name), value),
         };
-        return Create(sql, Normalize(type, text));
     }
 
-    /// <summary>Handles the inputs that the engine's casts would read differently from PostgreSQL.</summary>
-    private static object? Normalize(PostgresType type, string? text) => text is null ? null : type.Name switch
-    {
-        "int2" or "int4" or "int8" or "oid" => long.Parse(text, InvariantCulture),
-        "bytea" when text is ['\\', 'x', .. var hex] => Convert.ToHexString(Convert.FromHexString(hex)),
-        "bytea" => text.Contains('\\') ? throw new FormatException() : Convert.ToHexString(Encoding.UTF8.GetBytes(text)),
-        "date" or "time" or "timestamp" => ZoneOffset().Replace(text, "$1"),
-        _ => text,
-    };
-
-    [GeneratedRegex(@"(?:(:[0-9.]{2,12}) ?| )(?:Z|[-+][0-9:]{2,8})\z")]
-    private static partial Regex ZoneOffset();
+    /// <summary>Returns the narrowest type that holds all the numbers.</summary>
+    private static string ChooseDecimal(IEnumerable<string?> texts) =>
+        ExactNumber.FindType([.. texts.OfType<string>().Select(text => ExactNumber.Parse(text)!.Value)])
+        ?? throw PostgresInput.TooManyDigits();
 }

@@ -16,8 +16,8 @@ internal sealed record PostgresType(int Oid, string Name, string SqlName, string
     public const int UnknownOid = 705;
 
     public static readonly PostgresType Text = new(25, "text", "text", "VARCHAR", -1, 'S', 1009);
-    public static readonly PostgresType Numeric = new(1700, "numeric", "numeric", "DECIMAL", -1, 'N', 0);
-    public static readonly PostgresType Json = new(114, "json", "json", "JSON", -1, 'U', 0);
+    public static readonly PostgresType Numeric = new(1700, "numeric", "numeric", "DECIMAL", -1, 'N', 1231);
+    public static readonly PostgresType Json = new(114, "json", "json", "JSON", -1, 'U', 199);
 
     // Where several types have the same engine type, results use the first.
     private static readonly PostgresType[] Scalars =
@@ -26,13 +26,14 @@ internal sealed record PostgresType(int Oid, string Name, string SqlName, string
         Numeric,
         Json,
         new(16, "bool", "boolean", "BOOLEAN", 1, 'B', 1000),
-        new(17, "bytea", "bytea", "BLOB", -1, 'U', 0),
+        new(17, "bytea", "bytea", "BLOB", -1, 'U', 1001),
         new(21, "int2", "smallint", "SMALLINT", 2, 'N', 1005),
         new(23, "int4", "integer", "INTEGER", 4, 'N', 1007),
         new(20, "int8", "bigint", "BIGINT", 8, 'N', 1016),
         new(26, "oid", "oid", "BIGINT", 4, 'N', 1028),
         new(700, "float4", "real", "FLOAT", 4, 'N', 1021),
         new(701, "float8", "double precision", "DOUBLE", 8, 'N', 1022),
+        new(18, "char", "\"char\"", "VARCHAR", 1, 'S', 1002),
         new(19, "name", "name", "VARCHAR", 64, 'S', 1003),
         new(UnknownOid, "unknown", "unknown", "VARCHAR", -1, 'X', 0),
         new(1042, "bpchar", "character", "VARCHAR", -1, 'S', 1014),
@@ -41,9 +42,10 @@ internal sealed record PostgresType(int Oid, string Name, string SqlName, string
         new(1083, "time", "time without time zone", "TIME", 8, 'D', 1183),
         new(1114, "timestamp", "timestamp without time zone", "TIMESTAMP", 8, 'D', 1115),
         new(1184, "timestamptz", "timestamp with time zone", "TIMESTAMP WITH TIME ZONE", 8, 'D', 1185),
-        new(1186, "interval", "interval", "INTERVAL", 16, 'T', 0),
+        new(1186, "interval", "interval", "INTERVAL", 16, 'T', 1187),
+        new(1266, "timetz", "time with time zone", "TIME WITH TIME ZONE", 12, 'D', 1270),
         new(2950, "uuid", "uuid", "UUID", 16, 'U', 2951),
-        new(3802, "jsonb", "jsonb", "JSON", -1, 'U', 0),
+        new(3802, "jsonb", "jsonb", "JSON", -1, 'U', 3807),
     ];
 
     public static IReadOnlyList<PostgresType> All { get; } =
@@ -65,6 +67,23 @@ internal sealed record PostgresType(int Oid, string Name, string SqlName, string
     /// <summary>Returns the type that holds every value of an engine type.</summary>
     public static PostgresType Of(string engineType)
     {
+        if (engineType is [.. var element, '[', ']'])
+        {
+            return FindScalar(element) is { } known ? Find(known.ArrayOid)! : Json;
+        }
+
+        bool isNested = engineType.Split('(')[0] is "STRUCT" or "MAP" or "UNION" or "VARIANT" || engineType is [.., ']'];
+        return FindScalar(engineType) ?? (isNested ? Json : Text);
+    }
+
+    /// <summary>Returns the precision and scale of a decimal in the encoding of atttypmod, or -1 for any other type.</summary>
+    public static int ModifierOf(string engineType) =>
+        ColumnTypes.FindDecimal(engineType.Replace("[]", "").ToLowerInvariant()) is var (precision, scale) && Of(engineType) != Json
+            ? (precision << 16) + scale + sizeof(int)
+            : -1;
+
+    private static PostgresType? FindScalar(string engineType)
+    {
         string name = engineType switch
         {
             "TINYINT" or "UTINYINT" => "SMALLINT",
@@ -75,11 +94,6 @@ internal sealed record PostgresType(int Oid, string Name, string SqlName, string
             [.., ')'] => engineType.Split('(')[0],
             _ => engineType,
         };
-        bool isNested = name is "STRUCT" or "MAP" or "UNION" or "VARIANT" or [.., ']'];
-        return All.FirstOrDefault(type => type.EngineName == name) ?? (isNested ? Json : Text);
+        return Scalars.FirstOrDefault(type => type.EngineName == name);
     }
-
-    /// <summary>Returns the precision and scale of a decimal in the encoding of atttypmod, or -1 for any other type.</summary>
-    public static int ModifierOf(string engineType) =>
-        ColumnTypes.FindDecimal(engineType.ToLowerInvariant()) is var (precision, scale) ? (precision << 16) + scale + sizeof(int) : -1;
 }

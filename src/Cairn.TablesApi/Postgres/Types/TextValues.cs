@@ -1,47 +1,122 @@
 using System.Text.Json;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Values;
+using static System.Globalization.CultureInfo;
+using static System.TimeSpan;
 
 namespace Cairn.TablesApi.Postgres.Types;
 
-/// <summary>Converts the cells of the engine's JSON results to PostgreSQL's text format. Numbers keep all their digits.</summary>
-internal static class TextValues
+/// <summary>Converts the cells of a column of the engine's JSON results to PostgreSQL's text format.</summary>
+/// <param name="engineType">DuckDB's name of the column's type.</param>
+/// <param name="offsetAt">Returns the seconds east of UTC at a time in microseconds since 1970. Null means UTC.</param>
+internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
 {
-    /// <exception cref="FormatException">The value is a date or a timestamp outside the years 1 to 9999.</exception>
-    public static string? Format(PostgresType type, JsonElement cell)
+    // PostgreSQL writes a float with an exponent outside these ranges.
+    private const double MinPlain = 1e-4;
+    private const double MaxPlainDouble = 1e15;
+    private const double MaxPlainSingle = 1e6;
+
+    private readonly int? _scale = ColumnTypes.FindDecimal(engineType.TrimEnd('[', ']').ToLowerInvariant())?.Scale;
+
+    public PostgresType Type { get; } = PostgresType.Of(engineType);
+
+    public static string FormatBytes(ReadOnlySpan<byte> bytes) => $"\\x{Convert.ToHexStringLower(bytes)}";
+
+    /// <summary>Returns the offsets of a zone, or null for UTC. An unknown zone counts as UTC, which shows the same instants.</summary>
+    public static Func<long, int>? FindOffsets(string zoneName) =>
+        zoneName != "UTC" && TimeZoneInfo.TryFindSystemTimeZoneById(zoneName, out TimeZoneInfo? zone)
+            ? time => TimeText.FromMicroseconds(time) is { } known ? (int)zone.GetUtcOffset(known).TotalSeconds : 0
+            : null;
+
+    public string? Format(JsonElement cell)
     {
         if (cell.ValueKind == JsonValueKind.Null)
         {
             return null;
         }
 
-        if (type.Element is { } element)
+        if (Type.Element is not { } element)
         {
-            // A list that contains NaN or Infinity is not valid JSON, so it arrives as a string.
-            return cell.ValueKind == JsonValueKind.String
-                ? ArrayText.Format(ArrayText.Parse($"{{{cell.GetString()![1..^1]}}}"))
-                : ArrayText.Format(cell.EnumerateArray().Select(item => Format(element, item)));
+            return Type.Name == "bytea" ? FormatBytes(cell.GetBytesFromBase64()) : Format(Type, TextOf(Type, cell));
         }
 
-        return type.Name switch
-        {
-            "bool" => cell.GetBoolean() ? "t" : "f",
-            "bytea" => FormatBytes(cell.GetBytesFromBase64()),
-            "json" => cell.GetRawText(),
-            "date" or "timestamp" or "timestamptz" => FormatTime(cell.GetString()!),
-            "interval" => cell.GetString()!.Replace("month", "mon"),
-            _ => cell.ToString(),
-        };
+        // A list of numbers such as NaN is not valid JSON, so it arrives as a string.
+        IEnumerable<string?> items = cell.ValueKind == JsonValueKind.String
+            ? ArrayText.Parse($"{{{cell.GetString()![1..^1]}}}")
+            : cell.EnumerateArray().Select(item => item.ValueKind == JsonValueKind.Null ? null : TextOf(element, item));
+        return ArrayText.Format(items.Select(item => item is null ? null : FormatElement(element, item)));
     }
 
-    public static string FormatBytes(ReadOnlySpan<byte> bytes) => $"\\x{Convert.ToHexStringLower(bytes)}";
+    private static string TextOf(PostgresType type, JsonElement cell) =>
+        cell.ValueKind == JsonValueKind.String && type.EngineName != "JSON" ? cell.GetString()! : cell.GetRawText();
 
-    private static string FormatTime(string text)
+    private static string FormatFloat(double value, string shortest, double maxPlain)
     {
-        if (text is "infinity" or "-infinity")
+        if (!double.IsFinite(value) || value == 0 || (Math.Abs(value) >= MinPlain && Math.Abs(value) < maxPlain))
         {
-            return text;
+            return shortest;
         }
 
-        bool isInRange = text is [not '-', _, _, _, '-', ..] and not ['0', '0', '0', '0', ..] && !text.Contains('(');
-        return isInRange ? text.Replace('T', ' ').Replace("Z", "+00") : throw new FormatException();
+        ExactNumber number = ExactNumber.Parse(shortest)!.Value.Trim();
+        int exponent = number.Digits.Length - number.Scale - 1;
+        return string.Create(InvariantCulture, $"{number with { Scale = number.Digits.Length - 1 }}e{exponent:+00;-00}");
+    }
+
+    /// <summary>DuckDB writes a byte that is not printable as \x and two digits.</summary>
+    private static string FormatEscapedBytes(string text)
+    {
+        List<byte> bytes = [];
+        for (int index = 0; index < text.Length; index += text[index] == '\\' ? 4 : 1)
+        {
+            bytes.Add(text[index] == '\\' ? Convert.FromHexString(text.AsSpan(index + 2, 2))[0] : (byte)text[index]);
+        }
+
+        return FormatBytes([.. bytes]);
+    }
+
+    /// <summary>In a timestamp, the engine writes 1 BC as the year 0, and 2 BC as the year -1.</summary>
+    private static string NameEra(string text)
+    {
+        int end = text.IndexOf('-', 1);
+        int year = int.Parse(text.AsSpan(0, end), InvariantCulture);
+        return year > 0 ? text : string.Create(InvariantCulture, $"{1 - year:D4}{text[end..]} BC");
+    }
+
+    private string FormatElement(PostgresType type, string text) => type.Name switch
+    {
+        "bytea" => FormatEscapedBytes(text),
+        // In a list, the engine writes a short decimal as it would write a double.
+        "numeric" when _scale is { } scale && ExactNumber.Parse(text) is { } number => number.Round(scale).ToString(),
+        _ => Format(type, text),
+    };
+
+    private string Format(PostgresType type, string text) => type.Name switch
+    {
+        "bool" => text[..1],
+        "float8" when double.Parse(text, InvariantCulture) is var value =>
+            FormatFloat(value, value.ToString(InvariantCulture), MaxPlainDouble),
+        "float4" when float.Parse(text, InvariantCulture) is var value =>
+            FormatFloat(Math.Abs(value) == (float)MinPlain ? MinPlain : value, value.ToString(InvariantCulture), MaxPlainSingle),
+        "date" or "timestamp" or "timestamptz" when text is not ("infinity" or "-infinity") => FormatTime(type, text),
+        "interval" => Interval.Parse(text).ToPostgresText(),
+        _ => text,
+    };
+
+    private string FormatTime(PostgresType type, string text)
+    {
+        Func<long, int>? zone = type.Name == "timestamptz" ? offsetAt : null;
+        if (zone is null && text is [>= '1' and <= '9', _, _, _, '-', ..] && !text.Contains('('))
+        {
+            return text.Replace('T', ' ').Replace("Z", "+00");
+        }
+
+        CivilTime time = PostgresTimes.Parse(NameEra(text)).Time;
+        if (type.Name != "timestamptz")
+        {
+            return time.ToPostgresText(hasTime: type.Name != "date");
+        }
+
+        int offset = zone?.Invoke((time.Day * MicrosecondsPerDay) + time.Microseconds) ?? 0;
+        return time.Add(offset * MicrosecondsPerSecond).ToPostgresText(hasTime: true, PostgresTimes.FormatOffset(offset));
     }
 }
