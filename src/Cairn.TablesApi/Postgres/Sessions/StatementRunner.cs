@@ -53,7 +53,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         StatementResult result = await ExecuteAsync(portal, cancellationToken);
         try
         {
-            RowLayout layout = new(result.Output!.Columns, portal.Formats);
+            RowLayout layout = new(result.Output!.Columns, portal.Formats, TextValues.FindOffsets(session.Settings.Dialect.TimeZone));
             return new ResultRows(result.Output.Content, layout, session.Memory, session.Memory.ReserveFile(result.Output));
         }
         catch
