@@ -36,7 +36,10 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     private static readonly Column[] DeleteColumns =
         [new(DataFile.PathFieldId, "file_path", "string"), new(DataFile.PathFieldId - 1, "pos", "long")];
 
+    private static readonly Partition Unpartitioned = new(0, []) { IsGlobal = true };
+
     private readonly List<DataFile> _written = [];
+    private Partition? _partition = target.Partition;
     private bool _hasTables;
 
     // Generated ids ascend with time. If the rows are not reordered, the bounds of a row group serve as well as a bloom filter.
@@ -45,6 +48,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     public async Task<IReadOnlyList<DataFile>> WriteAsync(
         WriteJob job, FileLease files, TableScan replaced, FileLease ids, CancellationToken cancellationToken)
     {
+        ChoosePartition(job.Rows.Columns);
         string written = job.Upload is { } piece
             ? await WriteUploadAsync(piece, job.Rows.Columns, cancellationToken)
             : await WriteScanAsync(job.Rows, files, isReadAgain: replaced.Files.Count > 0, cancellationToken);
@@ -63,18 +67,22 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
 
     public async Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken)
     {
+        ChoosePartition(job.Columns);
         int? day = job.Timestamp is { } time ? TimeText.ToDay(time) : null;
         bool isSorted = day is not null && target.SortBy.Count == 0;
-        if (day is not null && job is { Kind: ChangeKind.Insert, ChecksUniqueIds: false, Query.Parameters: [] })
+        string rows = job.Kind == ChangeKind.Delete
+            ? $"FROM (\n{job.Query.Statement.Sql}\n)"
+            : DeclaredValues.Enforce(RowChecks.Select(job), job);
+        if ((day is not null || _partition is not null) && job is { Kind: ChangeKind.Insert, ChecksUniqueIds: false, Query.Parameters: [] })
         {
             // These rows are read only once, so they stream from the query into the file.
             _hasAscendingIds = isSorted && job.IdRules is null;
-            await WriteDaysAsync($"({RowChecks.Select(job)})", job.Columns, day, isSorted, cancellationToken);
+            await WriteRowsAsync($"({rows})", job.Columns, day, isSorted, cancellationToken);
             return new ChangeResult(await FinishAsync(cancellationToken), _written.Sum(file => file.Rows));
         }
 
         _hasTables = true;
-        WorkerRequest select = new(WorkerAction.Run, $"CREATE OR REPLACE TABLE {Hits} AS {RowChecks.Select(job)}");
+        WorkerRequest select = new(WorkerAction.Run, $"CREATE OR REPLACE TABLE {Hits} AS {rows}");
         await worker.CallAsync(select with { Parameters = job.Query.Parameters }, cancellationToken);
         try
         {
@@ -87,6 +95,9 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             throw;
         }
     }
+
+    /// <summary>An exact table has no timestamp by which its rows could be split into days.</summary>
+    private void ChoosePartition(IReadOnlyList<Column> columns) => _partition ??= FixedColumns.AreIn(columns) ? null : Unpartitioned;
 
     /// <returns>A subquery with the ids of the rows.</returns>
     private async Task<string> WriteScanAsync(TableScan rows, FileLease files, bool isReadAgain, CancellationToken cancellationToken)
@@ -110,7 +121,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         }
 
         bool isSorted = rows is { Log: [{ IsInTimeOrder: true }], Files: [], HasUniqueIds: false } && target.SortBy.Count == 0;
-        await WriteDaysAsync(select, rows.Columns, day, isSorted, cancellationToken);
+        await WriteRowsAsync(select, rows.Columns, day, isSorted, cancellationToken);
         return select;
     }
 
@@ -132,7 +143,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             (rows, isSorted) = (Rows, target.SortBy.Count == 0);
         }
 
-        await WriteDaysAsync(rows, columns, day, isSorted, cancellationToken);
+        await WriteRowsAsync(rows, columns, day, isSorted, cancellationToken);
         return sql.Ids;
     }
 
@@ -142,7 +153,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         await CheckHitsAsync(job, kept, cancellationToken);
         if (job.Kind != ChangeKind.Delete)
         {
-            await WriteDaysAsync(kept, job.Columns, day, isSorted, cancellationToken);
+            await WriteRowsAsync(kept, job.Columns, day, isSorted, cancellationToken);
         }
 
         if (job.Kind != ChangeKind.Insert)
@@ -167,13 +178,9 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
                 "Several source rows would change the same row of the table. Nothing was changed; remove the duplicates from the source.");
         }
 
-        if (job.ChecksUniqueIds && await worker.ReadTextAsync(RowChecks.SelectDuplicateId(job, Hits, kept), cancellationToken) is [var id])
+        if (job.ChecksUniqueIds && await worker.ReadTextAsync(KeyChecks.SelectDuplicate(job, Hits, kept), cancellationToken) is [var key])
         {
-            throw new TableException(TableError.Exists, $"Duplicate key: more than one row would have the ID {id}. Nothing was changed. "
-                + "To update existing rows, use ON CONFLICT or MERGE.")
-            {
-                Condition = SqlCondition.UniqueViolation,
-            };
+            throw KeyChecks.Duplicate(job, key);
         }
     }
 
@@ -196,10 +203,17 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
                 + "each day needs a separate file. Check for incorrect timestamps, or write fewer days at a time.");
     }
 
-    private async Task WriteDaysAsync(
+    private async Task WriteRowsAsync(
         string rows, IReadOnlyList<Column> columns, int? onlyDay, bool isSorted, CancellationToken cancellationToken)
     {
         string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
+        if (_partition is not null)
+        {
+            string sort = target.SortBy.Count == 0 ? "" : $"ORDER BY {SqlText.List(target.SortBy.Select(SqlText.Name))}";
+            await WriteFileAsync($"SELECT {names} FROM {rows} {sort}", columns, null, null, cancellationToken);
+            return;
+        }
+
         string order = isSorted ? "" : $"ORDER BY {SqlText.List(target.SortBy.Append(FixedColumns.Timestamp.Name).Select(SqlText.Name))}";
         int[] days = onlyDay is { } known ? [known] : await ReadDaysAsync(rows, cancellationToken);
         foreach (int day in days)
@@ -249,8 +263,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         if (local.Length > MaxFileBytes)
         {
             File.Delete(worker.OutputPath);
-            throw TableException.Invalid(
-                $"A statement can write at most {MaxFileBytes >> 30} GiB for each day of timestamp. Write the rows in several statements.");
+            throw TableException.LimitExceeded($"A statement can write at most {MaxFileBytes >> 30} GiB"
+                + $"{(day is null ? "" : " for each day of timestamp")}. Write the rows in several statements.");
         }
 
         ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
@@ -274,7 +288,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         {
             IsDeletes = deletesOf is not null,
             Day = day,
-            Partition = target.Partition,
+            Partition = _partition,
             Counts = ParquetBounds.Count(fields, [.. columns.Where(column => lower.ContainsKey(column.Id))]),
             ReferencedPath = deletesOf,
             LowerBounds = lower,

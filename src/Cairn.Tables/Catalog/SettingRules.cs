@@ -33,9 +33,25 @@ internal static class SettingRules
     /// <summary>This check is only for SQL. Through the API, sort_by may name a column that later rows will add.</summary>
     public static void CheckSortColumns(TableSettings settings, IEnumerable<string> columns)
     {
-        if (settings.SortBy.Select(ColumnName.Clean).Except(columns).FirstOrDefault() is { } unknown)
+        if (settings.SortBy.Select(ColumnName.Clean).Except(columns.Select(ColumnName.Clean)).FirstOrDefault() is { } unknown)
         {
             throw TableException.Invalid($"sort_by names the column {unknown}, which the table does not have.");
         }
     }
+
+    public static void CheckRetention(TableSettings settings, IEnumerable<Column> columns)
+    {
+        if (settings.RetentionDays != 0 && !FixedColumns.AreIn(columns))
+        {
+            throw TableException.NotSupported(
+                "retention_days needs the built-in column timestamp, which an exact table does not have. Use DELETE to remove old rows.");
+        }
+    }
+
+    /// <summary>The setting holds cleaned names, which may differ from those of the columns.</summary>
+    public static string[] FindSortColumns(TableSettings settings, IReadOnlyList<Column> columns) =>
+    [
+        .. settings.SortBy.SelectMany(name => columns.Select(column => column.Name)
+            .Where(own => ColumnName.Clean(own) == name).OrderBy(own => own != name).Take(1)),
+    ];
 }

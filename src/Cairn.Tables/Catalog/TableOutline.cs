@@ -34,6 +34,12 @@ internal sealed class TableOutline
 
     public required int ColumnCount { get; init; }
 
+    /// <summary>The names of the columns of the primary key, in its order. Empty if the table has none.</summary>
+    public IReadOnlyList<string> PrimaryKey => Settings.HasUniqueIds ? Shape.KeyNames : [];
+
+    /// <summary>The table was created with PostgreSQL's semantics, and has only its declared columns.</summary>
+    public bool IsExact => IsManaged && !Shape.HasFixedColumns;
+
     /// <summary>An estimate of its memory.</summary>
     public long SizeBytes => BaseBytes + ((long)ItemBytes * (ColumnCount + Folded.Count));
 
@@ -42,4 +48,16 @@ internal sealed class TableOutline
     public TableOutline RequireManaged() => IsManaged
         ? this
         : throw TableException.Invalid($"The table {Name} is read-only in Cairn. Change it with the engine that created it.");
+
+    /// <summary>The row API and imports give every row an id and a timestamp, for which an exact table has no columns.</summary>
+    public TableOutline RequireRowApi()
+    {
+        if (IsExact)
+        {
+            throw TableException.NotSupported($"The table {Name} was created with cairn.postgres_semantics, so the row API and imports "
+                + "cannot use it. Use SQL instead, such as COPY or INSERT ... SELECT from an object.");
+        }
+
+        return this;
+    }
 }

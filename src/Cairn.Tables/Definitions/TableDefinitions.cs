@@ -8,6 +8,7 @@ using Cairn.Tables.Maintenance;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Definitions;
 
@@ -84,29 +85,34 @@ public sealed class TableDefinitions
     }
 
     /// <summary>Changes columns, all or nothing. No file is rewritten.</summary>
-    public async Task AlterAsync(string name, IReadOnlyList<SchemaChange> changes, CancellationToken cancellationToken)
-    {
-        // Rows in the log may bring columns that the changes name, and would bring back one that is dropped.
-        TableState table = await _folder.FoldAllAsync(TableName.Parse(name), cancellationToken);
-        await _core.Roots.EditAsync(
-            table.RequireManaged().Id,
-            state => _core.Roots.Edit(state).SetColumns(SchemaPlan.Change(state.Metadata, changes)),
-            cancellationToken);
-    }
+    public Task AlterAsync(string name, IReadOnlyList<SchemaChange> changes, CancellationToken cancellationToken) =>
+        AlterAsync(TableName.Parse(name), _ => changes, cancellationToken);
 
     /// <summary>Changes the settings. The change is pure and may be called again.</summary>
     public async Task ConfigureAsync(string name, Func<TableSettings, TableSettings> change, CancellationToken cancellationToken)
     {
         TableState table = await _core.Names.ReadAsync(TableName.Parse(name), cancellationToken);
-        await _core.Roots.EditAsync(
-            table.RequireManaged().Id,
-            state => change(state.Settings) is var next && next.HasUniqueIds == state.Settings.HasUniqueIds
-                ? _core.Roots.Edit(state).SetProperty(TableProperties.Settings, SettingRules.Encode(next))
-                : throw TableException.Invalid(
+        await _core.Roots.EditAsync(table.RequireManaged().Id, Configure, cancellationToken);
+
+        MetadataEdit Configure(TableState state)
+        {
+            TableSettings next = change(state.Settings);
+            if (next.HasUniqueIds != state.Settings.HasUniqueIds)
+            {
+                throw TableException.Invalid(
                     "unique_id can be set only when a table is created. Create a new table with the setting you want, and load the "
-                    + "rows into it."),
-            cancellationToken);
+                    + "rows into it.");
+            }
+
+            SettingRules.CheckRetention(next, state.Metadata.Columns);
+            return _core.Roots.Edit(state).SetProperty(TableProperties.Settings, SettingRules.Encode(next));
+        }
     }
+
+    internal Task AlterAsync(Command.AlterColumns alter, QueryRequest request, CancellationToken cancellationToken) => AlterAsync(
+        alter.Name,
+        table => [.. alter.Changes.Select(new ColumnDialect(request, isExact: table.Outline.IsExact).Read)],
+        cancellationToken);
 
     private static TableStatistics Count(TableMetadata metadata, SnapshotFiles files, List<LogObject> log)
     {
@@ -126,5 +132,15 @@ public sealed class TableDefinitions
             NewestRow = Time(files.Scans.Select(scan => Bound(scan.File.UpperBounds)).Append(log.Max(i => (long?)i.Header.Newest)).Max()),
             LastWrite = Time(log.Max(item => (long?)item.Header.Written) ?? metadata.Current?.TimeMs * 1000),
         };
+    }
+
+    private async Task AlterAsync(TableName name, Func<TableState, IReadOnlyList<SchemaChange>> read, CancellationToken cancellationToken)
+    {
+        // Rows in the log may bring columns that the changes name, and would bring back one that is dropped.
+        TableState table = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
+        IReadOnlyList<SchemaChange> changes = read(table);
+        await TableDesign.RequireVersionAsync(_core, ColumnChanges.Apply(table.Metadata, changes), cancellationToken);
+        await _core.Roots.EditAsync(
+            table.Id, state => _core.Roots.Edit(state).SetColumns(ColumnChanges.Apply(state.Metadata, changes)), cancellationToken);
     }
 }

@@ -21,6 +21,9 @@ public static class SqlText
 
     public static string List(IEnumerable<string> items) => string.Join(", ", items);
 
+    /// <summary>The type that a column has in statements, which may differ from the type in its files.</summary>
+    public static string TypeOf(Column column) => column.Rules.Type == ColumnRules.Json ? "JSON" : Type(column.Type);
+
     /// <summary>DuckDB's name of an Iceberg type.</summary>
     public static string Type(string type) => type switch
     {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.Tables.Queries;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Iceberg;
@@ -84,8 +85,24 @@ internal sealed class MetadataEdit
         }
 
         _root["current-schema-id"] = AddSchema(new JsonObject { ["type"] = "struct", ["fields"] = fields });
-        return this;
+        return ChangeRules(rules =>
+        {
+            foreach (Column column in columns)
+            {
+                rules[column.Id] = column.Rules;
+            }
+        });
     }
+
+    /// <summary>Records the greatest values that new files have in SERIAL columns, so that no number is generated twice.</summary>
+    public void AdvanceSerials(IReadOnlyList<DataFile> files) => ChangeRules(rules =>
+    {
+        foreach ((int id, ColumnRules own) in rules.Where(pair => pair.Value.LastSerial is not null).ToArray())
+        {
+            IEnumerable<long?> greatest = files.Select(file => FileFilter.ReadWhole(file.UpperBounds.GetValueOrDefault(id)));
+            rules[id] = own with { LastSerial = greatest.Append(own.LastSerial).Max() };
+        }
+    });
 
     public int AddSchema(JsonObject schema)
     {
@@ -204,6 +221,13 @@ internal sealed class MetadataEdit
             .DefaultIfEmpty().Max(),
         _ => 0,
     };
+
+    private MetadataEdit ChangeRules(Action<Dictionary<int, ColumnRules>> change)
+    {
+        Dictionary<int, ColumnRules> rules = ColumnRulesCodec.Decode((string?)_root["properties"]![ColumnRulesCodec.Property]);
+        change(rules);
+        return SetProperty(ColumnRulesCodec.Property, ColumnRulesCodec.Encode(rules));
+    }
 
     private JsonNode? FindCurrent(string listName, string idName, string currentName) =>
         GetList(listName).FirstOrDefault(entry => (int)entry![idName]! == (int)_root[currentName]!);

@@ -57,6 +57,7 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
             snapshot["parent-snapshot-id"] = parent.Id;
         }
 
+        edit.AdvanceSerials(change.Added);
         edit.AddSnapshot(snapshot);
         edit.SetRef(TableMetadata.MainBranch, id);
     }

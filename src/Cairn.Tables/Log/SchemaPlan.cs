@@ -3,7 +3,7 @@ using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Log;
 
-/// <summary>Computes the columns that a table has after new rows, declarations or changes. Field ids are never used twice.</summary>
+/// <summary>Computes the columns that a table has after new rows or declarations. Field ids are never used twice.</summary>
 internal static class SchemaPlan
 {
     /// <summary>Adds a column for each new key, with a type that holds all its values. Returns the same list if none is new.</summary>
@@ -12,7 +12,7 @@ internal static class SchemaPlan
 
     public static IReadOnlyList<Column> Extend(IReadOnlyList<Column> present, int lastId, IReadOnlyList<LogObject> log)
     {
-        HashSet<string> known = [.. present.Select(column => column.Name)];
+        HashSet<string> known = [.. present.Select(column => ColumnName.Fold(column.Name))];
         OrderedDictionary<string, ValueKinds> fresh = [];
         foreach ((string name, ValueKinds kinds) in log.SelectMany(item => item.Header.Kinds).Where(pair => !known.Contains(pair.Key)))
         {
@@ -38,9 +38,10 @@ internal static class SchemaPlan
     {
         List<Column> columns = [.. present];
         HashSet<string> taken = [];
+        ColumnLookup lookup = new(present.Select(column => column.Name));
         foreach (ColumnDeclaration declaration in declared)
         {
-            string name = ColumnName.Claim(ColumnName.Clean(declaration.Name), taken), type = ColumnTypes.Normalize(declaration.Type);
+            string name = ColumnName.Claim(lookup.Resolve(declaration.Name), taken), type = ColumnTypes.Normalize(declaration.Type);
             if (IndexOf(columns, name) < 0)
             {
                 Add(columns, new Column(++lastId, name, type));
@@ -60,66 +61,15 @@ internal static class SchemaPlan
         {
             Add(columns, (column.Name, column.Type) switch
             {
-                _ when IndexOf(columns, column.Name) >= 0 =>
-                    throw TableException.Invalid($"The column {column.Name} is specified more than once."),
+                _ when IndexOf(columns, column.Name) >= 0 => throw ColumnName.Repeated(column.Name),
                 ("id", "string" or "int" or "long" or "uuid") => FixedColumns.Id with { Type = column.Type },
                 ("timestamp", "timestamptz" or "timestamp") => FixedColumns.Timestamp,
                 (FixedColumns.Rest, "string") when !column.IsRequired => column with { Id = ++lastId },
                 ("id" or "timestamp", _) => throw TableException.Invalid("The column id must be VARCHAR, INTEGER, BIGINT or UUID, and the "
                     + $"column timestamp must be TIMESTAMPTZ. Change the type or the name of the column {column.Name}."),
-                _ when FixedColumns.IsReserved(column.Name) =>
-                    throw TableException.Invalid($"The column name {column.Name} is reserved. Choose another name."),
-                _ => column with { Id = ++lastId },
+                _ when FixedColumns.IsReserved(column.Name) => throw ColumnName.Reserved(column.Name),
+                _ => Number(column, ref lastId),
             });
-        }
-
-        return columns;
-    }
-
-    public static List<Column> Change(TableMetadata table, IReadOnlyList<SchemaChange> changes)
-    {
-        List<Column> columns = [.. table.Columns];
-        int lastId = table.LastColumnId;
-        foreach (SchemaChange change in changes)
-        {
-            string Type() =>
-                ColumnTypes.Normalize(change.Type ?? throw TableException.Invalid($"To {change.Action} a column, specify a type."));
-            if (change.Action == "add")
-            {
-                Add(columns, new Column(++lastId, FreeName(columns, change.Column), Type()));
-                continue;
-            }
-
-            int index = Find(columns, change.Column);
-            Column column = columns[index];
-            if (FixedColumns.IsReserved(column.Name) && change.Action != "move")
-            {
-                throw TableException.Invalid(
-                    $"The column {column.Name} is built in and can only be moved, not dropped, renamed or widened.");
-            }
-
-            columns.RemoveAt(index);
-            (int, Column)? next = change.Action switch
-            {
-                "drop" => null,
-                "make_optional" => (index, column with { IsRequired = false }),
-
-                // A concurrent write could still use the old name, and would leave the column empty.
-                "rename" when column.IsRequired => throw TableException.Invalid(
-                    $"The column {column.Name} is NOT NULL and cannot be renamed. Use ALTER COLUMN {column.Name} DROP NOT NULL first."),
-                "rename" => (index, column with { Name = FreeName(columns, change.NewName) }),
-                "move" => (change.After is null ? 0 : Find(columns, change.After) + 1, column),
-                "widen" => ColumnTypes.CanWiden(column.Type, Type())
-                    ? (index, column with { Type = Type() })
-                    : throw TableException.Invalid($"Cannot widen {column.Name} from {column.Type} to {Type()}. Only int to long, float "
-                        + "to double and higher decimal precision are supported. Add a new column and fill it with UPDATE."),
-                _ => throw TableException.Invalid(
-                    $"The action '{change.Action}' is unknown. Use add, drop, rename, widen, move or make_optional."),
-            };
-            if (next is var (place, changed))
-            {
-                columns.Insert(place, changed);
-            }
         }
 
         return columns;
@@ -129,23 +79,33 @@ internal static class SchemaPlan
     public static bool CanBeWritten(Column column) =>
         column.Name == ColumnName.Clean(column.Name) && !FixedColumns.IsReserved(column.Name) && ColumnTypes.Find(column.Type) is not null;
 
-    private static void Add(List<Column> columns, Column column) => columns.Add(columns.Count < TableLimits.Columns
-        ? column
-        : throw TableException.Invalid(
-            $"A table can have at most {TableLimits.Columns} columns. Group rarely used fields into one nested JSON object."));
+    /// <summary>Whether a node of an earlier release would misread the column, or ignore its rules.</summary>
+    public static bool NeedsPostgresTables(Column column) =>
+        column.Name != ColumnName.Clean(column.Name) || ColumnTypes.Find(column.Type) is null || column.Rules != ColumnRules.None;
 
-    private static string FreeName(List<Column> columns, string? wanted)
+    /// <summary>Gives a new column, and the elements of a list, the next field IDs.</summary>
+    public static Column Number(Column column, ref int lastId)
     {
-        string name = ColumnName.Clean(wanted is null or "" ? throw TableException.Invalid("Specify a column name.") : wanted);
-        return FixedColumns.IsReserved(name) || IndexOf(columns, name) >= 0
-            ? throw new TableException(TableError.Exists, $"The column name {name} is already in use. Choose another name.")
-            : name;
+        int id = ++lastId;
+        string type = ColumnTypes.FindElement(column.Type) is { } element ? ColumnTypes.ListOf(element, ++lastId) : column.Type;
+        return column with { Id = id, Type = type };
     }
 
-    private static int Find(List<Column> columns, string name) => IndexOf(columns, ColumnName.Clean(name)) is >= 0 and var index
-        ? index
-        : throw new TableException(TableError.NotFound, $"The table has no column '{name}'.");
+    public static void Add(List<Column> columns, Column column)
+    {
+        if (columns.Count >= TableLimits.Columns)
+        {
+            throw TableException.Invalid(
+                SqlCondition.TooManyColumns,
+                $"A table can have at most {TableLimits.Columns} columns. Group rarely used fields into one nested JSON object.");
+        }
 
-    private static int IndexOf(List<Column> columns, string name) =>
-        columns.FindIndex(column => column.Name == name);
+        columns.Add(column);
+    }
+
+    public static int IndexOf(List<Column> columns, string name)
+    {
+        string folded = ColumnName.Fold(name);
+        return columns.FindIndex(column => ColumnName.Fold(column.Name) == folded);
+    }
 }

@@ -20,7 +20,8 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
         TargetTable table = new(state, await core.Log.ReadColumnsAsync(target, cancellationToken), change.Alias, request.Parameters);
         ChangeQuery query = change switch
         {
-            Command.Insert insert => ChangeQuery.Of(insert, table, await ListSelectedAsync(insert, request, cancellationToken)),
+            Command.Insert insert =>
+                ChangeQuery.Of(table.Prepare(insert), table, await ListSelectedAsync(insert, request, cancellationToken)),
             Command.Update update => ChangeQuery.Of(update, table),
             Command.Merge merge => ChangeQuery.Of(merge, table),
             _ => ChangeQuery.Of((Command.Delete)change, table),
@@ -30,7 +31,7 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
             : null;
         string sql = pruning is null ? query.Sql : ChangeQuery.Of(query.Merge!, table, pruning.Guard).Sql;
         Statement statement = await planner.InspectAsync(sql, cancellationToken);
-        bool checksIds = query.AddsRows && state.Settings.HasUniqueIds;
+        bool checksIds = table.Key.Count > 0 && (query.AddsRows || AssignsKey(query.Merge ?? change, table));
         if (checksIds)
         {
             // This reference makes the caller need the permission to read, because a duplicate key reveals that a row exists.
@@ -48,8 +49,19 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
         {
             ChecksUniqueIds = checksIds,
             IdRules = query.SuppliesIds ? state.Settings : null,
-            Timestamp = query.OmitsTimestamp ? core.Time.GetUtcNow() : null,
+            Timestamp = query.OmitsTimestamp && !state.Outline.IsExact ? core.Time.GetUtcNow() : null,
         };
+    }
+
+    private static bool AssignsKey(Command.Change change, TargetTable table)
+    {
+        IEnumerable<IReadOnlyList<string>> assigned = change switch
+        {
+            Command.Update update => [update.Columns],
+            Command.Merge merge => merge.Clauses.Where(clause => clause.Action == ChangeKind.Update).Select(clause => clause.Columns!),
+            _ => [],
+        };
+        return assigned.SelectMany(table.MatchUpdated).Intersect(table.Key).Any();
     }
 
     private async Task<string[]?> ListSelectedAsync(Command.Insert insert, QueryRequest request, CancellationToken cancellationToken)

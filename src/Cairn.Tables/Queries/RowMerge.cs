@@ -27,9 +27,10 @@ internal static class RowMerge
         OrderedDictionary<string, string> values = [];
         foreach (JsonProperty value in before.RootElement.EnumerateObject().Where(value => !FixedColumns.IsReserved(value.Name)))
         {
-            values[value.Name] = value.Value.GetRawText();
+            values[ColumnName.Fold(value.Name)] = value.Value.GetRawText();
         }
 
+        ColumnLookup columns = new(values.Keys);
         if (before.RootElement.TryGetProperty(FixedColumns.Rest, out JsonElement rest) && rest.GetString() is { } text)
         {
             using JsonDocument misfits = JsonDocument.Parse(text);
@@ -43,7 +44,7 @@ internal static class RowMerge
         HashSet<string> taken = [];
         foreach (JsonProperty value in payload.RootElement.EnumerateObject())
         {
-            values[ColumnName.Claim(ColumnName.Clean(value.Name), taken)] = value.Value.GetRawText();
+            values[ColumnName.Claim(columns.Resolve(value.Name), taken)] = value.Value.GetRawText();
         }
 
         string merged = string.Join(',', values.Select(pair => $"{JsonText.EncodeText(pair.Key)}:{pair.Value}"));

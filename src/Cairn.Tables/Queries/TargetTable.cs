@@ -1,7 +1,9 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Queries;
 
@@ -17,6 +19,9 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
     public IReadOnlyList<Column> Columns => columns;
 
     public TableSettings Settings => state.Settings;
+
+    /// <summary>The columns of the primary key. Empty if the table has none.</summary>
+    public IReadOnlyList<Column> Key { get; } = state.Settings.HasUniqueIds ? KeyColumns.Of(columns) : [];
 
     /// <summary>The entry of a FROM clause that provides the rows together with their places.</summary>
     public string From => $"{SqlText.QualifiedName(TableReference.TargetOf(state.Name).View)}{(alias is null ? "" : $" AS {alias}")}";
@@ -35,23 +40,63 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
         }
 
         string[] declared = state.Metadata.Properties.GetValueOrDefault(TableProperties.Declared)?.Split(' ') ?? [];
-        Column[] matched = names is null
-            ? [.. columns.Where(column => !FixedColumns.IsReserved(column.Name) || declared.Contains(column.Name))]
-            : Match(names);
+        Column[] matched = names switch
+        {
+            not null => Match(names),
+
+            // As in PostgreSQL, the remaining columns get their defaults.
+            _ when state.Outline.IsExact => [.. columns.Take(valueCount)],
+            _ => [.. columns.Where(column => !FixedColumns.IsReserved(column.Name) || declared.Contains(column.Name))],
+        };
         return matched.Length == valueCount ? matched : throw TableException.Invalid(
+            SqlCondition.SyntaxError,
             $"The number of values ({valueCount}) differs from the number of columns. List one column for each value, "
             + "as in INSERT INTO t (a, b) VALUES (1, 2).");
     }
 
-    public IReadOnlyList<Column> MatchUpdated(IReadOnlyList<string> names) => Settings.HasUniqueIds && names.Contains(FixedColumns.Id.Name)
-        ? throw TableException.Invalid("UPDATE cannot change IDs in a table with unique_id. Write a new row and delete the old one.")
-        : Match(names);
+    public IReadOnlyList<Column> MatchUpdated(IReadOnlyList<string> names)
+    {
+        Column[] matched = Match(names);
+        if (Settings.HasUniqueIds && matched.Any(column => column.Id == FixedColumns.Id.Id))
+        {
+            throw TableException.NotSupported(
+                "UPDATE cannot change IDs in a table with unique_id. Write a new row and delete the old one.");
+        }
+
+        return matched;
+    }
+
+    /// <summary>Checks the columns of ON CONFLICT, and replaces DEFAULT in the SERIAL columns of VALUES with numbers.</summary>
+    /// <remarks>The default of such a column is a window function, which VALUES cannot contain.</remarks>
+    public Command.Insert Prepare(Command.Insert insert)
+    {
+        if (Key.Count > 0 && insert.ConflictColumns is { } named && !Match(named).ToHashSet().SetEquals(Key))
+        {
+            throw TableException.Invalid(
+                SqlCondition.InvalidColumnReference,
+                "ON CONFLICT supports only the columns of the primary key. To match rows by other columns, use MERGE.");
+        }
+
+        if (insert.Rows is null || Key.All(column => column.Rules.LastSerial is null))
+        {
+            return insert;
+        }
+
+        Int128?[] last = [.. MatchInserted(insert.Columns, insert.Rows[0].Count).Select(column => (Int128?)column.Rules.LastSerial)];
+        string Number(string value, int place) => IsDefault(value) && last.ElementAtOrDefault(place) is not null ? $"{++last[place]}" : value;
+        return insert with { Rows = [.. insert.Rows.Select(row => row.Select(Number).ToArray())] };
+    }
 
     /// <summary>Returns an expression of the column's type. A missing value, like the keyword DEFAULT, yields the default.</summary>
     public string Cast(Column column, string? value)
     {
-        bool isDefault = value is null || value.Equals("default", StringComparison.OrdinalIgnoreCase);
-        string cast = $"CAST(({(isDefault ? DefaultOf(column) : value)}) AS {SqlText.Type(column.Type)})";
+        if (column.Rules.Type == ColumnRules.Numeric && !IsDefault(value) && NumericSql.NeedsCheck(value, parameters.Count > 0))
+        {
+            return NumericSql.Cast(column, value);
+        }
+
+        bool isDefault = IsDefault(value);
+        string cast = $"CAST(({(isDefault ? DefaultOf(column) : value)}) AS {SqlText.TypeOf(column)})";
         if (isDefault || column.Type != "binary" || !_hasAmbiguousText)
         {
             return cast;
@@ -61,19 +106,28 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
             + $@"THEN error('Text such as \x4142 is ambiguous in a binary column. Cast the parameter, or use unhex.') ELSE {cast} END";
     }
 
+    private static bool IsDefault([NotNullWhen(false)] string? value) =>
+        value is null || value.Equals("default", StringComparison.OrdinalIgnoreCase);
+
     private Column[] Match(IReadOnlyList<string> names)
     {
-        if (names.CountBy(name => name).FirstOrDefault(pair => pair.Value > 1).Key is { } repeated)
+        if (names.CountBy(ColumnName.Fold).FirstOrDefault(pair => pair.Value > 1).Key is { } repeated)
         {
-            throw TableException.Invalid($"The column {repeated} is specified more than once.");
+            throw ColumnName.Repeated(repeated);
         }
 
-        return [.. names.Select(name => columns.FirstOrDefault(column => column.Name == name)
-            ?? throw TableException.Invalid($"The table {state.Name} has no column \"{name}\". Add it with ALTER TABLE."))];
+        ILookup<string, Column> byName = columns.ToLookup(column => ColumnName.Fold(column.Name));
+        return [.. names.Select(name => byName[ColumnName.Fold(name)].FirstOrDefault() ?? throw TableException.Invalid(
+            SqlCondition.UndefinedColumn, $"The table {state.Name} has no column \"{name}\". Add it with ALTER TABLE."))];
     }
 
     private string DefaultOf(Column column)
     {
+        if (column.Rules.LastSerial is { } last)
+        {
+            return $"{last} + row_number() OVER ()";
+        }
+
         if (column.Id != FixedColumns.Id.Id)
         {
             return column == FixedColumns.Timestamp ? "now()" : "NULL";

@@ -1,11 +1,11 @@
-using System.Text;
+using System.Text.Json;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Rows;
 
 /// <summary>A key of payloads, with what a batch has found out about it.</summary>
 /// <param name="raw">As the payload has it.</param>
-/// <param name="name">The name of its column.</param>
+/// <param name="name">The folded name of its column.</param>
 /// <param name="column">That column, if the table has it.</param>
 internal sealed class PayloadKey(byte[] raw, string name, Column? column)
 {
@@ -17,8 +17,8 @@ internal sealed class PayloadKey(byte[] raw, string name, Column? column)
 
     public Column? Column => column;
 
-    /// <summary>What stands before its value in a line of the log. A cleaned name needs no escapes.</summary>
-    public byte[] Start { get; } = Encoding.UTF8.GetBytes($",\"{name}\":");
+    /// <summary>What stands before its value in a line of the log.</summary>
+    public byte[] Start { get; } = [.. ",\""u8, .. JsonEncodedText.Encode(name, JsonText.Writing.Encoder).EncodedUtf8Bytes, .. "\":"u8];
 
     /// <summary>The kinds of values that the batch has recorded for it.</summary>
     public ValueKinds Kinds { get; set; }
@@ -32,6 +32,9 @@ internal sealed class PayloadKey(byte[] raw, string name, Column? column)
             return null;
         }
 
-        return ValueConversion.Convert(value, column.Type) is null ? $"The value of {name} is not a valid {column.Type}" : null;
+        return ListConversion.Convert(value, column.Type) is null ? $"The value of {column.Name} is not a valid {Describe(column)}" : null;
     }
+
+    private static string Describe(Column column) =>
+        ColumnTypes.FindElement(column.Type) is { } element ? $"list of {element}" : column.Type;
 }

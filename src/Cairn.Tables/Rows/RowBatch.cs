@@ -240,7 +240,7 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
         }
 
         _keys.RemoveRange(place, _keys.Count - place);
-        string clean = _cleaned?.GetValueOrDefault(key) ?? ColumnName.Clean(key);
+        string clean = _cleaned?.GetValueOrDefault(key) ?? table.Shape.Lookup.Resolve(key);
         if (clean != key)
         {
             (_cleaned ??= [])[key] = clean;

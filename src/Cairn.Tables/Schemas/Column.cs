@@ -11,6 +11,9 @@ public sealed record Column(int Id, string Name, string Type, bool IsRequired = 
     /// <summary>The name mapping of its table; null if there is none. It takes no part in comparisons.</summary>
     public NameMapping? Mapping { get; init; }
 
+    /// <summary>Takes no part in comparisons.</summary>
+    public ColumnRules Rules { get; init; } = ColumnRules.None;
+
     public JsonNode? TypeAsJson() => Type.StartsWith('{') ? JsonNode.Parse(Type) : Type;
 
     public bool Equals(Column? other) =>

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Cairn.Tables.Schemas;
 
-/// <summary>Makes column names from the keys of payloads.</summary>
+/// <summary>Compares and checks the names of columns, and derives them from the keys of payloads.</summary>
 public static class ColumnName
 {
     private const int MaxLength = 128;
@@ -31,7 +31,32 @@ public static class ColumnName
         return name.Length == 0 ? "_" : name.ToString();
     }
 
-    /// <summary>Takes a cleaned name, with a number behind it if it is reserved or taken.</summary>
+    /// <summary>No two columns of a table have the same folded name. The log uses these names as its keys.</summary>
+    public static string Fold(string name) => name.ToLowerInvariant();
+
+    /// <summary>Returns a name that SQL has declared, unless the engine could not tell it from its own names.</summary>
+    internal static string Check(string name)
+    {
+        if (name.Length == 0 || name.EnumerateRunes().Count() > MaxLength || name.Contains('\0'))
+        {
+            throw TableException.Invalid(SqlCondition.InvalidName, $"A column name must have 1 to {MaxLength} characters other than NUL.");
+        }
+
+        if (Fold(name) is "__duckdb_field_id" || name.StartsWith("cairn.", StringComparison.OrdinalIgnoreCase))
+        {
+            throw Reserved(name);
+        }
+
+        return name;
+    }
+
+    internal static TableException Reserved(string name) =>
+        TableException.Invalid(SqlCondition.ReservedName, $"The column name {name} is reserved. Choose another name.");
+
+    internal static TableException Repeated(string name) => TableException.Invalid(
+        SqlCondition.DuplicateColumn, $"The column {name} is specified more than once. Names must differ in more than their case.");
+
+    /// <summary>Takes a lowercase name, with a number behind it if it is reserved or taken.</summary>
     public static string Claim(string name, ISet<string> taken)
     {
         string free = name;

@@ -14,9 +14,12 @@ public sealed class RowShape
     {
         foreach (Column column in columns)
         {
-            _columns[column.Name] = column;
+            _columns[ColumnName.Fold(column.Name)] = column;
         }
 
+        Lookup = new ColumnLookup(_columns.Keys);
+        HasFixedColumns = FixedColumns.AreIn(columns);
+        KeyNames = [.. KeyColumns.Of(columns).Select(column => column.Name)];
         IdType = Find(FixedColumns.Id.Name)?.Type;
         Required = [.. columns.Where(column => column.IsRequired && !FixedColumns.IsReserved(column.Name))];
         Signature = Convert.ToHexString(SHA256.HashData(JsonText.Encode(columns)), 0, 16);
@@ -24,6 +27,12 @@ public sealed class RowShape
 
     /// <summary>Equal for equal columns.</summary>
     public string Signature { get; }
+
+    internal ColumnLookup Lookup { get; }
+
+    internal bool HasFixedColumns { get; }
+
+    internal IReadOnlyList<string> KeyNames { get; }
 
     internal string? IdType { get; }
 
@@ -39,11 +48,11 @@ public sealed class RowShape
         _ => true,
     };
 
-    internal Column? Find(string name) => _columns.GetValueOrDefault(name);
+    internal Column? Find(string foldedName) => _columns.GetValueOrDefault(foldedName);
 
     /// <summary>Whether all such values can go to the worker unchanged.</summary>
     internal bool FitsAsItIs(IReadOnlyDictionary<string, ValueKinds> kinds) => kinds.All(pair =>
-        _columns.TryGetValue(pair.Key, out Column? column) && ColumnTypes.FitsAsItIs(column.Type, pair.Value));
+        _columns.TryGetValue(pair.Key, out Column? column) && column.Name == pair.Key && ColumnTypes.FitsAsItIs(column.Type, pair.Value));
 
     /// <summary>Writes one line of the log in this shape, without its line break.</summary>
     /// <returns>Whether a value went to _rest.</returns>
@@ -65,7 +74,7 @@ public sealed class RowShape
             if (_columns.TryGetValue(name, out Column? column)
                 && (column.Id == FixedColumns.Id.Id || column.Id == FixedColumns.Timestamp.Id
                     ? value.ToArray()
-                    : ValueConversion.Convert(value, column.Type)) is { } converted)
+                    : ListConversion.Convert(value, column.Type)) is { } converted)
             {
                 row.WritePropertyName(column.Name);
                 row.WriteRawValue(converted, skipInputValidation: true);

@@ -6,9 +6,6 @@ namespace Cairn.Tables.Schemas;
 /// <summary>Maps the type names of SQL to the types that Cairn stores.</summary>
 public static partial class SqlTypes
 {
-    internal const string Supported = "BOOLEAN, INTEGER, BIGINT, FLOAT, DOUBLE, DECIMAL(P,S), VARCHAR, "
-        + "JSON, DATE, TIMESTAMP, TIMESTAMPTZ, UUID or BLOB";
-
     /// <summary>Returns an Iceberg type that stores the values of the SQL type without rounding, or null if there is none.</summary>
     public static string? Find(string type)
     {
@@ -31,8 +28,10 @@ public static partial class SqlTypes
         };
     }
 
-    /// <summary>Also accepts HUGEINT, the type of a sum of integers. Storing one of its few values with 39 digits fails.</summary>
-    internal static string? FindForResult(string type) => Find(type is "HUGEINT" or "UHUGEINT" ? "decimal(38, 0)" : type);
+    internal static string? FindForResult(string type) => Find(NarrowResult(type));
+
+    /// <summary>Replaces HUGEINT, the type of a sum of integers. Storing one of its few values with 39 digits fails.</summary>
+    internal static string NarrowResult(string type) => type is "HUGEINT" or "UHUGEINT" ? "decimal(38, 0)" : type;
 
     /// <summary>Returns the narrowest decimal type that holds the number exactly, or null if there is none.</summary>
     public static string? FindForNumber(string text)

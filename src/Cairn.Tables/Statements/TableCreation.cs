@@ -1,5 +1,6 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Definitions;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
@@ -26,11 +27,12 @@ internal sealed class TableCreation(TableCore core, QueryPlanner planner)
             return Skip(create);
         }
 
+        ColumnDialect dialect = new(request, isExact: request.Dialect.HasPostgresSemantics);
         IReadOnlyList<Column> declared = create.Query is null
-            ? create.Columns
-            : [.. (await planner.DescribeAsync(request with { Sql = create.Query }, cancellationToken)).Columns.Select(ToColumn)];
+            ? [.. create.Columns.Select(dialect.Read)]
+            : [.. (await planner.DescribeAsync(request with { Sql = create.Query }, cancellationToken)).Columns.Select(dialect.Read)];
         string id = core.Parts.NewId();
-        MetadataEdit edit = await DefineAsync(id, declared, create.Settings, cancellationToken);
+        MetadataEdit edit = await new TableDesign(core, create, request).BeginAsync(id, declared, cancellationToken);
         if (create.Query is null)
         {
             return (await core.Names.CreateAsync(name, id, edit, cancellationToken)).Id == id ? null : Skip(create);
@@ -50,27 +52,6 @@ internal sealed class TableCreation(TableCore core, QueryPlanner planner)
     }
 
     private static long? Skip(Command.CreateTable create) => create.IfNotExists ? null : throw TableNames.Taken(create.Name);
-
-    private static Column ToColumn(ResultColumn column) => new(0, ColumnName.Clean(column.Name), SqlTypes.FindForResult(column.Type)
-        ?? throw TableException.Invalid(
-            $"The column {column.Name} has the type {column.Type}, which a table cannot store. Cast it to {SqlTypes.Supported}."));
-
-    private async Task<MetadataEdit> DefineAsync(
-        string id, IReadOnlyList<Column> declared, TableSettings settings, CancellationToken cancellationToken)
-    {
-        List<Column> columns = SchemaPlan.Define(declared);
-        SettingRules.CheckSortColumns(settings, columns.Select(column => column.Name));
-        MetadataEdit edit = core.BeginTable(id, columns, SettingRules.Encode(settings))
-            .SetProperty(TableProperties.Declared, string.Join(' ', declared.Select(column => column.Name).Where(FixedColumns.IsReserved)));
-        bool hasConstraints = columns.Except([FixedColumns.Id, FixedColumns.Timestamp]).Any(column => column.IsRequired);
-        if (hasConstraints
-            && await core.Parts.AllowSqlDefinitionsAsync("a NOT NULL column or an ID that is not text", cancellationToken) is { } obstacle)
-        {
-            throw TableException.Invalid(obstacle);
-        }
-
-        return edit;
-    }
 
     private async Task<long> FillAsync(TableState table, Command.Insert insert, QueryRequest request, CancellationToken cancellationToken)
     {

@@ -15,7 +15,7 @@ internal static class ChangeParser
     public static Command ReadInsert(SqlReader reader)
     {
         reader.Usage = "INSERT INTO table [(column, ...)] {VALUES (value, ...), ... | query} "
-            + "[ON CONFLICT [(id)] {DO NOTHING | DO UPDATE SET column = value, ... [WHERE condition]}]";
+            + "[ON CONFLICT [(key)] {DO NOTHING | DO UPDATE SET column = value, ... [WHERE condition]}]";
         reader.Expect("into");
         TableName table = reader.ReadTableName();
         string? alias = reader.IsAt("as") ? ReadAlias(reader) : null;
@@ -30,7 +30,13 @@ internal static class ChangeParser
             insert = insert with { Query = IsAtQuery(reader) ? reader.ReadUntil("on conflict", Returning) : throw reader.Unexpected() };
         }
 
-        return insert with { OnConflict = reader.TryRead("on conflict") ? ReadOnConflict(reader) : null };
+        if (!reader.TryRead("on conflict"))
+        {
+            return insert;
+        }
+
+        List<string>? key = reader.IsAtGroup ? reader.ReadGroup(item => item.ReadColumnName()) : null;
+        return insert with { ConflictColumns = key, OnConflict = ReadOnConflict(reader) };
     }
 
     public static Command ReadUpdate(SqlReader reader)
@@ -129,11 +135,6 @@ internal static class ChangeParser
 
     private static MergeClause ReadOnConflict(SqlReader reader)
     {
-        if (reader.IsAtGroup && reader.ReadGroup(item => item.ReadColumnName()) is not ["id"])
-        {
-            throw TableException.Invalid("ON CONFLICT supports only the column id. To match rows by other columns, use MERGE.");
-        }
-
         if (reader.TryRead("do nothing"))
         {
             return new MergeClause(MergeMatch.Matched, null, null);

@@ -21,6 +21,9 @@ internal abstract record Command
         public string? Query { get; init; }
 
         public MergeClause? OnConflict { get; init; }
+
+        /// <summary>The columns that ON CONFLICT names, if any.</summary>
+        public IReadOnlyList<string>? ConflictColumns { get; init; }
     }
 
     public sealed record Update(TableName Table, IReadOnlyList<string> Columns, IReadOnlyList<string> Values, string? Condition)
@@ -32,9 +35,13 @@ internal abstract record Command
     public sealed record Merge(TableName Table, string Source, string SourceAlias, string Condition, IReadOnlyList<MergeClause> Clauses)
         : Change(Table);
 
-    /// <summary>Has either Columns, which have no field ids yet, or a Query.</summary>
-    public sealed record CreateTable(TableName Name, bool IfNotExists, IReadOnlyList<Column> Columns, TableSettings Settings, string? Query)
-        : Command;
+    /// <summary>Has either Columns or a Query.</summary>
+    public sealed record CreateTable(
+        TableName Name, bool IfNotExists, IReadOnlyList<ColumnDefinition> Columns, TableSettings Settings, string? Query) : Command
+    {
+        /// <summary>The folded names of the columns of the primary key.</summary>
+        public IReadOnlyList<string> Key { get; init; } = [];
+    }
 
     public sealed record AlterColumns(TableName Name, IReadOnlyList<SchemaChange> Changes) : Command;
 

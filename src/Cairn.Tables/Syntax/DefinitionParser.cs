@@ -1,17 +1,11 @@
 using System.Globalization;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Syntax;
 
 /// <summary>Parses CREATE, ALTER and DROP. Each public method starts after the statement's first word.</summary>
 internal static class DefinitionParser
 {
-    private static readonly string[] AfterType =
-    [
-        ",", "not", "null", "primary", "default", "unique", "check", "references", "constraint", "collate", "generated", "as", "using",
-    ];
-
     public static Command ReadCreate(SqlReader reader)
     {
         if (reader.TryRead("table"))
@@ -64,7 +58,7 @@ internal static class DefinitionParser
 
         return reader.TryRead("set")
             ? new Command.AlterSettings(name, ReadOptions(reader))
-            : new Command.AlterColumns(name, reader.ReadList(ReadColumnChange));
+            : new Command.AlterColumns(name, reader.ReadList(ColumnParser.ReadChange));
     }
 
     public static Command ReadDrop(SqlReader reader)
@@ -87,7 +81,7 @@ internal static class DefinitionParser
         bool ifNotExists = reader.TryRead("if not exists");
         TableName name = reader.ReadTableName();
         List<string> key = [];
-        List<Column?>? elements = reader.IsAtGroup ? reader.ReadGroup(item => ReadElement(item, key)) : null;
+        List<ColumnDefinition?>? elements = reader.IsAtGroup ? reader.ReadGroup(item => ColumnParser.ReadElement(item, key)) : null;
         TableSettings settings = reader.TryRead("with") ? ReadOptions(reader)(new TableSettings()) : new TableSettings();
         if (elements is null)
         {
@@ -95,78 +89,7 @@ internal static class DefinitionParser
             return new Command.CreateTable(name, ifNotExists, [], settings, reader.ReadUntil());
         }
 
-        if (key is not ([] or ["id"]))
-        {
-            throw TableException.Invalid("Only the column id can be the primary key. Name the key column id, or omit PRIMARY KEY.");
-        }
-
-        settings = settings with { HasUniqueIds = settings.HasUniqueIds || key.Count > 0 };
-        return new Command.CreateTable(name, ifNotExists, [.. elements.OfType<Column>()], settings, null);
-    }
-
-    /// <summary>Reads a column, or returns null for a table constraint. Adds the columns of a primary key to the list.</summary>
-    private static Column? ReadElement(SqlReader reader, List<string> key)
-    {
-        if (reader.TryRead("primary key"))
-        {
-            key.AddRange(reader.ReadGroup(item => item.ReadColumnName()));
-            return null;
-        }
-
-        Column column = new(0, ReadPlainColumnName(reader), ReadType(reader));
-        if (!FixedColumns.IsReserved(column.Name) && reader.TryRead("null"))
-        {
-            return column;
-        }
-
-        bool isRequired = reader.TryRead("not null");
-        if (reader.TryRead("primary key"))
-        {
-            key.Add(column.Name);
-        }
-
-        return column with { IsRequired = isRequired || reader.TryRead("not null") };
-    }
-
-    private static SchemaChange ReadColumnChange(SqlReader reader)
-    {
-        string action = reader.IsAt("add", "drop", "rename", "alter") ? reader.ReadWord().ToLowerInvariant() : throw reader.Unexpected();
-        reader.TryRead("column");
-        string column = ReadPlainColumnName(reader);
-        switch (action)
-        {
-            case "add":
-                return new SchemaChange(action, column, ReadType(reader));
-            case "drop":
-                return new SchemaChange(action, column);
-            case "rename":
-                reader.Expect("to");
-                return new SchemaChange(action, column, NewName: ReadPlainColumnName(reader));
-            case "alter" when reader.TryRead("drop not null"):
-                return new SchemaChange("make_optional", column);
-            default:
-                reader.TryRead("set data");
-                reader.Expect("type");
-                return new SchemaChange("widen", column, ReadType(reader));
-        }
-    }
-
-    private static string ReadPlainColumnName(SqlReader reader)
-    {
-        if (reader.IsAt("constraint", "primary", "unique", "check", "foreign", "like", "if exists", "if not exists"))
-        {
-            throw reader.Unexpected();
-        }
-
-        string name = reader.ReadColumnName();
-        return name == ColumnName.Clean(name) ? name : throw TableException.Invalid(
-            $"A column name must consist of up to 128 letters, digits and underscores. Use {ColumnName.Clean(name)} instead.");
-    }
-
-    private static string ReadType(SqlReader reader)
-    {
-        string type = reader.ReadUntil(AfterType);
-        return SqlTypes.Find(type) ?? throw TableException.Invalid($"The type {type} is not supported. Use {SqlTypes.Supported}.");
+        return new Command.CreateTable(name, ifNotExists, [.. elements.OfType<ColumnDefinition>()], settings, null) { Key = key };
     }
 
     private static Func<TableSettings, TableSettings> ReadOptions(SqlReader reader)

@@ -83,7 +83,7 @@ public sealed class TableWrites
             return null;
         }
 
-        RowBatch batch = new(table, _ids);
+        RowBatch batch = new(table.RequireRowApi(), _ids);
         WriteReceipt receipt = Fill(batch, rows);
         if (batch.Rows == 0 || (producer is not null && receipt.Refused.Count > 0))
         {

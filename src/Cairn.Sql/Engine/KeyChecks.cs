@@ -1,0 +1,41 @@
+using Cairn.Sql.Scans;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Sql.Engine;
+
+/// <summary>Enforces the primary key of a table on the rows of a change.</summary>
+internal static class KeyChecks
+{
+    /// <summary>Selects one key that would occur twice after the change, if there is any.</summary>
+    /// <param name="job">A change that adds rows or assigns to the key.</param>
+    /// <param name="hits">All rows of the change.</param>
+    /// <param name="kept">The rows that are written.</param>
+    public static string SelectDuplicate(ChangeJob job, string hits, string kept)
+    {
+        string[] names = [.. KeyColumns.Of(job.Columns).Select(column => SqlText.Name(column.Name))];
+        string key = SqlText.List(names);
+        string remaining = $"{SqlText.QualifiedName(job.Query.Statement.Tables.First(table => table.IsTarget).View)} AS existing";
+        if (job.Kind != ChangeKind.Insert)
+        {
+            remaining += $" ANTI JOIN {hits} USING ({ScanSql.File}, {ScanSql.Position})";
+        }
+
+        return $"SELECT concat_ws(', ', {SqlText.List(names.Select(name => $"{name}::VARCHAR"))}) "
+            + $"FROM (SELECT {key} FROM {kept} UNION ALL FROM (SELECT {key} FROM {remaining}) SEMI JOIN {kept} USING ({key})) "
+            + $"GROUP BY {key} HAVING count(*) > 1 LIMIT 1";
+    }
+
+    public static TableException Duplicate(ChangeJob job, string value)
+    {
+        string key = FixedColumns.AreIn(job.Columns)
+            ? $"the ID {value}"
+            : $"the key ({SqlText.List(KeyColumns.Of(job.Columns).Select(column => column.Name))})=({value})";
+        return new TableException(TableError.Exists, $"Duplicate key: more than one row would have {key}. Nothing was changed. "
+            + "To update existing rows, use ON CONFLICT or MERGE.")
+        {
+            Condition = SqlCondition.UniqueViolation,
+        };
+    }
+}

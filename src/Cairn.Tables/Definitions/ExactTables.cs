@@ -1,0 +1,83 @@
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Definitions;
+
+/// <summary>Defines exact tables, which have only the columns that CREATE TABLE declares.</summary>
+/// <remarks>
+/// Invariants: such a table is unpartitioned, has no log, and never uses the field IDs of id and timestamp. The code for those two
+/// columns therefore never applies to a declared column of the same name.
+/// </remarks>
+internal static class ExactTables
+{
+    public const string Remedy = "Create the table on the PostgreSQL port after SET cairn.postgres_semantics = on.";
+
+    /// <summary>Numbers the declared columns, and marks those of the primary key.</summary>
+    public static List<Column> Define(IReadOnlyList<Column> declared, IReadOnlyList<string> key)
+    {
+        List<Column> columns = [];
+        foreach (Column column in declared)
+        {
+            if (SchemaPlan.IndexOf(columns, column.Name) >= 0)
+            {
+                throw ColumnName.Repeated(column.Name);
+            }
+
+            SchemaPlan.Add(columns, column);
+        }
+
+        MarkKey(columns, key);
+        if (columns.Find(column => column.Rules is { LastSerial: not null, KeyPosition: null }) is { } serial)
+        {
+            // Only the key makes concurrent inserts conflict, which keeps them from generating the same numbers.
+            throw TableException.NotSupported($"The generated column {serial.Name} must be part of the primary key. Add PRIMARY KEY.");
+        }
+
+        // The key is numbered first, because data files record the bounds of the columns with the lowest field IDs.
+        int lastId = FixedColumns.Timestamp.Id;
+        foreach ((int index, Column column) in columns.Index().OrderBy(pair => pair.Item.Rules.KeyPosition ?? int.MaxValue).ToArray())
+        {
+            columns[index] = SchemaPlan.Number(column, ref lastId);
+        }
+
+        return columns;
+    }
+
+    /// <summary>Whether Cairn can still write to an exact table after another engine has changed it in this way.</summary>
+    public static bool AllowsCommit(TableMetadata before, TableMetadata after)
+    {
+        Dictionary<int, Column> known = before.Columns.ToDictionary(column => column.Id);
+        return after.Specs.Count == 1 && after.Specs.GetValueOrDefault(0) is { Fields: [] }
+            && after.Columns.Where(column => column.IsRequired).ToHashSet().SetEquals(before.Columns.Where(column => column.IsRequired))
+            && after.Columns.Except(before.Columns).All(column => column.Id > FixedColumns.Timestamp.Id
+                && ColumnName.Check(column.Name) == column.Name
+                && (ColumnTypes.Find(column.Type) is not null || column.Type == known.GetValueOrDefault(column.Id)?.Type));
+    }
+
+    private static void MarkKey(List<Column> columns, IReadOnlyList<string> key)
+    {
+        if (key.Count > KeyColumns.MaxCount)
+        {
+            throw TableException.Invalid(SqlCondition.TooManyColumns, $"A primary key can have at most {KeyColumns.MaxCount} columns.");
+        }
+
+        foreach ((int place, string name) in key.Index())
+        {
+            int index = SchemaPlan.IndexOf(columns, name);
+            if (index < 0)
+            {
+                throw TableException.Invalid(
+                    SqlCondition.UndefinedColumn, $"The primary key names the column {name}, which the table does not have.");
+            }
+
+            Column column = columns[index];
+            if (column.Rules.KeyPosition is not null)
+            {
+                throw ColumnName.Repeated(name);
+            }
+
+            columns[index] = column with { IsRequired = true, Rules = column.Rules with { KeyPosition = place + 1 } };
+        }
+    }
+}
