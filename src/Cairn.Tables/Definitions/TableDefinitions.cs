@@ -114,6 +114,12 @@ public sealed class TableDefinitions
         table => [.. alter.Changes.Select(new ColumnDialect(request, isExact: table.Outline.IsExact).Read)],
         cancellationToken);
 
+    internal async Task IgnoreAsync(Command.CreateIndex index, QueryRequest request, CancellationToken cancellationToken)
+    {
+        await _core.Names.ReadAsync(index.Table, cancellationToken);
+        request.Warn("Cairn has no indexes, so this statement has no effect. To speed up filters on a column, set sort_by on the table.");
+    }
+
     private static TableStatistics Count(TableMetadata metadata, SnapshotFiles files, List<LogObject> log)
     {
         int? timeId = metadata.Columns.FirstOrDefault(column => column is { Name: "timestamp", Type: "timestamptz" })?.Id;

@@ -43,6 +43,9 @@ internal abstract record Command
         public IReadOnlyList<string> Key { get; init; } = [];
     }
 
+    /// <summary>Changes nothing. Tools such as pandas create an index for every table that they write.</summary>
+    public sealed record CreateIndex(TableName Table) : Command;
+
     public sealed record AlterColumns(TableName Name, IReadOnlyList<SchemaChange> Changes) : Command;
 
     public sealed record AlterSettings(TableName Name, Func<TableSettings, TableSettings> Apply) : Command;

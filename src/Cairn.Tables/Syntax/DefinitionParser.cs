@@ -20,6 +20,11 @@ internal static class DefinitionParser
             return new Command.CreateSchema(TableName.CheckNamespace(reader.ReadName()), mayExist);
         }
 
+        if (reader.IsAt("index", "unique index"))
+        {
+            return ReadCreateIndex(reader);
+        }
+
         reader.Usage = "CREATE TABLE, CREATE SCHEMA or CREATE [OR REPLACE] VIEW";
         bool replaces = reader.TryRead("or replace");
         reader.Expect("view");
@@ -72,6 +77,32 @@ internal static class DefinitionParser
             "view" => new Command.DropView(reader.ReadTableName(), ifExists),
             _ => new Command.DropSchema(TableName.CheckNamespace(reader.ReadName()), ifExists),
         });
+    }
+
+    private static Command.CreateIndex ReadCreateIndex(SqlReader reader)
+    {
+        reader.Usage = "CREATE INDEX [IF NOT EXISTS] [name] ON table [USING method] (column, ...)";
+        if (!reader.TryRead("index"))
+        {
+            throw TableException.NotSupported("A unique index is not supported. Declare a primary key in CREATE TABLE instead.");
+        }
+
+        reader.TryRead("concurrently");
+        reader.TryRead("if not exists");
+        if (!reader.IsAt("on"))
+        {
+            reader.ReadName();
+        }
+
+        reader.Expect("on");
+        TableName table = reader.ReadTableName();
+        if (reader.TryRead("using"))
+        {
+            reader.ReadName();
+        }
+
+        reader.ReadGroup(item => item.ReadUntil(","));
+        return new Command.CreateIndex(table);
     }
 
     private static Command.CreateTable ReadCreateTable(SqlReader reader)
