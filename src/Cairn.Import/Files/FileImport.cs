@@ -134,7 +134,9 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
 
     private async Task<KeyValuePair<string, string>[]> ReadTypesAsync(string table, CancellationToken cancellationToken) =>
         [.. ((await FindAsync(table, cancellationToken))?.Columns ?? [])
-            .Where(column => !FixedColumns.IsReserved(column.Name)).Select(column => KeyValuePair.Create(column.Name, column.Type))];
+            .Where(column => !FixedColumns.IsReserved(column.Name) && ColumnTypes.Find(column.Type) is not null)
+            .OrderBy(column => ColumnName.Clean(column.Name) != column.Name)
+            .Select(column => KeyValuePair.Create(ColumnName.Clean(column.Name), column.Type)).DistinctBy(pair => pair.Key)];
 
     private async Task<TableDescription?> FindAsync(string table, CancellationToken cancellationToken)
     {

@@ -14,7 +14,7 @@ internal static class RowChecks
     /// <summary>Wraps the job's query in a SELECT that fails on the first invalid value.</summary>
     public static string Select(ChangeJob job)
     {
-        List<string> cells = job.Kind == ChangeKind.Delete ? [] : [.. job.Columns.Select(column => Check(column, job))];
+        List<string> cells = [.. job.Columns.Select(column => Check(column, job))];
         if (job.Kind != ChangeKind.Insert)
         {
             cells.AddRange(ScanSql.File, ScanSql.Position);
@@ -26,22 +26,6 @@ internal static class RowChecks
         }
 
         return $"SELECT {SqlText.List(cells)} FROM (\n{job.Query.Statement.Sql}\n)";
-    }
-
-    /// <summary>Selects one id that would occur twice after the change, if there is any.</summary>
-    /// <param name="job">An insert or a merge.</param>
-    /// <param name="hits">All rows of the change.</param>
-    /// <param name="kept">The rows that are written.</param>
-    public static string SelectDuplicateId(ChangeJob job, string hits, string kept)
-    {
-        string remaining = SqlText.QualifiedName(job.Query.Statement.Tables.First(table => table.IsTarget).View);
-        if (job.Kind == ChangeKind.Merge)
-        {
-            remaining += $" AS existing ANTI JOIN {hits} USING ({ScanSql.File}, {ScanSql.Position})";
-        }
-
-        return $"SELECT id::VARCHAR FROM (SELECT id FROM {kept} UNION ALL SELECT id FROM {remaining} WHERE id IN (SELECT id FROM {kept})) "
-            + "GROUP BY id HAVING count(*) > 1 LIMIT 1";
     }
 
     /// <summary>Returns an expression for the bytes in the text and binary columns of a row.</summary>

@@ -21,7 +21,7 @@ internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) :
     {
         if (scan.ReadsOnlyIds)
         {
-            return [.. scan.Columns.Where(column => column.Id == FixedColumns.Id.Id)];
+            return [.. scan.Columns.Where(KeyColumns.Includes)];
         }
 
         if (names is null || scan.Files.All(rows => rows.File.SizeBytes <= CachedFile.WholeBytes))
@@ -30,7 +30,7 @@ internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) :
         }
 
         Column[] named = [.. scan.Columns.Where(column =>
-            names.Contains(column.Name.ToLowerInvariant()) || (scan.HasUniqueIds && column.Id == FixedColumns.Id.Id))];
+            names.Contains(column.Name.ToLowerInvariant()) || (scan.HasUniqueIds && KeyColumns.Includes(column)))];
         // A view needs a column, and timestamps take little room.
         return named.Length > 0 ? named : [scan.Columns.FirstOrDefault(column => column == FixedColumns.Timestamp) ?? scan.Columns[0]];
     }

@@ -72,6 +72,12 @@ internal static class LogSql
     private static (string Name, string Read, string Value) Convert(Column column)
     {
         string name = SqlText.Name(column.Name), type = SqlText.Type(column.Type);
+        if (ColumnTypes.FindElement(column.Type) is { } element)
+        {
+            (string item, string read, string value) = Convert(column with { Name = "cairn.item", Type = element });
+            return (name, $"{read}[]", $"list_transform({name}, lambda {item}: {value})");
+        }
+
         return column.Type switch
         {
             "boolean" or "int" or "long" or "float" or "double" or "string" => (name, type, name),

@@ -1,3 +1,4 @@
+using Cairn.Sql.Engine;
 using Cairn.Sql.Files;
 using Cairn.Sql.Scans;
 using Cairn.Sql.Worker;
@@ -40,7 +41,7 @@ internal sealed class WorkerViews(WorkerProcess worker)
         foreach ((TableReference table, TableScan scan) in tables.Zip(job.Scans))
         {
             string select = ScanSql.Select(scan, files, await LoadLogAsync(scan, cancellationToken), hasPositions: table.IsTarget);
-            await DefineAsync(table.View, select, cancellationToken);
+            await DefineAsync(table.View, DeclaredValues.Show(select, files.ColumnsOf(scan)), cancellationToken);
         }
 
         foreach (NamedQuery query in queries)

@@ -61,8 +61,7 @@ internal sealed class TableState
 
     public IReadOnlyDictionary<string, long> Folded => Outline.Folded;
 
-    public FileTarget Target =>
-        new(Metadata.Location, [.. Settings.SortBy.Where(name => Metadata.Columns.Any(column => column.Name == name))]);
+    public FileTarget Target => new(Metadata.Location, SettingRules.FindSortColumns(Settings, Metadata.Columns));
 
     public bool IsCalled(TableName name) => Outline.IsCalled(name);
 

@@ -98,7 +98,7 @@ internal sealed class TableCore
             edit.SetProperty(property, value);
         }
 
-        edit.AddPartitionSpec(new JsonObject { ["fields"] = JsonNode.Parse(ManifestCodec.DayFields) });
+        edit.AddPartitionSpec(new JsonObject { ["fields"] = JsonNode.Parse(FixedColumns.AreIn(columns) ? ManifestCodec.DayFields : "[]") });
         return edit;
     }
 

@@ -25,6 +25,7 @@ internal sealed class TableMetadata
         NameMapping? mapping = FindMapping(Properties);
         Schemas = Items(root, "schemas")
             .ToDictionary(schema => schema.GetProperty("schema-id").GetInt32(), schema => ReadColumns(schema, mapping));
+        Schemas = ColumnRulesCodec.Attach(Schemas, Properties);
         Columns = Schemas[SchemaId];
         SchemaJson = Items(root, "schemas").First(schema => schema.GetProperty("schema-id").GetInt32() == SchemaId).GetRawText();
         Snapshots = [.. Items(root, "snapshots").Select(ReadSnapshot)];

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Definitions;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 
@@ -17,7 +18,11 @@ internal sealed class CommitValidation(TableCore core)
             throw TableException.Invalid($"A table must have 1 to {TableLimits.Columns} columns with unique names, ignoring case.");
         }
 
-        if (before is { IsManaged: true } && !(after.IsPartitionedByDay
+        if (before is { Outline.IsExact: true })
+        {
+            ExactTables.CheckCommit(before.Metadata, after);
+        }
+        else if (before is { IsManaged: true } && !(after.IsPartitionedByDay
             && after.Columns.Where(column => column.IsRequired).ToHashSet()
                 .SetEquals(before.Metadata.Columns.Where(column => column.IsRequired))
             && after.Columns.Except(before.Metadata.Columns).All(SchemaPlan.CanBeWritten)))

@@ -130,10 +130,11 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
             Columns = null,
             Values = [.. table.Columns.Select(column => $"excluded.{SqlText.Name(column.Name)}")],
         };
-        string condition = $"{table.Qualifier}.id = excluded.id";
+        string[] key = [.. table.Key.Select(column => SqlText.Name(column.Name))];
+        string condition = string.Join(" AND ", key.Select(name => $"{table.Qualifier}.{name} = excluded.{name}"));
         return insert.OnConflict is { Action: not null } update
             ? new(insert.Table, rows, "excluded", condition, [update, add])
-            : new(insert.Table, $"SELECT DISTINCT ON (id) * FROM ({rows})", "excluded", condition, [add]);
+            : new(insert.Table, $"SELECT DISTINCT ON ({SqlText.List(key)}) * FROM ({rows})", "excluded", condition, [add]);
     }
 
     /// <summary>Casts each value separately. DuckDB would otherwise first convert a column's values to one type, which can round.</summary>

@@ -41,7 +41,8 @@ internal sealed record MergePruning(IReadOnlyList<string> Keys, IReadOnlySet<int
             return null;
         }
 
-        MergePruning keysOnly = new([FixedColumns.Id.Name, .. named], new HashSet<int>());
+        MergePruning keysOnly = new(
+            [.. KeyColumns.Of(target.Table.Columns).Select(key => ColumnName.Fold(key.Name)), .. named], new HashSet<int>());
         if (merge.Clauses.All(clause => clause.Match == MergeMatch.NotMatchedByTarget))
         {
             return keysOnly;

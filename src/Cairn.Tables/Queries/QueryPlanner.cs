@@ -28,8 +28,13 @@ internal sealed class QueryPlanner(TableCore core)
         return _statements.Find(sql) ?? _statements.Put(sql, await core.Parts.Engine.InspectAsync(sql, cancellationToken), 4L * sql.Length);
     }
 
-    public async Task<ResolvedQuery> ResolveAsync(QueryRequest query, CancellationToken cancellationToken) =>
-        await new NameResolver(core, this, query).ResolveAsync(await InspectAsync(query.Sql, cancellationToken), cancellationToken);
+    public async Task<ResolvedQuery> ResolveAsync(QueryRequest query, CancellationToken cancellationToken)
+    {
+        Statement statement = await InspectAsync(query.Sql, cancellationToken);
+        ResolvedQuery resolved = await new NameResolver(core, this, query).ResolveAsync(statement, cancellationToken);
+        AddedColumns.WarnOfStar(resolved, statement, query);
+        return resolved;
+    }
 
     public Task<QueryShape> DescribeAsync(QueryRequest query, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
         await core.Parts.Engine.DescribeAsync(await PlanAsync(query, cancellationToken), cancellationToken));

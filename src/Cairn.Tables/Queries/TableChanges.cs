@@ -48,7 +48,7 @@ public sealed class TableChanges
         return ChangeAsync(TableName.Parse(table), async state =>
         {
             // A payload is checked before it is merged.
-            new RowBatch(state.Outline, _ids) { IsPartial = isPartial }.Add(row, _core.Time.GetUtcNow());
+            new RowBatch(state.Outline.RequireRowApi(), _ids) { IsPartial = isPartial }.Add(row, _core.Time.GetUtcNow());
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
                 ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this ID. Write a new row instead.");
             RowBatch batch = new(state.Outline, _ids);
@@ -71,7 +71,8 @@ public sealed class TableChanges
 
         // An id that does not fit the column is compared as text, because a cast could fail, or round "1.4" to the id 1.
         TableName name = TableName.Parse(table);
-        bool isKey = ids is [var id] && (await _core.Names.FindOutlineAsync(name, cancellationToken))?.Shape.FitsId(id) == true;
+        TableOutline? outline = (await _core.Names.FindOutlineAsync(name, cancellationToken))?.RequireRowApi();
+        bool isKey = ids is [var id] && outline?.Shape.FitsId(id) == true;
         string condition = isKey ? "id = $1" : "id::VARCHAR IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
         JsonElement value = JsonSerializer.SerializeToElement(isKey ? ids[0] : JsonText.EncodeText(ids));
         return await RunAsync(new Command.Delete(name, condition), new("", TableAccess.Full) { Parameters = [value] }, cancellationToken);
@@ -140,7 +141,7 @@ public sealed class TableChanges
 
     private async Task<ReadOnlyMemory<byte>?> FindAsync(TableView view, string id, CancellationToken cancellationToken)
     {
-        if (!view.State.Outline.Shape.FitsId(id))
+        if (!view.State.Outline.RequireRowApi().Shape.FitsId(id))
         {
             return null;
         }

@@ -39,6 +39,9 @@ internal static partial class ValueConversion
                 ? $"{TimeText.ToDay(new DateTimeOffset(date, TimeOnly.MinValue, TimeSpan.Zero))}"
                 : null,
             "timestamp" or "timestamptz" => TimeText.TryParse(text, out DateTimeOffset time) ? $"{TimeText.ToMicroseconds(time)}" : null,
+            "time" => TimeOnly.TryParseExact(text, "HH:mm:ss.FFFFFF", CultureInfo.InvariantCulture, DateTimeStyles.None, out TimeOnly clock)
+                ? Quote(clock.ToString("HH:mm:ss.ffffff", CultureInfo.InvariantCulture))
+                : null,
             "uuid" => Guid.TryParseExact(text, "D", out Guid uuid) ? Quote(uuid.ToString()) : null,
             "binary" => isText && Base64.IsValid(text) ? Quote(System.Convert.ToBase64String(System.Convert.FromBase64String(text))) : null,
             _ => ColumnTypes.FindDecimal(type) is var (precision, scale) && ToPlain(text, scale) is { } plain

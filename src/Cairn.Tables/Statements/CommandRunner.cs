@@ -23,6 +23,12 @@ internal sealed class CommandRunner(
                     return await changes.RunAsync(change, request, cancellationToken);
                 case Command.CreateTable create:
                     return await new TableCreation(core, planner).RunAsync(create, request, cancellationToken);
+                case Command.AlterColumns alter:
+                    await definitions.AlterAsync(alter, request, cancellationToken);
+                    return null;
+                case Command.CreateIndex index:
+                    await definitions.IgnoreAsync(index, request, cancellationToken);
+                    return null;
                 case CompoundCommand compound:
                     CompoundRunner runner = new(core, request, step => RunAsync(step, request, cancellationToken));
                     await runner.RunAsync(compound, cancellationToken);
@@ -88,6 +94,7 @@ internal sealed class CommandRunner(
             Command.Change change => [(TableAction.Write, change.Table), (TableAction.Read, change.Table)],
             Command.CreateTable { Query: null } create => [(TableAction.Create, create.Name)],
             Command.CreateTable create => [(TableAction.Create, create.Name), (TableAction.Write, create.Name)],
+            Command.CreateIndex index => [(TableAction.Create, index.Table)],
             Command.AlterColumns alter => [(TableAction.Alter, alter.Name)],
             Command.AlterHistory alter => [(TableAction.Alter, alter.Name)],
             Command.AlterSettings alter => [(TableAction.Alter, alter.Name)],
@@ -118,7 +125,6 @@ internal sealed class CommandRunner(
 
     private Task DefineAsync(Command command, TableAccess access, CancellationToken cancellationToken) => command switch
     {
-        Command.AlterColumns alter => definitions.AlterAsync(alter.Name.ToString(), alter.Changes, cancellationToken),
         Command.AlterHistory alter => history.RunAsync(alter, cancellationToken),
         Command.AlterSettings alter => ConfigureAsync(alter, cancellationToken),
         Command.RenameTable rename => RenameAsync(rename, cancellationToken),

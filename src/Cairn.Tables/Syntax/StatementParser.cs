@@ -18,6 +18,7 @@ public static class StatementParser
     {
         [("insert" or "update" or "delete" or "merge") and var verb, ..] => verb,
         ["create", "or", "replace", "view"] => "create view",
+        ["create", "index", ..] => "create index",
         [("create" or "alter" or "drop") and var verb, ("view" or "schema") and var noun, ..] => $"{verb} {noun}",
         [("create" or "alter" or "drop" or "truncate") and var verb, ..] => $"{verb} table",
         _ => QueryKind,

@@ -161,7 +161,7 @@ public sealed class TableLoads
     private async Task<TableState> PrepareAsync(
         TableName name, IReadOnlyList<ColumnDeclaration> declared, CancellationToken cancellationToken)
     {
-        await _core.EnsureTableAsync(name, new TableSettings(), declared, cancellationToken);
+        (await _core.EnsureTableAsync(name, new TableSettings(), declared, cancellationToken)).State.Outline.RequireRowApi();
         // Rows in the log are older than the load, and have the first say about the types of their columns.
         TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
         MetadataEdit? Declare(TableState newest) =>
