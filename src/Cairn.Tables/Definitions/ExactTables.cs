@@ -44,15 +44,25 @@ internal static class ExactTables
         return columns;
     }
 
-    /// <summary>Whether Cairn can still write to an exact table after another engine has changed it in this way.</summary>
-    public static bool AllowsCommit(TableMetadata before, TableMetadata after)
+    /// <summary>Refuses a commit of another engine after which Cairn could not write to the table.</summary>
+    public static void CheckCommit(TableMetadata before, TableMetadata after)
     {
-        Dictionary<int, Column> known = before.Columns.ToDictionary(column => column.Id);
-        return after.Specs.Count == 1 && after.Specs.GetValueOrDefault(0) is { Fields: [] }
-            && after.Columns.Where(column => column.IsRequired).ToHashSet().SetEquals(before.Columns.Where(column => column.IsRequired))
-            && after.Columns.Except(before.Columns).All(column => column.Id > FixedColumns.Timestamp.Id
-                && ColumnName.Check(column.Name) == column.Name
-                && (ColumnTypes.Find(column.Type) is not null || column.Type == known.GetValueOrDefault(column.Id)?.Type));
+        Dictionary<int, string> types = before.Columns.ToDictionary(column => column.Id, column => column.Type);
+        bool CanBeWritten(Column column) => column.Id > FixedColumns.Timestamp.Id
+            && (ColumnTypes.Find(column.Type) is not null || column.Type == types.GetValueOrDefault(column.Id));
+
+        if (after.Specs.Count != 1 || after.Specs.GetValueOrDefault(0) is not { Fields: [] }
+            || !after.Columns.Where(column => column.IsRequired).ToHashSet().SetEquals(before.Columns.Where(column => column.IsRequired))
+            || !after.Columns.Except(before.Columns).All(CanBeWritten))
+        {
+            throw TableException.Invalid("Cairn writes to this table, so the table must keep its NOT NULL columns and stay "
+                + "unpartitioned. All other columns must be optional and use types that Cairn can write.");
+        }
+
+        foreach (Column column in after.Columns)
+        {
+            ColumnName.Check(column.Name);
+        }
     }
 
     private static void MarkKey(List<Column> columns, IReadOnlyList<string> key)
