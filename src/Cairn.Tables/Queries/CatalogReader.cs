@@ -40,8 +40,6 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         return [.. found.OfType<Relation>()];
     }
 
-    private static IReadOnlyList<string> KeyOf(TableOutline table) => table.Settings.HasUniqueIds ? [FixedColumns.Id.Name] : [];
-
     private static long SizeOf(Relation relation) => ItemBytes + (relation.ViewSql?.Length ?? 0)
         + relation.Columns.Sum(column => (long)ItemBytes + column.Name.Length + column.Type.Length);
 
@@ -49,7 +47,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
     {
         try
         {
-            return new RelationColumn(column.Name, SqlText.Type(column.Type), column.IsRequired);
+            return new RelationColumn(column.Name, SqlText.TypeOf(column), column.IsRequired);
         }
         catch (TableException)
         {
@@ -77,7 +75,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         if (!withColumns)
         {
             TableOutline? outline = await core.Names.FindOutlineAsync(name, cancellationToken);
-            return outline is null ? null : new Relation(name, [], null) { PrimaryKey = KeyOf(outline) };
+            return outline is null ? null : new Relation(name, [], null) { PrimaryKey = outline.PrimaryKey };
         }
 
         if (await core.Log.FindAsync(name, cancellationToken) is not TableView table)
@@ -86,7 +84,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         }
 
         IReadOnlyList<Column> columns = await core.Log.ReadColumnsAsync(table, cancellationToken);
-        return new Relation(name, [.. columns.Select(Describe)], null) { PrimaryKey = KeyOf(table.State.Outline) };
+        return new Relation(name, [.. columns.Select(Describe)], null) { PrimaryKey = table.State.Outline.PrimaryKey };
     }
 
     private async Task<Relation?> FindViewAsync(TableName name, CancellationToken cancellationToken)

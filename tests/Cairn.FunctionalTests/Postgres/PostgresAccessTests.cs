@@ -54,7 +54,7 @@ public sealed class PostgresAccessTests(S3Server server)
         await GrantAsync("t");
         using TestUser user = await TestUser.AddAsync(server, policy);
         using WireClient owner = await SignInAsync(node), client = await SignInAsync(node, user.AccessKey, user.SecretKey);
-        Assert.Equal("C ZI", await owner.CallAsync(Query("CREATE TABLE t AS SELECT range AS n FROM range(9)")));
+        Assert.Equal("N C ZI", await owner.CallAsync(Query("CREATE TABLE t AS SELECT range AS n FROM range(9)")));
         Assert.Equal("C ZT", await client.CallAsync(Query("BEGIN")));
         Assert.Equal("1 2 D s ZT", await client.CallAsync(Parse("FROM t"), Bind("p"), Execute("p", rows: 1), Sync));
         using WireClient described = await SignInAsync(node, user.AccessKey, user.SecretKey);

@@ -31,7 +31,7 @@ public sealed class ProtocolTests(S3Server server)
         Assert.Equal("26000 ZI", await client.CallAsync(Bind(), Sync));
         Assert.Equal("42P02 ZI", await client.CallAsync(Query("SELECT $1")));
         Assert.Equal("22021 ZI", await client.CallAsync(Message("Q", new byte[] { 0xFF, 0 })));
-        Assert.Equal("C ZI", await client.CallAsync(Query("CREATE TABLE t (n int)")));
+        Assert.Equal("N C ZI", await client.CallAsync(Query("CREATE TABLE t (n int)")));
         Assert.Equal("1 2 C 34000 ZI", await client.CallAsync(Parse("INSERT INTO t (n) VALUES (1)"), Bind(), Execute(), Execute(), Sync));
         Assert.Equal("T D C ZI", await client.CallAsync(Query("FROM t")));
     }
@@ -41,7 +41,7 @@ public sealed class ProtocolTests(S3Server server)
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         using WireClient writer = await SignInAsync(node), idle = await SignInAsync(node);
-        Assert.Equal("C N C ZT", await writer.CallAsync(Query("BEGIN; CREATE TABLE t (n int)")));
+        Assert.Equal("C N C ZT", await writer.CallAsync(Query("BEGIN; CREATE TABLE t (n int, id text, timestamp timestamptz)")));
         Task drained = node.Tables.Host.DrainAsync(TimeSpan.FromMinutes(1));
         Assert.Equal("57P01 closed", await idle.CallAsync());
         Assert.Equal("C ZI", await writer.CallAsync(Query("COMMIT")));
