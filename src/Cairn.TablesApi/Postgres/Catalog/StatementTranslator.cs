@@ -24,9 +24,6 @@ internal sealed partial class StatementTranslator
 
     private static readonly HashSet<string> Arithmetic = ["+", "-", "*", "/", "%"];
 
-    /// <summary>PostgreSQL numbers the elements of these columns of pg_index from 0, and prints them without braces.</summary>
-    private static readonly HashSet<string> Vectors = ["indkey", "indoption", "indclass", "indcollation"];
-
     private readonly IReadOnlyList<Parameter> _parameters;
     private readonly List<SystemRelation> _relations = [];
 
@@ -43,11 +40,9 @@ internal sealed partial class StatementTranslator
     {
         _parameters = parameters;
         List<SqlNode> nodes = Qualifiers.Remove(SqlNode.Parse(sql));
-        SqlNode[] all = [.. SqlNode.Flatten(nodes).Where(node => node.Text != "(")];
-        bool isQuery = all is [{ Word: "select" or "with" }, ..];
-        _isCatalogQuery = isQuery && all.Zip(all.Skip(1)).Any(pair => pair.First.Word is "from" or "join"
-            && (pair.Second.Name == "information_schema" || SystemRelations.Find(pair.Second.Name) is not null));
-        _isUserKeyword = _isCatalogQuery || (isQuery && !all.Any(node => node.Word == "from"));
+        _isCatalogQuery = IsCatalogQuery(nodes);
+        _isUserKeyword = _isCatalogQuery
+            || (nodes is [{ Word: "select" }, ..] && !SqlNode.Flatten(nodes).Any(node => node.Word == "from"));
         Assignments = ConstantArguments.ReadAssignments(nodes, parameters);
         Sql = Translate(nodes);
     }
@@ -69,6 +64,14 @@ internal sealed partial class StatementTranslator
 
     /// <summary>The constants among the arguments of functions such as has_table_privilege.</summary>
     public HashSet<string> AskedNames { get; } = [];
+
+    /// <param name="statement">Its qualifiers must have been removed.</param>
+    public static bool IsCatalogQuery(List<SqlNode> statement)
+    {
+        SqlNode[] all = [.. SqlNode.Flatten(statement).Where(node => node.Text != "(")];
+        return all is [{ Word: "select" or "with" }, ..] && all.Zip(all.Skip(1)).Any(pair => pair.First.Word is "from" or "join"
+            && (pair.Second.Name == "information_schema" || SystemRelations.Find(pair.Second.Name) is not null));
+    }
 
     public QueryRequest NewRequest(SessionState session, Caller caller)
     {
@@ -141,16 +144,16 @@ internal sealed partial class StatementTranslator
         string operand = ReadOperand(nodes, ref index);
         SqlNode last = nodes[index - 1];
         SqlNode next = At(nodes, index);
-        if (_isCatalogQuery && Vectors.Contains(last.Name) && next.Text == "[")
+        if (_isCatalogQuery && CatalogTypes.IsVector(last.Name) && next.Text == "[")
         {
             operand = $"{operand}[({Translate(nodes[index++].Children)}) + 1]";
         }
-        else if (_isCatalogQuery && Vectors.Contains(last.Name) && next.Text == "::" && IsText(At(nodes, index + 1)))
+        else if (_isCatalogQuery && CatalogTypes.IsVector(last.Name) && next.Text == "::" && IsText(At(nodes, index + 1)))
         {
             operand = $"array_to_string({operand}, ' ')";
         }
         else if (_isCatalogQuery && first.Name is "generate_subscripts" or "array_lower" or "array_upper"
-            && last.Children is [.., var array, { Text: "," }, _] && Vectors.Contains(array.Name))
+            && last.Children is [.., var array, { Text: "," }, _] && CatalogTypes.IsVector(array.Name))
         {
             operand = $"({operand} - 1)";
         }
