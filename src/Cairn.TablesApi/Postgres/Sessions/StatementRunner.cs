@@ -39,7 +39,8 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         {
             Caller caller = await AdmitAsync(cancellationToken);
             QueryRequest request = statement.TranslateUnbound().NewRequest(session, caller);
-            return await calls.Queries.DescribeAsync(request, cancellationToken);
+            StatementDescription description = await calls.Queries.DescribeAsync(request, cancellationToken);
+            return description with { Columns = CatalogTypes.Refine(statement.Sql, description.Columns) };
         }
         catch (Exception failure)
         {
@@ -53,7 +54,10 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         StatementResult result = await ExecuteAsync(portal, cancellationToken);
         try
         {
-            RowLayout layout = new(result.Output!.Columns, portal.Formats, TextValues.FindOffsets(session.Settings.Dialect.TimeZone));
+            RowLayout layout = new(
+                CatalogTypes.Refine(portal.Statement.Sql, result.Output!.Columns),
+                portal.Formats,
+                TextValues.FindOffsets(session.Settings.Dialect.TimeZone));
             return new ResultRows(result.Output.Content, layout, session.Memory, session.Memory.ReserveFile(result.Output));
         }
         catch

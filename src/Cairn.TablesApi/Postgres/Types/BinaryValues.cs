@@ -21,6 +21,7 @@ internal static class BinaryValues
     public static FieldWriter Encode(PostgresType type, string text, FieldWriter output) => type.Name switch
     {
         _ when type.Element is { } element => EncodeArray(element, text, output),
+        "int2vector" => EncodeArray(PostgresType.Of("SMALLINT"), $"{{{text.Replace(' ', ',')}}}", output),
         "bool" => output.Byte(text == "t" ? 1 : 0),
         "int2" => output.Int16(short.Parse(text, InvariantCulture)),
         "int4" => output.Int32(int.Parse(text, InvariantCulture)),

@@ -28,6 +28,7 @@ internal sealed record PostgresType(int Oid, string Name, string SqlName, string
         new(16, "bool", "boolean", "BOOLEAN", 1, 'B', 1000),
         new(17, "bytea", "bytea", "BLOB", -1, 'U', 1001),
         new(21, "int2", "smallint", "SMALLINT", 2, 'N', 1005),
+        new(22, "int2vector", "int2vector", "int2vector", -1, 'A', 0),
         new(23, "int4", "integer", "INTEGER", 4, 'N', 1007),
         new(20, "int8", "bigint", "BIGINT", 8, 'N', 1016),
         new(26, "oid", "oid", "BIGINT", 4, 'N', 1028),
@@ -64,7 +65,7 @@ internal sealed record PostgresType(int Oid, string Name, string SqlName, string
 
     public static PostgresType? Find(int oid) => All.FirstOrDefault(type => type.Oid == oid);
 
-    /// <summary>Returns the type that holds every value of an engine type.</summary>
+    /// <summary>Returns the type that holds every value of an engine type, or the type with that name in pg_type.</summary>
     public static PostgresType Of(string engineType)
     {
         if (engineType is [.. var element, '[', ']'])
@@ -73,7 +74,7 @@ internal sealed record PostgresType(int Oid, string Name, string SqlName, string
         }
 
         bool isNested = engineType.Split('(')[0] is "STRUCT" or "MAP" or "UNION" or "VARIANT" || engineType is [.., ']'];
-        return FindScalar(engineType) ?? (isNested ? Json : Text);
+        return FindScalar(engineType) ?? All.FirstOrDefault(type => type.Name == engineType) ?? (isNested ? Json : Text);
     }
 
     /// <summary>Returns the precision and scale of a decimal in the encoding of atttypmod, or -1 for any other type.</summary>

@@ -93,6 +93,7 @@ internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
     private string Format(PostgresType type, string text) => type.Name switch
     {
         "bool" => text[..1],
+        "int2vector" => text[1..^1].Replace(" ", "").Replace(',', ' '),
         "float8" when double.Parse(text, InvariantCulture) is var value =>
             FormatFloat(value, value.ToString(InvariantCulture), MaxPlainDouble),
         "float4" when float.Parse(text, InvariantCulture) is var value =>
