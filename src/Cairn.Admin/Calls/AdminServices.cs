@@ -1,4 +1,5 @@
 using Cairn.Admin.Status;
+using Cairn.Admin.TableAccess;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
 using Cairn.Delivery.Replication;
@@ -58,6 +59,9 @@ public sealed record AdminServices(
 
     /// <summary>Null: this node serves no tables.</summary>
     public TableRoutes? Tables { get; init; }
+
+    /// <summary>Stores the objects that SQL statements write.</summary>
+    public required UserUploads Uploads { get; init; }
 
     /// <summary>Null: the store is no site.</summary>
     public Site? Site { get; init; }

@@ -63,7 +63,7 @@ public static class TableOperations
         new TableCredentials(services, call.Options.Region, call.Signature.Signer, call.Signature.Identity.Name).VendAsync)
     {
         MayUseObjects = () => UserBuckets.MayUseAny(call),
-        OpenBucketAsync = bucket => UserBuckets.OpenAsync(call, bucket),
+        OpenBucketAsync = bucket => UserBuckets.OpenAsync(call, bucket, services.Uploads),
         FindInventoryAsync = (bucket, prefix, token) => InventoryPermissions.FindAsync(call, bucket, prefix, token),
     };
 

@@ -5,7 +5,7 @@ using Cairn.Security.Policies;
 
 namespace Cairn.Admin.TableAccess;
 
-/// <summary>Applies the authorization of the S3 API to the objects that a user reads with SQL.</summary>
+/// <summary>Applies the authorization of the S3 API to the objects that a user reads or writes with SQL.</summary>
 internal static class UserBuckets
 {
     private const string ReadAction = "s3:GetObject";
@@ -19,11 +19,14 @@ internal static class UserBuckets
             Policies = call.Signature.Signer?.Policies,
         }));
 
-    public static async Task<UserBucket> OpenAsync(S3Call request, string bucket)
+    public static async Task<UserBucket> OpenAsync(S3Call request, string bucket, UserUploads uploads)
     {
         S3Call call = request.ForBucket(bucket);
         call.BucketModel = await BucketLookup.LoadAsync(call, bucket);
-        return new UserBucket(call.Store, call.BucketRef, prefix => call.AuthorizeListing(bucket, prefix) is null, MayRead);
+        return new UserBucket(call.Store, call.BucketRef, prefix => call.AuthorizeListing(bucket, prefix) is null, MayRead)
+        {
+            PutAsync = (key, contentType, content, token) => uploads.PutAsync(call, key, contentType, content, token),
+        };
 
         bool MayRead(string key, ObjectDescription? found)
         {

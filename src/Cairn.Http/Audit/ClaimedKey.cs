@@ -14,7 +14,7 @@ internal static class ClaimedKey
     /// <returns>Null when the request names none.</returns>
     public static string? Find(ApiCall call)
     {
-        if (call.Signature.Mechanism == SignatureMechanism.Cookie)
+        if (call.Signature.Mechanism is SignatureMechanism.Cookie or SignatureMechanism.Secret)
         {
             return call.Signature.Signer?.Credential.AccessKey;
         }

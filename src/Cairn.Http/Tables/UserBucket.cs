@@ -10,4 +10,8 @@ namespace Cairn.Http.Tables;
 /// <param name="MayList">Decides a listing of a prefix without a delimiter.</param>
 /// <param name="MayRead">Decides a read of a key. Without the object's description, a permission that depends on it is denied.</param>
 public sealed record UserBucket(
-    ObjectStore Store, BucketRef Bucket, Func<string, bool> MayList, Func<string, ObjectDescription?, bool> MayRead);
+    ObjectStore Store, BucketRef Bucket, Func<string, bool> MayList, Func<string, ObjectDescription?, bool> MayRead)
+{
+    /// <summary>Runs PutObject as the user, given a key, a content type and the content.</summary>
+    public required Func<string, string, Stream, CancellationToken, Task> PutAsync { get; init; }
+}

@@ -1,8 +1,8 @@
 namespace Cairn.Tables.Storage;
 
-/// <summary>Any bucket of the store, read with one caller's S3 permissions. A missing bucket reads as empty.</summary>
+/// <summary>Any bucket of the store, used with one caller's S3 permissions. A missing bucket reads as empty.</summary>
 /// <remarks>
-/// Failure: a TableException with Forbidden if a listing or a read is not allowed, and with Unavailable if the store fails.
+/// Failure: a TableException with Forbidden if an action is not allowed, and with Unavailable if the store fails.
 /// Concurrency: any thread, until the request ends.
 /// </remarks>
 public interface ICallerBucket
@@ -17,4 +17,7 @@ public interface ICallerBucket
 
     /// <summary>Authorizes a read of a key's current version. Returns null if there is none and the caller may know that.</summary>
     Task<SourceObject?> FindAsync(string key, CancellationToken cancellationToken);
+
+    /// <summary>Stores a seekable stream as the caller's own PutObject would. The object is durable on return.</summary>
+    Task PutAsync(string key, string contentType, Stream content, CancellationToken cancellationToken);
 }

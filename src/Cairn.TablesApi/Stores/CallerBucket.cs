@@ -9,10 +9,11 @@ using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Tables;
 using Cairn.Tables.Storage;
+using Microsoft.AspNetCore.Http;
 
 namespace Cairn.TablesApi.Stores;
 
-/// <summary>A bucket of the node's own store, as one user may read it.</summary>
+/// <summary>A bucket of the node's own store, as one user may use it.</summary>
 internal sealed class CallerBucket(UserBucket user) : ICallerBucket
 {
     public bool MayList(string prefix) => Decide(() => user.MayList(prefix));
@@ -51,6 +52,32 @@ internal sealed class CallerBucket(UserBucket user) : ICallerBucket
         }
 
         return ToSource(user.Store, user.Bucket, found.Value);
+    }
+
+    public async Task PutAsync(string key, string contentType, Stream content, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await user.PutAsync(key, contentType, content, cancellationToken);
+        }
+        catch (S3Exception failure) when (failure.Error.Code == S3Error.AccessDenied.Code)
+        {
+            throw Refuse("write", key, "s3:PutObject");
+        }
+        catch (S3Exception failure)
+        {
+            string message = $"The store has not accepted s3://{user.Bucket.Name}/{key} ({failure.Error.Code}): {failure.Message}";
+            TableError error = failure.Error.Status switch
+            {
+                StatusCodes.Status404NotFound => TableError.NotFound,
+                < StatusCodes.Status500InternalServerError => TableError.Invalid,
+                _ => TableError.Unavailable,
+            };
+            throw new TableException(error, message, failure)
+            {
+                Condition = error == TableError.NotFound ? SqlCondition.UndefinedFile : SqlCondition.None,
+            };
+        }
     }
 
     private static bool IsMissing(ObjectError error) => error is ObjectError.NoSuchKey or ObjectError.NoSuchBucket;

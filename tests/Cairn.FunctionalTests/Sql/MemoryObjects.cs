@@ -49,4 +49,7 @@ internal sealed class MemoryObjects : ICallerBucket
 
     public Task<SourceObject?> FindAsync(string key, CancellationToken cancellationToken) =>
         Task.FromResult(_objects.GetValueOrDefault(key));
+
+    public Task PutAsync(string key, string contentType, Stream content, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 }

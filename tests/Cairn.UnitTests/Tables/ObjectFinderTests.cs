@@ -94,6 +94,9 @@ public sealed class ObjectFinderTests : ICallerBucket
     Task<SourceObject?> ICallerBucket.FindAsync(string key, CancellationToken cancellationToken) =>
         Task.FromResult<SourceObject?>(new(key, key, 1, false, (_, _, _) => Task.FromResult(false)));
 
+    Task ICallerBucket.PutAsync(string key, string contentType, Stream content, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
     /// <summary>The detection completes synchronously, because the sample is in memory.</summary>
     private static void Detect(byte[] input) => CsvDetection.DetectAsync(
         AsyncEnumerable.Repeat(new CsvSample("a", input, input, IsComplete: input.Length % 2 == 0), 1),

@@ -25,6 +25,7 @@ internal sealed class PortMemory(MemoryBudget budget, int maxSessions, long file
     private readonly MemoryShare _files = new(fileBytes, maxWaiting: 0, TimeProvider.System);
     private readonly MemoryShare _messages = new(budget.HeapBytes / HeapFraction, maxSessions, TimeProvider.System);
     private readonly MemoryShare _results = new(budget.HeapBytes / HeapFraction, maxSessions, TimeProvider.System);
+    private readonly MemoryShare _copies = new(budget.HeapBytes / HeapFraction, maxSessions, TimeProvider.System);
 
     /// <summary>For prepared statements and portals. Nobody waits for it, because they can live for days.</summary>
     public MemoryShare Retained { get; } = new(budget.HeapBytes / HeapFraction, maxWaiting: 0, TimeProvider.System);
@@ -55,6 +56,16 @@ internal sealed class PortMemory(MemoryBudget budget, int maxSessions, long file
     public ValueTask<MemoryLease?> ReserveListingAsync(CancellationToken cancellationToken) =>
         ReserveAsync(_results, ListingBytes, cancellationToken);
 
+    /// <summary>A COPY FROM keeps its buffers while its client sends, so it must not use the memory of other statements.</summary>
+    public async ValueTask<MemoryLease> ReserveCopyAsync(int sizeBytes, CancellationToken cancellationToken) =>
+        await _copies.TryReserveAsync(sizeBytes, MaxWait, cancellationToken) ?? throw Exhausted();
+
+    /// <summary>Adds to the memory of a running COPY, which therefore must not wait.</summary>
+    public MemoryLease GrowCopy(int sizeBytes) => _copies.TryReserve(sizeBytes) ?? throw Exhausted();
+
+    private static SqlStateException Exhausted() => new(
+        SqlState.InsufficientResources, "Other connections are using the memory of this port. Try again, or add memory.");
+
     private static async ValueTask<MemoryLease?> ReserveAsync(MemoryShare share, int bytes, CancellationToken cancellationToken)
     {
         if (bytes <= Copies * TableCalls.UnreservedBodyBytes)
@@ -62,7 +73,6 @@ internal sealed class PortMemory(MemoryBudget budget, int maxSessions, long file
             return null;
         }
 
-        return await share.TryReserveAsync(bytes, MaxWait, cancellationToken) ?? throw new SqlStateException(
-            SqlState.InsufficientResources, "Other connections are using the memory of this port. Try again, or add memory.");
+        return await share.TryReserveAsync(bytes, MaxWait, cancellationToken) ?? throw Exhausted();
     }
 }

@@ -1,6 +1,7 @@
 using Cairn.Tables;
 using Cairn.Tables.Syntax;
 using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.TablesApi.Postgres.Copy;
 using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
@@ -21,7 +22,7 @@ internal sealed class PreparedStatement
     private PreparedStatement(string sql, IReadOnlyList<int> declaredOids, PreparedStatement? outer)
     {
         List<SqlNode> nodes = SqlNode.Parse(sql);
-        Command = outer is null ? CursorParser.Parse(nodes) : null;
+        Command = outer is null ? CursorParser.Parse(nodes) ?? (PortCommand?)CopyParser.Parse(nodes) : null;
         Sql = SettingCommands.TranslateShow(nodes) ?? sql;
         bool isForTables = nodes.Count > 0 && Command is null && !SessionCommands.IsCommand(nodes[0].Word);
         Kind = isForTables ? StatementParser.KindOf(Sql) : null;

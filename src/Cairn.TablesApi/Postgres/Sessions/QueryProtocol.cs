@@ -1,3 +1,4 @@
+using Cairn.TablesApi.Postgres.Copy;
 using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
@@ -6,7 +7,7 @@ namespace Cairn.TablesApi.Postgres.Sessions;
 
 /// <summary>Handles the messages of the simple and the extended query protocol.</summary>
 /// <remarks>Invariant: a handler reads its whole message before it acts, so a malformed message changes nothing.</remarks>
-internal sealed class QueryProtocol(MessageChannel channel, SessionState session, StatementRunner runner)
+internal sealed class QueryProtocol(MessageChannel channel, SessionState session, StatementRunner runner, CopyInput copies)
 {
     private readonly CursorRunner _cursors = new(channel, session, runner);
 
@@ -194,6 +195,8 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
         return portal.Statement.Command switch
         {
             CursorCommand => await _cursors.RunAsync(portal, maxRows, cancellationToken),
+            CopyCommand.FromClient copy => $"COPY {await copies.RunAsync(portal, copy, cancellationToken)}",
+            CopyCommand copy => $"COPY {await new CopyOutput(channel, runner).RunAsync(portal, copy.Options, cancellationToken)}",
             _ => await runner.RunAsync(portal, cancellationToken),
         };
     }

@@ -23,6 +23,8 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
 
     public bool IsEncrypted => _stream is SslStream;
 
+    public bool HasUnreadBody => _unreadBytes > 0;
+
     public bool NeedsFlush => _output.Written.Length >= FlushBytes;
 
     /// <summary>Counts the flushes, after each of which the client may have waited for any length of time.</summary>
@@ -75,6 +77,15 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
         return new FieldReader(body);
     }
 
+    /// <summary>Reads as much of the body as fits into the buffer, and returns the number of bytes.</summary>
+    public async Task<int> ReadBodyAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        int count = Math.Min(buffer.Length, _unreadBytes);
+        await FillAsync(buffer[..count], cancellationToken);
+        _unreadBytes -= count;
+        return count;
+    }
+
     /// <summary>Discards the body of the current message, unless it has been read.</summary>
     public async Task SkipBodyAsync(CancellationToken cancellationToken)
     {
@@ -94,6 +105,18 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
     {
         ReadOnlySpan<byte> bytes = body is null ? [] : body.Written.Span;
         _output.Byte((int)type).Int32(sizeof(int) + bytes.Length).Bytes(bytes);
+    }
+
+    /// <summary>Queues the message that begins a COPY in either direction.</summary>
+    public void SendCopyResponse(BackendMessage type, bool isBinary, int columnCount)
+    {
+        FieldWriter body = new FieldWriter().Byte(isBinary ? 1 : 0).Int16(columnCount);
+        for (int index = 0; index < columnCount; index++)
+        {
+            body.Int16(isBinary ? 1 : 0);
+        }
+
+        Send(type, body);
     }
 
     public void SendError(SqlStateException error, bool isFatal) =>
@@ -128,13 +151,19 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
         return (error.Routine is null ? fields : fields.Byte('R').Text(error.Routine)).Byte(0);
     }
 
-    private async Task FillAsync(byte[] buffer, CancellationToken cancellationToken)
+    private async Task FillAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(TransferTimeout);
         try
         {
-            await _stream.ReadExactlyAsync(buffer, timeout.Token);
+            ValueTask reading = _stream.ReadExactlyAsync(buffer, timeout.Token);
+            if (!reading.IsCompleted)
+            {
+                // Most messages of a batch have already arrived, and a timer would cost more than reading them.
+                timeout.CancelAfter(TransferTimeout);
+            }
+
+            await reading;
         }
         catch (Exception failure) when (failure is OperationCanceledException || ClientGoneException.IsCause(failure))
         {

@@ -1,0 +1,8 @@
+namespace Cairn.TablesApi.Postgres.Copy;
+
+internal enum CopyFormat
+{
+    Text,
+    Csv,
+    Binary,
+}
