@@ -2,7 +2,7 @@
 # Builds and runs the benchmarks: ./bench.sh small-put, ./bench.sh (all rows), ./bench.sh kernels --quick, ./bench.sh policy,
 # ./bench.sh tables, ./bench.sh tables queries clickhouse postgresql, ./bench.sh sites, ./bench.sh transfers,
 # ./bench.sh minio --rows get-64m --nodes 1, ./bench.sh tpch --scale 1 --trino, ./bench.sh replication,
-# ./bench.sh idle --nodes 4 --seconds 3600, ./bench.sh in-process, ./bench.sh aged --percent 10.
+# ./bench.sh idle --nodes 4 --seconds 3600, ./bench.sh in-process, ./bench.sh aged --percent 10, ./bench.sh copy --pairs 7.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh
@@ -16,6 +16,10 @@ elif [ "${1:-}" = tpch ] || [ "${1:-}" = minio ]; then
   area=$1
   shift
   eng/programs.sh "$area" >&2
+elif [ "${1:-}" = copy ]; then
+  area=copy
+  shift
+  eng/programs.sh analysts >&2
 elif [[ ${1:-} =~ ^(aged|idle|in-process|policy|tables|sites|transfers|replication)$ ]]; then
   area=$1
   shift
@@ -24,10 +28,13 @@ if [ "$area" = http ] && [[ $# -eq 0 || "$*" =~ xfs|--against ]]; then
   # Without it the benchmark measures the other file systems.
   (ensure_packages xfsprogs) || true
 fi
-if [[ $area =~ ^(aged|http|idle|minio|tables|tpch|sites|transfers|replication)$ ]] && [ -z "${CAIRN_EXECUTABLE:-}" ]; then
+if [[ $area =~ ^(aged|copy|http|idle|minio|tables|tpch|sites|transfers|replication)$ ]] && [ -z "${CAIRN_EXECUTABLE:-}" ]; then
   # What is installed is measured: compiled ahead of time, where a development build spends its first minute compiling.
   ./build.sh folder >&2
   export CAIRN_EXECUTABLE=$PWD/artifacts/cairn/cairn
+fi
+if [ "$area" = copy ]; then
+  exec artifacts/programs/analysts/bin/python -B tests/Cairn.SystemTests/Peers/Python/copy_speed.py "$@"
 fi
 dotnet build tests/Cairn.Benchmarks/Cairn.Benchmarks.csproj -c Release --nologo -v quiet >&2
 exec artifacts/bin/Cairn.Benchmarks/release/Cairn.Benchmarks "$area" "$@"
