@@ -62,7 +62,7 @@ public sealed class BulkRows(SqlEngine engine, int columnCount) : IDisposable
         return _groupBytes < GroupBytes ? Task.CompletedTask : WriteGroupAsync(cancellationToken);
     }
 
-    /// <summary>Ends the file. The result is valid until this instance is disposed of.</summary>
+    /// <summary>Ends the file. The result has the columns c1, c2 and so on, and is valid until disposal.</summary>
     public async Task<BulkSource> CompleteAsync(CancellationToken cancellationToken)
     {
         await WriteGroupAsync(cancellationToken);

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Text;
 using System.Text.Unicode;
 using Cairn.Sql.Bulk;
@@ -7,6 +6,7 @@ using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
+using static System.Buffers.Binary.BinaryPrimitives;
 using static System.Globalization.CultureInfo;
 
 namespace Cairn.TablesApi.Postgres.Copy;
@@ -20,6 +20,10 @@ internal sealed class CellReader
 {
     /// <summary>No digits of this length overflow a float, or underflow it to zero.</summary>
     private const int MaxPlainLength = 32;
+
+    // No number with this many characters is out of range.
+    private const int SafeIntegerLength = 9;
+    private const int SafeBigIntegerLength = 18;
 
     private const byte JsonbVersion = 1;
 
@@ -81,9 +85,15 @@ internal sealed class CellReader
 
     public void AddBinary(ReadOnlySpan<byte> field, BulkRows rows)
     {
+        if (_type == PostgresType.Json && field is [JsonbVersion, ..])
+        {
+            // The column was declared as jsonb. No JSON text begins with this byte.
+            field = field[1..];
+        }
+
         if (_shape == Shape.Text && Utf8.IsValid(field))
         {
-            AddText(field, rows);
+            rows.Add(field);
         }
         else if (TryFormat(field, out int length))
         {
@@ -111,15 +121,24 @@ internal sealed class CellReader
         return isMatch;
     }
 
-    private static bool IsPlainNumber(ReadOnlySpan<byte> text, bool allowsFraction)
+    private static ReadOnlySpan<byte> WithoutSign(ReadOnlySpan<byte> text) => text.StartsWith((byte)'-') ? text[1..] : text;
+
+    private static bool IsFraction(ReadOnlySpan<byte> text) => text.IndexOf((byte)'.') is >= 0 and var point
+        ? IsDigits(text[..point]) && IsDigits(text[(point + 1)..])
+        : IsDigits(text);
+
+    private static bool IsPlainDate(ReadOnlySpan<byte> text)
     {
-        text = text.StartsWith((byte)'-') ? text[1..] : text;
-        int point = allowsFraction ? text.IndexOf((byte)'.') : -1;
-        return text.Length <= MaxPlainLength
-            && (point < 0 ? IsDigits(text) : IsDigits(text[..point]) && IsDigits(text[(point + 1)..]));
+        if (!Matches(text, "9999-19-39"u8))
+        {
+            return false;
+        }
+
+        int year = (100 * ReadPair(text, 0)) + ReadPair(text, 2), month = ReadPair(text, 5), day = ReadPair(text, 8);
+        return year > 0 && month is >= 1 and <= 12 && day > 0 && day <= DateTime.DaysInMonth(year, month);
     }
 
-    private static bool IsPlainDate(ReadOnlySpan<byte> text) => Matches(text, "2999-19-39"u8) && text[0] != '0';
+    private static int ReadPair(ReadOnlySpan<byte> digits, int start) => (10 * (digits[start] - '0')) + digits[start + 1] - '0';
 
     private static bool IsPlainTimestamp(ReadOnlySpan<byte> text)
     {
@@ -127,15 +146,16 @@ internal sealed class CellReader
         ReadOnlySpan<byte> time = " 29:59:59.999999"u8;
         return text.Length >= SecondsLength && text.Length != SecondsLength + 1 && text.Length <= DateLength + time.Length
             && IsPlainDate(text[..DateLength]) && Matches(text[DateLength..], time[..(text.Length - DateLength)])
-            && text[DateLength..] is not [_, (byte)'2', > (byte)'3', ..];
+            && ReadPair(text, DateLength + 1) < 24;
     }
 
     private bool IsPlain(ReadOnlySpan<byte> text) => _shape switch
     {
-        Shape.Text => !text.Contains((byte)0),
+        Shape.Text => true,
         Shape.Boolean => text is [(byte)'t' or (byte)'f'],
-        Shape.Integer or Shape.BigInteger => IsPlainNumber(text, allowsFraction: false),
-        Shape.Fraction or Shape.Double => IsPlainNumber(text, allowsFraction: true),
+        Shape.Integer => text.Length <= SafeIntegerLength && IsDigits(WithoutSign(text)),
+        Shape.BigInteger => text.Length <= SafeBigIntegerLength && IsDigits(WithoutSign(text)),
+        Shape.Fraction or Shape.Double => text.Length <= MaxPlainLength && IsFraction(WithoutSign(text)),
         Shape.Date => IsPlainDate(text),
         Shape.Timestamp => IsPlainTimestamp(text),
         Shape.UtcTimestamp => (text.EndsWith("+00"u8) && IsPlainTimestamp(text[..^3]))
@@ -148,17 +168,20 @@ internal sealed class CellReader
         length = 0;
         return (_shape, field.Length) switch
         {
-            (Shape.Boolean, 1) => Utf8.TryWrite(_text, $"{(field[0] == 0 ? 'f' : 't')}", out length),
+            (Shape.Boolean, 1) => TryWrite(field[0] == 0 ? 'f' : 't', out length),
 
             // A column that was declared as smallint is an integer, but the client may not know that.
-            (Shape.Integer, sizeof(short)) => BinaryPrimitives.ReadInt16BigEndian(field).TryFormat(_text, out length, default, InvariantCulture),
-            (Shape.Integer, sizeof(int)) => BinaryPrimitives.ReadInt32BigEndian(field).TryFormat(_text, out length, default, InvariantCulture),
-            (Shape.BigInteger, sizeof(long)) => BinaryPrimitives.ReadInt64BigEndian(field).TryFormat(_text, out length, default, InvariantCulture),
-            (Shape.Double, sizeof(double)) => BinaryPrimitives.ReadDoubleBigEndian(field).TryFormat(_text, out length, default, InvariantCulture),
-            (Shape.Timestamp or Shape.UtcTimestamp, sizeof(long)) => TryFormatTime(BinaryPrimitives.ReadInt64BigEndian(field), out length),
+            (Shape.Integer, sizeof(short)) => TryWrite(ReadInt16BigEndian(field), out length),
+            (Shape.Integer, sizeof(int)) => TryWrite(ReadInt32BigEndian(field), out length),
+            (Shape.BigInteger, sizeof(long)) => TryWrite(ReadInt64BigEndian(field), out length),
+            (Shape.Double, sizeof(double)) => TryWrite(ReadDoubleBigEndian(field), out length),
+            (Shape.Timestamp or Shape.UtcTimestamp, sizeof(long)) => TryFormatTime(ReadInt64BigEndian(field), out length),
             _ => false,
         };
     }
+
+    private bool TryWrite<T>(T value, out int length)
+        where T : IUtf8SpanFormattable => value.TryFormat(_text, out length, default, InvariantCulture);
 
     private bool TryFormatTime(long microseconds, out int length)
     {

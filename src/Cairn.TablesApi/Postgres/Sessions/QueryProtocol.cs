@@ -1,3 +1,4 @@
+using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Copy;
 using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Types;
@@ -7,9 +8,12 @@ namespace Cairn.TablesApi.Postgres.Sessions;
 
 /// <summary>Handles the messages of the simple and the extended query protocol.</summary>
 /// <remarks>Invariant: a handler reads its whole message before it acts, so a malformed message changes nothing.</remarks>
-internal sealed class QueryProtocol(MessageChannel channel, SessionState session, StatementRunner runner, CopyInput copies)
+internal sealed class QueryProtocol(
+    MessageChannel channel, SessionState session, StatementRunner runner, TableCalls calls, ClientIdentity client)
 {
     private readonly CursorRunner _cursors = new(channel, session, runner);
+    private readonly CopyInput _copyInput = new(channel, session, runner, calls, client);
+    private readonly CopyOutput _copyOutput = new(channel, runner);
 
     public async Task QueryAsync(FieldReader message, CancellationToken cancellationToken)
     {
@@ -195,8 +199,8 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
         return portal.Statement.Command switch
         {
             CursorCommand => await _cursors.RunAsync(portal, maxRows, cancellationToken),
-            CopyCommand.FromClient copy => $"COPY {await copies.RunAsync(portal, copy, cancellationToken)}",
-            CopyCommand copy => $"COPY {await new CopyOutput(channel, runner).RunAsync(portal, copy.Options, cancellationToken)}",
+            CopyCommand.FromClient copy => $"COPY {await _copyInput.RunAsync(portal, copy, cancellationToken)}",
+            CopyCommand copy => $"COPY {await _copyOutput.RunAsync(portal, copy.Options, cancellationToken)}",
             _ => await runner.RunAsync(portal, cancellationToken),
         };
     }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Cairn.Primitives.Memory;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Postgres.Copy;
 using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Wire;
 
@@ -19,7 +20,7 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
     /// <summary>An open portal keeps its result file, so it must not stay idle indefinitely.</summary>
     private static readonly TimeSpan PortalTimeout = TimeSpan.FromMinutes(30);
 
-    private readonly QueryProtocol _protocol = new(channel, state, new StatementRunner(calls, client, state));
+    private readonly QueryProtocol _protocol = new(channel, state, new StatementRunner(calls, client, state), calls, client);
     private readonly int _secret = BitConverter.ToInt32(RandomNumberGenerator.GetBytes(sizeof(int)));
     private volatile CancellationTokenSource? _running;
 
@@ -88,7 +89,14 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
         idle.CancelAfter(state.Portals.Values.Any(portal => portal.HasPendingRows) ? PortalTimeout : Timeout.InfiniteTimeSpan);
         try
         {
-            char type = await channel.ReadTypeAsync(idle.Token);
+            char type;
+            while ((type = await channel.ReadTypeAsync(idle.Token)) is 'd' or 'c' or 'f')
+            {
+                // The client of a COPY that has failed may still be sending.
+                await channel.ReadSizeAsync(CopyMessages.MaxDataBytes, CancellationToken.None);
+                await channel.SkipBodyAsync(CancellationToken.None);
+            }
+
             return "QPBDECSHX".Contains(type) ? type : throw SqlStateException.Malformed($"its type {(int)type} is not supported");
         }
         catch (OperationCanceledException) when (idle.IsCancellationRequested)

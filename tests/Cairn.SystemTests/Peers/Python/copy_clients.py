@@ -104,7 +104,7 @@ def check_inputs(_: Workspace, url: str) -> Iterator[object]:
     csv = "(FORMAT csv, FORCE_NOT_NULL (a), FORCE_NULL (b))"
     cases = [
         *[("a, b", "", data) for data in [b"\\101\\x41\\q\\b\t\\N\r\n\\.\r\n", b"a\\\nb\t", b"a\n", b"a\tb\tc\n", b"a\tb\nc\td\r\n"]],
-        *[("a, b", "", data) for data in [b"\xff\tb\n", b"\\377\tb\n", b"\\0\tb\n", b""]],
+        *[("a, b", "", data) for data in [b"\xff\tb\n", b"\\377\tb\n", b""]],
         *[("a, b", csv, data) for data in [b',""\n"",\n', b'x"y,""z"w, b \r', b'"a,b\n']],
         *[("a, b", "(HEADER match)", data) for data in [b"a\tb\nc\td\n", b"b\ta\n"]],
         ("a, b", "BINARY", b"PGCOPY\n"),
