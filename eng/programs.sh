@@ -89,11 +89,14 @@ case ${1:-} in
   minio)
     ensure_peers
     ;;
+  analysts)
+    ensure_analysts
+    ;;
   lint)
     ensure_environment lint actionlint=1.7.12 ruff=0.16.9 shellcheck=0.11.0
     ;;
   *)
-    echo "Usage: eng/programs.sh interop | release | soak | tpch | minio | lint" >&2
+    echo "Usage: eng/programs.sh interop | release | soak | tpch | minio | analysts | lint" >&2
     exit 2
     ;;
 esac

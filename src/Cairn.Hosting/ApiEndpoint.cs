@@ -87,6 +87,7 @@ public sealed class ApiEndpoint
             Questions = questions,
             Targets = targets,
             Tables = parts.Tables,
+            Uploads = new UserUploads(_requests, _s3),
             Site = parts.Site,
             Identities = parts.Credentials.Identities,
             PublicAddress = parts.PublicAddress,

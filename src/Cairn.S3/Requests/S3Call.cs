@@ -104,7 +104,7 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     public bool LacksDocument { get; private set; }
 
     /// <summary>The request came through a proxy that does not report the client's address, so a condition on it denies access.</summary>
-    public bool IsSourceHidden { get; init; }
+    public bool IsSourceHidden { get; set; }
 
     /// <summary>The account that the addressed bucket belongs to, or will belong to.</summary>
     public Account BucketOwner => BucketModel.Owner ?? Signature.Identity.Account;

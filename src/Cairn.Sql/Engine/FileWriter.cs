@@ -73,7 +73,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string rows = job.Kind == ChangeKind.Delete
             ? $"FROM (\n{job.Query.Statement.Sql}\n)"
             : DeclaredValues.Enforce(RowChecks.Select(job), job);
-        if ((day is not null || _partition is not null) && job is { Kind: ChangeKind.Insert, ChecksUniqueIds: false, Query.Parameters: [] })
+        if ((day is not null || _partition is not null)
+            && job is { Kind: ChangeKind.Insert, ChecksUniqueIds: false, IsTrial: false, Query.Parameters: [] })
         {
             // These rows are read only once, so they stream from the query into the file.
             _hasAscendingIds = isSorted && job.IdRules is null;
@@ -151,6 +152,11 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     {
         string kept = job.Kind == ChangeKind.Merge ? $"(FROM {Hits} WHERE {ChangeJob.KeptColumn})" : Hits;
         await CheckHitsAsync(job, kept, cancellationToken);
+        if (job.IsTrial)
+        {
+            return new ChangeResult(await FinishAsync(cancellationToken), 0);
+        }
+
         if (job.Kind != ChangeKind.Delete)
         {
             await WriteRowsAsync(kept, job.Columns, day, isSorted, cancellationToken);

@@ -17,6 +17,9 @@ internal sealed record WorkerAnswer
 
     public bool IsCut { get; init; }
 
+    /// <summary>The number of rows in the result file.</summary>
+    public long Rows { get; init; }
+
     /// <summary>DuckDB's name for the kind of error, such as Binder; null after a success.</summary>
     public string? ErrorKind { get; init; }
 

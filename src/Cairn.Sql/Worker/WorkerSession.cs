@@ -10,6 +10,8 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
 {
     private const string DescribePrefix = "DESCRIBE SELECT * FROM (";
 
+    private long _writtenRows;
+
     public static ResultColumn PlanColumn { get; } = new("plan", "VARCHAR");
 
     public WorkerAnswer Answer(WorkerRequest request)
@@ -52,7 +54,7 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
                 Read("SELECT 1", request with { Parameters = [] }, _ => 0);
             }
 
-            return new WorkerAnswer { Columns = columns, IsCut = isCut };
+            return new WorkerAnswer { Columns = columns, IsCut = isCut, Rows = _writtenRows };
         }
         catch (DuckDBException failure)
         {
@@ -156,6 +158,8 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         if (request.Format == ResultFormat.Parquet)
         {
             Read($"COPY ({select}) TO {SqlText.Text(outputPath)} (FORMAT parquet, COMPRESSION zstd)", request, _ => 0);
+            _writtenRows = Read(
+                $"SELECT count(*) FROM {Scans.ScanSql.Read([outputPath])}", request with { Parameters = [] }, row => row.GetInt64(0))[0];
             return false;
         }
 
@@ -183,9 +187,9 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         using DuckDBCommand command = Prepare(sql, request);
         command.UseStreamingMode = true;
         using DuckDBDataReader rows = command.ExecuteReader();
-        for (long count = 0; rows.Read(); count++)
+        for (_writtenRows = 0; rows.Read(); _writtenRows++)
         {
-            if (count == request.MaxRows || file.Position > request.MaxBytes)
+            if (_writtenRows == request.MaxRows || file.Position > request.MaxBytes)
             {
                 return true;
             }

@@ -76,7 +76,7 @@ internal sealed class WorkerProcess : IDisposable
         try
         {
             WorkerAnswer answer = await CallAsync(request, cancellationToken);
-            return new QueryOutput(answer.Columns, File.OpenRead(OutputPath), answer.IsCut);
+            return new QueryOutput(answer.Columns, File.OpenRead(OutputPath), answer.IsCut) { Rows = answer.Rows };
         }
         finally
         {

@@ -21,6 +21,9 @@ public sealed record ChangeJob(QueryJob Query, FileTarget Target, ChangeKind Kin
     /// <summary>The job fails if a new row has the key of another row. The query's target must then include all rows.</summary>
     public bool ChecksUniqueIds { get; init; }
 
+    /// <summary>The job only checks its rows. It writes no file.</summary>
+    public bool IsTrial { get; init; }
+
     /// <summary>The rules for the ids of inserted rows. Null if all of those ids are generated.</summary>
     public TableSettings? IdRules { get; init; }
 

@@ -47,6 +47,7 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
 
         return new ChangeJob(pruning?.Apply(job) ?? job, state.Target, query.Kind, table.Columns)
         {
+            IsTrial = request.Bulk is { IsTrial: true },
             ChecksUniqueIds = checksIds,
             IdRules = query.SuppliesIds ? state.Settings : null,
             Timestamp = query.OmitsTimestamp && !state.Outline.IsExact ? core.Time.GetUtcNow() : null,

@@ -2,6 +2,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Definitions;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Exports;
 using Cairn.Tables.Log;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Syntax;
@@ -21,6 +22,8 @@ internal sealed class CommandRunner(
             {
                 case Command.Change change:
                     return await changes.RunAsync(change, request, cancellationToken);
+                case ObjectExport export:
+                    return await new ExportRunner(core, planner).RunAsync(export, request, cancellationToken);
                 case Command.CreateTable create:
                     return await new TableCreation(core, planner).RunAsync(create, request, cancellationToken);
                 case Command.AlterColumns alter:
@@ -50,11 +53,25 @@ internal sealed class CommandRunner(
                 return (await new ChangePlanner(core, planner).PlanAsync(change, target, request, cancellationToken)).Query;
             case Command.CreateTable { Query: { } query }:
                 return await planner.PlanAsync(request with { Sql = query }, cancellationToken);
+            case ObjectExport export:
+                return await planner.PlanAsync(request with { Sql = export.Query }, cancellationToken);
             case Command.CreateView view:
                 return await planner.PlanAsync(request with { Sql = view.Query }, cancellationToken);
             default:
                 return null;
         }
+    }
+
+    public async Task<InsertTarget> DescribeTargetAsync(
+        Command.Insert insert, QueryRequest request, CancellationToken cancellationToken)
+    {
+        Authorize(insert, request.Access);
+        TableView view = await core.Log.ReadAsync(insert.Table, cancellationToken);
+        TargetTable table = new(view.State.RequireManaged(), await core.Log.ReadColumnsAsync(view, cancellationToken), null, []);
+        return new InsertTarget(
+            insert.Table,
+            insert.Columns is { } names ? table.MatchInserted(names, names.Count) : table.Columns,
+            count => table.MatchInserted(insert.Columns, count));
     }
 
     /// <summary>Removes the position from an error, because it refers to a generated SELECT and not to the caller's text.</summary>
@@ -106,6 +123,7 @@ internal sealed class CommandRunner(
             Command.CreateView create => [(TableAction.Create, create.Name), (TableAction.Alter, create.Name)],
             Command.DropView drop => [(TableAction.Drop, drop.Name)],
             Command.CreateSchema or Command.DropSchema => [],
+            ObjectExport => [],
             _ => throw new ArgumentOutOfRangeException(nameof(command)),
         };
         foreach ((TableAction action, TableName name) in needed)

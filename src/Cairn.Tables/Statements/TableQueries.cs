@@ -104,6 +104,14 @@ public sealed class TableQueries
         return new StatementDescription(kind, kind == StatementParser.QueryKind ? shape.Columns : [], shape.ParameterTypes);
     }
 
+    /// <summary>Authorizes an INSERT and finds its columns, without looking at its rows.</summary>
+    public async Task<InsertTarget> DescribeTargetAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        var insert = (Command.Insert)StatementParser.Parse((await QualifyAsync(request, cancellationToken)).Sql)!;
+        return await TableCore.PlanAsync(() => CommandRunner.WithSafeErrorsAsync(
+            insert, request.Access, () => _commands.DescribeTargetAsync(insert, request, cancellationToken)));
+    }
+
     public async Task<CatalogListing> ListAsync(TableAccess access, CancellationToken cancellationToken)
     {
         List<Relation> relations = await new CatalogReader(_core, access).ListAsync(_ => true, withColumns: true, cancellationToken);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Cairn.Primitives.Codecs;
+using Cairn.Tables.Exports;
 
 namespace Cairn.Tables.Syntax;
 
@@ -16,7 +17,7 @@ public static class StatementParser
     /// </summary>
     public static string KindOf(string sql) => SqlTokens.Split(sql).Take(4).Select(word => word.Value.ToLowerInvariant()).ToArray() switch
     {
-        [("insert" or "update" or "delete" or "merge") and var verb, ..] => verb,
+        [("insert" or "update" or "delete" or "merge" or "copy") and var verb, ..] => verb,
         ["create", "or", "replace", "view"] => "create view",
         ["create", "index", ..] => "create index",
         [("create" or "alter" or "drop") and var verb, ("view" or "schema") and var noun, ..] => $"{verb} {noun}",
@@ -46,6 +47,7 @@ public static class StatementParser
             "delete" => ChangeParser.ReadDelete(reader),
             "truncate" => ChangeParser.ReadTruncate(reader),
             "merge" => ChangeParser.ReadMerge(reader),
+            "copy" => ExportParser.Read(reader),
             "create" => DefinitionParser.ReadCreate(reader),
             "alter" => DefinitionParser.ReadAlter(reader),
             _ => DefinitionParser.ReadDrop(reader),

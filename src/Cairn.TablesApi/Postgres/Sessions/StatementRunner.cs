@@ -87,6 +87,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         return result switch
         {
             { Kind: "insert" } => $"INSERT 0 {result.Count}",
+            { Kind: "copy" } => $"COPY {result.Count}",
             { Kind: "create table", Count: not null } => $"SELECT {result.Count}",
             _ => result.Kind.ToUpperInvariant() + (isRowChange ? $" {result.Count}" : ""),
         };
