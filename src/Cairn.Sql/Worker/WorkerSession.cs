@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cairn.Sql.Parquet;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using DuckDB.NET.Data;
@@ -158,8 +159,8 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         if (request.Format == ResultFormat.Parquet)
         {
             Read($"COPY ({select}) TO {SqlText.Text(outputPath)} (FORMAT parquet, COMPRESSION zstd)", request, _ => 0);
-            _writtenRows = Read(
-                $"SELECT count(*) FROM {Scans.ScanSql.Read([outputPath])}", request with { Parameters = [] }, row => row.GetInt64(0))[0];
+            using FileStream written = File.OpenRead(outputPath);
+            _writtenRows = ParquetFooter.CountRows(ParquetFooter.ReadFields(written.SafeFileHandle, written.Length));
             return false;
         }
 

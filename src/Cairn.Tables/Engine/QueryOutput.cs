@@ -6,5 +6,8 @@ namespace Cairn.Tables.Engine;
 /// <param name="IsCut">The result had more rows or bytes than the job allowed.</param>
 public sealed record QueryOutput(IReadOnlyList<ResultColumn> Columns, Stream Content, bool IsCut) : IDisposable
 {
+    /// <summary>The number of rows in the content.</summary>
+    public long Rows { get; init; }
+
     public void Dispose() => Content.Dispose();
 }
