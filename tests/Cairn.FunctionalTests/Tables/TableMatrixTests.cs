@@ -18,7 +18,7 @@ public sealed class TableMatrixTests(S3Server server)
 {
     private const string All = "hr.salaries sales.leads sales.orders";
 
-    // Queries of an ordinary object and of a file in the tables bucket, with the status that the user must get.
+    // Statements on ordinary objects and on files in the tables bucket, with the status that the user must get.
     private readonly List<(string Sql, int Status)> _objects = [];
 
     private delegate Task<(int Status, string Text)> Sender(string method, string path, string? body = null);
@@ -45,6 +45,9 @@ public sealed class TableMatrixTests(S3Server server)
         await server.Raw.PutAsync($"/{bucket}/a.csv", "n\n1\n");
         _objects.Add(($"SELECT n FROM 's3://{bucket}/*.csv'", kind is "root" or "readwrite" ? 200 : 403));
         _objects.Add(($"SELECT location FROM 's3:/{await tables.FindFileAsync("hr.salaries")}'", files == All ? 200 : 403));
+        _objects.Add(($"COPY (SELECT 1) TO 's3://{bucket}/out/a.json'", kind is "root" or "readwrite" ? 200 : 403));
+        _objects.Add(($"COPY hr.salaries TO 's3://{bucket}/out/b.json'", kind == "root" ? 200 : 403));
+        _objects.Add(($"COPY (SELECT 1) TO 's3://{tables.Node.Bucket}/out/a.json'", kind == "root" ? 200 : 403));
 
         await CheckRoutesAsync(OnRestPort("/v1/"), reads, writes);
         await CheckGrpcAsync(new(tables.Node.Channel), [.. headers.Select(one => new Metadata.Entry(one.Name, one.Value))], reads, writes);
@@ -121,14 +124,23 @@ public sealed class TableMatrixTests(S3Server server)
         Assert.Equal(reads, FindNames((await QueryAsync("SELECT string_agg(relname, ' ') FROM pg_class")).Text));
         Assert.Equal(reads, await FindAllowedAsync(name => QueryAsync($"SELECT n FROM {name}")));
         Assert.Equal(writes, await FindAllowedAsync(name => QueryAsync($"INSERT INTO {name} (id) VALUES ('b')")));
+        Assert.Equal(reads, await FindAllowedAsync(name => QueryAsync($"DECLARE c CURSOR WITH HOLD FOR FROM {name}; FETCH c")));
+        Assert.Equal(reads, await FindAllowedAsync(name => RunAsync(db => CopyTests.ReadAsync(db, $"COPY {name} TO STDOUT"))));
+        Assert.Equal(writes, await FindAllowedAsync(name => RunAsync(async db =>
+        {
+            await CopyTests.WriteAsync(db, $"COPY {name} (id) FROM STDIN", "c\n");
+            return "";
+        })));
 
-        async Task<(int Status, string Text)> QueryAsync(string sql)
+        Task<(int Status, string Text)> QueryAsync(string sql) => RunAsync(async db => $"{await db.Command(sql).ExecuteScalarAsync()}");
+
+        async Task<(int Status, string Text)> RunAsync(Func<NpgsqlConnection, Task<string>> run)
         {
             try
             {
                 string settings = key.SessionToken is null ? "" : $"Options='-c session_token={key.SessionToken}'";
                 await using NpgsqlConnection connection = await node.ConnectAsync(key.AccessKey, key.Secret, settings);
-                return (200, $"{await connection.Command(sql).ExecuteScalarAsync()}");
+                return (200, await run(connection));
             }
             catch (PostgresException refusal) when (refusal.SqlState == PostgresErrorCodes.InsufficientPrivilege)
             {
