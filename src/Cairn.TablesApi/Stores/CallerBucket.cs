@@ -75,7 +75,7 @@ internal sealed class CallerBucket(UserBucket user) : ICallerBucket
             };
             throw new TableException(error, message, failure)
             {
-                Condition = error == TableError.NotFound ? SqlCondition.UndefinedFile : SqlCondition.None,
+                Condition = error == TableError.NotFound ? SqlCondition.UndefinedObject : SqlCondition.None,
             };
         }
     }

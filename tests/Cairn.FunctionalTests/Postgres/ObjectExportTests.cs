@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Tables;
@@ -27,7 +28,7 @@ public sealed class ObjectExportTests(S3Server server)
         Assert.Equal([99_999], await db.ReadAsync($"SELECT max(n) FROM 's3://{bucket}/a.parquet'"));
         await db.RunAsync($"COPY (SELECT 1) TO 's3://{bucket}/a.csv' (DELIMITER ';')").FailsWithAsync("0A000");
         await db.RunAsync($"COPY (SELECT 1) TO 's3://{bucket}/a.csv.gz' (FORMAT csv)").FailsWithAsync("0A000");
-        await db.RunAsync($"COPY (SELECT 1) TO 's3://{bucket}-missing/a.csv'").FailsWithAsync("58P01");
+        await db.RunAsync($"COPY (SELECT 1) TO 's3://{bucket}-missing/a.csv'").FailsWithAsync("42704");
         await db.RunAsync($"BEGIN READ ONLY; COPY (SELECT 1) TO 's3://{bucket}/a.csv'").FailsWithAsync("25006");
 
         // An API key has no S3 permissions.
@@ -42,7 +43,7 @@ public sealed class ObjectExportTests(S3Server server)
     public async Task The_object_is_authorized_locked_and_audited_like_a_PUT_of_the_caller()
     {
         string bucket = TestUser.NewName("locked"), file = Path.GetTempFileName();
-        await server.Client.PutBucketAsync(new Amazon.S3.Model.PutBucketRequest { BucketName = bucket, ObjectLockEnabledForBucket = true });
+        await server.Client.PutBucketAsync(new PutBucketRequest { BucketName = bucket, ObjectLockEnabledForBucket = true });
         const string Rule = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention>"
             + "<Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention></Rule></ObjectLockConfiguration>";
         await server.Raw.SendAsync(new RawRequest("PUT", $"/{bucket}") { Query = "object-lock=" }.WithText(Rule));
