@@ -37,7 +37,7 @@ internal sealed class CellReader
 
     public CellReader(Column column)
     {
-        _engineType = SqlText.Type(column.Type);
+        _engineType = SqlText.TypeOf(column);
         _type = PostgresType.Of(_engineType);
         _shape = _type.Name switch
         {

@@ -88,7 +88,7 @@ internal sealed class CopyOptions
             "format" or "header" or "delimiter" or "null" => true,
             "freeze" => !IsOn(name),
             "encoding" => FindText(name)!.Replace("-", "").Replace("_", "").ToLowerInvariant() is "utf8" or "unicode",
-            "on_error" => FindText(name)!.ToLowerInvariant() == "stop",
+            "on_error" => "stop".Equals(FindText(name), StringComparison.OrdinalIgnoreCase),
             "default" or "log_verbosity" or "reject_limit" => false,
             _ when CsvNames.Contains(name) => true,
             _ => throw CopyErrors.Syntax($"COPY has no option {shown}. Check its spelling."),

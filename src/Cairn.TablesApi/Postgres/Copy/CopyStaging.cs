@@ -110,6 +110,12 @@ internal sealed class CopyStaging(InsertTarget target, CopyOptions options, Func
             throw WrongCount(fieldCount, target.Columns.Count);
         }
 
+        if (target.Columns.Except(Columns).Any(column => column.Id != FixedColumns.Id.Id && column != FixedColumns.Timestamp))
+        {
+            // Unlike an INSERT, a COPY must not leave out declared columns.
+            throw WrongCount(fieldCount, target.Columns.Count);
+        }
+
         string[] names = [.. Columns.Select(column => column.Name)];
         _isNeverNull = options.Select(CopyOptions.ForceNotNull, names);
         _isNullInQuotes = options.Select(CopyOptions.ForceNull, names);
