@@ -247,6 +247,7 @@ public sealed class ApiEndpoint
     {
         Memory = parts.Memory,
         Allowances = parts.Credentials.Identities?.Allowances,
+        FindTableNameAsync = parts.FindTableNameAsync,
         Listeners = new BucketListeners(parts.Serving, parts.Credentials.Identities),
         Tracer = new RequestTracer(parts.Cluster.OwnNode, parts.Cluster.Layout, parts.Time),
         Meter = new RequestMeter(parts.Time, ListOperations()),

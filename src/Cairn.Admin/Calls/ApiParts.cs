@@ -66,6 +66,9 @@ public sealed record ApiParts
     /// <summary>Null: this node serves no tables.</summary>
     public TableRoutes? Tables { get; init; }
 
+    /// <summary>If it is null, credentials that were vended to a user are refused.</summary>
+    public TableNameLookup? FindTableNameAsync { get; init; }
+
     /// <summary>Null: the store is no site.</summary>
     public Site? Site { get; init; }
 

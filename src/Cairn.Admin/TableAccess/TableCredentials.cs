@@ -19,7 +19,8 @@ namespace Cairn.Admin.TableAccess;
 internal sealed class TableCredentials(AdminServices services, string region, Signer? caller, string name)
 {
     public async Task<IReadOnlyDictionary<string, string>> VendAsync(
-        IReadOnlyList<string> locations, string table, IReadOnlyList<TablePermission> permissions, CancellationToken cancellationToken)
+        IReadOnlyList<string> locations, string table, string tableId, IReadOnlyList<TablePermission> permissions,
+        CancellationToken cancellationToken)
     {
         // Vended credentials replace an engine's own key. In an upgraded store, that must wait until the bucket is closed.
         if (services.FindIdentities(Account.Store) is not { } identities
@@ -29,7 +30,7 @@ internal sealed class TableCredentials(AdminServices services, string region, Si
         }
 
         string policy = WritePolicy(locations, isWritable: permissions.Contains(TablePermission.Write));
-        TableGrant grant = new(table, [.. permissions.Select(permission => permission.Action)]);
+        TableGrant grant = new(table, [.. permissions.Select(permission => permission.Action)]) { TableId = tableId };
         (SessionKeys? keys, IdentityProblem? problem) = await identities.Sessions.VendAsync(caller, name, policy, grant, cancellationToken);
         if (keys is null)
         {

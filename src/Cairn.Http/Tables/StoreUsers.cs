@@ -5,7 +5,8 @@ namespace Cairn.Http.Tables;
 /// <summary>Issues S3 credentials for the files below the s3:// locations of a table, on which the caller has the permissions.</summary>
 /// <returns>The settings of an Iceberg client. They are empty until the tables bucket is closed.</returns>
 public delegate Task<IReadOnlyDictionary<string, string>> CredentialVendor(
-    IReadOnlyList<string> locations, string table, IReadOnlyList<TablePermission> permissions, CancellationToken cancellationToken);
+    IReadOnlyList<string> locations, string table, string tableId, IReadOnlyList<TablePermission> permissions,
+    CancellationToken cancellationToken);
 
 /// <summary>What the ports of the tables need to know about the store's identities. Failures are S3Exceptions.</summary>
 /// <param name="AuthenticateAsync">Verifies a key and its secret or, without them, the signature of the request.</param>

@@ -38,6 +38,7 @@ internal static class PostObject
         FormPolicy? policy = null;
         S3Error? error = TakeFields(call, form)
             ?? await AuthenticateAsync(call, form) // (2)
+            ?? await VendedTable.ReadAsync(call)
             ?? CheckPolicy(call, form, out policy); // (3)
         if (error is not null)
         {

@@ -47,7 +47,7 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
                 call.BucketModel = await BucketLookup.LoadAsync(call, call.Bucket); // (2)
                 CorsAnswer.Write(call);
                 error = CorsAnswer.IsPreflight(call) ? null : Prepare(call, endpoint);
-                if (error is not null)
+                if (error is not null || VendedTable.IsUnread(call))
                 {
                     error = await AccessInputs.CompleteAsync(call, services.Authenticator, error, endpoint, Prepare);
                 }

@@ -33,6 +33,11 @@ internal static class AccessInputs
             error = await authenticator.LoadIdentitiesAsync(call) ?? prepare(call, endpoint);
         }
 
+        if (VendedTable.IsUnread(call))
+        {
+            error = await VendedTable.ReadAsync(call) ?? prepare(call, endpoint);
+        }
+
         if (error is not null && call is { LacksUpload: true, IsUploadRead: false })
         {
             error = await ReadUploadAsync(call) ?? prepare(call, endpoint);

@@ -1,6 +1,7 @@
 using Cairn.Http.Authentication;
 using Cairn.Http.Calls;
 using Cairn.Http.Errors;
+using Cairn.Http.Tables;
 using Cairn.Http.Xml;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
@@ -102,6 +103,11 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
 
     /// <summary>The last denial came from a condition on the request body, which has not been read.</summary>
     public bool LacksDocument { get; private set; }
+
+    /// <inheritdoc cref="AccessRequest.VendedTableName"/>
+    internal string? VendedTableName { get; set; }
+
+    internal TableNameLookup? FindTableNameAsync => services.FindTableNameAsync;
 
     /// <summary>The request came through a proxy that does not report the client's address, so a condition on it denies access.</summary>
     public bool IsSourceHidden { get; set; }
@@ -216,6 +222,7 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
             IsAboutOwnKeys = subject.IsAboutOwnKeys,
             Context = context,
             TablesBucket = Options.TablesBucket,
+            VendedTableName = VendedTableName,
         });
         Decision = decision;
         LacksGrant = context?.Unknown is null

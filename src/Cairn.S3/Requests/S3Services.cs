@@ -1,6 +1,7 @@
 using Cairn.Http.Audit;
 using Cairn.Http.Authentication;
 using Cairn.Http.Calls;
+using Cairn.Http.Tables;
 using Cairn.Http.Targets;
 using Cairn.Http.Tracing;
 using Cairn.Objects.Store;
@@ -30,6 +31,9 @@ public sealed record S3Services(
     public BucketListeners Listeners { get; init; } = new(new ServingState(), identities: null);
 
     public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
+
+    /// <summary>If it is null, credentials that were vended to a user are refused.</summary>
+    public TableNameLookup? FindTableNameAsync { get; init; }
 
     /// <summary>Counts requests.</summary>
     public RequestMeter Meter { get; init; } = new(Time, []);

@@ -7,6 +7,9 @@ namespace Cairn.Security.Policies;
 /// <param name="Session">What temporary keys and service accounts may do at most; null when they are not limited.</param>
 public sealed record CallerPolicies(IReadOnlyList<PolicyDocument> Identity, PolicyDocument? Session = null)
 {
+    /// <summary>Null unless these are the policies of credentials that were vended to a user.</summary>
+    public TableGrant? VendedGrant => VendedFor?.Grant;
+
     /// <summary>Vended credentials work only while the caller's own policies still allow this grant.</summary>
     internal (TableGrant Grant, CallerPolicies Own)? VendedFor { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Reflection;
 using Cairn.Admin.Calls;
 using Cairn.Admin.Status;
 using Cairn.Cluster.Topology;
+using Cairn.Cluster.Transport;
 using Cairn.Delivery.Events;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Mounting;
@@ -29,6 +30,7 @@ using Cairn.Server.Diagnostics;
 using Cairn.Server.Http;
 using Cairn.Server.Options;
 using Cairn.Server.Startup;
+using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Hosting;
 using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging;
@@ -144,6 +146,7 @@ internal sealed class Node : IAsyncDisposable
                 Ldap = LdapOf(model, environment.Time, logger),
                 Audit = audit,
                 Tables = tables?.Routes,
+                FindTableNameAsync = VendedNames.Open(store, model.S3.TablesBucket, environment),
                 Site = site,
                 IsSiteStatusOpen = model.Site?.IsStatusOpen == true,
                 OpenId = model.OpenId,
@@ -300,6 +303,7 @@ internal sealed class Node : IAsyncDisposable
             Resources = node.Environment.Resources,
             Store = node.Formation.Store,
             AskNodesAsync = new TableNodeTopic(node.Formation.Questions).AskAsync,
+            HasOlderNode = () => node.Formation.Questions.IsOlderConnected(ProtocolRange.WithPostgresTables),
             RootPassword = () => root.Password,
             StoreAddress = addresses.FindPublicAddress(model, own),
             NodeName = model.Topology.IsDistributed ? own.Name : null,

@@ -11,11 +11,6 @@ internal static unsafe partial class Sandbox
 {
     private const ulong MaxFileBytes = 16UL << 30;
 
-    // From linux/landlock.h, version 1: all 13 rights, those to read, and those of a file.
-    private const ulong AllRights = (1 << 13) - 1;
-    private const ulong ReadRights = 0b1100;
-    private const ulong FileRights = 0b0111;
-
     private static readonly string[] SystemPaths =
     [
         "/usr", "/lib", "/lib64", "/etc/ld.so.cache", "/etc/localtime", "/dev/urandom", "/proc/self", "/proc/meminfo", "/proc/cpuinfo",
@@ -25,14 +20,16 @@ internal static unsafe partial class Sandbox
     /// <summary>Threads that the caller starts afterwards, such as DuckDB's, are confined like the caller.</summary>
     public static void Enter(string readable, string writable)
     {
-        const int FileSizeLimit = 1, CoreLimit = 4, NoNewPrivileges = 38;
+        const int FileSizeLimit = 1, CoreLimit = 4;
         // The kernel ends this process first when memory runs out.
         TryWrite("/proc/self/oom_score_adj", "1000");
         ulong* limit = stackalloc ulong[] { MaxFileBytes, MaxFileBytes, 0, 0 };
         _ = setrlimit(FileSizeLimit, limit);
         _ = setrlimit(CoreLimit, limit + 2);
-        _ = prctl(NoNewPrivileges, 1, 0, 0, 0);
-        LimitFiles([readable, AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory(), .. SystemPaths], writable);
+        string[] runtime = [AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory()];
+
+        // This also gives up gaining privileges, without which the kernel accepts no seccomp filter.
+        Landlock.TryEnter([readable, .. runtime, .. SystemPaths], writable);
         LimitCalls();
     }
 
@@ -51,40 +48,16 @@ internal static unsafe partial class Sandbox
         }
     }
 
-    private static void LimitFiles(string[] readable, string writable)
-    {
-        const int CreateRules = 444, AddRule = 445, RestrictSelf = 446, PathBeneath = 1, OnlyPath = 0x200000;
-        ulong* rule = stackalloc ulong[] { AllRights, 0 };
-        nint rules = syscall(CreateRules, (nint)rule, sizeof(ulong), 0, 0);
-        if (rules < 0)
-        {
-            return;
-        }
-
-        foreach (string path in readable.Append(writable))
-        {
-            if (open(path, OnlyPath) is >= 0 and var handle)
-            {
-                rule[0] = (path == writable ? AllRights : ReadRights) & (Directory.Exists(path) ? AllRights : FileRights);
-                rule[1] = (ulong)handle;
-                syscall(AddRule, rules, PathBeneath, (nint)rule, 0);
-                _ = close(handle);
-            }
-        }
-
-        syscall(RestrictSelf, rules, 0, 0, 0);
-        _ = close((int)rules);
-    }
-
     /// <summary>Refuses, in all threads: socket, execve, execveat, ptrace, process_vm_readv, process_vm_writev, io_uring_setup.</summary>
+    /// <remarks>It also refuses truncate, which Landlock cannot restrict before Linux 6.2.</remarks>
     private static void LimitCalls()
     {
         const ushort Load = 0x20, JumpIfEqual = 0x15, JumpIfAtLeast = 0x35, Return = 0x06;
         const uint Allow = 0x7FFF0000, Refuse = 0x00050001, OtherAbi = 0x40000000;
         const int SetFilter = 1, AllThreads = 1;
         (uint architecture, int seccomp, uint[] refused) = RuntimeInformation.ProcessArchitecture == Architecture.X64
-            ? (0xC000003Eu, 317, new uint[] { 41, 59, 322, 101, 310, 311, 425 })
-            : (0xC00000B7u, 277, [198, 221, 281, 117, 270, 271, 425]);
+            ? (0xC000003Eu, 317, new uint[] { 41, 59, 322, 101, 310, 311, 425, 76 })
+            : (0xC00000B7u, 277, [198, 221, 281, 117, 270, 271, 425, 45]);
         static ulong Step(ushort code, uint operand, int ifTrue = 0, int ifFalse = 0) =>
             code | ((ulong)(byte)ifTrue << 16) | ((ulong)(byte)ifFalse << 24) | ((ulong)operand << 32);
 
@@ -106,16 +79,7 @@ internal static unsafe partial class Sandbox
     private static partial nint syscall(nint number, nint first, nint second, nint third, nint fourth);
 
     [LibraryImport("libc")]
-    private static partial int prctl(int option, nint first, nint second, nint third, nint fourth);
-
-    [LibraryImport("libc")]
     private static partial int setrlimit(int resource, ulong* limits);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int open(string path, int flags);
-
-    [LibraryImport("libc")]
-    private static partial int close(int handle);
 
     [LibraryImport("libc", EntryPoint = "_exit")]
     private static partial void ExitAtOnce(int code);

@@ -48,7 +48,8 @@ internal static class CatalogAccess
 
     /// <summary>Returns client settings with credentials for the table's files, or no settings.</summary>
     public static async Task<JsonObject> VendAsync(
-        CatalogRequest request, TableName name, TableMetadata table, Func<Task<IReadOnlyList<string>>> chooseLocations)
+        CatalogRequest request, TableName name, string id, TableMetadata table,
+        Func<Task<IReadOnlyList<string>>> chooseLocations)
     {
         JsonObject settings = [];
         if (request.VendAsync is { } vend && request.Access.May(TableAction.Read, name))
@@ -58,10 +59,23 @@ internal static class CatalogAccess
                 ? [TableAction.Read, TableAction.Write, TableAction.Alter]
                 : [TableAction.Read, TableAction.Write];
             TableAction[] actions = writing.All(action => request.Access.May(action, name)) ? writing : [TableAction.Read];
-            foreach ((string setting, string value) in await vend(await chooseLocations(), name, actions))
+            foreach ((string setting, string value) in await vend(await chooseLocations(), name, id, actions))
             {
                 settings[setting] = value;
             }
+        }
+
+        return settings;
+    }
+
+    /// <summary>Adds the route that renews the credentials, if there are any. The route needs a committed table.</summary>
+    /// <remarks>Clients resolve the path against the catalog's address, so it is right on any port and behind a proxy.</remarks>
+    public static JsonObject AddRenewal(JsonObject settings, TableName name)
+    {
+        if (settings.Count > 0)
+        {
+            string space = name.Namespace.Replace(".", "%1F", StringComparison.Ordinal);
+            settings["client.refresh-credentials-endpoint"] = $"v1/namespaces/{space}/tables/{name.Table}/credentials";
         }
 
         return settings;

@@ -12,6 +12,10 @@ public sealed record CatalogRequest(
 {
     public required TableAccess Access { get; init; }
 
-    /// <summary>Takes locations and whether they may be written, and returns S3 credentials as client settings. It may be null.</summary>
-    public Func<IReadOnlyList<string>, TableName, TableAction[], Task<IReadOnlyDictionary<string, string>>>? VendAsync { get; init; }
+    /// <summary>Null if the caller gets no credentials.</summary>
+    public Vendor? VendAsync { get; init; }
+
+    /// <summary>Returns, as client settings, S3 credentials with which a table's locations allow these actions.</summary>
+    public delegate Task<IReadOnlyDictionary<string, string>> Vendor(
+        IReadOnlyList<string> locations, TableName name, string tableId, TableAction[] actions);
 }

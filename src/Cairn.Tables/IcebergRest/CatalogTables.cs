@@ -25,14 +25,16 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
     {
         request.Access.Demand(TableAction.Read, name);
         TableState table = await core.Names.ReadAsync(name, cancellationToken);
-        return Describe(table, await VendAsync(request, name, table.Metadata, cancellationToken));
+        JsonObject credentials = await VendAsync(request, name, table.Id, table.Metadata, cancellationToken);
+        return Describe(table, CatalogAccess.AddRenewal(credentials, name));
     }
 
     public async Task<CatalogAnswer> LoadCredentialsAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken)
     {
         request.Access.Demand(TableAction.Read, name);
-        TableMetadata metadata = (await core.Names.ReadAsync(name, cancellationToken)).Metadata;
-        JsonObject credentials = await VendAsync(request, name, metadata, cancellationToken);
+        TableState table = await core.Names.ReadAsync(name, cancellationToken);
+        TableMetadata metadata = table.Metadata;
+        JsonObject credentials = await VendAsync(request, name, table.Id, metadata, cancellationToken);
 
         // Clients choose credentials by this prefix, so it must cover all locations. It grants nothing.
         string prefix = metadata.MoreLocations.Count == 0 ? metadata.Location : core.Roots.AddressOf("");
@@ -53,10 +55,11 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         edit["default-sort-order-id"] = edit.AddSortOrder(body["write-order"] is null ? [] : body.Copy("write-order"));
         edit["format-version"] = body.Pairs("properties").Contains(("format-version", "1")) ? 1 : 2;
         CatalogUpdates.SetProperties(edit, body.Pairs("properties")!);
-        JsonObject credentials = await VendAsync(request, name, edit.Preview(), cancellationToken);
+        JsonObject credentials = await VendAsync(request, name, id, edit.Preview(), cancellationToken);
         if ((bool?)body["stage-create"] != true)
         {
-            return Describe(await CreateAsync(name, id, edit, cancellationToken), credentials);
+            TableState table = await CreateAsync(name, id, edit, cancellationToken);
+            return Describe(table, CatalogAccess.AddRenewal(credentials, name));
         }
 
         // The engine now writes its files, and in a new store only a write of ours creates their bucket.
@@ -163,8 +166,10 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
     private CatalogAnswer Describe(TableState state, JsonObject? config = null) =>
         Describe(core.Roots.AddressOf(state.Root.Metadata), state.Metadata, config ?? []);
 
-    private Task<JsonObject> VendAsync(CatalogRequest request, TableName name, TableMetadata table, CancellationToken cancellationToken) =>
-        CatalogAccess.VendAsync(request, name, table, () => VendedLocations.ChooseAsync(table, core.Snapshots, cancellationToken));
+    private Task<JsonObject> VendAsync(
+        CatalogRequest request, TableName name, string id, TableMetadata table, CancellationToken cancellationToken) =>
+        CatalogAccess.VendAsync(
+            request, name, id, table, () => VendedLocations.ChooseAsync(table, core.Snapshots, cancellationToken));
 
     private async Task<TableState> CreateAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
     {

@@ -14,6 +14,9 @@ namespace Cairn.Tables.Nodes;
 /// </remarks>
 internal sealed class NodeRegistry(TableEnvironment parts)
 {
+    /// <summary>Follows the address in the object of a node that can read encrypted results.</summary>
+    private const char SealMark = '\n';
+
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan Memory = TimeSpan.FromDays(1);
     private static readonly TimeSpan MaxDeviation = TimeSpan.FromMinutes(15);
@@ -58,7 +61,8 @@ internal sealed class NodeRegistry(TableEnvironment parts)
 
         if (await TryListWithoutWritingAsync(cancellationToken) is not { } listed)
         {
-            await parts.Store.PutAsync(_key, Encoding.UTF8.GetBytes(parts.Options.Address), PutCondition.None, cancellationToken);
+            byte[] content = Encoding.UTF8.GetBytes(parts.Options.Address + SealMark);
+            await parts.Store.PutAsync(_key, content, PutCondition.None, cancellationToken);
             listed = await parts.Store.ListAllAsync(StoreKeys.Nodes, cancellationToken);
             _announced = Tuple.Create(listed.Find(node => node.Key == _key)?.Modified ?? parts.Time.GetUtcNow(), parts.Time.GetTimestamp());
         }
@@ -82,14 +86,28 @@ internal sealed class NodeRegistry(TableEnvironment parts)
             (await parts.Store.ListAllAsync(StoreKeys.Nodes, cancellationToken)).Where(node => node.Key != _key),
             async node => new TableNode(
                 Uri.UnescapeDataString(node.Key[StoreKeys.Nodes.Length..]),
-                Encoding.UTF8.GetString((await parts.Store.ReadAsync(node.Key, cancellationToken))?.Content ?? []),
+                (await ReadAsync(node, cancellationToken))?.TrimEnd(SealMark) ?? "",
                 StoreTime - AgeOf(node),
                 AgeOf(node) < Silence));
         TableNode own = new(parts.Options.NodeId, parts.Options.Address, parts.Time.GetUtcNow(), true);
         return [.. others.Append(own).OrderBy(node => node.Id, StringComparer.Ordinal)];
     }
 
+    /// <summary>Whether a separate process is running that cannot read encrypted results.</summary>
+    public async Task<bool> HasOlderProcessAsync(CancellationToken cancellationToken)
+    {
+        IEnumerable<ListedObject> others = (await parts.Store.ListAllAsync(StoreKeys.Nodes, cancellationToken))
+            .Where(node => node.Key != _key && !_respondedAt.ContainsKey(node.Key) && AgeOf(node) < Silence);
+        List<string?> contents = await StoreCalls.MapAsync(others, node => ReadAsync(node, cancellationToken));
+        return contents.Exists(content => content?.EndsWith(SealMark) == false);
+    }
+
     private static string KeyOf(string id) => StoreKeys.Nodes + Uri.EscapeDataString(id);
+
+    private async Task<string?> ReadAsync(ListedObject node, CancellationToken cancellationToken) =>
+        await parts.Store.ReadAsync(node.Key, cancellationToken) is { } stored
+            ? Encoding.UTF8.GetString(stored.Content)
+            : null;
 
     /// <summary>The time since the node last wrote its object or responded.</summary>
     private TimeSpan AgeOf(ListedObject node)

@@ -14,6 +14,8 @@ internal sealed class ResultCache(TableEnvironment parts)
 
     private readonly LruCache<ResultPiece> _pages = new(parts.Memory.ScaleCache(CapacityBytes));
 
+    private bool IsShared => parts.Options is { IsResultCacheEnabled: true, IsResultCacheShared: true };
+
     /// <summary>Without a resolved query, this is the key for callers that allow a stale result.</summary>
     public static string KeyOf(QueryRequest request, ResolvedQuery? query) => Convert.ToHexStringLower(SHA256.HashData(
         JsonText.Encode<object?[]>(
@@ -21,11 +23,16 @@ internal sealed class ResultCache(TableEnvironment parts)
 
     public ResultPiece? Find(string key, TimeSpan maxAge) => IsFresh(_pages.Find(key), maxAge);
 
-    public async Task<ResultPiece?> FindAsync(string key, CancellationToken cancellationToken) => Find(key, TimeSpan.MaxValue)
-        ?? (parts.Options is { IsResultCacheEnabled: true, IsResultCacheShared: true }
-            && await parts.Store.ReadAsync(StoreKeys.Results + key, cancellationToken) is { } stored
-                ? IsFresh(Put(key, ResultPiece.Decode(stored.Content)), TimeSpan.MaxValue)
-                : null);
+    public async Task<ResultPiece?> FindAsync(string key, CancellationToken cancellationToken)
+    {
+        ResultPiece? page = Find(key, TimeSpan.MaxValue);
+        if (page is null && IsShared && await SealOf(key).ReadAsync(0, parts.Store, cancellationToken) is { } shared)
+        {
+            return IsFresh(Put(key, shared), TimeSpan.MaxValue);
+        }
+
+        return page;
+    }
 
     public ResultPiece Put(string key, ResultPiece page) =>
         parts.Options.IsResultCacheEnabled ? _pages.Put(key, page, page.Rows.Sum(row => (long)row.Length + RowBytes)) : page;
@@ -35,9 +42,11 @@ internal sealed class ResultCache(TableEnvironment parts)
         Put(key, page);
         try
         {
-            if (parts.Options is { IsResultCacheEnabled: true, IsResultCacheShared: true } && cost >= SharedFrom)
+            if (IsShared && cost >= SharedFrom)
             {
-                await parts.Store.PutAsync(StoreKeys.Results + key, page.Encode(), PutCondition.None, cancellationToken);
+                ResultSeal seal = SealOf(key);
+                byte[] content = seal.Seal(0, page, parts.Entropy);
+                await parts.Store.PutAsync(seal.KeyOf(0), content, PutCondition.None, cancellationToken);
             }
         }
         catch (TableException failure) when (failure.Error == TableError.Unavailable)
@@ -45,6 +54,9 @@ internal sealed class ResultCache(TableEnvironment parts)
             // A store that takes no writes still answers queries; other nodes compute the result themselves.
         }
     }
+
+    /// <summary>A reader of the bucket could guess a statement, and so compute its key.</summary>
+    private ResultSeal SealOf(string key) => new(HMACSHA256.HashData(parts.GetCacheSecret(), Convert.FromHexString(key)));
 
     /// <summary>A page with a cursor has to leave its reader time for the rest.</summary>
     private ResultPiece? IsFresh(ResultPiece? page, TimeSpan maxAge) => page is not null && parts.Time.GetUtcNow() - page.Made is var age

@@ -4,13 +4,19 @@ using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Inventory;
+using Cairn.Tables.Nodes;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;
 
 /// <summary>Keeps what follows the first page of a result in the store, so that any node can give the next page.</summary>
-/// <remarks>A cursor is the result's random id, the number of a piece, and the number of rows of that piece that were given.</remarks>
-internal sealed partial class ResultPages(TableEnvironment parts, TableNames names)
+/// <remarks>
+/// Format: a cursor is the result's random secret, the number of a piece, and the number of rows of that piece that
+/// were returned. The pieces are encrypted with the secret, so the nodes need no common key.
+/// Compatibility: an older node can read only unencrypted pieces, whose cursor begins with the name of their folder.
+/// That form is written while such a node is running, because a load balancer may send it the next request.
+/// </remarks>
+internal sealed partial class ResultPages(TableEnvironment parts, TableNames names, NodeRegistry nodes)
 {
     private const string CutCursor = "cut";
 
@@ -25,6 +31,15 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
     /// <summary>Where the pages of a result end. One result leaves at least half of the share to other requests.</summary>
     public long MaxBytes => Math.Min(TableLimits.PagedBytes, parts.Memory.LargeRequests.CapacityBytes / 2 / Copies);
 
+    /// <summary>Deletes the pages and shared results that have expired.</summary>
+    public static async Task SweepAsync(TableEnvironment parts, CancellationToken cancellationToken)
+    {
+        List<ListedObject> results = await parts.Store.ListAllAsync(StoreKeys.Results, cancellationToken);
+        await parts.Store.DeleteAllAsync(
+            results.Where(item => parts.Time.GetExpiryTime() - item.Modified > Life).Select(item => item.Key),
+            cancellationToken);
+    }
+
     /// <summary>Returns the first page of a result in JSON lines, and stores the rest.</summary>
     public async Task<ResultPiece> SplitAsync(QueryOutput output, int limit, ResultScope scope, CancellationToken cancellationToken)
     {
@@ -34,7 +49,8 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
         await output.Content.ReadExactlyAsync(text, cancellationToken);
         List<ReadOnlyMemory<byte>> rows = [.. GzipLines.Split(text)];
         List<ResultPiece> pieces = [];
-        string id = parts.NewId();
+        bool hasPages = CountPage(rows, 0, limit, TableLimits.PageBytes) < rows.Count;
+        string id = hasPages ? await ChooseIdAsync(scope, cancellationToken) : "";
         for (int start = 0; start < rows.Count || pieces.Count == 0;)
         {
             int count = CountPage(rows, start, pieces.Count == 0 ? limit : int.MaxValue, TableLimits.PageBytes);
@@ -43,8 +59,8 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
             start += count;
         }
 
-        await StoreCalls.MapAsync(pieces.Index().Skip(1), piece =>
-            parts.PutPatientlyAsync($"{StoreKeys.Results}{id}/{piece.Index}", piece.Item.Encode(), PutCondition.None, cancellationToken));
+        await StoreCalls.MapAsync(pieces.Index().Skip(1), piece => PutAsync(id, piece.Index, piece.Item, cancellationToken));
+
         // A copy, so that a cached page does not keep the whole result in memory.
         return pieces[0] with { Rows = [.. pieces[0].Rows.Select(row => (ReadOnlyMemory<byte>)row.ToArray())] };
     }
@@ -61,11 +77,8 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
         for (int room = TableLimits.PageBytes; ;)
         {
             Match place = Cursor().Match(cursor);
-            StoredObject? stored = place.Success
-                ? await parts.Store.ReadAsync($"{StoreKeys.Results}{place.Groups[1]}/{place.Groups[2]}", cancellationToken)
-                : null;
-            ResultPiece piece = ResultPiece.Decode(stored?.Content
-                ?? throw TableException.Invalid("The cursor is unknown or more than an hour old. Run the query again."));
+            ResultPiece piece = await FindAsync(place, cancellationToken)
+                ?? throw TableException.Invalid("The cursor is unknown or more than an hour old. Run the query again.");
             if (!await MayReadAsync(piece, access, cancellationToken))
             {
                 throw new TableException(
@@ -87,6 +100,48 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
         }
     }
 
+    private static ResultSeal? FindSeal(string id) =>
+        id.Length == 2 * ResultSeal.SecretBytes ? new ResultSeal(Convert.FromHexString(id)) : null;
+
+    private async Task<string> ChooseIdAsync(ResultScope scope, CancellationToken cancellationToken)
+    {
+        // Anyone who may write to the bucket can pose as an older process. That must not expose the objects of a user.
+        if (parts.HasOlderStoreNode() || (!scope.IsOfStoreUser && await nodes.HasOlderProcessAsync(cancellationToken)))
+        {
+            return parts.NewId();
+        }
+
+        byte[] secret = new byte[ResultSeal.SecretBytes];
+        parts.Entropy.Fill(secret);
+        return Convert.ToHexStringLower(secret);
+    }
+
+    private Task<string?> PutAsync(string id, int number, ResultPiece piece, CancellationToken cancellationToken)
+    {
+        ResultSeal? seal = FindSeal(id);
+        string key = seal?.KeyOf(number) ?? $"{StoreKeys.Results}{id}/{number}";
+        byte[] content = seal?.Seal(number, piece, parts.Entropy) ?? piece.Encode();
+        return parts.PutPatientlyAsync(key, content, PutCondition.None, cancellationToken);
+    }
+
+    private async Task<ResultPiece?> FindAsync(Match place, CancellationToken cancellationToken)
+    {
+        if (!place.Success)
+        {
+            return null;
+        }
+
+        string id = place.Groups[1].Value;
+        int number = int.Parse(place.Groups[2].ValueSpan, CultureInfo.InvariantCulture);
+        if (FindSeal(id) is { } seal)
+        {
+            return await seal.ReadAsync(number, parts.Store, cancellationToken);
+        }
+
+        StoredObject? stored = await parts.Store.ReadAsync($"{StoreKeys.Results}{id}/{number}", cancellationToken);
+        return stored is null ? null : ResultPiece.Decode(stored.Content);
+    }
+
     private async Task<bool> MayReadAsync(ResultPiece piece, TableAccess access, CancellationToken cancellationToken)
     {
         if (piece.Scope is { } scope)
@@ -105,6 +160,6 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
     private static int CountPage(IReadOnlyList<ReadOnlyMemory<byte>> rows, int start, int limit, int room) =>
         rows.Skip(start).Take(limit).TakeWhile((row, index) => (room -= row.Length) >= 0 || index == 0).Count();
 
-    [GeneratedRegex(@"^([0-9a-f-]{36})\.([0-9]{1,6})\.([0-9]{1,8})\z")]
+    [GeneratedRegex(@"^([0-9a-f]{64}|[0-9a-f-]{36})\.([0-9]{1,6})\.([0-9]{1,8})\z")]
     private static partial Regex Cursor();
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Inventory;
 using Cairn.Tables.Storage;
@@ -15,12 +16,17 @@ internal sealed record ResultScope(string Principal, IReadOnlyList<string> Table
     /// <summary>The same for inventories and journals.</summary>
     public IReadOnlyList<InventoryRead> Inventories { get; init; } = [];
 
+    /// <summary>The caller is a user of the store, whom only the store's own nodes can serve.</summary>
+    [JsonIgnore]
+    public bool IsOfStoreUser { get; init; }
+
     public static ResultScope Of(ResolvedQuery query, TableAccess access)
     {
         ResultScope scope = new("", [.. query.Reads.Select(name => name.ToString())])
         {
             Objects = query.BucketReads,
             Inventories = query.Inventories.Reads,
+            IsOfStoreUser = access.Buckets is not null,
         };
         return scope with { Principal = scope.NameOf(access) };
     }

@@ -20,6 +20,12 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>Returns the IDs of the store's nodes that serve tables now. Null in a process that is not a node of the store.</summary>
     public Func<CancellationToken, Task<IEnumerable<string>>>? AskNodesAsync { get; init; }
 
+    /// <summary>Whether a connected node of the store runs a release that cannot read encrypted results.</summary>
+    public Func<bool> HasOlderStoreNode { get; init; } = static () => false;
+
+    /// <summary>Returns a secret that is not in the bucket. Nodes share cached results only if theirs are equal.</summary>
+    public Func<byte[]> GetCacheSecret { get; init; } = static () => [];
+
     /// <summary>The memory that the engine has for a flush or a compaction.</summary>
     public long WriterBytes { get; init; } = TableLimits.WriterBytes;
 

@@ -76,6 +76,8 @@ public sealed class TableHost : IAsyncDisposable
             Memory = parts.Memory,
             Jobs = parts.Store?.Jobs.All ?? new JobList(TimeProvider.System, logger),
             AskNodesAsync = _client is null && parts.AskNodesAsync is { } ask ? token => ask(_model.Tables.NodeId, token) : null,
+            HasOlderStoreNode = parts.HasOlderNode,
+            GetCacheSecret = () => _secret.Derive("result cache"),
             WriterBytes = _engine.WriterBytes,
             AllowWiderTablesAsync = (subject, token) => parts.Store?.Documents.AllowWiderSettingsAsync(subject, token) ?? default,
             AllowSqlDefinitionsAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.SqlDefinitions, subject, token),

@@ -79,9 +79,10 @@ internal static class CatalogRoutes
                 call.StoreAddress?.GetLeftPart(UriPartial.Authority) is { } address ? address + "/" : null)
             {
                 Access = call.Caller.Access,
-                VendAsync = vendor is null ? null : (locations, name, actions) => vendor(
+                VendAsync = vendor is null ? null : (locations, name, id, actions) => vendor(
                     locations,
                     $"{name.Namespace}/{name.Table}",
+                    id,
                     [.. actions.Select(action => Caller.PermissionOf(action, isNamespace: false))],
                     call.Cancellation),
             },
