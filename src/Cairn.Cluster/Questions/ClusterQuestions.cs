@@ -52,6 +52,9 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
     public IEnumerable<string> GetConnected(byte version) =>
         Others().Where(other => other.Link.Peer?.Versions.Newest >= version).Select(other => other.Node);
 
+    /// <summary>Whether a connected node does not speak this version of the messages. This does no I/O.</summary>
+    public bool IsOlderConnected(byte version) => Others().Any(other => other.Link.Peer?.Versions.Newest < version);
+
     /// <summary>Returns the other nodes to which at least one lane of the link is down.</summary>
     public IEnumerable<string> GetDisconnected() => Others().Where(other => !other.Link.IsFullyConnected).Select(other => other.Node);
 

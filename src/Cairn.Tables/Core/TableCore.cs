@@ -3,6 +3,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Inventory;
 using Cairn.Tables.Log;
+using Cairn.Tables.Nodes;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
@@ -19,6 +20,7 @@ internal sealed class TableCore
         Roots = new TableRoots(parts);
         Names = new TableNames(parts, Roots);
         Namespaces = new TableNamespaces(parts, Names);
+        Nodes = new NodeRegistry(parts);
         Inventories = new InventoryFiles(parts);
         Log = new LogReader(parts.Store, Names, Roots, parts.Memory);
         Snapshots = new SnapshotReader(parts.Store, parts.Memory);
@@ -35,6 +37,8 @@ internal sealed class TableCore
     public TableNames Names { get; }
 
     public TableNamespaces Namespaces { get; }
+
+    public NodeRegistry Nodes { get; }
 
     public InventoryFiles Inventories { get; }
 

@@ -43,10 +43,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
 
         if (nodes.Owns(StoreKeys.Results))
         {
-            List<ListedObject> results = await core.Store.ListAllAsync(StoreKeys.Results, cancellationToken);
-            await core.Store.DeleteAllAsync(
-                results.Where(item => core.Time.GetExpiryTime() - item.Modified > ResultPages.Life).Select(item => item.Key),
-                cancellationToken);
+            await ResultPages.SweepAsync(core.Parts, cancellationToken);
         }
     }
 

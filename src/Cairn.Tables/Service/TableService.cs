@@ -41,7 +41,7 @@ public sealed class TableService : IAsyncDisposable
     {
         _core = new TableCore(parts);
         _folder = new Folder(_core);
-        _nodes = new NodeRegistry(parts);
+        _nodes = _core.Nodes;
         _watch = new LogWatch(_core, _folder, _nodes);
         RowIds ids = new(parts);
         QueryPlanner planner = new(_core);
@@ -90,7 +90,7 @@ public sealed class TableService : IAsyncDisposable
         StartPeriodic(TableJobs.Announce, "Announcing this node", NodeRegistry.Interval, _nodes.AnnounceAsync);
         StartJob(TableJobs.Flush, PolicyOf("Listing the log", FailurePause) with { WaitAsync = _watch.WaitAsync }, _watch.StepAsync);
         StartPeriodic(TableJobs.Maintenance, "Maintenance", options.MaintenanceInterval, stop =>
-            _nodes.MayMaintain() ? _maintenance.RunAsync(stop) : Task.CompletedTask);
+            _nodes.MayMaintain() ? _maintenance.RunAsync(stop) : ResultPages.SweepAsync(_core.Parts, stop));
         StartPeriodic(TableJobs.Backup, "The backup", backupPause, stop =>
             _nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() ? Backups.KeepAsync(_nodes.CanAskAll, stop) : Task.CompletedTask);
     }

@@ -22,7 +22,7 @@ public sealed class TableQueries
     internal TableQueries(TableCore core, QueryPlanner planner, CommandRunner commands)
     {
         (_core, _planner, _commands) = (core, planner, commands);
-        _pages = new ResultPages(core.Parts, core.Names);
+        _pages = new ResultPages(core.Parts, core.Names, core.Nodes);
         _cache = new ResultCache(core.Parts);
     }
 
