@@ -40,6 +40,9 @@ public sealed class PermissionTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("create table if not exists @ (n int)")]
     [InlineData("alter table @ set schema open")]
     [InlineData("drop table if exists @")]
+    [InlineData("drop table if exists open.notes, @ cascade")]
+    [InlineData("alter table if exists @ add m int")]
+    [InlineData("alter view if exists @ set schema open")]
     public async Task A_forbidden_table_looks_like_a_missing_one(string template)
     {
         Func<QueryRequest, Task>[] calls =
@@ -69,7 +72,12 @@ public sealed class PermissionTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("alter table @ add m int", "Alter")]
     [InlineData("alter table @ set (retention_days = 1)", "Alter")]
     [InlineData("alter table @ rename to @_new", "Read Drop Create")]
+    [InlineData("alter table if exists @ add m int", "Alter")]
+    [InlineData("alter table @_view rename to @_new", "Read Drop Create")]
+    [InlineData("alter view @_view rename to @_new", "Read Drop Create")]
     [InlineData("drop table @", "Drop")]
+    [InlineData("drop table @, @_keyed cascade", "Drop")]
+    [InlineData("drop schema if exists @ cascade", "Drop")]
     [InlineData("create view @_new as select 1", "Create")]
     [InlineData("create or replace view @_new as select 1", "Create Alter")]
     [InlineData("drop view if exists @_new", "Drop")]
@@ -79,6 +87,11 @@ public sealed class PermissionTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         string name = $"t{Guid.NewGuid():N}", sql = template.Replace("@", name);
         await tables.RunAsync($"create table {name} (n int)", $"create table {name}_keyed (id int primary key)");
+        if (template.Contains("@_view"))
+        {
+            await tables.RunAsync($"create view {name}_view as select 1");
+        }
+
         TableAction[] needed = [.. permissions.Split(' ').Select(Enum.Parse<TableAction>)];
         foreach (TableAction missing in needed)
         {

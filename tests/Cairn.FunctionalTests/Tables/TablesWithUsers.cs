@@ -1,6 +1,9 @@
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Hosting;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.SigV4;
 using Cairn.S3.Settings;
+using Cairn.TablesApi.Stores;
 
 namespace Cairn.FunctionalTests.Tables;
 
@@ -14,7 +17,12 @@ internal sealed record TablesWithUsers(TestTables Node, Uri S3, Uri Console) : I
         TestTables node = await TestTables.StartAsync(server, [.. TestTables.Keys, ("CAIRN_TABLES_POSTGRES_ADDRESS", "0")]);
         S3Options options = new() { TablesBucket = node.Bucket };
         Uri console = await server.StartConsoleAsync(change: parts => parts with { Options = options, Tables = node.Host.Routes });
-        Uri s3 = await server.StartAsync(options, change: parts => parts with { Tables = node.Host.Routes });
+        StoreEnvironment environment = new(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler());
+        Uri s3 = await server.StartAsync(options, change: parts => parts with
+        {
+            Tables = node.Host.Routes,
+            FindTableNameAsync = NodeTables.OpenNames(server.Store, node.Bucket, environment),
+        });
         foreach (string name in Names)
         {
             await node.CallAsync("POST /v1/data", Row(name));
