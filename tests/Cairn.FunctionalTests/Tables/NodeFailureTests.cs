@@ -3,6 +3,7 @@ using Cairn.FunctionalTests.Postgres;
 using Cairn.Http.Tables;
 using Cairn.TablesApi.Rpc.Contract;
 using Grpc.Core;
+using Npgsql;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Tables;
@@ -21,8 +22,7 @@ public sealed class NodeFailureTests(S3Server server)
             (_, _) => throw failure, (_, _, _) => throw failure, _ => throw failure, _ => throw failure));
 
         Assert.Equal("XX000 ZI", await session.CallAsync(WireClient.Query("SELECT 1")));
-        using WireClient next = await WireClient.ConnectAsync(node);
-        Assert.EndsWith("XX000 closed", await next.CallAsync(WireClient.Startup(S3Server.AccessKey), WireClient.ScramStart()));
+        Assert.Equal("XX000", (await Assert.ThrowsAsync<PostgresException>(() => node.ConnectAsync())).SqlState);
 
         MinIODBService.MinIODBServiceClient client = new(node.Tables.Channel);
         RpcException refused = await Assert.ThrowsAsync<RpcException>(

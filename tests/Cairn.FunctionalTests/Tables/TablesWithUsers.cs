@@ -3,6 +3,7 @@ using Cairn.Hosting;
 using Cairn.Objects.Engine;
 using Cairn.Primitives.SigV4;
 using Cairn.S3.Settings;
+using Cairn.Server.Composition;
 using Cairn.TablesApi.Stores;
 
 namespace Cairn.FunctionalTests.Tables;

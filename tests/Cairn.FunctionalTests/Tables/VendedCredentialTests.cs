@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
+using Cairn.FunctionalTests.Sharing;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Tables;
@@ -28,6 +29,13 @@ public sealed class VendedCredentialTests(S3Server server)
         RawRequest deleteMany = new RawRequest("POST", "/" + path[1]) { Query = "delete" }.WithText(keys);
         deleteMany = deleteMany with { Headers = [.. deleteMany.Headers, ("x-amz-checksum-sha256", digest)] };
 
+        UploadFormBuilder form = new(path[1])
+        {
+            AccessKey = $"{config["s3.access-key-id"]}",
+            SecretKey = $"{config["s3.secret-access-key"]}",
+        };
+        form.With("key", path[2] + ".parquet").With("x-amz-security-token", $"{config["s3.session-token"]}").SignV4();
+
         foreach ((string sql, int status) in new[]
         {
             ("ALTER TABLE sales.orders RENAME TO sold", 200),
@@ -46,6 +54,8 @@ public sealed class VendedCredentialTests(S3Server server)
             }
 
             Assert.Equal(status == 200, (await SendAsync(tables, config, deleteMany)).Text.Contains("<Deleted>"));
+            using HttpResponseMessage posted = await tables.Node.Http.PostAsync(new Uri(tables.S3, path[1]), form.Build());
+            Assert.Equal(status == 200 ? 204 : 403, (int)posted.StatusCode);
         }
     }
 
