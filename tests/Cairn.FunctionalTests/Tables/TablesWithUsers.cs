@@ -4,7 +4,7 @@ using Cairn.Objects.Engine;
 using Cairn.Primitives.SigV4;
 using Cairn.S3.Settings;
 using Cairn.Server.Composition;
-using Cairn.TablesApi.Stores;
+using Cairn.TablesApi.Access;
 
 namespace Cairn.FunctionalTests.Tables;
 
@@ -22,7 +22,7 @@ internal sealed record TablesWithUsers(TestTables Node, Uri S3, Uri Console) : I
         Uri s3 = await server.StartAsync(options, change: parts => parts with
         {
             Tables = node.Host.Routes,
-            FindTableNameAsync = NodeTables.OpenNames(server.Store, node.Bucket, environment),
+            FindTableNameAsync = VendedNames.Open(server.Store, node.Bucket, environment),
         });
         foreach (string name in Names)
         {
