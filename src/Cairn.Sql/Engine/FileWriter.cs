@@ -45,6 +45,9 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     // Generated ids ascend with time. If the rows are not reordered, the bounds of a row group serve as well as a bloom filter.
     private bool _hasAscendingIds;
 
+    /// <summary>Receives the rows of a change that has a RETURNING clause.</summary>
+    public ReturnedRows? Returned { get; init; }
+
     public async Task<IReadOnlyList<DataFile>> WriteAsync(
         WriteJob job, FileLease files, TableScan replaced, FileLease ids, CancellationToken cancellationToken)
     {
@@ -73,7 +76,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string rows = job.Kind == ChangeKind.Delete
             ? $"FROM (\n{job.Query.Statement.Sql}\n)"
             : DeclaredValues.Enforce(RowChecks.Select(job), job);
-        if ((day is not null || _partition is not null)
+        if ((day is not null || _partition is not null) && Returned is null
             && job is { Kind: ChangeKind.Insert, ChecksUniqueIds: false, IsTrial: false, Query.Parameters: [] })
         {
             // These rows are read only once, so they stream from the query into the file.
@@ -155,6 +158,11 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         if (job.IsTrial)
         {
             return new ChangeResult(await FinishAsync(cancellationToken), 0);
+        }
+
+        if (Returned is not null)
+        {
+            await Returned.SaveAsync(worker, kept, cancellationToken);
         }
 
         if (job.Kind != ChangeKind.Delete)

@@ -24,6 +24,9 @@ public sealed record ChangeJob(QueryJob Query, FileTarget Target, ChangeKind Kin
     /// <summary>The job only checks its rows. It writes no file.</summary>
     public bool IsTrial { get; init; }
 
+    /// <summary>If this is set, the query of a delete also selects all columns of the table.</summary>
+    public ReturningJob? Returning { get; init; }
+
     /// <summary>The rules for the ids of inserted rows. Null if all of those ids are generated.</summary>
     public TableSettings? IdRules { get; init; }
 

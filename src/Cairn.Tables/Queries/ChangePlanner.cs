@@ -18,6 +18,7 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
     {
         TableState state = target.State.RequireManaged();
         TargetTable table = new(state, await core.Log.ReadColumnsAsync(target, cancellationToken), change.Alias, request.Parameters);
+        ReturningJob? returning = await new ReturningPlanner(core, planner).PlanAsync(change, table, request, cancellationToken);
         ChangeQuery query = change switch
         {
             Command.Insert insert =>
@@ -49,6 +50,7 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
         {
             IsTrial = request.Bulk is { IsTrial: true },
             ChecksUniqueIds = checksIds,
+            Returning = returning,
             IdRules = query.SuppliesIds ? state.Settings : null,
             Timestamp = query.OmitsTimestamp && !state.Outline.IsExact ? core.Time.GetUtcNow() : null,
         };

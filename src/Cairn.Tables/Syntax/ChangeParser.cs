@@ -6,7 +6,6 @@ namespace Cairn.Tables.Syntax;
 /// <summary>Parses the statements that change rows. Each public method starts after the statement's first word.</summary>
 internal static class ChangeParser
 {
-    // An expression ends at this word so that the error names the unsupported clause.
     private const string Returning = "returning";
 
     // The SELECT of a MERGE repeats the alias for every column in every clause.
@@ -15,7 +14,7 @@ internal static class ChangeParser
     public static Command ReadInsert(SqlReader reader)
     {
         reader.Usage = "INSERT INTO table [(column, ...)] {VALUES (value, ...), ... | query} "
-            + "[ON CONFLICT [(key)] {DO NOTHING | DO UPDATE SET column = value, ... [WHERE condition]}]";
+            + "[ON CONFLICT [(key)] {DO NOTHING | DO UPDATE SET column = value, ... [WHERE condition]}] [RETURNING value, ...]";
         reader.Expect("into");
         TableName table = reader.ReadTableName();
         string? alias = reader.IsAt("as") ? ReadAlias(reader) : null;
@@ -30,31 +29,31 @@ internal static class ChangeParser
             insert = insert with { Query = IsAtQuery(reader) ? reader.ReadUntil("on conflict", Returning) : throw reader.Unexpected() };
         }
 
-        if (!reader.TryRead("on conflict"))
+        if (reader.TryRead("on conflict"))
         {
-            return insert;
+            List<string>? key = reader.IsAtGroup ? reader.ReadGroup(item => item.ReadColumnName()) : null;
+            insert = insert with { ConflictColumns = key, OnConflict = ReadOnConflict(reader) };
         }
 
-        List<string>? key = reader.IsAtGroup ? reader.ReadGroup(item => item.ReadColumnName()) : null;
-        return insert with { ConflictColumns = key, OnConflict = ReadOnConflict(reader) };
+        return insert with { Returning = ReadReturning(reader) };
     }
 
     public static Command ReadUpdate(SqlReader reader)
     {
-        reader.Usage = "UPDATE table SET column = value, ... [WHERE condition]";
+        reader.Usage = "UPDATE table SET column = value, ... [WHERE condition] [RETURNING value, ...]";
         TableName table = reader.ReadTableName();
         string? alias = ReadAlias(reader, "set");
         (string[] columns, string[] values) = ReadAssignments(reader);
-        return new Command.Update(table, columns, values, ReadWhere(reader)) { Alias = alias };
+        return new Command.Update(table, columns, values, ReadWhere(reader)) { Alias = alias, Returning = ReadReturning(reader) };
     }
 
     public static Command ReadDelete(SqlReader reader)
     {
-        reader.Usage = "DELETE FROM table [WHERE condition]";
+        reader.Usage = "DELETE FROM table [WHERE condition] [RETURNING value, ...]";
         reader.Expect("from");
         TableName table = reader.ReadTableName();
         string? alias = ReadAlias(reader, "where", "using", Returning);
-        return new Command.Delete(table, ReadWhere(reader)) { Alias = alias };
+        return new Command.Delete(table, ReadWhere(reader)) { Alias = alias, Returning = ReadReturning(reader) };
     }
 
     public static Command ReadTruncate(SqlReader reader)
@@ -189,6 +188,8 @@ internal static class ChangeParser
     private static List<string> ReadValues(SqlReader reader) => reader.ReadGroup(item => item.ReadUntil(","));
 
     private static string? ReadWhere(SqlReader reader) => reader.TryRead("where") ? reader.ReadUntil(Returning) : null;
+
+    private static string? ReadReturning(SqlReader reader) => reader.TryRead(Returning) ? reader.ReadUntil() : null;
 
     /// <summary>Keeps the alias as it was written, so that DuckDB rejects a keyword, as in DELETE FROM t LIMIT.</summary>
     private static string? ReadAlias(SqlReader reader, params string[] following)

@@ -11,6 +11,9 @@ internal abstract record Command
     {
         /// <summary>The alias as it was written, including any quotes.</summary>
         public string? Alias { get; init; }
+
+        /// <summary>The list of values after RETURNING, if any.</summary>
+        public string? Returning { get; init; }
     }
 
     /// <summary>Has either Rows or a Query. Columns is null if the statement lists none.</summary>

@@ -1,0 +1,56 @@
+using Cairn.Primitives.Codecs;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Log;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Syntax;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>Turns a RETURNING clause into a query of the changed rows.</summary>
+/// <remarks>Invariant: that query is inspected like any other, and must name no source besides the changed rows.</remarks>
+internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
+{
+    /// <summary>Returns null if the statement has no such clause.</summary>
+    public async Task<ReturningJob?> PlanAsync(
+        Command.Change change, TargetTable table, QueryRequest request, CancellationToken cancellationToken)
+    {
+        if (change.Returning is not { } list)
+        {
+            return null;
+        }
+
+        request.Access.Demand(TableAction.Read, change.Table);
+        Statement statement = await planner.InspectAsync($"SELECT {list} FROM {table.From}", cancellationToken);
+        string view = TableReference.TargetOf(change.Table).View;
+        if (statement is not { Tables: [var only], Objects: [], Inventories: [] } || only.View != view
+            || SqlTokens.Split(list).Any(token => token.Value is ['$', >= '0' and <= '9', ..]))
+        {
+            throw TableException.NotSupported(
+                "RETURNING can use only the columns of the changed rows, and neither parameters nor other tables. Use a separate query.");
+        }
+
+        QueryJob query = new(statement with { Tables = [] }, [], [])
+        {
+            MaxRows = request.Returning?.MaxRows ?? long.MaxValue,
+            MaxBytes = request.MaxBytes,
+        };
+        return new ReturningJob(query, view, request.Returning);
+    }
+
+    /// <summary>Returns the columns that a statement other than a query returns. The caller has authorized the statement.</summary>
+    public Task<IReadOnlyList<ResultColumn>> DescribeAsync(QueryRequest request, CancellationToken cancellationToken) =>
+        TableCore.PlanAsync<IReadOnlyList<ResultColumn>>(async () =>
+        {
+            if (StatementParser.Parse(request.Sql) is not Command.Change { Returning: not null } change)
+            {
+                return [];
+            }
+
+            TableView target = await core.Log.ReadAsync(change.Table, cancellationToken);
+            IReadOnlyList<Column> columns = await core.Log.ReadColumnsAsync(target, cancellationToken);
+            ReturningJob? job = await PlanAsync(change, new(target.State, columns, change.Alias, []), request, cancellationToken);
+            return (await core.Parts.Engine.DescribeAsync(job!.Over(columns, rows: null), cancellationToken)).Columns;
+        });
+}
