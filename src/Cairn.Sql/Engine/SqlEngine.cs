@@ -122,11 +122,22 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         return written;
     });
 
-    public Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
-        job.Query,
-        _options.QueryTimeout * ChangeTimeouts,
-        (worker, bound, stop) => new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job with { Query = bound }, stop),
-        cancellationToken);
+    public Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
+    {
+        using ReturnedRows? returned = job.Returning is null ? null : new(job, _folder.NewCachePath());
+        ChangeResult result = await FetchAndRunAsync(
+            job.Query,
+            _options.QueryTimeout * ChangeTimeouts,
+            (worker, bound, stop) =>
+                new FileWriter(worker, _cache, _store, job.Target) { Returned = returned }.ChangeAsync(job with { Query = bound }, stop),
+            cancellationToken);
+        if (returned is not null)
+        {
+            await returned.SendAsync(this, cancellationToken);
+        }
+
+        return result;
+    });
 
     public Task<ParquetUpload> DescribeParquetAsync(string path, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {

@@ -30,7 +30,7 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
     public bool OmitsTimestamp { get; private init; }
 
     public static ChangeQuery Of(Command.Delete delete, TargetTable table) =>
-        new(ChangeKind.Delete, $"SELECT {Places} FROM {table.From}{Where(delete.Condition)}");
+        new(ChangeKind.Delete, $"SELECT {(delete.Returning is null ? Places : "*")} FROM {table.From}{Where(delete.Condition)}");
 
     public static ChangeQuery Of(Command.Update update, TargetTable table)
     {

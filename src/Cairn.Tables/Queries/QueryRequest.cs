@@ -32,4 +32,7 @@ public sealed record QueryRequest(string Sql, TableAccess Access)
 
     /// <summary>Receives each warning about the statement. The same warning can arrive more than once.</summary>
     public Action<string> Warn { get; init; } = static _ => { };
+
+    /// <summary>Without a sink, the rows of a RETURNING clause are discarded.</summary>
+    public ReturningSink? Returning { get; init; }
 }

@@ -41,6 +41,11 @@ public sealed class TableQueries
 
         if (StatementParser.Parse(request.Sql) is { } command)
         {
+            if (command is Command.Change { Returning: not null } returning)
+            {
+                return await new ReturningPages(_commands, _pages).RunAsync(returning, request, cancellationToken);
+            }
+
             string kind = StatementParser.KindOf(request.Sql);
             QueryPage outcome = await _commands.RunAsync(command, request, cancellationToken) is { } count
                 ? new([new ResultColumn("count", "BIGINT")], [JsonText.Encode(new { Count = count })], null)
@@ -101,7 +106,13 @@ public sealed class TableQueries
             async job => job is null ? new QueryShape([], []) : await _core.Parts.Engine.DescribeAsync(job, cancellationToken),
             cancellationToken);
         string kind = StatementParser.KindOf(request.Sql);
-        return new StatementDescription(kind, kind == StatementParser.QueryKind ? shape.Columns : [], shape.ParameterTypes);
+        IReadOnlyList<ResultColumn> columns = shape.Columns;
+        if (kind != StatementParser.QueryKind)
+        {
+            columns = await new ReturningPlanner(_core, _planner).DescribeAsync(request, cancellationToken);
+        }
+
+        return new StatementDescription(kind, columns, shape.ParameterTypes);
     }
 
     /// <summary>Authorizes an INSERT and finds its columns, without looking at its rows.</summary>

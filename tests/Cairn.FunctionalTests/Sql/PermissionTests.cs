@@ -30,6 +30,8 @@ public sealed class PermissionTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("summarize @")]
     [InlineData("show columns from @")]
     [InlineData("insert into @ values (1)")]
+    [InlineData("insert into @ values (1) returning *")]
+    [InlineData("create index on @ (n)")]
     [InlineData("insert into open.notes from @")]
     [InlineData("insert into open.notes values ((select count(*) from @))")]
     [InlineData("update open.notes set n = (select count(*) from @)")]

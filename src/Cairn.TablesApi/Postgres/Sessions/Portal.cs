@@ -36,6 +36,9 @@ internal sealed class Portal(PreparedStatement statement, IReadOnlyList<Paramete
 
     public bool IsExecuted { get; set; }
 
+    /// <summary>The command tag of a statement with RETURNING that has succeeded.</summary>
+    public string? Tag { get; set; }
+
     /// <summary>The result of a query that has run.</summary>
     public ResultRows? Rows { get; set; }
 

@@ -26,6 +26,7 @@ internal sealed class PreparedStatement
         Sql = SettingCommands.TranslateShow(nodes) ?? sql;
         bool isForTables = nodes.Count > 0 && Command is null && !SessionCommands.IsCommand(nodes[0].Word);
         Kind = isForTables ? StatementParser.KindOf(Sql) : null;
+        HasReturning = Kind is "insert" or "update" or "delete" && nodes.Any(node => node.Word == "returning");
         int count = Math.Max(declaredOids.Count, SqlNode.Flatten(nodes).Max(node => node.ParameterNumber) ?? 0);
         ParameterTypes = outer?.ParameterTypes
             ?? [.. Enumerable.Range(0, count).Select(index => TypeOf(declaredOids.ElementAtOrDefault(index)))];
@@ -51,6 +52,8 @@ internal sealed class PreparedStatement
         + (OverheadBytes * (1 + ParameterTypes.Length));
 
     public bool IsQuery => Kind == "select";
+
+    public bool HasReturning { get; }
 
     /// <summary>An item is null while its type is unknown.</summary>
     public PostgresType?[] ParameterTypes { get; }

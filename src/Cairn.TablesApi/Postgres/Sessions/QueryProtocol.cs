@@ -14,6 +14,7 @@ internal sealed class QueryProtocol(
     private readonly CursorRunner _cursors = new(channel, session, runner);
     private readonly CopyInput _copyInput = new(channel, session, runner, calls, client);
     private readonly CopyOutput _copyOutput = new(channel, runner);
+    private readonly ReturningRunner _returning = new(channel, session, runner);
 
     public async Task QueryAsync(FieldReader message, CancellationToken cancellationToken)
     {
@@ -133,6 +134,10 @@ internal sealed class QueryProtocol(
         {
             layout = new((await runner.DescribeAsync(statement, cancellationToken)).Columns, FormatCodes.Text);
         }
+        else if (statement.HasReturning)
+        {
+            layout = await _returning.DescribeAsync(statement, FormatCodes.Text, cancellationToken);
+        }
         else if (statement.Command is CursorCommand.Fetch { IsMove: false } fetch && session.Portals.Contains(fetch.Name))
         {
             layout = await _cursors.DescribeAsync(fetch, FormatCodes.Text, cancellationToken);
@@ -149,6 +154,10 @@ internal sealed class QueryProtocol(
         if (portal.Statement.IsQuery)
         {
             layout = (await _cursors.OpenAsync(portal, cancellationToken)).Layout;
+        }
+        else if (portal.Statement.HasReturning)
+        {
+            layout = await _returning.DescribeAsync(portal.Statement, portal.Formats, cancellationToken);
         }
         else if (portal.Statement.Command is CursorCommand.Fetch { IsMove: false } fetch)
         {
@@ -188,6 +197,11 @@ internal sealed class QueryProtocol(
         if (portal.Statement.IsQuery)
         {
             return await SendRowsAsync(portal, maxRows, cancellationToken);
+        }
+
+        if (portal.Statement.HasReturning)
+        {
+            return await _returning.RunAsync(portal, maxRows, cancellationToken);
         }
 
         if (portal.IsExecuted && portal.Statement.Command is not CursorCommand.Fetch { IsMove: false })

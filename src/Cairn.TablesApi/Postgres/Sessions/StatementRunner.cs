@@ -117,7 +117,8 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
             timeout.CancelAfter(session.Settings.StatementTimeout);
             hasStarted = true;
             QueryRequest request = translated.NewRequest(session, caller) with { Parameters = values, Bulk = portal.Bulk };
-            StatementResult result = await calls.Queries.ExecuteAsync(request, timeout.Token);
+            StatementResult result = await calls.Queries.ExecuteAsync(
+                request with { Returning = ReturningRunner.SinkOf(portal, session) }, timeout.Token);
             session.Settings.Apply(translated.Assignments);
             return result;
         }
