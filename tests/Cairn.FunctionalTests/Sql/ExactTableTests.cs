@@ -1,6 +1,9 @@
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
+using Cairn.Tables.Service;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;
@@ -57,7 +60,8 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
         }
 
         await _session.RefuseAsync("INSERT INTO stock (item) VALUES (5)", SqlCondition.NotNullViolation);
-        await _session.RefuseAsync("INSERT INTO stock VALUES (0, 'a', 1) ON CONFLICT (item) DO NOTHING", SqlCondition.InvalidColumnReference);
+        await _session.RefuseAsync(
+            "INSERT INTO stock VALUES (0, 'a', 1) ON CONFLICT (item) DO NOTHING", SqlCondition.InvalidColumnReference);
         await _session.RefuseAsync("ALTER TABLE stock DROP item", SqlCondition.NotSupported);
         await _session.RunAsync(
             "UPDATE stock SET item = item + 1",
@@ -130,6 +134,24 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.Service.Restores.RestoreAsync(new() { BackupFile = backup, Overwrites = true, Patterns = ["merged"] }, default);
         Assert.Equal("1,[\"x\"] 2,[\"x\"]", await _session.ReadAsync("SELECT * FROM merged"));
         await _session.RefuseAsync("INSERT INTO merged VALUES (1)", SqlCondition.UniqueViolation);
+    }
+
+    [Theory]
+    [InlineData("CREATE TABLE gated (n int)", true)]
+    [InlineData("CREATE TABLE gated (\"a b\" int)", false)]
+    [InlineData("CREATE TABLE gated AS SELECT [1] AS n", false)]
+    [InlineData("ALTER TABLE old ADD t time", false)]
+    [InlineData("ALTER TABLE old ADD d numeric", false)]
+    [InlineData("ALTER TABLE old RENAME n TO \"N\"", true)]
+    public async Task What_an_older_node_would_misread_needs_the_new_wire_version(string sql, bool hasSemantics)
+    {
+        TableServiceParts parts = new(tables.Bucket, tables.Engine, new() { NodeId = "mixed" }, TimeProvider.System, tables, tables);
+        await using TableService mixed = new(parts with { AllowPostgresTablesAsync = (_, _) => new("Upgrade all nodes.") });
+        QueryRequest request = new("CREATE TABLE IF NOT EXISTS old (n smallint, f float(53), j jsonb, s varchar(9))", TableAccess.Full);
+        await mixed.Queries.QueryAsync(request, default);
+        request = request with { Sql = sql, Dialect = new() { IsPostgres = hasSemantics, HasPostgresSemantics = hasSemantics } };
+        TableException refused = await Assert.ThrowsAsync<TableException>(() => mixed.Queries.QueryAsync(request, default));
+        Assert.Equal("Upgrade all nodes.", refused.Message);
     }
 
     [Fact]
