@@ -4,6 +4,7 @@ SQLAlchemy's ORM uses a table with a generated key, and PyIceberg reads and exte
 With a URL as its argument, the script checks that server instead, such as a real PostgreSQL.
 """
 
+import os
 import sys
 import tempfile
 import uuid
@@ -84,6 +85,11 @@ def check_declared_types(engine: sa.Engine) -> None:
     assert read.to_dict("list") == frame.to_dict("list"), read.to_dict("list")
 
 
+def read_polars(query: str, engine: sa.Engine) -> pl.DataFrame:
+    with engine.connect() as connection:
+        return pl.read_database(query, connection.connection.driver_connection)
+
+
 def check_polars(engine: sa.Engine) -> None:
     frame = pl.DataFrame(COMMON | NARROW, schema_overrides={"small": pl.Int16, "medium": pl.Int32, "single": pl.Float32})
     later = frame.with_columns(pl.col("n") + 3)
@@ -91,7 +97,7 @@ def check_polars(engine: sa.Engine) -> None:
         frame.write_database("polar", connection, if_table_exists="replace")
     later.write_database("polar", engine, if_table_exists="append")
     expected = pl.concat([frame, later]).cast({"small": pl.Int64, "medium": pl.Int64, "single": pl.Float64})
-    polars.testing.assert_frame_equal(pl.read_database("SELECT * FROM polar ORDER BY n", engine), expected, check_exact=True)
+    polars.testing.assert_frame_equal(read_polars("SELECT * FROM polar ORDER BY n", engine), expected, check_exact=True)
 
 
 def check_orm(engine: sa.Engine) -> None:
@@ -109,14 +115,14 @@ def check_orm(engine: sa.Engine) -> None:
     assert sa.inspect(engine).get_pk_constraint("people")["constrained_columns"] == ["number"]
 
 
-def check_iceberg(node: Node, engine: sa.Engine) -> None:
+def check_iceberg(node: Node, api_key: str, engine: sa.Engine) -> None:
     access = {
         "s3.endpoint": node.s3_url,
         "s3.access-key-id": ROOT_USER,
         "s3.secret-access-key": ROOT_PASSWORD,
         "s3.region": REGION,
     }
-    catalog = load_catalog("cairn", type="rest", uri=f"{node.rest_url}/iceberg", credential=f"{ROOT_USER}:{ROOT_PASSWORD}", **access)
+    catalog = load_catalog("cairn", type="rest", uri=f"{node.rest_url}/iceberg", token=api_key, **access)
     with engine.begin() as connection:
         connection.execute(sa.text("DELETE FROM frame WHERE n >= 3"))
     table = catalog.load_table("default.frame")
@@ -125,7 +131,7 @@ def check_iceberg(node: Node, engine: sa.Engine) -> None:
     assert catalog.load_table("default.declared").scan().to_arrow()["numbers"].to_pylist() == DECLARED["numbers"][1]
 
     table.append(rows.set_column(0, "n", pa.array([3, 4, 5])))
-    read = pl.read_database("SELECT * FROM frame WHERE n >= 3 ORDER BY n", engine)
+    read = read_polars("SELECT * FROM frame WHERE n >= 3 ORDER BY n", engine)
     assert read.to_dict(as_series=False) == COMMON | NARROW | {"n": [3, 4, 5]}, read
 
 
@@ -141,8 +147,12 @@ def main() -> None:
     if len(sys.argv) > 1:
         check_drivers(sys.argv[1])
     else:
-        with tempfile.TemporaryDirectory() as folder, start_node(Workspace(Path(folder))) as node:
-            check_iceberg(node, check_drivers(node.postgres_url))
+        os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
+        with tempfile.TemporaryDirectory() as folder:
+            workspace = Workspace(Path(folder))
+            api_key = workspace.cairn("tables", "key").split()[0]
+            with start_node(workspace) as node:
+                check_iceberg(node, api_key, check_drivers(node.postgres_url))
     print("ok")
 
 
