@@ -14,7 +14,7 @@ public readonly record struct AccessRequest(Identity Identity, string Action, st
     /// <summary>The bucket that holds the tables; null for the default.</summary>
     public string? TablesBucket { get; init; }
 
-    /// <summary>The present NAMESPACE/TABLE of the table that vended credentials are for; null if it is not known.</summary>
+    /// <summary>The present name of the table that vended credentials are for; null if it is not known.</summary>
     public string? VendedTableName { get; init; }
 
     /// <summary>Null when who asks has none.</summary>

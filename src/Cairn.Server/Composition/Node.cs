@@ -129,8 +129,7 @@ internal sealed class Node : IAsyncDisposable
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
             MasterKeyWatch watch = WatchOf(model, masterKeys, formation, environment, logger);
             await StartAsync(watch, new(store, masterKeys, environment, logger), store, stop);
-            StoreKeyring keyring = new(root.Password, model.OldRootPassword, environment);
-            IdentityStore identities = StoreIdentities.Create(store, environment, keyring, root.User, model.S3);
+            IdentityStore identities = IdentitiesOf(model, root, store, environment);
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
             Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, credentials, store, environment, logs);
             RootPasswordRenewal.Start(model, root, credentials, store.Jobs, logger, stop);
@@ -285,6 +284,13 @@ internal sealed class Node : IAsyncDisposable
             await survey.StepAsync(stopping);
             return store.Jobs.All.Time.GetAlignedDelay(MasterKeyWatch.Period);
         });
+    }
+
+    private static IdentityStore IdentitiesOf(
+        ServerModel model, RootCredential root, ObjectStore store, StoreEnvironment environment)
+    {
+        StoreKeyring keyring = new(root.Password, model.OldRootPassword, environment);
+        return StoreIdentities.Create(store, environment, keyring, root.User, model.S3);
     }
 
     private static LdapSignIn? LdapOf(ServerModel model, TimeProvider time, ILogger logger) => model.Ldap is null

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Cairn.Sql.Worker;
 
-/// <summary>Confines the calling thread, and the threads that it starts afterwards, with the kernel's Landlock.</summary>
+/// <summary>Confines the calling thread, and the threads that it starts afterwards.</summary>
 /// <remarks>
 /// Invariant: Landlock allows every right that a ruleset does not handle. The ruleset therefore handles all that the
 /// kernel accepts, including rights that are newer than this code.
@@ -53,7 +53,7 @@ internal static unsafe partial class Landlock
         return isConfined;
     }
 
-    /// <summary>Tries each bit of one field, because the kernel refuses a ruleset with a bit that it does not know.</summary>
+    /// <summary>Tries each bit of one field, because the kernel refuses a ruleset with an unknown bit.</summary>
     private static ulong FindRights(int field)
     {
         ulong known = 0;

@@ -68,8 +68,8 @@ internal static class CatalogAccess
         return settings;
     }
 
-    /// <summary>Adds the route that renews the credentials, if there are any. The route needs a committed table.</summary>
-    /// <remarks>Clients resolve the path against the catalog's address, so it is right on any port and behind a proxy.</remarks>
+    /// <summary>Adds the route that renews the credentials, if there are any. It needs a committed table.</summary>
+    /// <remarks>Clients resolve the path against the catalog's address, so it also works behind a proxy.</remarks>
     public static JsonObject AddRenewal(JsonObject settings, TableName name)
     {
         if (settings.Count > 0)

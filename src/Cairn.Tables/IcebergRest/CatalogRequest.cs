@@ -15,7 +15,7 @@ public sealed record CatalogRequest(
     /// <summary>Null if the caller gets no credentials.</summary>
     public Vendor? VendAsync { get; init; }
 
-    /// <summary>Returns, as client settings, S3 credentials with which a table's locations allow these actions.</summary>
+    /// <summary>Returns client settings with S3 credentials that allow the actions on a table's locations.</summary>
     public delegate Task<IReadOnlyDictionary<string, string>> Vendor(
         IReadOnlyList<string> locations, TableName name, string tableId, TableAction[] actions);
 }

@@ -56,7 +56,8 @@ internal sealed class ResultCache(TableEnvironment parts)
     }
 
     /// <summary>A reader of the bucket could guess a statement, and so compute its key.</summary>
-    private ResultSeal SealOf(string key) => new(HMACSHA256.HashData(parts.GetCacheSecret(), Convert.FromHexString(key)));
+    private ResultSeal SealOf(string key) =>
+        new(HMACSHA256.HashData(parts.GetCacheSecret(), Convert.FromHexString(key)));
 
     /// <summary>A page with a cursor has to leave its reader time for the rest.</summary>
     private ResultPiece? IsFresh(ResultPiece? page, TimeSpan maxAge) => page is not null && parts.Time.GetUtcNow() - page.Made is var age

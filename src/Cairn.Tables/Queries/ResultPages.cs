@@ -60,7 +60,8 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
             start += count;
         }
 
-        await StoreCalls.MapAsync(pieces.Index().Skip(1), piece => PutAsync(id, piece.Index, piece.Item, cancellationToken));
+        await StoreCalls.MapAsync(
+            pieces.Index().Skip(1), piece => PutAsync(id, piece.Index, piece.Item, cancellationToken));
 
         // A copy, so that a cached page does not keep the whole result in memory.
         return pieces[0] with { Rows = [.. pieces[0].Rows.Select(row => (ReadOnlyMemory<byte>)row.ToArray())] };

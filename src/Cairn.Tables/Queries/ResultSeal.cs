@@ -5,7 +5,7 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;
 
-/// <summary>Names and encrypts the stored pieces of one result, so that access to the bucket reveals only sizes.</summary>
+/// <summary>Names and encrypts the stored pieces of one result, so that the bucket reveals only sizes.</summary>
 /// <remarks>
 /// Format: a nonce, the piece encrypted with AES-256-GCM, and the tag. Each piece has a key of its own.
 /// Invariant: the secret is never stored, and cannot be computed from the names of the objects.
@@ -42,7 +42,8 @@ internal sealed class ResultSeal(byte[] secret)
         using AesGcm cipher = new(Derive($"piece {number}"), TagBytes);
         try
         {
-            cipher.Decrypt(box.AsSpan(..NonceBytes), box.AsSpan(NonceBytes..^TagBytes), box.AsSpan(^TagBytes..), content);
+            cipher.Decrypt(
+                box.AsSpan(..NonceBytes), box.AsSpan(NonceBytes..^TagBytes), box.AsSpan(^TagBytes..), content);
         }
         catch (AuthenticationTagMismatchException)
         {

@@ -51,7 +51,8 @@ internal sealed class CompoundRunner(TableCore core, QueryRequest request, Func<
         {
             if (unnamed > 0)
             {
-                request.Warn($"CASCADE dropped {unnamed} other {(unnamed == 1 ? "table or view" : "tables or views")}.");
+                string noun = unnamed == 1 ? "table or view" : "tables or views";
+                request.Warn($"CASCADE dropped {unnamed} other {noun}.");
             }
         }
     }

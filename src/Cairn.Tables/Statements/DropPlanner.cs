@@ -6,7 +6,7 @@ using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Statements;
 
-/// <summary>Finds everything that a DROP with several names or with CASCADE drops, and the order of the drops.</summary>
+/// <summary>Finds everything that a DROP with several names or with CASCADE drops, and in which order.</summary>
 /// <remarks>
 /// Invariants: a statement that is refused has dropped nothing. The names in the statement are dropped last, so
 /// repeating an interrupted statement finds the remaining dependents. No message contains a name that a listing would

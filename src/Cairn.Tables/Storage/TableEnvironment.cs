@@ -23,7 +23,7 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>Whether a connected node of the store runs a release that cannot read encrypted results.</summary>
     public Func<bool> HasOlderStoreNode { get; init; } = static () => false;
 
-    /// <summary>Returns a secret that is not in the bucket. Nodes share cached results only if theirs are equal.</summary>
+    /// <summary>Returns a secret that is not in the bucket. Only nodes with equal secrets share results.</summary>
     public Func<byte[]> GetCacheSecret { get; init; } = static () => [];
 
     /// <summary>The memory that the engine has for a flush or a compaction.</summary>

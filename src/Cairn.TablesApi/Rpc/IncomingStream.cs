@@ -111,7 +111,8 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
         {
             return await messages.MoveNext(cancellationToken);
         }
-        catch (Exception failure) when (failure is not InvalidProtocolBufferException && ClientGoneException.IsCause(failure))
+        catch (Exception failure)
+            when (failure is not InvalidProtocolBufferException && ClientGoneException.IsCause(failure))
         {
             throw new ClientGoneException(failure);
         }

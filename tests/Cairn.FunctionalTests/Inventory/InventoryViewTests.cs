@@ -25,13 +25,17 @@ public sealed class InventoryViewTests(InventoryNode node) : IClassFixture<Inven
         await node.QueryAsync($"CREATE OR REPLACE VIEW stored AS FROM 's3://{bucket}/a.csv'");
         using TestUser outsider = await TestUser.AddWithAsync(node.Server, ReadsTables);
         using TestUser lister = await TestUser.AddWithAsync(
-            node.Server, $$"""{{ReadsTables}},{"Effect":"Allow","Action":"s3:ListBucket","Resource":"arn:aws:s3:::{{bucket}}"}""");
+            node.Server,
+            $$"""{{ReadsTables}},{"Effect":"Allow","Action":"s3:ListBucket","Resource":"arn:aws:s3:::{{bucket}}"}""");
 
-        foreach ((TestUser user, string shown) in new[] { (outsider, "plain"), (lister, "above; changed; listed; plain") })
+        foreach (TestUser user in new[] { outsider, lister })
         {
+            string shown = user == lister ? "above; changed; listed; plain" : "plain";
             (string, string) key = ("X-API-Key", $"{user.AccessKey}:{user.SecretKey}");
-            Assert.Equal(shown, await node.QueryAsync("SELECT table_name FROM information_schema.views ORDER BY 1", user));
-            Assert.Equal(shown, await node.QueryAsync("SELECT table_name FROM information_schema.columns ORDER BY 1", user));
+            Assert.Equal(
+                shown, await node.QueryAsync("SELECT table_name FROM information_schema.views ORDER BY 1", user));
+            Assert.Equal(
+                shown, await node.QueryAsync("SELECT table_name FROM information_schema.columns ORDER BY 1", user));
             var identifiers = (await node.Tables.ExpectAsync(200, Views, null, key))["identifiers"]!.AsArray();
             Assert.Equal(shown, string.Join("; ", identifiers.Select(view => view!["name"])));
             await node.Tables.ExpectAsync(user == lister ? 200 : 403, $"{Views}/listed", null, key);

@@ -48,7 +48,8 @@ public sealed class CascadeTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         string space = $"s{Guid.NewGuid():N}";
         await tables.RunAsync(
-            $"create table {space}.t (n int)", $"create view {space}.v as from {space}.t", $"create schema {space}_empty");
+            $"create table {space}.t (n int)", $"create view {space}.v as from {space}.t",
+            $"create schema {space}_empty");
         await tables.RefuseAsync(template.Replace("@", space), error);
         Assert.Equal("t v", await ListAsync(space));
         await tables.RunAsync($"drop schema {space}_empty");
@@ -74,8 +75,8 @@ public sealed class CascadeTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.RunAsync(
             $"create table {space}.t (n int)", $"create view {space}.hidden as from {space}.t",
             $"create view {space}.over_hidden as from {space}.hidden", $"create view {space}.shown as from {space}.t");
-        static TableAccess Keeping(string kept) =>
-            new("user", (action, _, table) => table != (action == TableAction.Drop ? kept : action == TableAction.Read ? "hidden" : ""));
+        static TableAccess Keeping(string kept) => new("user", (action, _, table) =>
+            (action, table) != (TableAction.Drop, kept) && (action, table) != (TableAction.Read, "hidden"));
 
         foreach (string kept in new[] { "hidden", "over_hidden", "shown" })
         {
@@ -106,14 +107,16 @@ public sealed class CascadeTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         await tables.RunAsync(
             "alter table if exists e.t add column m int", "alter table if exists e.t rename to u",
-            "alter view if exists e.t rename to u", "create table e.t as select 1 n", "alter table if exists e.t rename to u");
+            "alter view if exists e.t rename to u", "create table e.t as select 1 n",
+            "alter table if exists e.t rename to u");
         await tables.RefuseAsync("alter table if exists e.u drop column missing", TableError.NotFound);
         await tables.RefuseAsync("alter view if exists e.u rename to v", TableError.NotFound);
         Assert.Equal("1", await tables.ReadAsync("truncate table e.u restart identity cascade"));
     }
 
     private Task<string> ListAsync(params string[] spaces) => tables.ReadAsync(
-        $"select table_name from information_schema.tables where table_schema in ('{string.Join("', '", spaces)}') order by 1");
+        "select table_name from information_schema.tables "
+        + $"where table_schema in ('{string.Join("', '", spaces)}') order by 1");
 
     private async Task<List<string>> RunAsync(string sql, TableAccess access)
     {

@@ -10,7 +10,8 @@ internal sealed class InterceptedBucket(ITableStore store, Func<string, Task> be
     public Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken) =>
         store.ReadAsync(key, cancellationToken);
 
-    public Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken) =>
+    public Task<bool> CopyToAsync(
+        string key, long offset, long length, Stream destination, CancellationToken cancellationToken) =>
         store.CopyToAsync(key, offset, length, destination, cancellationToken);
 
     public async Task<string?> PutAsync(
@@ -26,5 +27,6 @@ internal sealed class InterceptedBucket(ITableStore store, Func<string, Task> be
     public Task<StorePage> ListAsync(string prefix, string after, CancellationToken cancellationToken) =>
         store.ListAsync(prefix, after, cancellationToken);
 
-    public Task DeleteAsync(string key, CancellationToken cancellationToken) => store.DeleteAsync(key, cancellationToken);
+    public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
+        store.DeleteAsync(key, cancellationToken);
 }

@@ -21,7 +21,8 @@ public sealed class StoredResultTests(SqlTables tables) : IClassFixture<SqlTable
 
     private readonly MemoryBucket _bucket = new(TimeProvider.System);
 
-    private TableServiceParts Parts => new(_bucket, tables.Engine, new() { NodeId = "a" }, TimeProvider.System, tables, tables);
+    private TableServiceParts Parts =>
+        new(_bucket, tables.Engine, new() { NodeId = "a" }, TimeProvider.System, tables, tables);
 
     [Fact]
     public async Task Pages_are_readable_on_any_node_but_only_with_the_cursor()
@@ -54,7 +55,8 @@ public sealed class StoredResultTests(SqlTables tables) : IClassFixture<SqlTable
     [InlineData("host:8081", false, true)]
     [InlineData("host:8081", true, false)]
     [InlineData("host:8081\n", false, false)]
-    public async Task An_older_process_affects_only_the_callers_that_it_can_serve(string node, bool isUser, bool isOlder)
+    public async Task An_older_process_affects_only_the_callers_that_it_can_serve(
+        string node, bool isUser, bool isOlder)
     {
         await _bucket.PutAsync(StoreKeys.Nodes + "b", Encoding.UTF8.GetBytes(node), default, default);
         TableAccess access = new("caller", (_, _, _) => true)
@@ -90,7 +92,8 @@ public sealed class StoredResultTests(SqlTables tables) : IClassFixture<SqlTable
 
     private async Task RefuseAsync(string cursor)
     {
-        TableException refused = await Assert.ThrowsAsync<TableException>(() => QueryAsync(Parts, First with { Cursor = cursor }));
+        TableException refused =
+            await Assert.ThrowsAsync<TableException>(() => QueryAsync(Parts, First with { Cursor = cursor }));
         Assert.Equal(TableError.Invalid, refused.Error);
     }
 

@@ -29,7 +29,8 @@ public sealed class ViewRenameTests(SqlTables tables) : IClassFixture<SqlTables>
     [Fact]
     public async Task A_rename_replaces_nothing()
     {
-        await tables.RunAsync("create view a.v as select 1 n", "create view a.w as select 1 n", "create table a.t (n int)");
+        await tables.RunAsync(
+            "create view a.v as select 1 n", "create view a.w as select 1 n", "create table a.t (n int)");
         foreach (string taken in new[] { "v", "w", "t" })
         {
             await tables.RefuseAsync($"alter view a.v rename to {taken}", TableError.Exists);
@@ -68,7 +69,8 @@ public sealed class ViewRenameTests(SqlTables tables) : IClassFixture<SqlTables>
     /// <summary>Runs a statement on another node, and an action just before that node writes a name.</summary>
     private async Task RunAsync(string sql, string name, Func<Task> action)
     {
-        InterceptedBucket bucket = new(tables.Bucket, key => key == $"_cairn/names/{name}" ? action() : Task.CompletedTask);
+        InterceptedBucket bucket =
+            new(tables.Bucket, key => key == $"_cairn/names/{name}" ? action() : Task.CompletedTask);
         await using TableService other =
             new(new(bucket, tables.Engine, new() { NodeId = "other" }, TimeProvider.System, tables, tables));
         await other.Queries.QueryAsync(new(sql, TableAccess.Full), default);

@@ -12,14 +12,16 @@ namespace Cairn.FunctionalTests.Tables;
 public sealed class VendedCredentialTests(S3Server server)
 {
     private const string Renewal = "client.refresh-credentials-endpoint";
-    private const string Schema = "{'type': 'struct', 'fields': [{'id': 1, 'name': 'a', 'type': 'long', 'required': false}]}";
+    private const string Schema =
+        "{'type': 'struct', 'fields': [{'id': 1, 'name': 'a', 'type': 'long', 'required': false}]}";
 
     [Fact]
     public async Task They_work_only_while_the_user_may_use_the_present_name_of_the_table()
     {
         await using TablesWithUsers tables = await TablesWithUsers.StartAsync(server);
         using TestUser user = await TestUser.AddWithAsync(
-            server, $"{tables.Statement("Allow", "*", "sales/*")},{tables.Statement("Allow", "GetTableData", "archive/*")}");
+            server,
+            $"{tables.Statement("Allow", "*", "sales/*")},{tables.Statement("Allow", "GetTableData", "archive/*")}");
         JsonNode config = (await CallAsync(tables, user, "GET /iceberg/v1/namespaces/sales/tables/orders"))["config"]!;
         string file = await tables.FindFileAsync("sales.orders");
         string[] path = file.Split('/', 3);
@@ -54,7 +56,8 @@ public sealed class VendedCredentialTests(S3Server server)
             }
 
             Assert.Equal(status == 200, (await SendAsync(tables, config, deleteMany)).Text.Contains("<Deleted>"));
-            using HttpResponseMessage posted = await tables.Node.Http.PostAsync(new Uri(tables.S3, path[1]), form.Build());
+            using HttpResponseMessage posted =
+                await tables.Node.Http.PostAsync(new Uri(tables.S3, path[1]), form.Build());
             Assert.Equal(status == 200 ? 204 : 403, (int)posted.StatusCode);
         }
     }
@@ -65,7 +68,10 @@ public sealed class VendedCredentialTests(S3Server server)
         await using TablesWithUsers tables = await TablesWithUsers.StartAsync(server);
         using TestUser user = await TestUser.AddWithAsync(server, tables.Statement("Allow", "*", "sales/*"));
         JsonNode staged = await CallAsync(
-            tables, user, "POST /iceberg/v1/namespaces/sales/tables", $"{{'name': 'new', 'stage-create': true, 'schema': {Schema}}}");
+            tables,
+            user,
+            "POST /iceberg/v1/namespaces/sales/tables",
+            $"{{'name': 'new', 'stage-create': true, 'schema': {Schema}}}");
         RawRequest put = new("PUT", $"{staged["metadata"]!["location"]}/data/a.parquet"["s3:/".Length..]);
         Assert.Equal(200, (await SendAsync(tables, staged["config"]!, put)).Status);
         Assert.Null(staged["config"]![Renewal]);
@@ -83,7 +89,7 @@ public sealed class VendedCredentialTests(S3Server server)
         foreach (JsonNode table in new[] { created, await CallAsync(tables, user, $"GET {Tables}/orders") })
         {
             JsonNode renewed = await tables.Node.ExpectAsync(
-                200, $"GET /iceberg/{table["config"]![Renewal]}", null, ("X-API-Key", $"{user.AccessKey}:{user.SecretKey}"));
+                200, $"GET /iceberg/{table["config"]![Renewal]}", null, KeyOf(user));
             JsonNode config = Assert.Single(renewed["storage-credentials"]!.AsArray())!["config"]!;
             Assert.NotNull(config["s3.session-token-expires-at-ms"]);
             Assert.Equal(200, (await SendAsync(tables, config, read)).Status);
@@ -91,10 +97,14 @@ public sealed class VendedCredentialTests(S3Server server)
     }
 
     private static Task<JsonNode> CallAsync(TablesWithUsers tables, TestUser user, string line, string? body = null) =>
-        tables.Node.ExpectAsync(
-            200, line, body, ("X-API-Key", $"{user.AccessKey}:{user.SecretKey}"), ("X-Iceberg-Access-Delegation", "vended-credentials"));
+        tables.Node.ExpectAsync(200, line, body, KeyOf(user), ("X-Iceberg-Access-Delegation", "vended-credentials"));
+
+    private static (string, string) KeyOf(TestUser user) => ("X-API-Key", $"{user.AccessKey}:{user.SecretKey}");
 
     private static Task<RawResponse> SendAsync(TablesWithUsers tables, JsonNode config, RawRequest request) =>
         tables.SendToS3Async(
-            request, $"{config["s3.access-key-id"]}", $"{config["s3.secret-access-key"]}", $"{config["s3.session-token"]}");
+            request,
+            $"{config["s3.access-key-id"]}",
+            $"{config["s3.secret-access-key"]}",
+            $"{config["s3.session-token"]}");
 }

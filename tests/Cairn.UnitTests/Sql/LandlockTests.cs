@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Cairn.UnitTests.Sql;
 
-/// <summary>Confines one thread, which then uses files of this test. It does not check the rights on the network.</summary>
+/// <summary>Confines one thread, which then uses this test's files. The network is not checked.</summary>
 public sealed partial class LandlockTests : IDisposable
 {
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory();
@@ -15,7 +15,8 @@ public sealed partial class LandlockTests : IDisposable
         const int CreateRules = 444;
         const int AskVersion = 1;
         const int FirstWithTruncate = 3;
-        Assert.SkipWhen(syscall(CreateRules, 0, 0, AskVersion) < FirstWithTruncate, "This kernel cannot restrict truncation.");
+        Assert.SkipWhen(
+            syscall(CreateRules, 0, 0, AskVersion) < FirstWithTruncate, "This kernel cannot restrict truncation.");
         string outside = CreateFile("outside");
         string readable = CreateFile("readable");
         string writable = CreateFile("writable");

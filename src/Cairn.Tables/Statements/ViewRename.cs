@@ -1,8 +1,9 @@
 using System.Text.Json.Nodes;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Storage;
 
-namespace Cairn.Tables.Catalog;
+namespace Cairn.Tables.Statements;
 
 /// <summary>Moves a view to another name.</summary>
 /// <remarks>
