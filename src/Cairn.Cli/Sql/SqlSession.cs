@@ -88,6 +88,14 @@ internal sealed class SqlSession(TablesClient client, string format)
         }
     }
 
+    private static async Task WarnAsync(IEnumerable<string> warnings)
+    {
+        foreach (string warning in warnings)
+        {
+            await Console.Error.WriteLineAsync($"Warning: {SafeText.Of(warning)}");
+        }
+    }
+
     private async Task RunScriptAsync(string text, CancellationToken cancellationToken)
     {
         if (text.Trim().TrimEnd(';') == ".tables")
@@ -131,11 +139,20 @@ internal sealed class SqlSession(TablesClient client, string format)
             : $"{rows.Length} {(rows.Length == 1 ? "row" : "rows")}";
         string seconds = Stopwatch.GetElapsedTime(began).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
         await Console.Error.WriteLineAsync($"{count}{(hidden > 0 ? $"; {hidden} more columns do not fit" : "")} ({seconds} s)");
+        if (page.TryGetProperty("warnings", out JsonElement warnings))
+        {
+            await WarnAsync(warnings.EnumerateArray().Select(warning => warning.ToString()));
+        }
     }
 
     private async Task ExportAsync(string sql, CancellationToken cancellationToken)
     {
         using HttpResponseMessage answer = await client.ExportAsync(sql, format == "json" ? "jsonl" : format, cancellationToken);
+        if (answer.Headers.TryGetValues("Cairn-Warning", out IEnumerable<string>? warnings))
+        {
+            await WarnAsync(warnings.Select(Uri.UnescapeDataString));
+        }
+
         await using Stream content = await answer.Content.ReadAsStreamAsync(cancellationToken), output = DataOutput.Open();
         if (format != "json")
         {

@@ -37,7 +37,7 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
             return null;
         }
 
-        NoteNumericIds();
+        NoteConversions();
         if (timeType == "timestamp")
         {
             notes.Add(ImportOptions.UtcNote);
@@ -54,8 +54,12 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
             throw TableException.Invalid($"The file's rows exceed {lines.Content.Length >> 30} GiB as text. Split the file.");
         }
 
-        NoteNumericIds();
-        return JsonRows.Read(lines.Content, options, notes, mayBeWrapped: false) with { Columns = Declared };
+        NoteConversions();
+        ImportOptions typed = options with
+        {
+            TableTypes = Declared.DistinctBy(column => column.Name).ToDictionary(column => column.Name, column => column.Type),
+        };
+        return JsonRows.Read(lines.Content, typed, notes, mayBeWrapped: false) with { Columns = Declared };
     }
 
     /// <summary>Lists, structures and whatever else has no counterpart become text.</summary>
@@ -74,11 +78,26 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
         return name == options.TimestampColumn ? FixedColumns.Timestamp.Name : ColumnName.Claim(name, taken);
     }
 
-    private void NoteNumericIds()
+    private void NoteConversions()
     {
         if (FindType(options.IdColumn) is "int" or "long")
         {
             notes.Add(ImportOptions.DescribeNumericIds(options.IdColumn));
+        }
+
+        foreach ((int index, (string name, string sqlType)) in _cleaned.Index())
+        {
+            string own = TypeOf(sqlType);
+            string type = name == options.IdColumn ? "string" : options.FindType(name) ?? own;
+            if (file.CutColumns.Contains(index) || (sqlType == "TIMESTAMP_NS" && type is "timestamp" or "timestamptz"))
+            {
+                notes.Add(PrecisionNotes.DescribeCutTimes(name));
+            }
+
+            if ((own, type) is ("binary", "string") or ("string", "binary"))
+            {
+                notes.Add($"In the column {name}, values were converted between bytes and text as Base64.");
+            }
         }
     }
 }

@@ -24,6 +24,8 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
     private bool _hasFraction;
     private bool _hasTime;
     private bool _lacksZone;
+    private bool _hasNanoseconds;
+    private bool _isRounded;
     private int _digits;
 
     public string Name => name;
@@ -71,11 +73,13 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
             _possibleCode ??= CellValues.MayBeCode(text) ? (row.Line, text) : null;
             _otherUnit ??= (_unit ??= unit) == unit ? null : (row.Line, text);
             _hasFraction |= json.AsSpan().ContainsAny(".e");
+            _isRounded = _isRounded || PrecisionNotes.IsRounded(json, wanted == "float" ? "float" : "double");
             _digits = Math.Max(_digits, json.TrimStart('-').Length);
         }
         else if ((dayFirst ?? monthFirst) is { } time)
         {
             (_hasTime, _lacksZone) = (_hasTime || time.HasTime, _lacksZone || time is { HasTime: true, Offset: null });
+            _hasNanoseconds |= PrecisionNotes.HasNanoseconds(text);
             _dotted ??= text.IndexOf('.') is 1 or 2 ? (row.Line, text) : null;
             _shortYear ??= time.HasShortYear ? (row.Line, text) : null;
         }
@@ -165,9 +169,6 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
                 ? $"values such as {Problem.Show(like)} on line {likeLine} became numbers; "
                     + $"to keep them as text, set the option types to {name}:string"
                 : null,
-            Type == "double" && _digits > LongDigits
-                ? "digits beyond the 17th were rounded; to keep them, specify a decimal type in the option types"
-                : null,
             name == options.TimestampColumn && _emptyLine is { } empty
                 ? $"empty values (first on line {empty}) were set to the time of the load"
                 : null,
@@ -177,5 +178,14 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
                 : null,
         ];
         notes.AddRange(assumed.OfType<string>().Select(sentence => $"In the column {name}, {sentence}."));
+        if (_isRounded && Type is "float" or "double")
+        {
+            notes.Add(PrecisionNotes.DescribeRounding(name, Type));
+        }
+
+        if (_hasNanoseconds && IsTime)
+        {
+            notes.Add(PrecisionNotes.DescribeCutTimes(name));
+        }
     }
 }

@@ -18,6 +18,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
 
     private readonly Dictionary<string, string> _cleaned = [];
     private readonly (byte[]? Raw, Role Role)[] _lastKeys = new (byte[]?, Role)[TableLimits.Columns];
+    private readonly JsonPrecision _precision = new(options, notes);
     private bool _hasNotedZone;
 
     private enum Role
@@ -129,6 +130,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
 
         try
         {
+            _precision.Check(json, members);
             for ((int index, int place) = (0, 0); index < members.Items.Length; place++)
             {
                 ref readonly JsonMember member = ref members.Items[index];
@@ -148,15 +150,20 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
                         break;
                 }
             }
+
+            if (hasPayload && !members.IsCut && members.Items is [var only]
+                && only.ValueIn(json) is [(byte)'{', ..] payload)
+            {
+                _precision.Check(payload, ReadMembers(payload));
+                return new RowInput(id, time, payload.ToArray());
+            }
         }
         catch (InvalidOperationException failure)
         {
             throw Problem.At(line, $"a string is not valid. {failure.Message}");
         }
 
-        return hasPayload && !members.IsCut && members.Items is [var only] && only.ValueIn(json) is [(byte)'{', ..] payload
-            ? new RowInput(id, time, payload.ToArray())
-            : new RowInput(id, time, text) { Members = members };
+        return new RowInput(id, time, text) { Members = members };
     }
 
     /// <summary>Most rows have the keys of the row before, in the same order.</summary>

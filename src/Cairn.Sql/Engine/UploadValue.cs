@@ -30,8 +30,8 @@ internal sealed record UploadValue(string Sql, string Doubt = "false")
         {
             // A row-by-row load unwraps a JSON string and a JSON null.
             _ when sqlType is "JSON" or "VARIANT" => throw Unsupported(),
-            (_, "timestamp" or "timestamptz") when own is "date" or "timestamp" or "timestamptz" || sqlType == "TIMESTAMP_NS" =>
-                ConvertTime(value, type),
+            (_, "timestamp" or "timestamptz") when sqlType == "TIMESTAMP_NS" => ConvertTime(CutNanoseconds(value), type),
+            ("date" or "timestamp" or "timestamptz", "timestamp" or "timestamptz") => ConvertTime(value, type),
             ("string", "timestamp" or "timestamptz") =>
                 new(ConvertTime($"{value}::TIMESTAMP", type).Sql, $"NOT regexp_full_match({value}, '{UtcPattern}')"),
             ("date", "date") => new(value, $"{value} NOT BETWEEN DATE '0001-01-01' AND DATE '9999-12-31'"),
@@ -49,6 +49,10 @@ internal sealed record UploadValue(string Sql, string Doubt = "false")
 
         TableException Unsupported() => TableException.Invalid($"A column of type {sqlType} cannot be copied to the type {type}.");
     }
+
+    /// <summary>A cast would move a time before 1970 to the next microsecond, whereas its text is cut off.</summary>
+    private static string CutNanoseconds(string value) =>
+        $"({value}::TIMESTAMP - to_microseconds(({value}::TIMESTAMP::TIMESTAMP_NS > {value})::BIGINT))";
 
     private static UploadValue ConvertTime(string value, string type) => new(
         $"make_{type}(epoch_us({value}))",

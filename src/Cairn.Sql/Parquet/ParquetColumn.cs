@@ -9,6 +9,15 @@ namespace Cairn.Sql.Parquet;
 /// <param name="Chunks">One for each row group; several for a nested column.</param>
 internal sealed record ParquetColumn(ParquetField Field, IReadOnlyList<string> BoundTypes, IReadOnlyList<ParquetChunk> Chunks)
 {
+    /// <summary>It may hold times with nanoseconds that DuckDB drops while it reads them.</summary>
+    public bool LosesNanoseconds { get; init; }
+
+    public bool HasNanoseconds => LosesNanoseconds || Field.Contains(ParquetKind.LocalNanoseconds);
+
+    /// <summary>DuckDB could skip rows that match. A bloom filter tells 0 from -0, and one NaN from another.</summary>
+    public bool HasMisleadingStatistics { get; } = Chunks.Any(chunk =>
+        chunk.HasDeprecatedBounds || (chunk.BloomFilter is not null && Field.Kind == ParquetKind.Floating));
+
     /// <summary>The bytes that a reader of these rows needs. DuckDB also asks the bloom filters of row groups that it leaves out.</summary>
     /// <param name="span">Null: all rows.</param>
     public IEnumerable<ByteRange> GetRanges(RowSpan? span) =>

@@ -10,6 +10,8 @@ internal sealed record ParquetField(string Name, int? Id, IReadOnlyList<ParquetF
 {
     private const int MaxDepth = 200;
 
+    public ParquetKind Kind { get; init; }
+
     /// <summary>The element of a list. Older writers leave out the group between the two; see LogicalTypes.md of Parquet.</summary>
     public ParquetField? Element => Children switch
     {
@@ -34,6 +36,38 @@ internal sealed record ParquetField(string Name, int? Id, IReadOnlyList<ParquetF
             children.Add(Read(elements, ref position, depth + 1));
         }
 
-        return new ParquetField(Encoding.UTF8.GetString(element.FindBytes(4) ?? []), (int?)element.FindNumber(9), children);
+        string name = Encoding.UTF8.GetString(element.FindBytes(4) ?? []);
+        return new ParquetField(name, (int?)element.FindNumber(9), children) { Kind = KindOf(element) };
+    }
+
+    /// <summary>Whether the field or one of its descendants has this kind.</summary>
+    public bool Contains(ParquetKind kind) => Kind == kind || Children.Any(child => child.Contains(kind));
+
+    private static ParquetKind KindOf(ThriftStruct element)
+    {
+        const long Int96 = 3, Float = 4, Double = 5, Bytes = 6, Utf8 = 0;
+        const int String = 1, Time = 7, Timestamp = 8, Float16 = 15, Nanoseconds = 3;
+        ThriftStruct? logical = element.FindStruct(10);
+        if ((logical?.FindStruct(Timestamp) ?? logical?.FindStruct(Time)) is { } time)
+        {
+            bool isUtc = time.Fields.GetValueOrDefault(1) is true;
+            if (time.FindStruct(2)?.FindStruct(Nanoseconds) is not null)
+            {
+                return isUtc ? ParquetKind.UtcNanoseconds : ParquetKind.LocalNanoseconds;
+            }
+
+            return isUtc ? ParquetKind.UtcTime : ParquetKind.Other;
+        }
+
+        return (element.FindNumber(1), element.FindNumber(6)) switch
+        {
+            (Int96, _) => ParquetKind.Int96,
+            (Float or Double, _) => ParquetKind.Floating,
+            _ when logical?.FindStruct(Float16) is not null => ParquetKind.Floating,
+            _ when logical?.FindStruct(String) is not null => ParquetKind.Text,
+            (Bytes, Utf8) => ParquetKind.Text,
+            (Bytes, null) when logical is null => ParquetKind.Bytes,
+            _ => ParquetKind.Other,
+        };
     }
 }

@@ -28,6 +28,10 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
     /// <summary>The result of <see cref="FindWideDecimal"/>.</summary>
     public string? WideDecimal { get; init; }
 
+    /// <summary>The bounds of its floating-point columns may leave out NaN, as Parquet allows.</summary>
+    /// <remarks>The version of DuckDB that writes Cairn's files omits the bounds of a chunk that has NaN.</remarks>
+    public bool MayHideNaN { get; init; }
+
     /// <summary>How many bytes at the end of a file are its footer and trailer.</summary>
     /// <exception cref="InvalidDataException">It is no Parquet file.</exception>
     public static int ReadLength(SafeFileHandle file, long sizeBytes)
@@ -73,12 +77,17 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
         }
 
         List<ParquetColumn> columns = [];
+        bool isFromSpark = IsFromSpark(fields);
         ThriftStruct[] elements = [.. fields.GetList<ThriftStruct>(2).Skip(1)];
         for (int position = 0; position < elements.Length;)
         {
             string[] boundTypes = BoundTypesOf(elements[position]);
             ParquetField field = ParquetField.Read(elements, ref position);
-            columns.Add(new(field, boundTypes, chunks.GetValueOrDefault(field.Name) ?? []));
+            columns.Add(new(field, boundTypes, chunks.GetValueOrDefault(field.Name) ?? [])
+            {
+                LosesNanoseconds = field.Contains(ParquetKind.UtcNanoseconds)
+                    || (field.Contains(ParquetKind.Int96) && !isFromSpark),
+            });
         }
 
         StringBuilder signature = new();
@@ -90,7 +99,11 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
         }
 
         byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(signature.ToString()));
-        return new(groups, columns, Convert.ToHexString(hash)) { WideDecimal = FindWideDecimal(fields) };
+        return new(groups, columns, Convert.ToHexString(hash))
+        {
+            WideDecimal = FindWideDecimal(fields),
+            MayHideNaN = !fields.FindBytes(6).AsSpan().StartsWith("DuckDB version v1.5."u8),
+        };
     }
 
     /// <summary>The descriptions of a column's parts in all row groups, by the column's name.</summary>
@@ -107,6 +120,10 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
     public ParquetColumn? Find(Column column) => Columns.Any(own => own.Field.Id is not null)
         ? Columns.FirstOrDefault(own => own.Field.Id == column.Id)
         : Columns.FirstOrDefault(own => NameMapping.Matches(column.Mapping, column.Id, column.Name, own.Field.Name));
+
+    /// <summary>Spark writes INT96 by default, although its times have only microseconds.</summary>
+    private static bool IsFromSpark(ThriftStruct fields) =>
+        fields.GetList<ThriftStruct>(5).Any(pair => pair.FindBytes(1).AsSpan().StartsWith("org.apache.spark."u8));
 
     private static IEnumerable<ThriftStruct> ChunksIn(ThriftStruct group) =>
         group.GetList<ThriftStruct>(1).Select(chunk => chunk.FindStruct(3)).OfType<ThriftStruct>();
@@ -152,6 +169,10 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
             Range(chunk.FindNumber(11) is > 0 and var dictionary ? Math.Min(dictionary, pages) : pages, chunk.FindNumber(7)),
             Range(chunk.FindNumber(14), chunk.FindNumber(15)),
             Bound(6),
-            Bound(5));
+            Bound(5))
+        {
+            HasDeprecatedBounds = chunk.FindStruct(12)?.Fields is { } known
+                && ((known.ContainsKey(1) && !known.ContainsKey(5)) || (known.ContainsKey(2) && !known.ContainsKey(6))),
+        };
     }
 }

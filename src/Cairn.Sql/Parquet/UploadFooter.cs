@@ -17,7 +17,17 @@ internal static class UploadFooter
 
     /// <summary>Joins small row groups and splits large ones, for a worker with this much memory.</summary>
     /// <exception cref="TableException">Invalid: the file cannot be loaded.</exception>
-    public static List<RowSpan> ReadPieces(string path, long memoryBytes)
+    public static List<RowSpan> ReadPieces(string path, long memoryBytes) =>
+        Read(path, (fields, _) => Divide(fields, memoryBytes));
+
+    /// <summary>Returns the positions of the columns whose nanoseconds DuckDB drops while it reads them.</summary>
+    public static int[] ListCutColumns(string path) => Read<int[]>(path, (fields, sizeBytes) =>
+    [
+        .. ParquetFooter.From(fields, sizeBytes).Columns.Index()
+            .Where(column => column.Item.LosesNanoseconds).Select(column => column.Index),
+    ]);
+
+    private static T Read<T>(string path, Func<ThriftStruct, long, T> interpret)
     {
         using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite);
         try
@@ -30,7 +40,7 @@ internal static class UploadFooter
                     + "Export it as a narrower decimal or as text.");
             }
 
-            return Divide(fields, memoryBytes);
+            return interpret(fields, RandomAccess.GetLength(file));
         }
         catch (InvalidDataException failure)
         {

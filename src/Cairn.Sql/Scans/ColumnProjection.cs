@@ -14,17 +14,22 @@ namespace Cairn.Sql.Scans;
 internal sealed class ColumnProjection(NameMapping? mapping)
 {
     /// <param name="value">SQL for the value in the file.</param>
-    /// <param name="field">Its schema in the file; null if the file lacks it.</param>
+    /// <param name="field">Its schema in the file.</param>
     /// <param name="type">Its Iceberg type in the table.</param>
     /// <param name="depth">Keeps the parameters of nested lambdas apart.</param>
-    public string Project(string value, ParquetField? field, string type, int depth = 0)
+    public string Project(string value, ParquetField field, string type, int depth = 0)
     {
-        string projected = field is null ? "NULL" : value;
-        if (field is not null && type.StartsWith('{'))
+        // A plain cast would apply the time zone of the session, or treat bytes outside ASCII as escape sequences.
+        bool isUtc = field.Kind is ParquetKind.UtcTime or ParquetKind.UtcNanoseconds;
+        string projected = (type, field.Kind) switch
         {
-            projected = Rebuild(value, field, JsonElement.Parse(type), depth);
-        }
-
+            (['{', ..], _) => Rebuild(value, field, JsonElement.Parse(type), depth),
+            ("timestamptz", _) when !isUtc => $"timezone('UTC', ({value})::TIMESTAMP)",
+            ("timestamp", _) when isUtc => $"timezone('UTC', {value})",
+            ("string", ParquetKind.Bytes) => $"decode({value})",
+            ("binary", ParquetKind.Text) => $"encode({value})",
+            _ => value,
+        };
         return $"({projected})::{SqlText.Type(type)}";
     }
 
@@ -53,7 +58,10 @@ internal sealed class ColumnProjection(NameMapping? mapping)
         string name = member.GetProperty("name").ToString();
         ParquetField? own = structure.Children.FirstOrDefault(
             child => child.Id is null ? NameMapping.Matches(mapping, id, name, child.Name) : child.Id == id);
-        string extracted = $"struct_extract({value}, {SqlText.Text(own?.Name ?? "")})";
-        return $"{SqlText.Name(name)} := {Project(extracted, own, member.GetProperty("type").ToString(), depth)}";
+        string type = member.GetProperty("type").ToString();
+        string sql = own is null
+            ? $"({DefaultSql.OfMember(member)})::{SqlText.Type(type)}"
+            : Project($"struct_extract({value}, {SqlText.Text(own.Name)})", own, type, depth);
+        return $"{SqlText.Name(name)} := {sql}";
     }
 }

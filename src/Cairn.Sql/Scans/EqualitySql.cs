@@ -45,7 +45,7 @@ internal sealed class EqualitySql(IReadOnlyList<ScanFile> group, FileLease files
 
     private string ListKeys(DataFile[] sources, IReadOnlyList<SchemaField> keys) => SqlText.List(
     [
-        .. keys.Select(key => $"{ReadKey(sources[0], key)} AS {NameOf(key)}"),
+        .. keys.Select(key => $"{ReadKey(sources, key)} AS {NameOf(key)}"),
         $"{ScanSql.ByFile(sources.Select(file => file.SequenceNumber))} AS {Sequence}",
         $"{ScanSql.ByFile(sources.Select(NumberPartition))} AS {PartitionNumber}",
     ]);
@@ -56,8 +56,9 @@ internal sealed class EqualitySql(IReadOnlyList<ScanFile> group, FileLease files
         return _partitions[file.Partition!];
     }
 
-    private string ReadKey(DataFile file, SchemaField key)
+    private string ReadKey(DataFile[] sources, SchemaField key)
     {
+        DataFile file = sources[0];
         ParquetFooter footer = files.Take(file).Footer;
         if (file.IsDeletes && footer.Find(key.Column) is null)
         {
@@ -65,7 +66,7 @@ internal sealed class EqualitySql(IReadOnlyList<ScanFile> group, FileLease files
                 TableError.Damaged, $"The equality delete file {file.Path} lacks the column {key.Column.Name}. Roll back its commit.");
         }
 
-        string column = ScanSql.Project([key.Column], file, footer).Single();
+        string column = ScanSql.Project([key.Column], sources, files).Single();
         return key.Path.Aggregate(column, (value, name) => $"struct_extract({value}, {SqlText.Text(name)})");
     }
 }

@@ -13,7 +13,7 @@ internal static class PartitionSql
 {
     public static string Constant(DataFile file, Column column) => (column.Type, file.PartitionValues?.GetValueOrDefault(column.Id)) switch
     {
-        (_, null) => "NULL",
+        (_, null) => DefaultSql.Constant(column.InitialDefault, column.Type),
         ("boolean", bool flag) => flag ? "true" : "false",
         ("int" or "long", long number) => Quote(number),
         ("date", long days) => $"DATE '1970-01-01' + {Quote(days)}::INT",

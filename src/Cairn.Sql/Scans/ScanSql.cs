@@ -16,8 +16,11 @@ internal static class ScanSql
     public const string File = ChangeJob.FileColumn;
     public const string Position = ChangeJob.PositionColumn;
 
-    public static string Read(IEnumerable<string> paths) =>
-        $"read_parquet([{SqlText.List(paths.Select(SqlText.Text))}], hive_partitioning = false)";
+    /// <param name="paths">Local files.</param>
+    /// <param name="mayHideNaN">Their bounds may leave out NaN, so DuckDB must not rely on their upper bounds.</param>
+    public static string Read(IEnumerable<string> paths, bool mayHideNaN = true) =>
+        $"read_parquet([{SqlText.List(paths.Select(SqlText.Text))}], hive_partitioning = false"
+        + (mayHideNaN ? ", can_have_nan = true)" : ")");
 
     /// <param name="scan">The table.</param>
     /// <param name="files">Its local files.</param>
@@ -49,35 +52,33 @@ internal static class ScanSql
 
         return parts.Count > 0
             ? string.Join(" UNION ALL ", parts)
-            : $"SELECT {shown} FROM (SELECT {Casts(columns, null, null)}, 0 AS {File}, 0::BIGINT AS {Position}) WHERE false";
+            : $"SELECT {shown} FROM (SELECT {Nulls(columns)}, 0 AS {File}, 0::BIGINT AS {Position}) WHERE false";
     }
 
     /// <summary>Reads files of one schema as "source". Aliases keep their columns from hiding file_index and file_row_number.</summary>
     public static string Source(IReadOnlyList<DataFile> group, FileLease files)
     {
         string aliases = SqlText.List(files.Take(group[0]).Footer.Columns.Select((_, index) => $"c{index}"));
-        return $"{Read(group.Select(file => files.Take(file).Path))} AS source({aliases})";
+        return $"{new ParquetScan([.. group.Select(files.Take)]).Reader} AS source({aliases})";
     }
 
     /// <summary>Picks the number that belongs to the current file of "source".</summary>
     public static string ByFile(IEnumerable<long> numbers) => $"[{string.Join(", ", numbers)}][source.file_index::BIGINT + 1]";
 
-    /// <summary>Returns the value of each column in "source".</summary>
-    public static IEnumerable<string> Project(IReadOnlyList<Column> columns, DataFile? file, ParquetFooter? footer)
+    /// <summary>Returns the value of each column in the "source" of these files.</summary>
+    public static IEnumerable<string> Project(IReadOnlyList<Column> columns, IReadOnlyList<DataFile> group, FileLease files)
     {
+        ParquetScan source = new([.. group.Select(files.Take)]);
+        ParquetFooter footer = files.Take(group[0]).Footer;
         Dictionary<ParquetColumn, int> places = new(ReferenceEqualityComparer.Instance);
-        foreach (ParquetColumn own in footer?.Columns ?? [])
+        foreach (ParquetColumn own in footer.Columns)
         {
             places.Add(own, places.Count);
         }
 
-        return columns.Select(column =>
-        {
-            ParquetColumn? own = footer?.Find(column);
-            return own is null
-                ? $"({(file is null ? "NULL" : PartitionSql.Constant(file, column))})::{SqlText.Type(column.Type)}"
-                : new ColumnProjection(column.Mapping).Project($"source.c{places[own]}", own.Field, column.Type);
-        });
+        return columns.Select(column => footer.Find(column) is { } own
+            ? new ColumnProjection(column.Mapping).Project(source.Field(places[own]), own.Field, column.Type)
+            : $"({PartitionSql.Constant(group[0], column)})::{SqlText.Type(column.Type)}");
     }
 
     /// <summary>Adds NULL for the columns that are not read from these files.</summary>
@@ -85,7 +86,7 @@ internal static class ScanSql
     {
         IReadOnlyList<Column> read = group[0].Item.Restrict(columns);
         string rows = Group(group, read, files, hasPositions);
-        return read.Count == columns.Count ? rows : $"(SELECT *, {Casts([.. columns.Except(read)], null, null)} FROM {rows})";
+        return read.Count == columns.Count ? rows : $"(SELECT *, {Nulls(columns.Except(read))} FROM {rows})";
     }
 
     private static string Group((int Index, ScanFile Item)[] group, IReadOnlyList<Column> columns, FileLease files, bool hasPositions)
@@ -98,7 +99,7 @@ internal static class ScanSql
             : "";
         EqualitySql equalities = new([.. group.Select(rows => rows.Item)], files);
         string where = group[0].Item.Span is var (first, last) ? $" WHERE source.file_row_number BETWEEN {first} AND {last}" : "";
-        string select = $"(SELECT {Casts(columns, data[0], files.Take(data[0]).Footer)}{positions}{equalities.SelectKeys()} "
+        string select = $"(SELECT {Casts(columns, data, files)}{positions}{equalities.SelectKeys()} "
             + $"FROM {Source(data, files)}{where}) AS data{equalities.Join()}";
         string numbers = SqlText.List(group.Select(rows => $"({SqlText.Text(rows.Item.File.Path)}, {rows.Index})"));
         return deletes.Length == 0 ? select : $"""
@@ -115,6 +116,9 @@ internal static class ScanSql
             .Where(column => files.Take(rows.File).Footer.Find(column) is null)
             .Select(column => PartitionSql.Constant(rows.File, column)));
 
-    private static string Casts(IReadOnlyList<Column> columns, DataFile? file, ParquetFooter? footer) =>
-        SqlText.List(Project(columns, file, footer).Zip(columns, (value, column) => $"{value} AS {SqlText.Name(column.Name)}"));
+    private static string Casts(IReadOnlyList<Column> columns, DataFile[] group, FileLease files) => SqlText.List(
+        Project(columns, group, files).Zip(columns, (value, column) => $"{value} AS {SqlText.Name(column.Name)}"));
+
+    private static string Nulls(IEnumerable<Column> columns) =>
+        SqlText.List(columns.Select(column => $"NULL::{SqlText.Type(column.Type)} AS {SqlText.Name(column.Name)}"));
 }

@@ -24,8 +24,8 @@ internal sealed class CsvObjects(ObjectScan scan, CsvLayout layout)
                 continue;
             }
 
-            IEnumerable<(string, string)> cells = dialect.Names.Index().Where(field => field.Item is not null)
-                .Select(field => (field.Item!, Convert(ObjectSql.Field(field.Index), layout.Columns[field.Item!])));
+            IEnumerable<ObjectCell> cells = dialect.Names.Index().Where(field => field.Item is not null).Select(field =>
+                new ObjectCell(field.Item!, Convert(ObjectSql.Field(field.Index), layout.Columns[field.Item!])));
             string reader = Read([.. group.Select(item => item.Item)], dialect);
             sql.Add([.. group.Select(item => item.Index)], reader, dialect.Names.Count, cells, $"WHERE {IsData(dialect)}");
         }
@@ -80,8 +80,8 @@ internal sealed class CsvObjects(ObjectScan scan, CsvLayout layout)
             "BIGINT" => $"types = {{{SqlText.Text(column.Name)}: 'DOUBLE'}}",
             _ => $"types = {{{SqlText.Text(column.Name)}: 'VARCHAR'}}",
         };
-        string problem = $"' in the column {column.Name} of {scan.Reference.Addresses[0]} is not a plain {column.Type}. "
-            + $"Call read_csv with an option such as {option}, or load the file with cairn sql import.";
+        string problem = $"' in the column {column.Name} of {scan.Reference.Addresses[0]} is not a plain {column.Type}, "
+            + $"or has more digits than that type. Call read_csv with an option such as {option}, or load the file with cairn sql import.";
         return $"coalesce({TryParse(text, column)}, CASE WHEN upper(trim({text})) "
             + $"NOT IN ({SqlText.List(layout.NullWords.Append("").Select(SqlText.Text))}) "
             + $"THEN error('The value ''' || left({text}, 60) || {SqlText.Text(problem)}) END)";
@@ -102,7 +102,8 @@ internal sealed class CsvObjects(ObjectScan scan, CsvLayout layout)
         }
 
         // Digits with a leading zero are a code, unless the caller has declared the type.
-        string digits = _options.FindType(column.Name) is null ? @"(0|[1-9]\d*)" : @"\d+";
+        bool isDeclared = _options.FindType(column.Name) is not null;
+        string digits = isDeclared ? @"\d+" : @"(0|[1-9]\d*)";
         string point = column.HasDecimalComma ? "," : @"\.";
         string pattern = column.Type switch
         {
@@ -115,6 +116,11 @@ internal sealed class CsvObjects(ObjectScan scan, CsvLayout layout)
             _ => $@"[-+]?({digits}|\d*{point}\d*)([eE][-+]?\d+)?",
         };
         string value = column.HasDecimalComma ? $"replace({text}, ',', '.')" : text;
-        return $"CASE WHEN regexp_full_match({text}, ' *{pattern} *') THEN TRY_CAST({value} AS {column.Type}) END";
+
+        // The patterns of these types admit only text that a cast keeps.
+        string cast = column.Type is "INTEGER" or "BIGINT" or "DATE" or "TIMESTAMP"
+            ? $"TRY_CAST({value} AS {column.Type})"
+            : ExactText.TryCast(value, column.Type, isDeclared);
+        return $"CASE WHEN regexp_full_match({text}, ' *{pattern} *') THEN {cast} END";
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 
@@ -9,7 +8,7 @@ namespace Cairn.Sql.Sources;
 /// Invariant: the types come from all rows, because DuckDB would drop a key or round a number that a sample had missed. As in an
 /// import, a string stays text even if it looks like a date.
 /// </remarks>
-internal sealed partial class JsonObjects(ObjectScan scan, WorkerQuery ask)
+internal sealed class JsonObjects(ObjectScan scan, WorkerQuery ask)
 {
     private const string Detection =
         "records = false, sample_size = -1, maximum_sample_files = -1, map_inference_threshold = -1, field_appearance_threshold = 0";
@@ -19,47 +18,68 @@ internal sealed partial class JsonObjects(ObjectScan scan, WorkerQuery ask)
 
     private readonly ObjectOptions _options = scan.Reference.Options;
 
-    public async Task<string> SelectAsync(IReadOnlyList<TextObject> objects, CancellationToken cancellationToken)
+    public async Task<ObjectSelect> SelectAsync(IReadOnlyList<TextObject> objects, CancellationToken cancellationToken)
     {
         ObjectSql sql = new(scan);
         List<string> names = [];
+        List<string> warnings = [];
         foreach (var group in objects.Index().GroupBy(item => item.Item.Compression))
         {
             TextObject[] members = [.. group.Select(item => item.Item)];
             Array.ForEach(members, member => member.CheckComplete(cancellationToken));
             string files = TextObject.Arguments(members);
-            IReadOnlyList<ResultColumn> fields = _options.DeclaresColumns
+            IReadOnlyList<ResultColumn> columns = _options.DeclaresColumns
                 ? _options.Types
                 : await DescribeAsync($"SELECT json.* FROM read_json({files}, {Detection})", cancellationToken);
-
-            // A cast from the detected type would keep the quotes of a JSON string, and round a long integer.
-            fields = [.. fields.Select(field => new ResultColumn(field.Name, _options.FindType(field.Name) ?? field.Type))];
-            (string Name, string Sql)[] cells = [.. fields.Select((field, index) => (field.Name, ObjectSql.Field(index)))];
-            if (await FindWrappedRowsAsync(fields, files, members.Length, cancellationToken) is { } list)
+            ResultColumn? list = await FindWrappedRowsAsync(columns, files, members.Length, cancellationToken);
+            if (list is not null)
             {
-                fields = [list];
-                string rows = $"SELECT item.* FROM (SELECT c0[1] AS item FROM {Read(files, fields)} AS source(c0))";
-                IReadOnlyList<ResultColumn> keys = await DescribeAsync(rows, cancellationToken);
-                IEnumerable<string> types = keys.Select(key => $"{SqlText.Name(key.Name)} {_options.FindType(key.Name) ?? key.Type}");
-                fields = _options.Types.Count == 0 ? fields : [new ResultColumn(list.Name, $"STRUCT({SqlText.List(types)})[]")];
-                cells = [.. keys.Select(key => (key.Name, $"unnest({ObjectSql.Field(0)})[{SqlText.Text(key.Name)}]"))];
+                warnings.AddRange(CheckOtherFields(list, columns));
+                string rows = $"SELECT c0[1] AS item FROM {JsonReading.Read(files, [list])} AS source(c0)";
+                columns = await DescribeAsync($"SELECT item.* FROM ({rows})", cancellationToken);
+            }
+            else if (_options.HasTopLevelRows == false)
+            {
+                throw TableException.Invalid($"With records = false, each object of {scan.Reference.Addresses[0]} must "
+                    + "be one JSON document with exactly one array of objects. Omit the option.");
             }
 
-            names.AddRange(cells.Select(cell => cell.Name));
-            sql.Add([.. group.Select(item => item.Index)], Read(files, fields), fields.Count, cells, "");
+            bool hasLongNumbers = await JsonReading.HasLongNumbersAsync(_options, files, columns, ask, cancellationToken);
+            JsonReading reading = new(scan, files, hasLongNumbers);
+            names.AddRange(columns.Select(column => column.Name));
+            int[] positions = [.. group.Select(item => item.Index)];
+            sql.Add(positions, reading.Read(columns, list?.Name), columns.Count, columns.Select(reading.Convert), "");
         }
 
         _options.RequireColumns(names);
-        return sql.Build();
+        return new ObjectSelect(sql.Build(), warnings);
     }
 
-    private static string Read(string files, IEnumerable<ResultColumn> fields) => $"read_json({files}, records = true, format = 'auto', "
-        + $"columns = {{{SqlText.List(fields.Select(field => $"{SqlText.Text(field.Name)}: {SqlText.Text(field.Type)}"))}}})";
+    /// <summary>DuckDB guesses these types from the content of strings.</summary>
+    private static bool IsGuessed(string type) =>
+        type is "DATE" or "UUID" || type.StartsWith("TIME", StringComparison.Ordinal);
 
-    [GeneratedRegex("""
-        "[^"]*"|\b(?<guessed>DATE|TIME(STAMP)?( WITH TIME ZONE)?|UUID)(?=[,)\[]|\z)
-        """)]
-    private static partial Regex NameOrGuessedType();
+    /// <summary>A document with other fields may be a page of rows, or a row itself, such as an order with items.</summary>
+    /// <returns>The warning for a single object, which is usually the response of a service.</returns>
+    private string[] CheckOtherFields(ResultColumn list, IReadOnlyList<ResultColumn> fields)
+    {
+        if (_options.HasTopLevelRows is not null || fields.FirstOrDefault(field => field != list) is not { } other)
+        {
+            return [];
+        }
+
+        string address = scan.Reference.Addresses[0];
+        string remedy = "Call read_json with records = true to get one row for each document, "
+            + "or with records = false to get only the rows of the array.";
+        if (scan.Objects is not [var only] || only.Address != address)
+        {
+            throw TableException.Invalid(
+                $"The documents of {address} have the array {list.Name} and other fields, such as {other.Name}. {remedy}");
+        }
+
+        return [$"The rows of {address} were read from the array {list.Name}. "
+            + $"Other fields, such as {other.Name}, were ignored. {remedy}"];
+    }
 
     /// <summary>Finds the array of rows if each object is one document with one array of objects, like {"Records": [...]}.</summary>
     private async Task<ResultColumn?> FindWrappedRowsAsync(
@@ -67,12 +87,13 @@ internal sealed partial class JsonObjects(ObjectScan scan, WorkerQuery ask)
     {
         ResultColumn[] lists = [.. fields.Where(field =>
             field.Type.StartsWith("STRUCT(", StringComparison.Ordinal) && field.Type.EndsWith(")[]", StringComparison.Ordinal))];
-        if (_options.HasTopLevelRows || lists is not [var list])
+        if (_options.HasTopLevelRows == true || lists is not [var list])
         {
             return null;
         }
 
-        string rows = $"SELECT source.file_index AS file FROM {Read(files, lists)} AS source(c0) LIMIT {fileCount + 1}";
+        string rows = $"SELECT source.file_index AS file FROM {JsonReading.Read(files, lists)} AS source(c0) "
+            + $"LIMIT {fileCount + 1}";
         if (await ask($"SELECT count(*) - count(DISTINCT file) FROM ({rows})", cancellationToken) is not ["0"])
         {
             return null;
@@ -106,6 +127,8 @@ internal sealed partial class JsonObjects(ObjectScan scan, WorkerQuery ask)
         }
 
         return [.. texts.Chunk(2).Select(pair => new ResultColumn(
-            pair[0], NameOrGuessedType().Replace(pair[1], match => match.Groups["guessed"].Success ? "VARCHAR" : match.Value)))];
+            pair[0],
+            _options.FindType(pair[0])
+                ?? $"{TypeTree.Parse(pair[1]).ReplaceLeaves(type => IsGuessed(type) ? "VARCHAR" : type)}"))];
     }
 }

@@ -9,7 +9,7 @@ internal sealed class ObjectSql(ObjectScan scan)
     // A SELECT needs a column even if the statement only counts rows.
     private const string Placeholder = "NULL AS \"(see DESCRIBE)\"";
 
-    private readonly List<string> _branches = [];
+    private readonly List<(IReadOnlyList<int> Objects, ObjectCell[] Cells, string From)> _branches = [];
 
     /// <summary>The fields of a reader have aliases, so that none hides file_index or file_row_number, which DuckDB adds.</summary>
     public static string Field(int index) => $"source.c{index}";
@@ -24,18 +24,16 @@ internal sealed class ObjectSql(ObjectScan scan)
     /// <param name="fieldCount">The number of the reader's fields.</param>
     /// <param name="cells">The columns, and their expressions over <see cref="Field"/>.</param>
     /// <param name="rest">The rest of the branch, such as a WHERE clause.</param>
-    public void Add(IReadOnlyList<int> objects, string reader, int fieldCount, IEnumerable<(string Name, string Sql)> cells, string rest)
+    public void Add(IReadOnlyList<int> objects, string reader, int fieldCount, IEnumerable<ObjectCell> cells, string rest)
     {
         if (_branches.Count == TableLimits.ObjectSchemas)
         {
             throw TableException.Invalid($"The objects have more than {TableLimits.ObjectSchemas} different schemas. Narrow the glob.");
         }
 
-        IEnumerable<string> columns = cells.Where(cell => !scan.IsKeyColumn(cell.Name))
-            .Concat(scan.KeyColumns.Select(key => (key.Name, Sql: ValueOfFile(objects.Select(index => key.Values[index]), key.Type))))
-            .Select(cell => $"{cell.Sql} AS {SqlText.Name(cell.Name.Length == 0 ? "_" : cell.Name)}");
         string aliases = SqlText.List(Enumerable.Range(0, fieldCount).Select(index => $"c{index}"));
-        _branches.Add($"SELECT {SqlText.List(columns.DefaultIfEmpty(Placeholder))} FROM {reader} AS source({aliases}) {rest}");
+        ObjectCell[] shown = [.. cells.Where(cell => !scan.IsKeyColumn(cell.Name))];
+        _branches.Add((objects, shown, $"FROM {reader} AS source({aliases}) {rest}"));
     }
 
     public string Build()
@@ -45,7 +43,38 @@ internal sealed class ObjectSql(ObjectScan scan)
             throw TableException.Invalid($"{scan.Objects[0].Address} is empty, so its columns are unknown.");
         }
 
-        string sql = string.Join(" UNION ALL BY NAME ", _branches);
-        return sql.Contains('\0') ? throw TableException.Invalid("A column name or partition value contains a NUL character.") : sql;
+        Dictionary<string, TypeTree> types = ChooseCommonTypes();
+        string sql = string.Join(
+            " UNION ALL BY NAME ",
+            _branches.Select(branch => $"SELECT {ListColumns(branch.Objects, branch.Cells, types)} {branch.From}"));
+        if (sql.Contains('\0'))
+        {
+            throw TableException.Invalid("A column name or partition value contains a NUL character.");
+        }
+
+        return sql;
+    }
+
+    /// <summary>Returns a type for each column about whose type the branches disagree.</summary>
+    private Dictionary<string, TypeTree> ChooseCommonTypes() => _branches.SelectMany(branch => branch.Cells)
+        .GroupBy(cell => cell.Name, cell => cell.Type, StringComparer.OrdinalIgnoreCase)
+        .Where(types => _branches.Count > 1 && types.Distinct().Count() > 1)
+        .ToDictionary(
+            types => types.Key,
+            types => types.Distinct().Select(type => TypeTree.Parse(type!)).Aggregate(CommonType.Choose),
+            StringComparer.OrdinalIgnoreCase);
+
+    private string ListColumns(IReadOnlyList<int> objects, ObjectCell[] cells, Dictionary<string, TypeTree> types)
+    {
+        string source = scan.Objects[objects[0]].Address + (objects.Count > 1 ? " or a similar object" : "");
+        IEnumerable<ObjectCell> keys = scan.KeyColumns.Select(
+            key => new ObjectCell(key.Name, ValueOfFile(objects.Select(index => key.Values[index]), key.Type)));
+        return SqlText.List(cells.Concat(keys)
+            .Select(cell => $"{Convert(cell)} AS {SqlText.Name(cell.Name.Length == 0 ? "_" : cell.Name)}")
+            .DefaultIfEmpty(Placeholder));
+
+        string Convert(ObjectCell cell) => types.TryGetValue(cell.Name, out TypeTree? common)
+            ? CommonType.Convert(cell.Sql, TypeTree.Parse(cell.Type!), common, $"the column {cell.Name} of {source}")
+            : cell.Sql;
     }
 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Cairn.Primitives.Memory;
 using Cairn.Sql.Files;
+using Cairn.Sql.Scans;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 
@@ -11,12 +12,18 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
 {
     private const long CacheBytes = 8 << 20;
 
+    // The memory that a string in a list takes apart from its characters.
+    private const int StringBytes = 32;
+
     // The parsed footers of a statement stay in memory, where they take two to three times this size.
     private const long MaxFooterBytes = 64 << 20;
     private const int FootersPerStep = 16;
 
     // Detecting the columns of text objects reads them, and one statement is often described before it runs.
-    private readonly LruCache<string> _selects = new(memory.ScaleCache(CacheBytes));
+    private readonly LruCache<ObjectSelect> _selects = new(memory.ScaleCache(CacheBytes));
+
+    // The SQL types of Parquet columns, by the signature of their schema.
+    private readonly LruCache<IReadOnlyList<string>> _types = new(memory.ScaleCache(CacheBytes));
 
     // Detection decompresses and parses in the node's own process, which must keep serving S3.
     private static readonly SemaphoreSlim Detections = new(Math.Max(2, Environment.ProcessorCount / 2));
@@ -29,11 +36,12 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
         foreach (ObjectScan scan in job.Objects)
         {
             CachedFile[] files = [.. scan.Objects.Select(lease.Take)];
-            string? sql = null;
+            ObjectSelect? select = null;
             List<FileNeed> needs = [.. files.Select(file => new FileNeed(file, null, null))];
             if (IsParquet(scan))
             {
-                (sql, needs) = new ParquetObjects(scan, files, job.Statement.Columns).Plan();
+                (select, needs) = await new ParquetObjects(
+                    scan, files, job.Statement.Columns, file => DescribeAsync(file, ask, cancellationToken)).PlanAsync();
             }
 
             // A single object can be larger than the local drive, so the size is checked before anything is fetched.
@@ -44,7 +52,12 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
 
             cache.CheckFits(sizes.Values.Sum());
             await cache.FetchAsync(needs, cancellationToken);
-            views.Add(new NamedQuery(scan.Reference.View, sql ?? await SelectTextAsync(scan, files, ask, cancellationToken)));
+            select ??= await SelectTextAsync(scan, files, ask, cancellationToken);
+            views.Add(new NamedQuery(scan.Reference.View, select.Sql));
+            foreach (string warning in select.Warnings)
+            {
+                job.Warn(warning);
+            }
         }
 
         return views;
@@ -67,7 +80,26 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
         }
     }
 
-    private async Task<string> SelectTextAsync(ObjectScan scan, CachedFile[] files, WorkerQuery ask, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<string>> DescribeAsync(
+        CachedFile file, WorkerQuery ask, CancellationToken cancellationToken)
+    {
+        if (_types.Find(file.Footer.Signature) is { } known)
+        {
+            return known;
+        }
+
+        IReadOnlyList<string> types =
+            await ask($"SELECT column_type FROM (DESCRIBE FROM {ScanSql.Read([file.Path])})", cancellationToken);
+        if (types.Count != file.Footer.Columns.Count)
+        {
+            throw TableException.Invalid($"The schema of {file.Source!.Address} is damaged. Write the file again.");
+        }
+
+        return _types.Put(file.Footer.Signature, types, types.Sum(type => (2L * type.Length) + StringBytes));
+    }
+
+    private async Task<ObjectSelect> SelectTextAsync(
+        ObjectScan scan, CachedFile[] files, WorkerQuery ask, CancellationToken cancellationToken)
     {
         // A path is never reused for other content.
         ObjectOptions options = scan.Reference.Options;
@@ -82,10 +114,10 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
         await Detections.WaitAsync(cancellationToken);
         try
         {
-            string sql = options.Format == ObjectFormat.Json
+            ObjectSelect select = options.Format == ObjectFormat.Json
                 ? await new JsonObjects(scan, ask).SelectAsync(objects, cancellationToken)
-                : new CsvObjects(scan, await detectCsv(SampleAsync(), options)).Select(objects);
-            return _selects.Put(key, sql, 2L * sql.Length);
+                : new(new CsvObjects(scan, await detectCsv(SampleAsync(), options)).Select(objects), []);
+            return _selects.Put(key, select, 2L * select.Sql.Length);
         }
         finally
         {

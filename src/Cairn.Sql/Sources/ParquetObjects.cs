@@ -15,16 +15,20 @@ namespace Cairn.Sql.Sources;
 /// <param name="scan">The objects.</param>
 /// <param name="files">Their local copies, whose footers have been fetched.</param>
 /// <param name="names">The names that the statement may use as columns, in lower case. Null means all.</param>
-internal sealed class ParquetObjects(ObjectScan scan, IReadOnlyList<CachedFile> files, IReadOnlyList<string>? names)
+/// <param name="describe">Returns the SQL types of the columns of a file.</param>
+internal sealed class ParquetObjects(
+    ObjectScan scan, IReadOnlyList<CachedFile> files, IReadOnlyList<string>? names,
+    Func<CachedFile, Task<IReadOnlyList<string>>> describe)
 {
     private static readonly RowSpan NoRows = new(0, -1);
 
     // If nothing is left to fetch, the SELECT has all columns, so that an error can suggest the right name.
     private readonly HashSet<string>? _names = names is null || files.All(file => file.Has(null, null)) ? null : [.. names];
 
-    public (string Sql, List<FileNeed> Needs) Plan()
+    public async Task<(ObjectSelect Select, List<FileNeed> Needs)> PlanAsync()
     {
         List<RowSpan?> spans = ChooseSpans();
+        bool hasOneSchema = files.All(file => file.Footer.Signature == files[0].Footer.Signature);
         List<FileNeed> needs = [];
         ObjectSql sql = new(scan);
         foreach (var group in Enumerable.Range(0, files.Count).GroupBy(index => (files[index].Footer.Signature, Span: spans[index])))
@@ -53,11 +57,19 @@ internal sealed class ParquetObjects(ObjectScan scan, IReadOnlyList<CachedFile> 
                 filter = span is null ? "" : $"WHERE source.file_row_number BETWEEN {span.First} AND {span.Last}";
             }
 
-            IEnumerable<(string, string)> cells = used.Select(column => (column.Item.Field.Name, ObjectSql.Field(column.Index)));
-            sql.Add(objects, ScanSql.Read(objects.Select(index => files[index].Path)), footer.Columns.Count, cells, filter);
+            IReadOnlyList<string>? types = null;
+            if (!hasOneSchema)
+            {
+                types = await describe(files[objects[0]]);
+            }
+
+            ParquetScan source = new([.. objects.Select(index => files[index])]);
+            IEnumerable<ObjectCell> cells = used.Select(
+                column => new ObjectCell(column.Item.Field.Name, source.Field(column.Index), types?[column.Index]));
+            sql.Add(objects, source.Reader, footer.Columns.Count, cells, filter);
         }
 
-        return (sql.Build(), needs);
+        return (new ObjectSelect(sql.Build(), [.. ListWarnings(needs)]), needs);
     }
 
     /// <summary>Names columns as the file cache expects them. Returns null, meaning all columns, if their IDs are ambiguous.</summary>
@@ -69,6 +81,11 @@ internal sealed class ParquetObjects(ObjectScan scan, IReadOnlyList<CachedFile> 
 
     private static ParquetColumn? Find(CachedFile file, string name) =>
         file.Footer.Columns.FirstOrDefault(column => Ascii.EqualsIgnoreCase(column.Field.Name, name));
+
+    private IEnumerable<string> ListWarnings(List<FileNeed> needs) => needs.SelectMany(need => need.File.Footer.Columns)
+        .Where(column => column.LosesNanoseconds).Select(column => column.Field.Name).Distinct()
+        .Where(name => !scan.IsKeyColumn(name) && (names?.Contains(name.ToLowerInvariant()) ?? true))
+        .Select(name => NanosecondWarnings.Describe(name, scan.Reference.Addresses[0]));
 
     /// <returns>The rows to read from each file, or null for all of its rows.</returns>
     private List<RowSpan?> ChooseSpans()

@@ -8,5 +8,8 @@ namespace Cairn.Tables.Engine;
 /// <param name="Pieces">All its rows in order, divided so that a worker has enough memory for each piece.</param>
 public sealed record ParquetUpload(string Path, IReadOnlyList<ResultColumn> Columns, IReadOnlyList<RowSpan> Pieces)
 {
+    /// <summary>The positions of the columns whose times the engine reads without their nanoseconds.</summary>
+    public IReadOnlyList<int> CutColumns { get; init; } = [];
+
     public long Rows => Pieces is [.., var last] ? last.Last + 1 : 0;
 }

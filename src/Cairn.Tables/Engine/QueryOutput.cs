@@ -9,5 +9,8 @@ public sealed record QueryOutput(IReadOnlyList<ResultColumn> Columns, Stream Con
     /// <summary>The number of rows in the content.</summary>
     public long Rows { get; init; }
 
+    /// <summary>The warnings of the statement, for an interface that cannot send them while it runs.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     public void Dispose() => Content.Dispose();
 }

@@ -177,7 +177,11 @@ internal sealed class TableMetadata
             field.GetProperty("id").GetInt32(),
             Text(field, "name"),
             field.GetProperty("type").ToString(),
-            field.GetProperty("required").GetBoolean()) { Mapping = mapping }),
+            field.GetProperty("required").GetBoolean())
+        {
+            Mapping = mapping,
+            InitialDefault = field.TryGetProperty(ColumnDefaults.Initial, out JsonElement value) ? value.GetRawText() : null,
+        }),
     ];
 
     private static string Text(JsonElement parent, string name) =>

@@ -18,6 +18,9 @@ internal sealed record ResolvedQuery(Statement Statement, IReadOnlyList<TableVie
 
     public InventoryPlan Inventories { get; init; } = new();
 
+    /// <summary>Receives the warnings about the data that the query reads.</summary>
+    public Action<string> Warn { get; init; } = static _ => { };
+
     /// <summary>The query reads information_schema, objects or an inventory, so its result is never cached.</summary>
     public bool DependsOnCaller { get; init; }
 }

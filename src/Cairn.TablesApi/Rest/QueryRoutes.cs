@@ -10,6 +10,12 @@ namespace Cairn.TablesApi.Rest;
 /// <summary>The routes for statements.</summary>
 internal static class QueryRoutes
 {
+    private const string WarningHeader = "Cairn-Warning";
+
+    // Proxies accept only a few KiB of headers.
+    private const int MaxWarningHeaders = 4;
+    private const int MaxWarningLength = 400;
+
     /// <summary>The formats that give a whole result, with the names and media types that ask for them; the first type is sent.</summary>
     public static readonly (ResultFormat Format, string[] Names, string[] Types)[] Formats =
     [
@@ -35,6 +41,8 @@ internal static class QueryRoutes
         {
             using QueryOutput output = await queries.ExportAsync(query, Formats[format].Format, call.Caller, call.Cancellation);
             string charset = Formats[format].Format == ResultFormat.Csv ? "; charset=utf-8" : "";
+            string[] warnings = [.. output.Warnings.Take(MaxWarningHeaders).Select(ToHeader)];
+            call.Http.Response.Headers[WarningHeader] = warnings;
             call.Begin(Formats[format].Types[0] + charset, output.Content.Length - output.Content.Position);
             await output.Content.CopyToAsync(call.Http.Response.Body, call.Cancellation);
         }
@@ -45,6 +53,9 @@ internal static class QueryRoutes
         await call.Tables.Queries.Cancellation.CancelAsync(call.Caller, call.Values[0]);
         return new("The statement was canceled.");
     }
+
+    private static string ToHeader(string warning) =>
+        Uri.EscapeDataString(warning[..Math.Min(warning.Length, MaxWarningLength)]);
 
     /// <returns>An index into Formats, or -1 for a page of JSON.</returns>
     private static int FindFormat(string? name, HttpRequest request)
