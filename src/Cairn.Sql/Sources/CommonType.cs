@@ -1,4 +1,4 @@
-using Cairn.Tables.Engine;
+using Cairn.Tables;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Sql.Sources;
@@ -53,9 +53,9 @@ internal static class CommonType
         own.ConvertTo(value, common, (part, from, to) =>
         {
             string exact = Find(from, to) == to.Name ? TryConvert(part, from.Name, to.Name) : "NULL";
-            string problem = $"' in {place} has the type {from.Name}, and cannot be converted exactly to {to.Name}, "
+            string problem = $"in {place} has the type {from.Name}, and cannot be converted exactly to {to.Name}, "
                 + "which the column needs for other objects. Query the objects separately.";
-            string fail = $"error('The value ''' || left({part}::VARCHAR, 60) || {SqlText.Text(problem)})";
+            string fail = ObjectSql.Refuse(SqlCondition.DatatypeMismatch, $"{part}::VARCHAR", problem);
             return AlwaysFits(from.Name, to.Name)
                 ? exact
                 : $"coalesce(({exact})::{to}, CASE WHEN {part} IS NOT NULL THEN {fail} END)";

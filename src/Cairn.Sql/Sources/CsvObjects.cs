@@ -1,3 +1,4 @@
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Sources;
@@ -80,11 +81,11 @@ internal sealed class CsvObjects(ObjectScan scan, CsvLayout layout)
             "BIGINT" => $"types = {{{SqlText.Text(column.Name)}: 'DOUBLE'}}",
             _ => $"types = {{{SqlText.Text(column.Name)}: 'VARCHAR'}}",
         };
-        string problem = $"' in the column {column.Name} of {scan.Reference.Addresses[0]} is not a plain {column.Type}, "
+        string problem = $"in the column {column.Name} of {scan.Reference.Addresses[0]} is not a plain {column.Type}, "
             + $"or has more digits than that type. Call read_csv with an option such as {option}, or load the file with cairn sql import.";
         return $"coalesce({TryParse(text, column)}, CASE WHEN upper(trim({text})) "
             + $"NOT IN ({SqlText.List(layout.NullWords.Append("").Select(SqlText.Text))}) "
-            + $"THEN error('The value ''' || left({text}, 60) || {SqlText.Text(problem)}) END)";
+            + $"THEN {ObjectSql.Refuse(SqlCondition.InvalidText, text, problem)} END)";
     }
 
     /// <summary>Returns an expression that is NULL for text that cannot be converted.</summary>

@@ -67,11 +67,11 @@ internal sealed class JsonReading(ObjectScan scan, string files, bool hasLongNum
         bool isDeclared = _options.FindType(column.Name) is not null;
         string sql = TypeToRead(column).ConvertTo(ObjectSql.Field(index), TypeTree.Parse(column.Type), (text, _, type) =>
         {
-            string problem = $"' in the column {column.Name} of {scan.Reference.Addresses[0]} does not fit the type "
+            string problem = $"in the column {column.Name} of {scan.Reference.Addresses[0]} does not fit the type "
                 + $"{type}. Call read_json with an option such as types = {{{SqlText.Text(column.Name)}: 'VARCHAR'}}, "
                 + "or load the file with cairn sql import.";
             return $"coalesce({ExactText.TryCast(text, type.Name, isDeclared)}, CASE WHEN {text} IS NOT NULL "
-                + $"THEN error('The value ''' || left({text}, 60) || {SqlText.Text(problem)}) END)";
+                + $"THEN {ObjectSql.Refuse(SqlCondition.InvalidText, text, problem)} END)";
         });
         return new ObjectCell(column.Name, sql, column.Type);
     }
@@ -109,8 +109,9 @@ internal sealed class JsonReading(ObjectScan scan, string files, bool hasLongNum
         string token = $@"CASE WHEN NOT regexp_matches(token, '^-?\d+[.eE]') THEN token WHEN {isKept} THEN token "
             + "ELSE '\"' || token || '\"' END";
         string quoted = $"array_to_string(list_transform(regexp_extract_all(json, '{Token}'), lambda token: {token}), '')";
-        string problem = $"Each row of {scan.Reference.Addresses[0]} must be a JSON object. Correct the file.";
-        string json = $"CASE WHEN json::VARCHAR <> 'null' AND NOT prefix(json, '{{') THEN error({SqlText.Text(problem)}) "
+        string fail = SqlFailure.Raise(
+            SqlCondition.BadFileFormat, $"Each row of {scan.Reference.Addresses[0]} must be a JSON object. Correct the file.");
+        string json = $"CASE WHEN json::VARCHAR <> 'null' AND NOT prefix(json, '{{') THEN {fail} "
             + $"WHEN regexp_matches(json, '{LongFraction(_options)}') THEN {quoted} ELSE json::VARCHAR END";
         string structure = JsonText.EncodeText(fields.ToDictionary(field => field.Name, field => field.Type));
         return Unpack(

@@ -19,6 +19,11 @@ internal sealed class ObjectSql(ObjectScan scan)
         $"([{SqlText.List(values.Select(value => value is null ? "NULL" : SqlText.Text(value)))}]::{type}[])"
         + "[source.file_index::BIGINT + 1]";
 
+    /// <summary>Returns the expression that fails with a message about a value, given the rest of its sentence.</summary>
+    public static string Refuse(SqlCondition condition, string text, string problem) =>
+        $"error({SqlText.Text(SqlFailure.Encode(condition, "The value '"))} || left({text}, 60) "
+        + $"|| {SqlText.Text($"' {problem}")})";
+
     /// <param name="objects">The positions in the scan of the objects that the reader reads, in the reader's order.</param>
     /// <param name="reader">A call of a table function.</param>
     /// <param name="fieldCount">The number of the reader's fields.</param>

@@ -81,7 +81,7 @@ internal sealed record TypeTree(string Name, IReadOnlyList<(string Name, TypeTre
     {
         if (depth > MaxDepth)
         {
-            throw TableException.Invalid($"A column is nested more than {MaxDepth} levels deep. "
+            throw TableException.LimitExceeded($"A column is nested more than {MaxDepth} levels deep. "
                 + "Choose other columns with the option columns, or load the file with cairn sql import.");
         }
 

@@ -18,8 +18,8 @@ internal static class ColumnDefaults
         if (added.Length > 0 && before is { IsManaged: true })
         {
             // A flush writes NULL for the keys that a row of the log lacks, whenever the row was written.
-            throw TableException.Invalid("Cairn writes to this table, and does not apply the default values of other "
-                + "engines. Add the column without a default, and fill it with UPDATE.");
+            throw TableException.NotSupported("Cairn writes to this table, and does not apply the default values of "
+                + "other engines. Add the column without a default, and fill it with UPDATE.");
         }
 
         if (added.Any(entry => entry.Kind == Initial))
