@@ -144,7 +144,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         List<RowSpan> pieces = UploadFooter.ReadPieces(path, WriterBytes);
         WorkerRequest request = new(WorkerAction.Describe, $"SELECT * FROM {ScanSql.Read([path])}");
         WorkerAnswer shape = await _writers.RunAsync(WriteTimeout, (worker, stop) => worker.CallAsync(request, stop), cancellationToken);
-        return new ParquetUpload(path, shape.Columns, pieces);
+        return new ParquetUpload(path, shape.Columns, pieces) { CutColumns = UploadFooter.ListCutColumns(path) };
     });
 
     public Task<QueryOutput> ReadParquetAsync(ParquetUpload file, long rows, CancellationToken cancellationToken)
@@ -241,6 +241,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             }
 
             await files.FetchAsync(scans, stop.Token);
+            NanosecondWarnings.Send(job, scans, files);
             List<NamedQuery> objects = await _objects.FetchAsync(
                 job, files, (sql, token) => _readers.RunAsync(limit, (worker, end) => worker.ReadTextAsync(sql, end), token), stop.Token);
             return job with { Scans = scans, Statement = job.Statement with { Views = [.. objects, .. job.Statement.Views] } };

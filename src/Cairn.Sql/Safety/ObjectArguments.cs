@@ -81,7 +81,7 @@ internal static class ObjectArguments
             "all_varchar" => options with { IsAllText = Flag() },
             "header" => options with { HasHeader = Flag() },
             "keep_totals" => options with { KeepsTotals = Flag() },
-            "records" => Flag() ? options with { HasTopLevelRows = true } : throw Expected("true or omitted"),
+            "records" => options with { HasTopLevelRows = Flag() },
             "skip" => options with { SkippedRows = ReadCount(value) ?? throw Expected("a number of rows") },
             "nullstr" => options with { NullText = Text() },
             "dateformat" => options with { DateFormat = Text() },

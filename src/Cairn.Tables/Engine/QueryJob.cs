@@ -10,6 +10,9 @@ public sealed record QueryJob(Statement Statement, IReadOnlyList<TableScan> Scan
     /// <summary>The objects that the statement and its views read.</summary>
     public IReadOnlyList<ObjectScan> Objects { get; init; } = [];
 
+    /// <summary>Receives the warnings about the data that the statement reads.</summary>
+    public Action<string> Warn { get; init; } = static _ => { };
+
     public ResultFormat Format { get; init; }
 
     /// <summary>For JSON lines: the result is cut here.</summary>

@@ -54,6 +54,7 @@ internal sealed class CommitValidation(TableCore core)
             await core.Parts.RequireFullCatalogAsync("a table of format version 1", cancellationToken);
         }
 
+        await ColumnDefaults.CheckAsync(before, after, core.Parts, cancellationToken);
         await CheckSnapshotsAsync(before, after, cancellationToken);
     }
 

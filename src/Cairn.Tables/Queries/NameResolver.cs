@@ -61,6 +61,7 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
         {
             Objects = _objects,
             BucketReads = _finder.Reads,
+            Warn = request.Warn,
             DependsOnCaller = dependsOnCaller,
             Inventories = await TableCore.PlanAsync(() =>
                 InventoryPlan.ResolveAsync(core.Inventories, resolved, request.Access, core.Time.GetUtcNow(), cancellationToken)),

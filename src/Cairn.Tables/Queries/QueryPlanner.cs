@@ -66,7 +66,8 @@ internal sealed class QueryPlanner(TableCore core)
                 Conditions = conditions,
             };
         });
-        return query.Inventories.AddTo(new QueryJob(query.Statement, scans, parameters) { Objects = query.Objects });
+        return query.Inventories.AddTo(
+            new QueryJob(query.Statement, scans, parameters) { Objects = query.Objects, Warn = query.Warn });
     }
 
     private static Snapshot? FindPast(TableReference table, TableMetadata metadata)

@@ -14,6 +14,9 @@ public sealed record Column(int Id, string Name, string Type, bool IsRequired = 
     /// <summary>Takes no part in comparisons.</summary>
     public ColumnRules Rules { get; init; } = ColumnRules.None;
 
+    /// <summary>The JSON text of its value in files that lack it, or null. It takes no part in comparisons.</summary>
+    public string? InitialDefault { get; init; }
+
     public JsonNode? TypeAsJson() => Type.StartsWith('{') ? JsonNode.Parse(Type) : Type;
 
     public bool Equals(Column? other) =>

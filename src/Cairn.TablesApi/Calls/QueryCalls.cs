@@ -22,14 +22,18 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
 
     public async Task<Answers.Page> QueryAsync(Requests.Query query, Caller caller, CancellationToken cancellationToken)
     {
-        QueryRequest request = Read(query, caller);
+        List<string> warnings = [];
+        QueryRequest request = Read(query, caller) with { Warn = warnings.Add };
         long start = Stopwatch.GetTimestamp();
         QueryPage? page = null;
         try
         {
             page = await cancellation.RunAsync(
                 caller, query.QueryId, token => service.Queries.QueryAsync(request, token), cancellationToken);
-            return new(Join(page.Rows), page.NextCursor is not null, page.NextCursor ?? "", page.Columns, page.IsCached);
+            return new(Join(page.Rows), page.NextCursor is not null, page.NextCursor ?? "", page.Columns, page.IsCached)
+            {
+                Warnings = warnings.Count == 0 ? null : [.. warnings.Distinct()],
+            };
         }
         finally
         {
@@ -42,8 +46,9 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
     public async Task<QueryOutput> ExportAsync(
         Requests.Query query, ResultFormat format, Caller caller, CancellationToken cancellationToken)
     {
+        List<string> warnings = [];
         QueryRequest request = query.Limit is null && string.IsNullOrEmpty(query.Cursor)
-            ? Read(query, caller)
+            ? Read(query, caller) with { Warn = warnings.Add }
             : throw TableException.Invalid("This format does not support paging. Omit limit and cursor, and use LIMIT in the SQL.");
         long start = Stopwatch.GetTimestamp();
         bool? isCached = null;
@@ -58,7 +63,7 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
             }
 
             isCached = false;
-            return output;
+            return output with { Warnings = [.. warnings.Distinct()] };
         }
         finally
         {
