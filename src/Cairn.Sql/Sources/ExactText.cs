@@ -1,3 +1,5 @@
+using Cairn.Tables.Schemas;
+
 namespace Cairn.Sql.Sources;
 
 /// <summary>Writes the SQL that checks whether a cast keeps the value of a text from a CSV or JSON object.</summary>
@@ -24,11 +26,11 @@ internal static class ExactText
         {
             "DOUBLE" when !isDeclared => FitsDouble(text),
             "FLOAT" or "DOUBLE" => $@"isfinite({value}) OR NOT regexp_matches({text}, '\d')",
-            "INTEGER" or "BIGINT" => $"NOT regexp_matches({text}, '[.eE]') OR {HasSameDigits(text, value)}",
+            "INTEGER" or "BIGINT" => FitsScale(text, value, 0),
             "DATE" => $@"NOT regexp_matches({text}, '\d[T ]+[0:.]*[1-9]')",
             "TIMESTAMP" => $@"NOT regexp_matches({text}, ':[\d.]+ *[-+][0:]*[1-9]')",
             "TIMESTAMP WITH TIME ZONE" when !isDeclared => $@"NOT regexp_matches({text}, '\.\d{{6}}0*[1-9]')",
-            _ when type.StartsWith("DECIMAL", StringComparison.Ordinal) => HasSameDigits(text, value),
+            _ when ColumnTypes.FindDecimal(type.ToLowerInvariant()) is var (_, scale) => FitsScale(text, value, scale),
             _ => null,
         };
         return isKept is null ? value : $"CASE WHEN {isKept} THEN {value} END";
@@ -53,6 +55,10 @@ internal static class ExactText
             ELSE {HasSameDigits(text, value)} OR {HasSameDigits(text, printed)} END
             """;
     }
+
+    private static string FitsScale(string text, string value, int scale) =>
+        $@"CASE WHEN regexp_matches({text}, '[eE]|\.[\d_]{{{scale + 1}}}') "
+        + $"THEN {HasSameDigits(text, value)} ELSE true END";
 
     private static string Digits(string text) =>
         $@"regexp_extract(replace({text}, '.', ''), '^[^1-9eE]*([1-9](\d*[1-9])?)', 1)";

@@ -81,6 +81,16 @@ public sealed class ProjectionTests(SqlTables tables) : IClassFixture<SqlTables>
                 new ScanFile(second, [])));
     }
 
+    [Theory]
+    [InlineData("encode('Köln')", "string", "'Köln'")]
+    [InlineData("'\\x41'", "binary", "'XHg0MQ=='")]
+    [InlineData("TIMESTAMP '2024-01-18 10:30'", "timestamptz", "'2024-01-18T10:30:00Z'")]
+    public async Task A_value_keeps_its_bytes_if_the_file_has_a_related_type(string value, string type, string expected)
+    {
+        DataFile file = await UploadAsync($"SELECT {value} AS v", ", FIELD_IDS {v: 1}");
+        Assert.Equal($"{{'v':{expected}}}", await AskAsync([new Column(1, "v", type)], new ScanFile(file, [])));
+    }
+
     [Fact]
     public async Task Decimal_that_is_too_wide_is_refused_by_name()
     {

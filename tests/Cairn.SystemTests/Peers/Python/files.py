@@ -23,7 +23,8 @@ from file_values import Moment, Value, is_same, order_of, read_cell, spell, writ
 from servers import Workspace
 from sql_servers import start_node
 
-CASES_PER_COLUMN = 16
+# CSV and JSON have no statistics, so further queries on one of their columns would add little.
+CASES_PER_COLUMN = {"parquet": 16, "iceberg": 24, "import": 12, "csv": 2, "json": 2}
 MAX_REFUSED_SHARE = 0.25
 COMPARISONS = {"=": operator.eq, "<>": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 
@@ -104,7 +105,7 @@ def check_column(chance: random.Random, store: Store, source: Source, column: Co
         if not (is_same(stored, value) or is_same_float(stored, value, source) or is_explained(stored, value, column, warnings)):
             raise AssertionError(f"Row {row} of {column.sql} holds {stored!r}, but Cairn reads {value!r} ({sql_type}). {warnings}")
 
-    cases = [choose_case(chance, read, sql_type) for _ in range(CASES_PER_COLUMN)]
+    cases = [choose_case(chance, read, sql_type) for _ in range(CASES_PER_COLUMN[source.kind])]
     queries = [case.write(source.sql, column.sql) for case in cases]
 
     # Cairn reads a table in full if a statement names it twice, so the queries on a table need a statement each.
@@ -145,9 +146,9 @@ def main() -> None:
                 source = create_source(chance, store, f"set{seed}")
                 for column in source.columns:
                     if check_column(chance, store, source, column):
-                        agreed[source.kind] += CASES_PER_COLUMN
+                        agreed[source.kind] += CASES_PER_COLUMN[source.kind]
                     else:
-                        refused += CASES_PER_COLUMN
+                        refused += CASES_PER_COLUMN[source.kind]
             except Exception as failure:
                 failure.add_note(f"The seed is {seed}.")
                 raise
