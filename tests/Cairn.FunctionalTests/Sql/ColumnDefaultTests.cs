@@ -1,8 +1,5 @@
-using System.Text;
 using System.Text.Json.Nodes;
-using Cairn.Tables;
 using Cairn.Tables.Iceberg;
-using Cairn.Tables.Storage;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;
@@ -75,20 +72,6 @@ public sealed class ColumnDefaultTests(SqlTables tables) : IClassFixture<SqlTabl
         string fields = string.Join(',', metadata["schemas"]!.AsArray()[^1]!["fields"]!.AsArray());
         JsonNode refusal = await SetFieldsAsync($"{fields},{{'id':9,'name':'v','required':false,'type':'long','{kind}':7}}", 400);
         Assert.Contains("without a default", $"{refusal}");
-    }
-
-    [Fact]
-    public async Task A_new_default_waits_until_every_node_can_read_it()
-    {
-        TableEnvironment parts = tables.Other.Parts with { AllowPostgresTablesAsync = (feature, _) => new(feature) };
-        await tables.Other.CreateAsync(_table);
-        await ColumnDefaults.CheckAsync(null, await LoadAsync(), parts, default);
-        await SetFieldsAsync($"{Number},{{'id':2,'name':'v','required':false,'type':{Pair}}}");
-        TableMetadata changed = await LoadAsync();
-        await Assert.ThrowsAsync<TableException>(() => ColumnDefaults.CheckAsync(null, changed, parts, default));
-
-        async Task<TableMetadata> LoadAsync() =>
-            new(Encoding.UTF8.GetBytes($"{await tables.Other.LoadAsync(_table)}"));
     }
 
     private Task<JsonNode> SetFieldsAsync(string fields, int status = 200) => tables.Other.UpdateAsync(

@@ -34,6 +34,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
             new(_bucket, new ModelEngine(_bucket, entropy), new() { NodeId = "n" }, TimeProvider.System, entropy, new PoolWork())
             {
                 AllowFullCatalogAsync = (_, _) => new(_obstacle),
+                AllowPostgresTablesAsync = (_, _) => new(_obstacle),
             });
     }
 
@@ -291,6 +292,8 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
     [Theory]
     [InlineData("namespaces", "{'namespace':['a','b']}")]
     [InlineData(Tables, "{'name':'t','schema':" + Schema + ",'properties':{'format-version':'1'}}")]
+    [InlineData(Tables, "{'name':'t','schema':{'type':'struct','fields':"
+        + "[{'id':1,'name':'n','required':false,'type':'long','initial-default':7}]}}")]
     [InlineData("namespaces/default/views", "{'name':'v','schema':" + Schema
         + ",'view-version':{'default-namespace':[],'representations':[{'type':'sql','sql':'x','dialect':'spark'}]}}")]
     public async Task Nothing_that_an_older_node_would_misread_is_stored(string path, string body)
