@@ -57,7 +57,8 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
         NoteConversions();
         ImportOptions typed = options with
         {
-            TableTypes = Declared.DistinctBy(column => column.Name).ToDictionary(column => column.Name, column => column.Type),
+            TableTypes = Declared.DistinctBy(column => column.Name)
+                .ToDictionary(column => column.Name, column => column.Type),
         };
         return JsonRows.Read(lines.Content, typed, notes, mayBeWrapped: false) with { Columns = Declared };
     }

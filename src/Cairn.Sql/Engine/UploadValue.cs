@@ -30,7 +30,8 @@ internal sealed record UploadValue(string Sql, string Doubt = "false")
         {
             // A row-by-row load unwraps a JSON string and a JSON null.
             _ when sqlType is "JSON" or "VARIANT" => throw Unsupported(),
-            (_, "timestamp" or "timestamptz") when sqlType == "TIMESTAMP_NS" => ConvertTime(CutNanoseconds(value), type),
+            (_, "timestamp" or "timestamptz") when sqlType == "TIMESTAMP_NS" =>
+                ConvertTime(CutNanoseconds(value), type),
             ("date" or "timestamp" or "timestamptz", "timestamp" or "timestamptz") => ConvertTime(value, type),
             ("string", "timestamp" or "timestamptz") =>
                 new(ConvertTime($"{value}::TIMESTAMP", type).Sql, $"NOT regexp_full_match({value}, '{UtcPattern}')"),

@@ -9,8 +9,9 @@ namespace Cairn.Sql.Parquet;
 /// <param name="BloomFilter">Null if it has none.</param>
 /// <param name="Least">No value is less; null if that is not known.</param>
 /// <param name="Greatest">No value is greater; null if that is not known.</param>
-internal sealed record ParquetChunk(RowSpan Rows, ByteRange? Pages, ByteRange? BloomFilter, byte[]? Least, byte[]? Greatest)
+internal sealed record ParquetChunk(
+    RowSpan Rows, ByteRange? Pages, ByteRange? BloomFilter, byte[]? Least, byte[]? Greatest)
 {
-    /// <summary>It has only the bounds that Parquet has deprecated, because writers disagreed about their order.</summary>
+    /// <summary>It has only the deprecated bounds, about whose order writers disagree.</summary>
     public bool HasDeprecatedBounds { get; init; }
 }

@@ -66,7 +66,8 @@ internal static class ScanSql
     public static string ByFile(IEnumerable<long> numbers) => $"[{string.Join(", ", numbers)}][source.file_index::BIGINT + 1]";
 
     /// <summary>Returns the value of each column in the "source" of these files.</summary>
-    public static IEnumerable<string> Project(IReadOnlyList<Column> columns, IReadOnlyList<DataFile> group, FileLease files)
+    public static IEnumerable<string> Project(
+        IReadOnlyList<Column> columns, IReadOnlyList<DataFile> group, FileLease files)
     {
         ParquetScan source = new([.. group.Select(files.Take)]);
         ParquetFooter footer = files.Take(group[0]).Footer;

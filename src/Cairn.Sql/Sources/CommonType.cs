@@ -118,7 +118,7 @@ internal static class CommonType
             return (precision - scale, scale);
         }
 
-        return Array.Find(Integers, integer => integer.Name == type) is { Digits: > 0 } found ? (found.Digits, 0) : null;
+        return Array.Find(Integers, entry => entry.Name == type) is { Digits: > 0 } found ? (found.Digits, 0) : null;
     }
 
     /// <summary>These conversions need no check, which lets DuckDB apply filters to the original values.</summary>

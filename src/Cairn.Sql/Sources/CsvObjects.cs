@@ -82,7 +82,8 @@ internal sealed class CsvObjects(ObjectScan scan, CsvLayout layout)
             _ => $"types = {{{SqlText.Text(column.Name)}: 'VARCHAR'}}",
         };
         string problem = $"in the column {column.Name} of {scan.Reference.Addresses[0]} is not a plain {column.Type}, "
-            + $"or has more digits than that type. Call read_csv with an option such as {option}, or load the file with cairn sql import.";
+            + $"or has more digits than that type. Call read_csv with an option such as {option}, "
+            + "or load the file with cairn sql import.";
         return $"coalesce({TryParse(text, column)}, CASE WHEN upper(trim({text})) "
             + $"NOT IN ({SqlText.List(layout.NullWords.Append("").Select(SqlText.Text))}) "
             + $"THEN {ObjectSql.Refuse(SqlCondition.InvalidText, text, problem)} END)";

@@ -44,7 +44,8 @@ internal sealed class JsonObjects(ObjectScan scan, WorkerQuery ask)
                     + "be one JSON document with exactly one array of objects. Omit the option.");
             }
 
-            bool hasLongNumbers = await JsonReading.HasLongNumbersAsync(_options, files, columns, ask, cancellationToken);
+            bool hasLongNumbers =
+                await JsonReading.HasLongNumbersAsync(_options, files, columns, ask, cancellationToken);
             JsonReading reading = new(scan, files, hasLongNumbers);
             names.AddRange(columns.Select(column => column.Name));
             int[] positions = [.. group.Select(item => item.Index)];
@@ -59,7 +60,7 @@ internal sealed class JsonObjects(ObjectScan scan, WorkerQuery ask)
     private static bool IsGuessed(string type) =>
         type is "DATE" or "UUID" || type.StartsWith("TIME", StringComparison.Ordinal);
 
-    /// <summary>A document with other fields may be a page of rows, or a row itself, such as an order with items.</summary>
+    /// <summary>A document with other fields may be a page of rows, or one row, such as an order.</summary>
     /// <returns>The warning for a single object, which is usually the response of a service.</returns>
     private string[] CheckOtherFields(ResultColumn list, IReadOnlyList<ResultColumn> fields)
     {
@@ -73,8 +74,8 @@ internal sealed class JsonObjects(ObjectScan scan, WorkerQuery ask)
             + "or with records = false to get only the rows of the array.";
         if (scan.Objects is not [var only] || only.Address != address)
         {
-            throw TableException.Invalid(
-                $"The documents of {address} have the array {list.Name} and other fields, such as {other.Name}. {remedy}");
+            throw TableException.Invalid($"The documents of {address} have the array {list.Name} "
+                + $"and other fields, such as {other.Name}. {remedy}");
         }
 
         return [$"The rows of {address} were read from the array {list.Name}. "

@@ -65,7 +65,8 @@ internal sealed class JsonReading(ObjectScan scan, string files, bool hasLongNum
     public ObjectCell Convert(ResultColumn column, int index)
     {
         bool isDeclared = _options.FindType(column.Name) is not null;
-        string sql = TypeToRead(column).ConvertTo(ObjectSql.Field(index), TypeTree.Parse(column.Type), (text, _, type) =>
+        TypeTree target = TypeTree.Parse(column.Type);
+        string sql = TypeToRead(column).ConvertTo(ObjectSql.Field(index), target, (text, _, type) =>
         {
             string problem = $"in the column {column.Name} of {scan.Reference.Addresses[0]} does not fit the type "
                 + $"{type}. Call read_json with an option such as types = {{{SqlText.Text(column.Name)}: 'VARCHAR'}}, "
@@ -108,13 +109,16 @@ internal sealed class JsonReading(ObjectScan scan, string files, bool hasLongNum
             : ExactText.FitsDouble("token");
         string token = $@"CASE WHEN NOT regexp_matches(token, '^-?\d+[.eE]') THEN token WHEN {isKept} THEN token "
             + "ELSE '\"' || token || '\"' END";
-        string quoted = $"array_to_string(list_transform(regexp_extract_all(json, '{Token}'), lambda token: {token}), '')";
+        string quoted =
+            $"array_to_string(list_transform(regexp_extract_all(json, '{Token}'), lambda token: {token}), '')";
         string fail = SqlFailure.Raise(
-            SqlCondition.BadFileFormat, $"Each row of {scan.Reference.Addresses[0]} must be a JSON object. Correct the file.");
+            SqlCondition.BadFileFormat,
+            $"Each row of {scan.Reference.Addresses[0]} must be a JSON object. Correct the file.");
         string json = $"CASE WHEN json::VARCHAR <> 'null' AND NOT prefix(json, '{{') THEN {fail} "
             + $"WHEN regexp_matches(json, '{LongFraction(_options)}') THEN {quoted} ELSE json::VARCHAR END";
         string structure = JsonText.EncodeText(fields.ToDictionary(field => field.Name, field => field.Type));
         return Unpack(
-            fields, $"SELECT json_transform({json}, {SqlText.Text(structure)}) AS item, file_index FROM {ReadTexts(files)}");
+            fields,
+            $"SELECT json_transform({json}, {SqlText.Text(structure)}) AS item, file_index FROM {ReadTexts(files)}");
     }
 }

@@ -19,7 +19,7 @@ internal sealed class ObjectSql(ObjectScan scan)
         $"([{SqlText.List(values.Select(value => value is null ? "NULL" : SqlText.Text(value)))}]::{type}[])"
         + "[source.file_index::BIGINT + 1]";
 
-    /// <summary>Returns the expression that fails with a message about a value, given the rest of its sentence.</summary>
+    /// <summary>Returns SQL that fails with a sentence that quotes a value and ends with the problem.</summary>
     public static string Refuse(SqlCondition condition, string text, string problem) =>
         $"error({SqlText.Text(SqlFailure.Encode(condition, "The value '"))} || left({text}, 60) "
         + $"|| {SqlText.Text($"' {problem}")})";
@@ -29,7 +29,8 @@ internal sealed class ObjectSql(ObjectScan scan)
     /// <param name="fieldCount">The number of the reader's fields.</param>
     /// <param name="cells">The columns, and their expressions over <see cref="Field"/>.</param>
     /// <param name="rest">The rest of the branch, such as a WHERE clause.</param>
-    public void Add(IReadOnlyList<int> objects, string reader, int fieldCount, IEnumerable<ObjectCell> cells, string rest)
+    public void Add(
+        IReadOnlyList<int> objects, string reader, int fieldCount, IEnumerable<ObjectCell> cells, string rest)
     {
         if (_branches.Count == TableLimits.ObjectSchemas)
         {

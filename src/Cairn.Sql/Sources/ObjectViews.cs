@@ -40,8 +40,9 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
             List<FileNeed> needs = [.. files.Select(file => new FileNeed(file, null, null))];
             if (IsParquet(scan))
             {
-                (select, needs) = await new ParquetObjects(
-                    scan, files, job.Statement.Columns, file => DescribeAsync(file, ask, cancellationToken)).PlanAsync();
+                ParquetObjects parquet =
+                    new(scan, files, job.Statement.Columns, file => DescribeAsync(file, ask, cancellationToken));
+                (select, needs) = await parquet.PlanAsync();
             }
 
             // A single object can be larger than the local drive, so the size is checked before anything is fetched.

@@ -23,7 +23,7 @@ public sealed record ObjectOptions(ObjectFormat Format)
 
     public string? TimestampFormat { get; init; }
 
-    /// <summary>True if each top-level JSON object is a row, and false if its only array of objects has the rows.</summary>
+    /// <summary>True if each top-level JSON object is a row, and false if its only array has the rows.</summary>
     public bool? HasTopLevelRows { get; init; }
 
     /// <summary>The last row of a CSV object is data, even if it looks like a total.</summary>

@@ -13,8 +13,9 @@ internal static class ColumnDefaults
     public static async Task CheckAsync(
         TableState? before, TableMetadata after, TableEnvironment parts, CancellationToken cancellationToken)
     {
+        JsonElement earlier = JsonElement.Parse(before?.Metadata.SchemaJson ?? "{}");
         (int Id, string Kind, string Value)[] added =
-            [.. List(JsonElement.Parse(after.SchemaJson)).Except(List(JsonElement.Parse(before?.Metadata.SchemaJson ?? "{}")))];
+            [.. List(JsonElement.Parse(after.SchemaJson)).Except(List(earlier))];
         if (added.Length > 0 && before is { IsManaged: true })
         {
             // A flush writes NULL for the keys that a row of the log lacks, whenever the row was written.

@@ -180,7 +180,8 @@ internal sealed class TableMetadata
             field.GetProperty("required").GetBoolean())
         {
             Mapping = mapping,
-            InitialDefault = field.TryGetProperty(ColumnDefaults.Initial, out JsonElement value) ? value.GetRawText() : null,
+            InitialDefault =
+                field.TryGetProperty(ColumnDefaults.Initial, out JsonElement value) ? value.GetRawText() : null,
         }),
     ];
 

@@ -26,7 +26,8 @@ internal static class Answers
 
     public sealed record Deleted(bool Success, string Message, long DeletedCount, IReadOnlyList<string> Errors);
 
-    public sealed record Page(string ResultJson, bool HasMore, string NextCursor, IReadOnlyList<ResultColumn> Columns, bool Cached)
+    public sealed record Page(
+        string ResultJson, bool HasMore, string NextCursor, IReadOnlyList<ResultColumn> Columns, bool Cached)
     {
         public IReadOnlyList<string>? Warnings { get; init; }
     }

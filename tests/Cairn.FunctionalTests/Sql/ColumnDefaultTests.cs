@@ -29,7 +29,8 @@ public sealed class ColumnDefaultTests(SqlTables tables) : IClassFixture<SqlTabl
     {
         await tables.Other.CreateAsync(_table);
         await AppendAsync("SELECT 1 AS n", "n: 1");
-        await SetFieldsAsync($"{Number},{{'id':2,'name':'v','required':false,'type':{type},'initial-default':{value}}}");
+        await SetFieldsAsync(
+            $"{Number},{{'id':2,'name':'v','required':false,'type':{type},'initial-default':{value}}}");
         Assert.Equal(expected, await tables.ReadAsync($"SELECT v FROM {_table}"));
     }
 
@@ -70,7 +71,8 @@ public sealed class ColumnDefaultTests(SqlTables tables) : IClassFixture<SqlTabl
         await tables.RunAsync($"CREATE TABLE {_table} (n BIGINT)");
         JsonNode metadata = await tables.Other.LoadAsync(_table);
         string fields = string.Join(',', metadata["schemas"]!.AsArray()[^1]!["fields"]!.AsArray());
-        JsonNode refusal = await SetFieldsAsync($"{fields},{{'id':9,'name':'v','required':false,'type':'long','{kind}':7}}", 400);
+        JsonNode refusal =
+            await SetFieldsAsync($"{fields},{{'id':9,'name':'v','required':false,'type':'long','{kind}':7}}", 400);
         Assert.Contains("without a default", $"{refusal}");
     }
 

@@ -121,7 +121,8 @@ public sealed class ExactFileTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Matches("such as number.*records = true", await tables.RefuseAsync($"FROM {glob}"));
         Assert.Equal("1 2", await tables.ReadAsync($"SELECT number FROM read_json({glob}, records = true)"));
         Assert.Equal("a b", await tables.ReadAsync($"FROM read_json({glob}, records = false)"));
-        Assert.Contains("such as number, were ignored", Assert.Single(await WarnAsync($"FROM 's3://lake/{_name}/1.json'")));
+        Assert.Contains(
+            "such as number, were ignored", Assert.Single(await WarnAsync($"FROM 's3://lake/{_name}/1.json'")));
     }
 
     [Fact]
@@ -130,7 +131,8 @@ public sealed class ExactFileTests(SqlTables tables) : IClassFixture<SqlTables>
         tables.Objects.Put($"{_name}/local.parquet", ProjectionTests.Write(Nanoseconds, ""));
         tables.Objects.Put($"{_name}/utc.parquet", WriteUtcNanoseconds());
         Assert.Equal(
-            "2024-01-18T10:30:00.123456789", await tables.ReadAsync($"SELECT t FROM 's3://lake/{_name}/local.parquet'"));
+            "2024-01-18T10:30:00.123456789",
+            await tables.ReadAsync($"SELECT t FROM 's3://lake/{_name}/local.parquet'"));
         Assert.Contains("column t", Assert.Single(await WarnAsync($"SELECT t FROM 's3://lake/{_name}/utc.parquet'")));
         Assert.Empty(await WarnAsync($"SELECT n FROM 's3://lake/{_name}/utc.parquet'"));
     }
@@ -188,7 +190,8 @@ public sealed class ExactFileTests(SqlTables tables) : IClassFixture<SqlTables>
             Assert.NotEmpty(TypeTree.Parse(Noise() + Noise()).Leaves);
         }
 
-        Assert.Throws<TableException>(() => TypeTree.Parse("INTEGER" + string.Concat(Enumerable.Repeat("[]", 100_000))));
+        Assert.Throws<TableException>(
+            () => TypeTree.Parse("INTEGER" + string.Concat(Enumerable.Repeat("[]", 100_000))));
     }
 
     private static void Replace(byte[] file, ReadOnlySpan<byte> old, ReadOnlySpan<byte> replacement) =>
@@ -230,7 +233,8 @@ public sealed class ExactFileTests(SqlTables tables) : IClassFixture<SqlTables>
         await using FileStream file = await tables.Engine.OpenTemporaryAsync();
         await file.WriteAsync(content);
         ImportOptions options = ImportOptions.Parse(name => name == "types" ? types : null);
-        ImportReport report = await new FileImport(tables.Service, tables.Engine).LoadAsync(_name, file, null, options, default);
+        ImportReport report =
+            await new FileImport(tables.Service, tables.Engine).LoadAsync(_name, file, null, options, default);
         return [.. report.Notes.Where(note => !note.StartsWith("New columns", StringComparison.Ordinal))];
     }
 }
