@@ -45,9 +45,11 @@ internal static partial class PrecisionNotes
             return false;
         }
 
-        IFormattable stored = type == "float" ? (IFormattable)(float)value : value;
-        string[] formats = ["R", $"E{Math.Clamp(digits.Length - 1, 0, MaxDigits)}"];
-        return formats.All(format => DigitsOf(stored.ToString(format, CultureInfo.InvariantCulture)) != digits);
+        string Print(string format) => type == "float"
+            ? ((float)value).ToString(format, CultureInfo.InvariantCulture)
+            : value.ToString(format, CultureInfo.InvariantCulture);
+        return DigitsOf(Print("R")) != digits
+            && DigitsOf(Print($"E{Math.Clamp(digits.Length - 1, 0, MaxDigits)}")) != digits;
     }
 
     private static string DigitsOf(string number) =>
