@@ -13,6 +13,8 @@ namespace Cairn.Tables.Catalog;
 /// <param name="allows">Decides an action, given a namespace and a table. The table is null for the namespace itself.</param>
 public sealed class TableAccess(string principal, Func<TableAction, string, string?, bool> allows)
 {
+    private HashSet<(TableAction, TableName)>? _demanded;
+
     public static TableAccess Full { get; } = new("anybody", static (_, _, _) => true);
 
     public static TableAccess ReadOnly { get; } = new("reader", static (action, _, _) => action == TableAction.Read);
@@ -37,6 +39,22 @@ public sealed class TableAccess(string principal, Func<TableAction, string, stri
         {
             throw Refuse(action, $"the table {name}");
         }
+
+        if (_demanded is not null)
+        {
+            lock (_demanded)
+            {
+                _demanded.Add((action, name));
+            }
+        }
+    }
+
+    /// <summary>Returns the same permissions, which also note each successful demand so that it can be repeated later.</summary>
+    internal TableAccess Record(HashSet<(TableAction, TableName)> demanded)
+    {
+        TableAccess copy = (TableAccess)MemberwiseClone();
+        copy._demanded = demanded;
+        return copy;
     }
 
     /// <exception cref="TableException">Forbidden: the action is not allowed.</exception>

@@ -3,7 +3,7 @@ using Cairn.Tables.Storage;
 namespace Cairn.Tables.Catalog;
 
 // A backup copies the name object of a view without interpreting it.
-internal sealed partial class TableNames
+internal partial class TableNames
 {
     /// <returns>Null if there is no such view.</returns>
     public async Task<byte[]?> ExportViewAsync(TableName name, CancellationToken cancellationToken) =>

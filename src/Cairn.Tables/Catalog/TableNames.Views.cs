@@ -3,7 +3,7 @@ using Cairn.Tables.Storage;
 namespace Cairn.Tables.Catalog;
 
 // A view is stored in the object of its name. One conditional put therefore changes it, and no table can have the same name.
-internal sealed partial class TableNames
+internal partial class TableNames
 {
     private static ReadOnlySpan<byte> ViewPrefix => "view "u8;
 

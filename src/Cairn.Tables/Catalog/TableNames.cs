@@ -11,7 +11,7 @@ namespace Cairn.Tables.Catalog;
 /// Concurrency: whoever gives a table a name reads the table, writes the name's object, and then commits on what it has read.
 /// Whoever takes over an object that points to a table of another name first commits to that table, which defeats such a commit.
 /// </remarks>
-internal sealed partial class TableNames(TableEnvironment parts, TableRoots roots)
+internal partial class TableNames(TableEnvironment parts, TableRoots roots)
 {
     private const long CacheBytes = 4 << 20;
     private const int Tries = 20;
@@ -22,7 +22,7 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
         new(TableError.NotFound, $"There is no table {name}. Create it with CREATE TABLE, or by writing a row through the API.");
 
     /// <summary>The id that the name had when this node last looked.</summary>
-    public string? FindCachedId(TableName name) => _ids.Find(name.Key);
+    public virtual string? FindCachedId(TableName name) => _ids.Find(name.Key);
 
     public async Task<TableState> ReadAsync(TableName name, CancellationToken cancellationToken) =>
         await FindAsync(name, cancellationToken) ?? throw await ExplainMissingAsync(name, cancellationToken);
@@ -32,7 +32,7 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
             ? new(TableError.NotFound, $"{name} is a view, not a table. Use it in a query, or remove it with DROP VIEW.")
             : NotFound(name);
 
-    public async Task<TableState?> FindAsync(TableName name, CancellationToken cancellationToken)
+    public virtual async Task<TableState?> FindAsync(TableName name, CancellationToken cancellationToken)
     {
         TableState? state = FindCachedId(name) is { } id ? await roots.ReadAsync(id, cancellationToken) : null;
         if (state?.IsCalled(name) != true)
@@ -58,7 +58,7 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
         ListByPrefixAsync(space is null ? "" : space + "/", cancellationToken);
 
     /// <summary>Lists the names whose form "namespace/table" begins with the prefix.</summary>
-    public async Task<List<TableName>> ListByPrefixAsync(string prefix, CancellationToken cancellationToken)
+    public virtual async Task<List<TableName>> ListByPrefixAsync(string prefix, CancellationToken cancellationToken)
     {
         List<ListedObject> listed = await parts.Store.ListAllAsync(StoreKeys.Names + prefix, cancellationToken);
         return [.. listed.Where(item => item.SizeBytes > 0)
@@ -73,9 +73,18 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
     }
 
     /// <summary>A node of an earlier release could list no tables if one of them were in a nested namespace.</summary>
-    public Task AllowNamespaceAsync(string space, CancellationToken cancellationToken) => space.Contains('.', StringComparison.Ordinal)
-        ? parts.RequireFullCatalogAsync("a nested namespace", cancellationToken)
-        : Task.CompletedTask;
+    public virtual Task AllowNamespaceAsync(string space, CancellationToken cancellationToken)
+    {
+        if (space == TableName.TemporaryNamespace)
+        {
+            throw TableException.NotSupported(
+                $"Only the temporary tables of a PostgreSQL session can be in {space}. Choose another namespace.");
+        }
+
+        return space.Contains('.', StringComparison.Ordinal)
+            ? parts.RequireFullCatalogAsync("a nested namespace", cancellationToken)
+            : Task.CompletedTask;
+    }
 
     /// <summary>Makes a table from an edit that has its schema, unless the name is taken.</summary>
     /// <returns>The table that has the name now.</returns>
@@ -139,12 +148,20 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
     /// <summary>Drops a table. Its files stay until they are purged.</summary>
     public async Task<TableState> DropAsync(TableName name, bool purges, CancellationToken cancellationToken)
     {
-        TableState? dropped = await roots.EditAsync(
-            (await ReadAsync(name, cancellationToken)).Id,
-            state => state.IsCalled(name) ? Dropping(state).SetProperty(TableProperties.Purged, purges ? "true" : null) : null,
-            cancellationToken);
+        string id = (await ReadAsync(name, cancellationToken)).Id;
+        TableState? dropped = await roots.CommitAsync(id, ChangeAsync, cancellationToken);
         await ReleaseAsync(name, cancellationToken);
         return dropped ?? throw NotFound(name);
+
+        async Task<MetadataEdit?> ChangeAsync(TableState state)
+        {
+            if (purges)
+            {
+                await CompleteSuccessionAsync(state, cancellationToken);
+            }
+
+            return state.IsCalled(name) ? Dropping(state).SetProperty(TableProperties.Purged, purges ? "true" : null) : null;
+        }
     }
 
     private static string? IdIn(StoredObject? name) =>
@@ -167,8 +184,10 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
     private Task<TableState?> ReleaseAsync(TableName name, CancellationToken cancellationToken) =>
         ClaimAsync(name, null, cancellationToken);
 
+    /// <summary>Points a free name at a table, or at none. The claimant's next commit must be based on this state.</summary>
     /// <returns>The claimant, or the other table that has the name, or null if a view has it.</returns>
-    private async Task<TableState?> ClaimAsync(TableName name, TableState? claimant, CancellationToken cancellationToken)
+    public virtual async Task<TableState?> ClaimAsync(
+        TableName name, TableState? claimant, CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < Tries; attempt++)
         {
@@ -179,8 +198,7 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
                 return holder;
             }
 
-            // The second id gives each claim an ETag of its own.
-            byte[] content = claimant is null ? [] : Encoding.UTF8.GetBytes($"{claimant.Id} {parts.NewId()}");
+            byte[] content = claimant is null ? [] : NewClaim(claimant);
             if (await TryTakeOverAsync(name, stored, holder?.Id == claimant?.Id ? null : holder, content, cancellationToken))
             {
                 return claimant;
@@ -202,7 +220,7 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
             && await parts.PutPatientlyAsync(name.Key, content, PutCondition.Unchanged(stored?.ETag), cancellationToken) is not null;
     }
 
-    private async Task<TableState?> FollowAsync(TableName name, StoredObject? stored, CancellationToken cancellationToken)
+    private async Task<TableState?> ReadHolderAsync(TableName name, StoredObject? stored, CancellationToken cancellationToken)
     {
         if (IdIn(stored) is not { } id)
         {

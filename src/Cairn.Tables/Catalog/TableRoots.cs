@@ -9,31 +9,40 @@ namespace Cairn.Tables.Catalog;
 /// A commit: (1) read the root and its metadata; (2) let the caller check that state and write its files; (3) write the new
 /// metadata under a new name; (4) replace the root if it is unchanged; (5) otherwise read it, since an earlier try of the same put
 /// may have won, and begin again if not.
-/// Concurrency: commits of one node take turns; those of different nodes race.
+/// Concurrency: commits of one node take turns; those of different nodes race, and line up if one keeps losing.
 /// Failure: nothing is deleted while the outcome of a commit is unknown.
 /// </remarks>
-internal sealed class TableRoots(TableEnvironment parts)
+internal class TableRoots(TableEnvironment parts)
 {
     public const long OutlineCacheBytes = 32 << 20;
 
     // Holds some thirty tables with a full history. Folds visit all tables in turn, so they fill any size and gain nothing from it.
     private const long StateCacheBytes = 16 << 20;
     private const int CommitTries = 20;
+    private const int UnqueuedTries = 3;
     private const int Turns = 64;
+    private const int LastCommitBytes = 256 << 10;
+
+    // Only a node that commits more often than this can starve others, so only such a node looks for their tickets.
+    private static readonly TimeSpan BusyInterval = TimeSpan.FromSeconds(1);
+
+    // A commit takes a fraction of this time. A longer wait would be for a node that has crashed.
+    private static readonly TimeSpan MaxQueueWait = TimeSpan.FromSeconds(2);
 
     private readonly LruCache<TableState> _states = new(parts.Memory.ScaleCache(StateCacheBytes));
     private readonly LruCache<TableOutline> _outlines = new(parts.Memory.ScaleCache(OutlineCacheBytes));
+    private readonly LruCache<Tuple<long>> _lastCommits = new(LastCommitBytes);
     private readonly AsyncLock[] _turns = [.. Enumerable.Range(0, Turns).Select(_ => new AsyncLock())];
 
     /// <summary>The outline that this node saw last, however old it is.</summary>
     public TableOutline? FindCached(string id) => _outlines.Find(id);
 
     /// <summary>Null: there is no such root.</summary>
-    public async Task<TableState?> ReadAsync(string id, CancellationToken cancellationToken) =>
+    public virtual async Task<TableState?> ReadAsync(string id, CancellationToken cancellationToken) =>
         await FollowAsync(id, await parts.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken), cancellationToken);
 
     /// <summary>Reads the metadata only if the root has changed. Null: there is no such root.</summary>
-    public async Task<TableOutline?> ReadOutlineAsync(string id, CancellationToken cancellationToken)
+    public virtual async Task<TableOutline?> ReadOutlineAsync(string id, CancellationToken cancellationToken)
     {
         StoredObject? root = await parts.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken);
         return _outlines.Find(id) is { } known && known.ETag == root?.ETag ? known
@@ -69,13 +78,20 @@ internal sealed class TableRoots(TableEnvironment parts)
 
     /// <summary>Commits what the change makes of the newest state. It is called again after each lost race.</summary>
     /// <returns>The new state; null if the change returned null.</returns>
-    public async Task<TableState?> CommitAsync(string id, Func<TableState, Task<MetadataEdit?>> change, CancellationToken cancellationToken)
+    public virtual async Task<TableState?> CommitAsync(
+        string id, Func<TableState, Task<MetadataEdit?>> change, CancellationToken cancellationToken)
     {
         using AsyncLock.Holder turn = await _turns[id.Sum(letter => letter) % Turns].AcquireAsync(cancellationToken);
+        await using TicketQueue queue = new(parts, $"commits/{id}");
+        bool isBusy = _lastCommits.Find(id) is { } last && parts.Time.GetElapsedTime(last.Item1) < BusyInterval;
         for (int attempt = 0; attempt < CommitTries; attempt++)
         {
-            TableState state = await ReadAsync(id, cancellationToken) // (1)
-                ?? throw new TableException(TableError.NotFound, "The table was removed during the operation.");
+            if (attempt == 0 ? isBusy : attempt == UnqueuedTries)
+            {
+                await queue.WaitAsync(needsTicket: attempt > 0, MaxQueueWait, cancellationToken);
+            }
+
+            TableState state = await ReadAsync(id, cancellationToken) ?? throw Removed(); // (1)
             if (await change(state) is not { } edit) // (2)
             {
                 return null;
@@ -83,6 +99,7 @@ internal sealed class TableRoots(TableEnvironment parts)
 
             if (await TryCommitAsync(id, state, edit, cancellationToken) is { } next)
             {
+                _lastCommits.Put(id, Tuple.Create(parts.Time.GetTimestamp()), 0);
                 return next;
             }
 
@@ -97,7 +114,8 @@ internal sealed class TableRoots(TableEnvironment parts)
         CommitAsync(id, state => Task.FromResult(change(state)), cancellationToken);
 
     /// <summary>One try on top of a given state; null if another commit came first.</summary>
-    public async Task<TableState?> TryCommitAsync(string id, TableState? state, MetadataEdit edit, CancellationToken cancellationToken)
+    public virtual async Task<TableState?> TryCommitAsync(
+        string id, TableState? state, MetadataEdit edit, CancellationToken cancellationToken)
     {
         long version = (state?.Root.Version ?? 0) + 1;
         string key = $"{StoreKeys.FolderOf(id)}metadata/{version:D8}-{parts.NewId()}{TableRoot.MetadataEnding}";
@@ -127,6 +145,8 @@ internal sealed class TableRoots(TableEnvironment parts)
             // They are orphans, which maintenance finds.
         }
     }
+
+    protected static TableException Removed() => new(TableError.NotFound, "The table was removed during the operation.");
 
     private async Task<TableState?> FollowAsync(string id, StoredObject? stored, CancellationToken cancellationToken)
     {
@@ -174,7 +194,6 @@ internal sealed class TableRoots(TableEnvironment parts)
     private TableState Remember(TableState state)
     {
         _outlines.Put(state.Id, state.Outline, state.Outline.SizeBytes);
-        // A state holds the metadata file, and about as much again that was parsed from it.
-        return _states.Put(state.Id, state, state.Outline.SizeBytes + (2L * state.Metadata.Json.Length));
+        return _states.Put(state.Id, state, state.SizeBytes);
     }
 }

@@ -16,6 +16,7 @@ internal sealed class TableState
             : default;
 
         Created = DateTimeOffset.FromUnixTimeMilliseconds(Decode<long>(TableProperties.Created));
+        Successor = Decode<Successor>(StagedProperties.Successor);
         Outline = new TableOutline
         {
             Id = id,
@@ -48,6 +49,18 @@ internal sealed class TableState
     public DateTimeOffset? Dropped => Outline.Dropped;
 
     public bool IsPurged => Metadata.Properties.ContainsKey(TableProperties.Purged);
+
+    /// <summary>A session has created the table, which is temporary or not committed yet.</summary>
+    public bool IsStaged => Metadata.Properties.ContainsKey(StagedProperties.Staged);
+
+    /// <summary>The table that has last replaced this one.</summary>
+    public Successor? Successor { get; }
+
+    /// <summary>Null for a committed state.</summary>
+    public TableDraft? Draft { get; init; }
+
+    /// <summary>A state holds the metadata file, and about as much again that was parsed from it.</summary>
+    public long SizeBytes => Outline.SizeBytes + (2L * Metadata.Json.Length);
 
     public bool IsManaged => Outline.IsManaged;
 

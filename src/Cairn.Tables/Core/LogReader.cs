@@ -4,6 +4,7 @@ using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Core;
 
@@ -21,7 +22,13 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
     private const int HeaderBytes = 320;
     private const int ColumnBytes = 80;
 
-    private readonly LruCache<LogObject> _objects = new(memory.ScaleCache(CacheBytes));
+    private LruCache<LogObject> Objects { get; init; } = new(memory.ScaleCache(CacheBytes));
+
+    private TableDrafts? Drafts { get; init; }
+
+    /// <summary>Returns a reader for the tables as one session sees them. It shares the cache of this one.</summary>
+    public LogReader ForSession(TableNames ownNames, TableRoots ownRoots, TableDrafts drafts) =>
+        new(store, ownNames, ownRoots, memory) { Objects = Objects, Drafts = drafts };
 
     public async Task<TableView> ReadAsync(TableName name, CancellationToken cancellationToken) =>
         await FindAsync(name, cancellationToken) ?? throw await names.ExplainMissingAsync(name, cancellationToken);
@@ -46,6 +53,11 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
     /// <summary>Null: the table has no root.</summary>
     public async Task<TableView?> FindAsync(string id, CancellationToken cancellationToken)
     {
+        if (Drafts?.FindIsolated(id) is { } isolated)
+        {
+            return new TableView(isolated, []);
+        }
+
         for (IEnumerable<LogEntry> confirmed = []; ;)
         {
             List<LogEntry> listed = await LogEntry.ListAsync(store, StoreKeys.LogOf(id), cancellationToken);
@@ -67,7 +79,7 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
 
     /// <exception cref="FileGoneException">An object was folded in the meantime.</exception>
     public Task<List<LogObject>> LoadAsync(IEnumerable<LogEntry> entries, CancellationToken cancellationToken) =>
-        StoreCalls.MapAsync(entries, async entry => _objects.Find(entry.Identity) ?? Remember(LogObject.Decode(
+        StoreCalls.MapAsync(entries, async entry => Objects.Find(entry.Identity) ?? Remember(LogObject.Decode(
             entry.Identity, (await store.ReadAsync(entry.Key, cancellationToken) ?? throw new FileGoneException(entry.Key)).Content)));
 
     /// <summary>Returns the table's columns, including those that exist only in its log.</summary>
@@ -85,13 +97,13 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
     }
 
     public LogObject Remember(LogObject item) =>
-        _objects.Put(item.Identity, item, item.Content.Length + HeaderBytes + (item.Header.Kinds.Count * ColumnBytes));
+        Objects.Put(item.Identity, item, item.Content.Length + HeaderBytes + (item.Header.Kinds.Count * ColumnBytes));
 
     /// <summary>Removes objects whose rows are in the files.</summary>
     public Task RemoveAsync(IEnumerable<LogEntry> folded, CancellationToken cancellationToken)
     {
         LogEntry[] entries = [.. folded];
-        Array.ForEach(entries, entry => _objects.Remove(entry.Identity));
+        Array.ForEach(entries, entry => Objects.Remove(entry.Identity));
         return roots.TidyAsync(entries.Select(entry => entry.Key), cancellationToken);
     }
 }

@@ -1,11 +1,14 @@
 using System.Text.Json.Nodes;
+using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Inventory;
 using Cairn.Tables.Log;
 using Cairn.Tables.Nodes;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Core;
 
@@ -13,6 +16,8 @@ namespace Cairn.Tables.Core;
 internal sealed class TableCore
 {
     private const int Plans = 10;
+    private const long StatementCacheBytes = 8 << 20;
+    private const long SessionBytes = 256 << 20;
 
     public TableCore(TableServiceParts parts)
     {
@@ -24,7 +29,33 @@ internal sealed class TableCore
         Inventories = new InventoryFiles(parts);
         Log = new LogReader(parts.Store, Names, Roots, parts.Memory);
         Snapshots = new SnapshotReader(parts.Store, parts.Memory);
+        Statements = new LruCache<Statement>(parts.Memory.ScaleCache(StatementCacheBytes));
+        Turns = new TableTurns(parts);
+        Staged = new StagedTables(parts, Roots);
+        SessionMemory = new MemoryShare(parts.Memory.ScaleCache(SessionBytes), maxWaiting: 0, parts.Time);
+        Events = new TableEvents();
     }
+
+    /// <summary>Creates the view of one session, in which every change of a table goes to the session's drafts.</summary>
+    public TableCore(TableCore shared, TableDrafts drafts)
+    {
+        Drafts = drafts;
+        Parts = shared.Parts with { Store = new ReadOnlyStore(shared.Store) };
+        Roots = new DraftRoots(Parts, shared.Roots, drafts);
+        Names = new DraftNames(Parts, Roots, shared.Names, drafts);
+        Namespaces = new TableNamespaces(Parts, Names);
+        Log = shared.Log.ForSession(Names, Roots, drafts);
+        Inventories = shared.Inventories;
+        Snapshots = shared.Snapshots;
+        Statements = shared.Statements;
+        Turns = shared.Turns;
+        Staged = shared.Staged;
+        SessionMemory = shared.SessionMemory;
+        Events = shared.Events;
+    }
+
+    /// <summary>Null unless this is the view of a session.</summary>
+    public TableDrafts? Drafts { get; }
 
     public TableServiceParts Parts { get; }
 
@@ -46,7 +77,17 @@ internal sealed class TableCore
 
     public SnapshotReader Snapshots { get; }
 
-    public TableEvents Events { get; } = new();
+    /// <summary>The statements that the engine has inspected, by their text.</summary>
+    public LruCache<Statement> Statements { get; }
+
+    public TableTurns Turns { get; }
+
+    public StagedTables Staged { get; }
+
+    /// <summary>The memory for the transactions and temporary tables of all sessions.</summary>
+    public MemoryShare SessionMemory { get; }
+
+    public TableEvents Events { get; }
 
     /// <summary>Repeats work that has failed because a fold or an expiry removed a file of its plan.</summary>
     public static async Task<T> PlanAsync<T>(Func<Task<T>> work)
@@ -74,8 +115,44 @@ internal sealed class TableCore
         Events.OnFailed(activity, failure);
     }
 
-    public Task<SnapshotFiles> ReadFilesAsync(TableState state, CancellationToken cancellationToken) =>
-        Snapshots.ReadAsync(state.Metadata, state.Metadata.Current, cancellationToken);
+    /// <summary>Returns the current files, including those of a draft.</summary>
+    public async Task<SnapshotFiles> ReadFilesAsync(TableState state, CancellationToken cancellationToken) =>
+        (await Snapshots.ReadAsync(state.Metadata, state.Metadata.Current, cancellationToken)).With(state.Draft?.Files ?? []);
+
+    /// <summary>Commits the files of a statement, or adds them to the session's draft.</summary>
+    /// <returns>False if they conflict with a commit since the planned state. They are deleted then.</returns>
+    public async Task<bool> TryAddFilesAsync(
+        TableState planned, IReadOnlyList<DataFile> files, CancellationToken cancellationToken)
+    {
+        if (Drafts is not null)
+        {
+            Drafts.Change(planned, Roots.Edit(planned), files);
+            return true;
+        }
+
+        if (await Roots.CommitAsync(planned.Id, ChangeAsync, cancellationToken) is not null)
+        {
+            return true;
+        }
+
+        await Roots.TidyAsync(files.Select(file => file.Key), cancellationToken);
+        return false;
+
+        async Task<MetadataEdit?> ChangeAsync(TableState newest)
+        {
+            // CREATE TABLE AS fills its table in the dropped state.
+            if (newest.Dropped != planned.Dropped
+                || await RowConflicts.FindAsync(this, planned, planned, files, newest, cancellationToken) is not null)
+            {
+                return null;
+            }
+
+            MetadataEdit edit = Roots.Edit(newest);
+            SnapshotFiles before = await ReadFilesAsync(newest, cancellationToken);
+            await new SnapshotWriter(Parts).AddAsync(edit, newest.Metadata, before, FileChange.Of(files), cancellationToken);
+            return edit;
+        }
+    }
 
     /// <summary>Finds a table, or makes it with these settings and columns.</summary>
     public async Task<(TableState State, bool IsNew)> EnsureTableAsync(

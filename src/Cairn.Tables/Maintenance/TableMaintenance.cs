@@ -41,6 +41,11 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
             }
         }
 
+        if (nodes.Owns(StoreKeys.Turns))
+        {
+            await TicketQueue.SweepAsync(core.Parts, cancellationToken);
+        }
+
         if (nodes.Owns(StoreKeys.Results))
         {
             await ResultPages.SweepAsync(core.Parts, cancellationToken);
@@ -140,9 +145,17 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     private async Task PurgeIfDueAsync(TableState state, CancellationToken cancellationToken)
     {
         DateTimeOffset limit = core.Time.GetExpiryTime().AddDays(-core.Parts.Options.BackupRetentionDays);
+        bool IsDue(TableState table) => table.Dropped < limit || core.Staged.IsAbandoned(table);
+        if (!state.IsPurged && IsDue(state))
+        {
+            // A crash may have interrupted a replacement, in which this table is either the old one or the new one.
+            await core.Names.CompleteSuccessionAsync(state, cancellationToken);
+            await core.Names.FindAsync(state.Name, cancellationToken);
+        }
+
         TableState? purged = state.IsPurged ? state : await core.Roots.EditAsync(
             state.Id,
-            newest => newest.Dropped < limit ? core.Roots.Edit(newest).SetProperty(TableProperties.Purged, "true") : null,
+            newest => IsDue(state) && IsDue(newest) ? core.Roots.Edit(newest).SetProperty(TableProperties.Purged, "true") : null,
             cancellationToken);
         if (purged is { IsPurged: true } && await Purge.RunAsync(core.Store, purged, cancellationToken) is > 0 and var deleted)
         {

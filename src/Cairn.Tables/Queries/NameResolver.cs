@@ -87,8 +87,7 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
             throw TableException.Invalid($"A statement can read at most {MaxNames} tables and views.");
         }
 
-        List<TableView?> tables = await StoreCalls.MapAsync(
-            fresh, async name => name == target?.State.Name ? target : await core.Log.FindAsync(name, cancellationToken));
+        List<TableView?> tables = await StoreCalls.MapAsync(fresh, name => FindTableAsync(name, cancellationToken));
         foreach ((TableName name, TableView? table) in fresh.Zip(tables))
         {
             _found[name] = table;
@@ -122,6 +121,21 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
                 _objects.Add(await FindObjectsAsync(reference, cancellationToken));
             }
         }
+    }
+
+    private async Task<TableView?> FindTableAsync(TableName name, CancellationToken cancellationToken)
+    {
+        if (name == target?.State.Name)
+        {
+            return target;
+        }
+
+        if (core.Drafts is { } drafts)
+        {
+            await drafts.PinAsync(core.Names, name, cancellationToken);
+        }
+
+        return await core.Log.FindAsync(name, cancellationToken);
     }
 
     private async Task<ObjectScan> FindObjectsAsync(ObjectReference reference, CancellationToken cancellationToken)

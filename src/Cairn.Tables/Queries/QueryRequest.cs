@@ -2,6 +2,7 @@ using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Names;
+using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Queries;
 
@@ -21,6 +22,12 @@ public sealed record QueryRequest(string Sql, TableAccess Access)
 
     /// <summary>A result that is not paged is cut after the row that exceeds this size.</summary>
     public long MaxBytes { get; init; } = long.MaxValue;
+
+    /// <summary>The session in whose transaction the statement runs. Without one, the statement commits by itself.</summary>
+    public TableSession? Session { get; init; }
+
+    /// <summary>Whether the statement is the only one of its session's transaction.</summary>
+    public bool CommitsAtOnce { get; init; }
 
     /// <summary>Allows a cached answer of this age, even if rows were written since.</summary>
     public TimeSpan MaxAge { get; init; }

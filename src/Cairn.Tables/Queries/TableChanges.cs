@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
@@ -9,26 +8,24 @@ using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Syntax;
+using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Queries;
 
 /// <summary>Finds, inserts, updates and deletes rows.</summary>
 /// <remarks>
 /// A change folds the log, so that every row has a position in a file, and commits files that delete these positions and hold the
-/// new rows. If another commit has touched the same files in the meantime, it begins again.
+/// new rows. It waits for its turn first, unless it only appends. If another commit has changed the same rows in the
+/// meantime, it begins again.
 /// </remarks>
 public sealed class TableChanges
 {
     private const int Tries = 12;
-    private const int InserterCacheBytes = 256 << 10;
 
     private readonly TableCore _core;
     private readonly QueryPlanner _planner;
     private readonly Folder _folder;
     private readonly RowIds _ids;
-
-    // These locks only avoid lost races, so evicting one is harmless.
-    private readonly LruCache<AsyncLock> _inserters = new(InserterCacheBytes);
 
     internal TableChanges(TableCore core, QueryPlanner planner, Folder folder, RowIds ids) =>
         (_core, _planner, _folder, _ids) = (core, planner, folder, ids);
@@ -45,7 +42,7 @@ public sealed class TableChanges
     public Task UpdateAsync(string table, RowInput row, bool isPartial, CancellationToken cancellationToken)
     {
         string id = string.IsNullOrEmpty(row.Id) ? throw TableException.Invalid("Specify the ID of the row to update.") : row.Id;
-        return ChangeAsync(TableName.Parse(table), async state =>
+        return ChangeAsync(TableName.Parse(table), isAppend: false, async state =>
         {
             // A payload is checked before it is merged.
             new RowBatch(state.Outline.RequireRowApi(), _ids) { IsPartial = isPartial }.Add(row, _core.Time.GetUtcNow());
@@ -57,7 +54,7 @@ public sealed class TableChanges
             IReadOnlyList<ScanFile> files = FileFilter.Apply(
                 (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);
             TableState extended = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
-            return (new ChangeResult(await _folder.WriteAsync(extended, rows, files, cancellationToken), 1), false);
+            return new ChangeResult(await _folder.WriteAsync(extended, rows, files, cancellationToken), 1);
         }, cancellationToken);
     }
 
@@ -82,7 +79,7 @@ public sealed class TableChanges
     /// <returns>The number of rows that were changed.</returns>
     internal async Task<long> RunAsync(Command.Change change, QueryRequest request, CancellationToken cancellationToken)
     {
-        using AsyncLock.Holder? turn = await QueueAsync(change, cancellationToken);
+        bool isAppend = change is Command.Insert { OnConflict: null };
         try
         {
             return await RunWithAsync(new(_core, _planner) { PrunesMerges = true });
@@ -92,28 +89,29 @@ public sealed class TableChanges
             return await RunWithAsync(new(_core, _planner));
         }
 
-        Task<long> RunWithAsync(ChangePlanner planner) => ChangeAsync(change.Table, async state =>
+        Task<long> RunWithAsync(ChangePlanner planner) => ChangeAsync(change.Table, isAppend, async state =>
         {
             ChangeJob job = await planner.PlanAsync(change, new TableView(state, []), request, cancellationToken);
-            return (await _core.Parts.Engine.ChangeAsync(job, cancellationToken), job.ChecksUniqueIds);
+            return await _core.Parts.Engine.ChangeAsync(job, cancellationToken);
         }, cancellationToken);
     }
 
-    /// <summary>Only one of several concurrent inserts into a table with unique ids can commit, so a node runs them in order.</summary>
-    private async Task<AsyncLock.Holder?> QueueAsync(Command.Change change, CancellationToken cancellationToken)
+    /// <summary>A statement of a transaction leaves the turn with its session, which needs it until the commit.</summary>
+    private async Task<WriterTurn?> TakeTurnAsync(TableName name, CancellationToken cancellationToken)
     {
-        if (change is not (Command.Insert or Command.Merge)
-            || await _core.Names.FindOutlineAsync(change.Table, cancellationToken) is not { Settings.HasUniqueIds: true } table)
+        if (_core.Drafts is not { } drafts)
         {
-            return null;
+            return await _core.Turns.TakeAsync(name, cancellationToken);
         }
 
-        return await (_inserters.Find(table.Id) ?? _inserters.Put(table.Id, new AsyncLock(), 0)).AcquireAsync(cancellationToken);
+        await drafts.TakeTurnAsync(name, cancellationToken);
+        return null;
     }
 
     private async Task<long> ChangeAsync(
-        TableName name, Func<TableState, Task<(ChangeResult Result, bool AddsIds)>> write, CancellationToken cancellationToken)
+        TableName name, bool isAppend, Func<TableState, Task<ChangeResult>> write, CancellationToken cancellationToken)
     {
+        await using WriterTurn? turn = isAppend ? null : await TakeTurnAsync(name, cancellationToken);
         for (int attempt = 0; attempt < Tries; attempt++)
         {
             if (await TableCore.PlanAsync(TryAsync) is { } count)
@@ -121,21 +119,23 @@ public sealed class TableChanges
                 return count;
             }
 
+            if (turn is not null)
+            {
+                await _core.Turns.InsistAsync(turn, cancellationToken);
+            }
+
             await _core.Parts.BackOffAsync(attempt + 2, cancellationToken);
         }
 
         throw new TableException(TableError.Busy,
-            $"Other writers keep changing the same files of the table {name}. Nothing was changed; try again.");
+            $"Other writers keep changing the same rows of the table {name}. Nothing was changed; try again.");
 
         async Task<long?> TryAsync()
         {
             TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
-            (ChangeResult result, bool addsIds) = await write(state);
-            MetadataEdit? Begin(TableState newest) => !addsIds || Folder.KeepsIdsUnique(state, newest) ? _core.Roots.Edit(newest) : null;
-            return result.Files.Count == 0
-                || await _core.CommitFilesAsync(state, FileChange.Of(result.Files), Begin, cancellationToken) is not null
-                ? result.Rows
-                : null;
+            ChangeResult result = await write(state);
+            bool isDone = result.Files.Count == 0 || await _core.TryAddFilesAsync(state, result.Files, cancellationToken);
+            return isDone ? result.Rows : null;
         }
     }
 

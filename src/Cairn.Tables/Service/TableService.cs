@@ -14,6 +14,7 @@ using Cairn.Tables.Nodes;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Statements;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Transactions;
 using Cairn.Tables.Writing;
 
 namespace Cairn.Tables.Service;
@@ -32,6 +33,7 @@ public sealed class TableService : IAsyncDisposable
 
     private readonly TableCore _core;
     private readonly Folder _folder;
+    private readonly RowIds _ids;
     private readonly NodeRegistry _nodes;
     private readonly LogWatch _watch;
     private readonly TableMaintenance _maintenance;
@@ -43,13 +45,13 @@ public sealed class TableService : IAsyncDisposable
         _folder = new Folder(_core);
         _nodes = _core.Nodes;
         _watch = new LogWatch(_core, _folder, _nodes);
-        RowIds ids = new(parts);
+        _ids = new RowIds(parts);
         QueryPlanner planner = new(_core);
         Definitions = new TableDefinitions(_core, _folder);
-        Writes = new TableWrites(_core, _watch, ids);
-        Loads = new TableLoads(_core, _folder, ids);
-        Changes = new TableChanges(_core, planner, _folder, ids);
-        Queries = new TableQueries(_core, planner, new CommandRunner(_core, planner, Changes, Definitions, new(_core, _folder)));
+        Writes = new TableWrites(_core, _watch, _ids);
+        Loads = new TableLoads(_core, _folder, _ids);
+        Changes = new TableChanges(_core, planner, _folder, _ids);
+        Queries = CreateQueries(_core, _folder);
         Backups = new TableBackups(_core, _folder);
         Restores = new TableRestores(_core, _folder, Backups);
         Iceberg = new IcebergCatalog(_core, _folder, planner);
@@ -82,6 +84,14 @@ public sealed class TableService : IAsyncDisposable
     /// <summary>Creates a writer for the inventory and the journal of one bucket. Its merges end with this service.</summary>
     public InventoryWriter CreateInventoryWriter(string id) => new(_core.Parts, _core.Parts.Engine, Inventories, _background, id);
 
+    /// <summary>Creates the state of a connection that has transactions and temporary tables. It writes nothing yet.</summary>
+    public TableSession OpenSession()
+    {
+        TableDrafts drafts = new(_core, _folder);
+        TableCore own = new(_core, drafts);
+        return new TableSession(_core, drafts, new DraftCommit(_core, _folder), Queries, CreateQueries(own, new Folder(own)));
+    }
+
     /// <summary>Starts the background jobs. They write nothing until a table exists.</summary>
     public void Start()
     {
@@ -89,8 +99,7 @@ public sealed class TableService : IAsyncDisposable
         TimeSpan backupPause = options.BackupInterval < BackupPause ? options.BackupInterval.Value : BackupPause;
         StartPeriodic(TableJobs.Announce, "Announcing this node", NodeRegistry.Interval, _nodes.AnnounceAsync);
         StartJob(TableJobs.Flush, PolicyOf("Listing the log", FailurePause) with { WaitAsync = _watch.WaitAsync }, _watch.StepAsync);
-        StartPeriodic(TableJobs.Maintenance, "Maintenance", options.MaintenanceInterval, stop =>
-            _nodes.MayMaintain() ? _maintenance.RunAsync(stop) : ResultPages.SweepAsync(_core.Parts, stop));
+        StartPeriodic(TableJobs.Maintenance, "Maintenance", options.MaintenanceInterval, MaintainAsync);
         StartPeriodic(TableJobs.Backup, "The backup", backupPause, stop =>
             _nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() ? Backups.KeepAsync(_nodes.CanAskAll, stop) : Task.CompletedTask);
     }
@@ -127,6 +136,26 @@ public sealed class TableService : IAsyncDisposable
         catch (TableException)
         {
             // The other nodes will notice that this node no longer announces itself.
+        }
+    }
+
+    private TableQueries CreateQueries(TableCore core, Folder folder)
+    {
+        QueryPlanner planner = new(core);
+        TableChanges changes = new(core, planner, folder, _ids);
+        return new TableQueries(core, planner, new CommandRunner(core, planner, changes, new(core, folder), new(core, folder)));
+    }
+
+    private async Task MaintainAsync(CancellationToken cancellationToken)
+    {
+        await _core.Staged.RenewAsync(cancellationToken);
+        if (_nodes.MayMaintain())
+        {
+            await _maintenance.RunAsync(cancellationToken);
+        }
+        else
+        {
+            await ResultPages.SweepAsync(_core.Parts, cancellationToken);
         }
     }
 

@@ -6,6 +6,7 @@ using Cairn.Tables.Exports;
 using Cairn.Tables.Log;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Syntax;
+using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Statements;
 
@@ -18,6 +19,7 @@ internal sealed class CommandRunner(
         WithSafeErrorsAsync<long?>(command, request.Access, async () =>
         {
             Authorize(command, request.Access);
+            await JoinTransactionAsync(command, cancellationToken);
             switch (command)
             {
                 case Command.Change change:
@@ -139,6 +141,30 @@ internal sealed class CommandRunner(
         {
             access.DemandOnNamespace(TableAction.Drop, dropped.Name);
         }
+    }
+
+    /// <summary>Lets a change of a table's definition wait for the other writers, which it would otherwise fail.</summary>
+    private Task JoinTransactionAsync(Command command, CancellationToken cancellationToken)
+    {
+        if (core.Drafts is not { } drafts)
+        {
+            return Task.CompletedTask;
+        }
+
+        if (command is Command.AlterHistory)
+        {
+            // A draft has no snapshot for a tag to name.
+            throw new NotAtomicException();
+        }
+
+        TableName? table = command switch
+        {
+            Command.DropTable drop => drop.Name,
+            Command.RenameTable rename => rename.Name,
+            Command.AlterColumns alter => alter.Name,
+            _ => null,
+        };
+        return table is null ? Task.CompletedTask : drafts.TakeTurnAsync(table, cancellationToken);
     }
 
     private Task DefineAsync(Command command, TableAccess access, CancellationToken cancellationToken) => command switch

@@ -11,6 +11,7 @@ public static class StoreKeys
     public const string Backups = "_cairn/backups/";
     public const string Results = "_cairn/results/";
     public const string Nodes = "_cairn/nodes/";
+    public const string Turns = "_cairn/turns/";
     public const string Inventories = "_cairn/inventories/";
     public const string Tables = "tables/";
 

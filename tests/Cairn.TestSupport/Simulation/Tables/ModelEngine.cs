@@ -20,6 +20,11 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
 
     public async Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken)
     {
+        if (job.Statement.Sql.StartsWith("SELECT count(*)", StringComparison.Ordinal))
+        {
+            return await CountAsync(job);
+        }
+
         IEnumerable<JsonNode> rows = (await SelectAsync(job)).Select(row => row.Values.DeepClone()).Select(row =>
         {
             row["timestamp"] = TimeText.FromMicroseconds((long)row["timestamp"]!)!.Value.ToString("O", CultureInfo.InvariantCulture);
@@ -63,6 +68,16 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
 
     private static byte[] Encode(IEnumerable<JsonNode> rows) =>
         Encoding.UTF8.GetBytes(string.Concat(rows.Select(r => r.ToJsonString() + "\n")));
+
+    /// <summary>Answers the checks for conflicts, which count either the rows or the IDs that several rows have.</summary>
+    private async Task<QueryOutput> CountAsync(QueryJob job)
+    {
+        string[] ids = [.. (await ReadAsync(job.Scans[0])).Select(row => IdOf(row.Values))];
+        int total = job.Statement.Sql.Contains("GROUP BY", StringComparison.Ordinal)
+            ? ids.CountBy(id => id).Count(id => id.Value > 1)
+            : ids.Length;
+        return new QueryOutput([], new MemoryStream(Encode([new JsonObject { ["total"] = total }])), IsCut: false);
+    }
 
     private async Task<IEnumerable<(DataFile? File, int Position, JsonNode Values)>> SelectAsync(QueryJob job) =>
         (await ReadAsync(job.Scans[0])).Where(row => job.Parameters is not [var id] || id.GetString() == IdOf(row.Values));

@@ -1,0 +1,67 @@
+using System.Text;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Catalog;
+
+// A transaction replaces a table with one commit, in which the old table gives up its name and records its successor.
+// The name's object still points to the old table then. Whoever follows it completes the replacement first, so no
+// caller ever finds the name free. See docs/design/transactions.md.
+internal partial class TableNames
+{
+    /// <summary>Call this before the record of a successor is overwritten or deleted.</summary>
+    public async Task CompleteSuccessionAsync(TableState table, CancellationToken cancellationToken)
+    {
+        if (table.Successor is { } successor)
+        {
+            TableName name = TableName.Parse(successor.Name);
+            await FollowAsync(name, await parts.Store.ReadAsync(name.Key, cancellationToken), cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the table that the object of a name leads to, which need not have that name.</summary>
+    private async Task<TableState?> FollowAsync(
+        TableName name, StoredObject? stored, CancellationToken cancellationToken)
+    {
+        for (int attempt = 0; attempt < Tries; attempt++)
+        {
+            TableState? holder = await ReadHolderAsync(name, stored, cancellationToken);
+            if (holder?.Successor is not { } successor || successor.Name != name.ToString() || holder.IsCalled(name))
+            {
+                return holder;
+            }
+
+            TableState? next = await roots.ReadAsync(successor.Id, cancellationToken);
+            if (next is { IsStaged: true, IsPurged: false })
+            {
+                MetadataEdit edit = roots.Edit(next)
+                    .SetProperty(TableProperties.Dropped, null)
+                    .SetProperty(StagedProperties.Staged, null);
+                await roots.TryCommitAsync(next.Id, next, edit, cancellationToken);
+            }
+            else if (next?.IsCalled(name) == true)
+            {
+                PutCondition unchanged = PutCondition.Unchanged(stored!.ETag);
+                await parts.PutPatientlyAsync(name.Key, NewClaim(next), unchanged, cancellationToken);
+                stored = await parts.Store.ReadAsync(name.Key, cancellationToken);
+            }
+            else
+            {
+                // The successor has had the name and lost it again. Unless the object was read before that, the old
+                // table is now trying to get the name back.
+                StoredObject? current = await parts.Store.ReadAsync(name.Key, cancellationToken);
+                if (current?.ETag == stored!.ETag)
+                {
+                    return holder;
+                }
+
+                stored = current;
+            }
+        }
+
+        throw Contended(name);
+    }
+
+    /// <summary>The second ID gives each claim an ETag of its own.</summary>
+    private byte[] NewClaim(TableState claimant) => Encoding.UTF8.GetBytes($"{claimant.Id} {parts.NewId()}");
+}

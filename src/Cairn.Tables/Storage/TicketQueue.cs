@@ -1,0 +1,106 @@
+using Cairn.Primitives.Clocks;
+
+namespace Cairn.Tables.Storage;
+
+/// <summary>A queue of writers that spans nodes. Each place in it is an empty object whose name sorts by time.</summary>
+/// <remarks>
+/// Purpose: a writer that keeps losing races takes a ticket, and the others then line up behind it.
+/// Invariant: the queue provides only fairness. Commits stay conditional, so no failure or clock can corrupt a table.
+/// Failure: the ticket of a node that has crashed expires, because its holder no longer renews it.
+/// </remarks>
+internal sealed class TicketQueue(TableEnvironment parts, string name) : IAsyncDisposable
+{
+    /// <summary>With this backoff, a waiter looks at the queue about every 30 ms.</summary>
+    private const int MaxBackoff = 3;
+
+    private static readonly TimeSpan TicketLife = TimeSpan.FromSeconds(10);
+
+    private readonly string _prefix = $"{StoreKeys.Turns}{name}/";
+    private readonly CancellationTokenSource _left = new();
+    private Task _renewing = Task.CompletedTask;
+    private string? _key;
+
+    /// <summary>Deletes the tickets that crashed nodes have left in any queue.</summary>
+    public static async Task SweepAsync(TableEnvironment parts, CancellationToken cancellationToken)
+    {
+        List<ListedObject> tickets = await parts.Store.ListAllAsync(StoreKeys.Turns, cancellationToken);
+        DateTimeOffset limit = parts.Time.GetExpiryTime() - TicketLife;
+        IEnumerable<string> expired = tickets.Where(ticket => ticket.Modified < limit).Select(ticket => ticket.Key);
+        await parts.Store.DeleteAllAsync(expired, cancellationToken);
+    }
+
+    /// <summary>Waits until no ticket is ahead. If the queue is empty, this takes a ticket only on demand.</summary>
+    /// <param name="needsTicket">Whether later writers must wait for this one in any case.</param>
+    /// <param name="maxWait">The caller goes ahead after this time.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <returns>Whether another writer was ahead.</returns>
+    public async Task<bool> WaitAsync(bool needsTicket, TimeSpan maxWait, CancellationToken cancellationToken)
+    {
+        long began = parts.Time.GetTimestamp();
+        bool hasWaited = false;
+        try
+        {
+            if (_key is not null || (!needsTicket && !await IsAnyAheadAsync(cancellationToken)))
+            {
+                return false;
+            }
+
+            _key = _prefix + parts.NewId();
+            await PutAsync(cancellationToken);
+            _renewing = RenewAsync();
+            for (int look = 0; parts.Time.GetElapsedTime(began) < maxWait && await IsAnyAheadAsync(cancellationToken); look++)
+            {
+                hasWaited = true;
+                await parts.BackOffAsync(Math.Min(look, MaxBackoff), cancellationToken);
+            }
+        }
+        catch (TableException failure) when (failure.Error == TableError.Unavailable)
+        {
+            // The write can still succeed without its place in the queue.
+        }
+
+        return hasWaited;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _left.Cancel();
+        await _renewing;
+        _left.Dispose();
+        try
+        {
+            if (_key is not null)
+            {
+                await parts.Store.DeleteAsync(_key, CancellationToken.None);
+            }
+        }
+        catch (TableException failure) when (failure.Error == TableError.Unavailable)
+        {
+            // The ticket expires, and maintenance deletes it.
+        }
+    }
+
+    private Task<string?> PutAsync(CancellationToken cancellationToken) =>
+        parts.Store.PutAsync(_key!, ReadOnlyMemory<byte>.Empty, PutCondition.None, cancellationToken);
+
+    private async Task<bool> IsAnyAheadAsync(CancellationToken cancellationToken) =>
+        (await parts.Store.ListAllAsync(_prefix, cancellationToken)).Any(ticket =>
+            (_key is null || string.CompareOrdinal(ticket.Key, _key) < 0)
+            && (parts.Time.GetUtcNow() - ticket.Modified).Duration() < TicketLife);
+
+    private async Task RenewAsync()
+    {
+        while (!_left.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(TicketLife / 3, parts.Time, _left.Token);
+                await PutAsync(CancellationToken.None);
+            }
+            catch (Exception failure) when (failure is OperationCanceledException or TableException)
+            {
+                // Either the holder has left the queue, or the next renewal may succeed.
+            }
+        }
+    }
+}

@@ -1,0 +1,326 @@
+using System.Collections.Immutable;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Statements;
+using Cairn.Tables.Syntax;
+
+namespace Cairn.Tables.Transactions;
+
+/// <summary>Runs the statements of one connection in transactions, and holds its temporary tables.</summary>
+/// <remarks>
+/// Purpose: statements run on the session's drafts, which a commit publishes. A change that the drafts cannot take
+/// splits the transaction: what is pending commits, and so does each later statement.
+/// Invariant: <see cref="Commits"/> grows whenever a change may have become permanent.
+/// Concurrency: one call at a time.
+/// See: docs/design/transactions.md.
+/// </remarks>
+public sealed class TableSession : IAsyncDisposable
+{
+    /// <summary>A statement that commits by itself is repeated this often after a conflict.</summary>
+    private const int MaxRepeats = 10;
+
+    private readonly TableCore _core;
+    private readonly TableQueries _direct;
+    private readonly TableDrafts _drafts;
+    private readonly DraftCommit _commit;
+    private readonly SessionLimits _limits;
+    private readonly List<ImmutableList<TableState>> _savepoints = [];
+    private readonly HashSet<(TableAction Action, TableName Name)> _permissions = [];
+    private readonly Dictionary<string, OnCommit> _onCommit = [];
+
+    /// <summary>The temporary tables as the last commit left them.</summary>
+    private ImmutableList<TableState> _committed = [];
+
+    private long? _heldSince;
+
+    internal TableSession(TableCore core, TableDrafts drafts, DraftCommit commit, TableQueries direct, TableQueries own)
+    {
+        _core = core;
+        _drafts = drafts;
+        _commit = commit;
+        _direct = direct;
+        _limits = new SessionLimits(core.SessionMemory);
+        Queries = own;
+    }
+
+    /// <summary>Describes statements and lists tables as this session sees them.</summary>
+    public TableQueries Queries { get; }
+
+    /// <summary>Counts the commits of the current transaction that have or may have taken effect.</summary>
+    public long Commits { get; private set; }
+
+    /// <summary>Whether the transaction turned out not to be atomic, so that each statement commits by itself.</summary>
+    public bool IsSplit { get; private set; }
+
+    /// <summary>Whether the transaction has changed or pinned any table.</summary>
+    public bool HoldsTables => _drafts.Tables.Except(_committed).Any();
+
+    /// <summary>The time until a transaction that holds tables must have ended, or null if it holds none.</summary>
+    public TimeSpan? TimeLeft =>
+        _heldSince is { } since ? SessionLimits.MaxDuration - _core.Time.GetElapsedTime(since) : null;
+
+    /// <summary>Whether each table stays as the transaction first sees it. Set this before the first statement.</summary>
+    public bool PinsTables
+    {
+        get => _drafts.PinsTables;
+        set => _drafts.PinsTables = value;
+    }
+
+    public IReadOnlySet<string> TemporaryTables => _drafts.Tables
+        .Where(table => table.Name.IsTemporary && table.Dropped is null)
+        .Select(table => table.Name.Table)
+        .ToHashSet();
+
+    /// <summary>Runs any statement. If it fails, the transaction is as it was before.</summary>
+    public Task<StatementResult> ExecuteAsync(QueryRequest request, CancellationToken cancellationToken) =>
+        _drafts.Turn.RunAsync(async () =>
+        {
+            DemandTimeLeft();
+            if (StatementParser.KindOf(request.Sql) == StatementParser.QueryKind)
+            {
+                return await RunOnDraftsAsync(request, cancellationToken);
+            }
+
+            if (!request.CommitsAtOnce && !IsSplit)
+            {
+                try
+                {
+                    return await RunOnDraftsAsync(request, cancellationToken);
+                }
+                catch (NotAtomicException)
+                {
+                    await SplitAsync(request, cancellationToken);
+                }
+            }
+
+            return await RunAloneAsync(request, cancellationToken);
+        });
+
+    /// <summary>Commits and ends the transaction. After a failure, the caller must roll it back.</summary>
+    /// <param name="request">Supplies the caller's current permissions, and receives warnings.</param>
+    /// <param name="cancellationToken">The transaction may or may not be committed.</param>
+    public async Task CommitAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        DemandTimeLeft();
+        await _drafts.Turn.ResumeAsync();
+        await PublishAsync(request, cancellationToken);
+        _committed = [.. _drafts.Tables.Where(table => table.Name.IsTemporary).Select(ApplyOnCommit).OfType<TableState>()];
+        await EndAsync();
+    }
+
+    /// <summary>Ends the transaction, and undoes whatever it has not committed.</summary>
+    public async Task EndAsync()
+    {
+        await _drafts.Turn.ResumeAsync();
+        await _drafts.Turn.ReleaseAsync();
+        _drafts.Tables = _committed;
+        _drafts.PinsTables = false;
+        _savepoints.Clear();
+        _permissions.Clear();
+        _heldSince = null;
+        Commits = 0;
+        IsSplit = false;
+        await _drafts.Files.DeleteUnusedAsync(_committed);
+        foreach (string id in _onCommit.Keys.Except(_committed.Select(table => table.Id)).ToArray())
+        {
+            _onCommit.Remove(id);
+        }
+
+        _limits.Shrink(_drafts);
+    }
+
+    public void AddSavepoint()
+    {
+        _limits.Reserve(_drafts, _committed.Concat(_savepoints.SelectMany(tables => tables)));
+        _savepoints.Add(_drafts.Tables);
+    }
+
+    public void KeepSavepoints(int count) => _savepoints.RemoveRange(count, _savepoints.Count - count);
+
+    /// <summary>Returns to the last savepoint. There must have been no commit since it was added.</summary>
+    public void RestoreSavepoint() => _drafts.Restore(_savepoints[^1]);
+
+    public void DropTemporaryTables() => _drafts.Tables = _drafts.Tables.RemoveAll(table => table.Name.IsTemporary);
+
+    public async ValueTask DisposeAsync()
+    {
+        _committed = [];
+        await EndAsync();
+        _limits.Dispose();
+    }
+
+    private void DemandTimeLeft()
+    {
+        if (TimeLeft <= TimeSpan.Zero)
+        {
+            throw TableException.LimitExceeded($"A transaction must end within {SessionLimits.MaxDuration.TotalMinutes} "
+                + "minutes of its first change or repeatable read. Roll it back, and commit more often.");
+        }
+    }
+
+    private TableState? ApplyOnCommit(TableState table) => _onCommit.GetValueOrDefault(table.Id) switch
+    {
+        _ when table.Dropped is not null => null,
+        OnCommit.Drop => null,
+        OnCommit.DeleteRows => new(table.Id, table.Root, table.ETag, table.Metadata) { Draft = new(null, []) },
+        _ => table,
+    };
+
+    private async Task<StatementResult> RunOnDraftsAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        ImmutableList<TableState> before = _drafts.Tables;
+        HashSet<(TableAction, TableName)> demanded = [];
+        StatementResult? result = null;
+        try
+        {
+            result = await Queries.ExecuteAsync(request with { Access = request.Access.Record(demanded) }, cancellationToken);
+            if (_drafts.Tables != before)
+            {
+                _limits.Reserve(_drafts, _committed.Concat(_savepoints.SelectMany(tables => tables)));
+                _permissions.UnionWith(result.Kind == StatementParser.QueryKind ? [] : demanded);
+            }
+        }
+        catch
+        {
+            result?.Dispose();
+            _drafts.Restore(before);
+            throw;
+        }
+
+        if (TemporaryDefinition.Parse(request.Sql) is { } definition
+            && _drafts.Tables.Except(before).FirstOrDefault(table => table.Name.IsTemporary) is { } created)
+        {
+            _onCommit[created.Id] = definition.OnCommit;
+        }
+
+        _heldSince = HoldsTables ? _heldSince ?? _core.Time.GetTimestamp() : null;
+        return result;
+    }
+
+    private async Task SplitAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        await PublishAsync(request, cancellationToken);
+        IsSplit = true;
+        request.Warn("This transaction is not atomic, because it changes a view, a schema, a tag or more than one table. "
+            + "Its statements commit one by one, and ROLLBACK cannot undo them.");
+    }
+
+    /// <summary>Runs a statement that commits by itself. Only temporary and pinned tables need the drafts for that.</summary>
+    private async Task<StatementResult> RunAloneAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        QueryRequest qualified = await Queries.QualifyAsync(request, cancellationToken);
+        bool needsDrafts = PinsTables
+            || qualified.Sql.Contains(TableName.TemporaryNamespace, StringComparison.OrdinalIgnoreCase);
+        try
+        {
+            if (needsDrafts)
+            {
+                return await RunAndPublishAsync(request, cancellationToken);
+            }
+        }
+        catch (NotAtomicException)
+        {
+            // The statement changes something other than a table, and temporary tables have no part in that.
+        }
+
+        await _drafts.Turn.ReleaseAsync();
+        return await RunDirectlyAsync(qualified, cancellationToken);
+    }
+
+    private async Task<StatementResult> RunAndPublishAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        for (int repeat = 0; ; repeat++)
+        {
+            ImmutableList<TableState> before = _drafts.Tables;
+            long commits = Commits;
+            StatementResult result = await RunOnDraftsAsync(request, cancellationToken);
+            try
+            {
+                await PublishAsync(request, cancellationToken);
+                return result;
+            }
+            catch (Exception failure)
+            {
+                result.Dispose();
+                bool isConflict = failure is TableException { Condition: SqlCondition.SerializationFailure };
+                if (Commits == commits)
+                {
+                    _drafts.Restore(before);
+                }
+
+                if (!isConflict || PinsTables || Commits != commits || repeat == MaxRepeats)
+                {
+                    throw;
+                }
+
+                await _drafts.Turn.ReleaseAsync();
+            }
+        }
+    }
+
+    private async Task<StatementResult> RunDirectlyAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            StatementResult result = await _direct.ExecuteAsync(request, cancellationToken);
+            Commits += result is { Count: 0, Kind: not "create table" } ? 0 : 1;
+            return result;
+        }
+        catch (Exception failure) when (failure is not TableException { Error: not TableError.Unavailable })
+        {
+            // After a cancellation or a failure of the store, it is unknown whether the statement has committed.
+            Commits++;
+            throw;
+        }
+    }
+
+    private async Task PublishAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        TableState? created = _drafts.Pending.FirstOrDefault(table => table.Draft!.Base is null);
+        TableState? changed = _drafts.Pending.FirstOrDefault(table => table != created);
+        if (created is not null || changed is not null)
+        {
+            foreach ((TableAction action, TableName name) in _permissions)
+            {
+                request.Access.Demand(action, name);
+            }
+        }
+
+        foreach (TableState[] step in await _commit.PlanAsync(changed, created, request.Warn, cancellationToken))
+        {
+            await PublishAsync(step, cancellationToken);
+        }
+
+        _permissions.Clear();
+        _heldSince = HoldsTables ? _heldSince : null;
+        await _drafts.Turn.ReleaseAsync();
+    }
+
+    private async Task PublishAsync(TableState[] step, CancellationToken cancellationToken)
+    {
+        bool mayBeCommitted = true;
+        try
+        {
+            await _commit.RunAsync(step, cancellationToken);
+        }
+        catch (TableException failure) when (failure.Error is TableError.Conflict or TableError.Busy)
+        {
+            mayBeCommitted = false;
+            _drafts.Turn.Lost = step[0].Draft!.Base?.Name;
+            throw new TableException(TableError.Conflict, failure.Message, failure)
+            {
+                Condition = SqlCondition.SerializationFailure,
+            };
+        }
+        finally
+        {
+            if (mayBeCommitted)
+            {
+                Commits++;
+                Array.ForEach(step, _drafts.Files.HandOver);
+                _drafts.Tables = _drafts.Tables.RemoveRange(step);
+            }
+        }
+    }
+}
