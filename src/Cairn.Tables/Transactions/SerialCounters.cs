@@ -1,0 +1,54 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Transactions;
+
+/// <summary>Keeps the counters of SERIAL columns outside transactions, like the sequences of PostgreSQL.</summary>
+/// <remarks>Purpose: two open transactions that append to a table must not generate the same key.</remarks>
+internal static class SerialCounters
+{
+    public static bool AreIn(TableState table) => table.Metadata.Columns.Any(column => column.Rules.LastSerial is not null);
+
+    /// <summary>Commits the counters that new files have reached, but not the files.</summary>
+    /// <returns>False if another writer has used numbers since the planned state.</returns>
+    public static async Task<bool> TryReserveAsync(
+        TableRoots roots, TableState planned, IReadOnlyList<DataFile> files, CancellationToken cancellationToken)
+    {
+        bool isReserved = true;
+        await roots.EditAsync(planned.Id, newest =>
+        {
+            MetadataEdit edit = roots.Edit(newest);
+            edit.AdvanceSerials(files);
+            isReserved = ListIn(newest.Metadata).SequenceEqual(ListIn(planned.Metadata));
+            return isReserved && !ListIn(edit.Preview()).SequenceEqual(ListIn(newest.Metadata)) ? edit : null;
+        }, cancellationToken);
+        return isReserved;
+    }
+
+    /// <summary>Returns the value of a property without the counters, whose changes are not conflicts.</summary>
+    public static string? ReadWithoutCounters(TableMetadata table, string property)
+    {
+        string? value = table.Properties.GetValueOrDefault(property);
+        return property == ColumnRulesCodec.Property ? Change(value, (_, _) => 0) : value;
+    }
+
+    /// <summary>Sets each counter of an edit to the greatest value that it has in any of the states.</summary>
+    public static void KeepGreatest(MetadataEdit edit, params TableMetadata[] states)
+    {
+        (int Id, long Last)[] counters = [.. states.SelectMany(ListIn)];
+        string? rules = (string?)edit["properties"]![ColumnRulesCodec.Property];
+        edit.SetProperty(ColumnRulesCodec.Property, Change(rules, (id, own) =>
+            counters.Where(counter => counter.Id == id).Select(counter => counter.Last).Append(own).Max()));
+    }
+
+    private static IEnumerable<(int Id, long Last)> ListIn(TableMetadata table) => ColumnRulesCodec
+        .Decode(table.Properties.GetValueOrDefault(ColumnRulesCodec.Property))
+        .Where(pair => pair.Value.LastSerial is not null)
+        .Select(pair => (pair.Key, pair.Value.LastSerial!.Value));
+
+    private static string? Change(string? rules, Func<int, long, long> change) => ColumnRulesCodec.Encode(
+        ColumnRulesCodec.Decode(rules).Select(pair => pair.Value.LastSerial is { } last
+            ? KeyValuePair.Create(pair.Key, pair.Value with { LastSerial = change(pair.Key, last) })
+            : pair));
+}
