@@ -119,6 +119,32 @@ internal sealed class TableCore
     public async Task<SnapshotFiles> ReadFilesAsync(TableState state, CancellationToken cancellationToken) =>
         (await Snapshots.ReadAsync(state.Metadata, state.Metadata.Current, cancellationToken)).With(state.Draft?.Files ?? []);
 
+    /// <summary>Waits until no other writer of a table is ahead.</summary>
+    /// <returns>Null in a session, which keeps the turn until its transaction ends.</returns>
+    public async Task<WriterTurn?> TakeTurnAsync(TableName name, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource expired = new(timeout, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(expired.Token, cancellationToken);
+        try
+        {
+            if (Drafts is null)
+            {
+                return await Turns.TakeAsync(name, either.Token);
+            }
+
+            await Drafts.TakeTurnAsync(name, either.Token);
+            return null;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new TableException(
+                TableError.Stopped, $"Other writers of the table {name} were ahead for longer than lock_timeout. Try again.")
+            {
+                Condition = SqlCondition.LockNotAvailable,
+            };
+        }
+    }
+
     /// <summary>Commits the files of a statement, or adds them to the session's draft.</summary>
     /// <returns>False if they conflict with a commit since the planned state. They are deleted then.</returns>
     public async Task<bool> TryAddFilesAsync(
@@ -126,8 +152,7 @@ internal sealed class TableCore
     {
         if (Drafts is not null)
         {
-            Drafts.Change(planned, Roots.Edit(planned), files);
-            return true;
+            return await Drafts.TryAddFilesAsync(planned, files, cancellationToken);
         }
 
         if (await Roots.CommitAsync(planned.Id, ChangeAsync, cancellationToken) is not null)

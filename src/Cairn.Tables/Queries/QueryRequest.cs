@@ -29,6 +29,9 @@ public sealed record QueryRequest(string Sql, TableAccess Access)
     /// <summary>Whether the statement is the only one of its session's transaction.</summary>
     public bool CommitsAtOnce { get; init; }
 
+    /// <summary>The statement fails if it has to wait longer than this for other writers of its table.</summary>
+    public TimeSpan LockTimeout { get; init; } = Timeout.InfiniteTimeSpan;
+
     /// <summary>Allows a cached answer of this age, even if rows were written since.</summary>
     public TimeSpan MaxAge { get; init; }
 

@@ -39,10 +39,12 @@ public sealed class TableChanges
     /// <param name="row">The id and the new payload.</param>
     /// <param name="isPartial">Columns that the payload does not name keep their values.</param>
     /// <param name="cancellationToken">The change may or may not take effect.</param>
-    public Task UpdateAsync(string table, RowInput row, bool isPartial, CancellationToken cancellationToken)
+    public async Task UpdateAsync(string table, RowInput row, bool isPartial, CancellationToken cancellationToken)
     {
         string id = string.IsNullOrEmpty(row.Id) ? throw TableException.Invalid("Specify the ID of the row to update.") : row.Id;
-        return ChangeAsync(TableName.Parse(table), isAppend: false, async state =>
+        TableName name = TableName.Parse(table);
+        await using WriterTurn turn = await _core.Turns.TakeAsync(name, cancellationToken);
+        await ChangeAsync(name, turn, async state =>
         {
             // A payload is checked before it is merged.
             new RowBatch(state.Outline.RequireRowApi(), _ids) { IsPartial = isPartial }.Add(row, _core.Time.GetUtcNow());
@@ -79,7 +81,7 @@ public sealed class TableChanges
     /// <returns>The number of rows that were changed.</returns>
     internal async Task<long> RunAsync(Command.Change change, QueryRequest request, CancellationToken cancellationToken)
     {
-        bool isAppend = change is Command.Insert { OnConflict: null };
+        await using WriterTurn? turn = await TakeTurnAsync(change, request.LockTimeout, cancellationToken);
         try
         {
             return await RunWithAsync(new(_core, _planner) { PrunesMerges = true });
@@ -89,29 +91,29 @@ public sealed class TableChanges
             return await RunWithAsync(new(_core, _planner));
         }
 
-        Task<long> RunWithAsync(ChangePlanner planner) => ChangeAsync(change.Table, isAppend, async state =>
+        Task<long> RunWithAsync(ChangePlanner planner) => ChangeAsync(change.Table, turn, async state =>
         {
             ChangeJob job = await planner.PlanAsync(change, new TableView(state, []), request, cancellationToken);
             return await _core.Parts.Engine.ChangeAsync(job, cancellationToken);
         }, cancellationToken);
     }
 
-    /// <summary>A statement of a transaction leaves the turn with its session, which needs it until the commit.</summary>
-    private async Task<WriterTurn?> TakeTurnAsync(TableName name, CancellationToken cancellationToken)
+    /// <summary>Appends cannot conflict, unless they generate the values of a SERIAL column.</summary>
+    private async Task<WriterTurn?> TakeTurnAsync(
+        Command.Change change, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (_core.Drafts is not { } drafts)
+        if (change is Command.Insert { OnConflict: null }
+            && !SerialCounters.AreIn(await _core.Names.ReadAsync(change.Table, cancellationToken)))
         {
-            return await _core.Turns.TakeAsync(name, cancellationToken);
+            return null;
         }
 
-        await drafts.TakeTurnAsync(name, cancellationToken);
-        return null;
+        return await _core.TakeTurnAsync(change.Table, timeout, cancellationToken);
     }
 
     private async Task<long> ChangeAsync(
-        TableName name, bool isAppend, Func<TableState, Task<ChangeResult>> write, CancellationToken cancellationToken)
+        TableName name, WriterTurn? turn, Func<TableState, Task<ChangeResult>> write, CancellationToken cancellationToken)
     {
-        await using WriterTurn? turn = isAppend ? null : await TakeTurnAsync(name, cancellationToken);
         for (int attempt = 0; attempt < Tries; attempt++)
         {
             if (await TableCore.PlanAsync(TryAsync) is { } count)

@@ -87,9 +87,8 @@ public sealed class TableService : IAsyncDisposable
     /// <summary>Creates the state of a connection that has transactions and temporary tables. It writes nothing yet.</summary>
     public TableSession OpenSession()
     {
-        TableDrafts drafts = new(_core, _folder);
-        TableCore own = new(_core, drafts);
-        return new TableSession(_core, drafts, new DraftCommit(_core, _folder), Queries, CreateQueries(own, new Folder(own)));
+        TableCore own = new(_core, new TableDrafts(_core, _folder));
+        return new TableSession(own, CreateQueries(own, new Folder(own)), Queries, new DraftCommit(_core, _folder));
     }
 
     /// <summary>Starts the background jobs. They write nothing until a table exists.</summary>

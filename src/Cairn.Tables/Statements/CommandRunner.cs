@@ -19,7 +19,7 @@ internal sealed class CommandRunner(
         WithSafeErrorsAsync<long?>(command, request.Access, async () =>
         {
             Authorize(command, request.Access);
-            await JoinTransactionAsync(command, cancellationToken);
+            await JoinTransactionAsync(command, request, cancellationToken);
             switch (command)
             {
                 case Command.Change change:
@@ -144,9 +144,9 @@ internal sealed class CommandRunner(
     }
 
     /// <summary>Lets a change of a table's definition wait for the other writers, which it would otherwise fail.</summary>
-    private Task JoinTransactionAsync(Command command, CancellationToken cancellationToken)
+    private Task JoinTransactionAsync(Command command, QueryRequest request, CancellationToken cancellationToken)
     {
-        if (core.Drafts is not { } drafts)
+        if (core.Drafts is null)
         {
             return Task.CompletedTask;
         }
@@ -164,7 +164,7 @@ internal sealed class CommandRunner(
             Command.AlterColumns alter => alter.Name,
             _ => null,
         };
-        return table is null ? Task.CompletedTask : drafts.TakeTurnAsync(table, cancellationToken);
+        return table is null ? Task.CompletedTask : core.TakeTurnAsync(table, request.LockTimeout, cancellationToken);
     }
 
     private Task DefineAsync(Command command, TableAccess access, CancellationToken cancellationToken) => command switch

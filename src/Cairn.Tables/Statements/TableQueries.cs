@@ -6,6 +6,7 @@ using Cairn.Tables.Log;
 using Cairn.Tables.Names;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Syntax;
+using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Statements;
 
@@ -68,8 +69,15 @@ public sealed class TableQueries
         await RunAsync(await QualifyAsync(request, cancellationToken), cancellationToken);
 
     /// <summary>Applies the request's search path to the table names in its text.</summary>
-    public Task<QueryRequest> QualifyAsync(QueryRequest request, CancellationToken cancellationToken) =>
-        new NameQualifier(_core, request).QualifyAsync(cancellationToken);
+    public Task<QueryRequest> QualifyAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        if (TemporaryDefinition.Parse(request.Sql) is { } temporary)
+        {
+            request = request with { Sql = temporary.Sql };
+        }
+
+        return new NameQualifier(_core, request).QualifyAsync(cancellationToken);
+    }
 
     /// <summary>Lists the namespaces of the request's search path that exist.</summary>
     public Task<List<string>> ListPathAsync(QueryRequest request, CancellationToken cancellationToken) =>

@@ -48,14 +48,14 @@ internal static class DraftMerge
 
         foreach (string property in planned.Metadata.Properties.Keys.Union(draft.Metadata.Properties.Keys))
         {
-            string? before = planned.Metadata.Properties.GetValueOrDefault(property);
-            string? wanted = draft.Metadata.Properties.GetValueOrDefault(property);
+            string? before = SerialCounters.ReadWithoutCounters(planned.Metadata, property);
+            string? wanted = SerialCounters.ReadWithoutCounters(draft.Metadata, property);
             if (wanted == before)
             {
                 continue;
             }
 
-            if (newest.Metadata.Properties.GetValueOrDefault(property) != before)
+            if (SerialCounters.ReadWithoutCounters(newest.Metadata, property) != before)
             {
                 throw Lose("its settings were changed");
             }
@@ -63,6 +63,7 @@ internal static class DraftMerge
             edit.SetProperty(property, wanted);
         }
 
+        SerialCounters.KeepGreatest(edit, draft.Metadata, newest.Metadata);
         if (await RowConflicts.FindAsync(core, planned, draft, draft.Draft.Files, newest, cancellationToken) is { } cause)
         {
             throw Lose(cause);

@@ -3,7 +3,6 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
-using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Transactions;
 
@@ -56,7 +55,7 @@ internal static class RowConflicts
         bool haveBothAdded = added.DistinctBy(scan => own.Contains(scan.File.Path)).Count() == 2;
         if (haveBothAdded && written.Settings.HasUniqueIds)
         {
-            string[] key = [FixedColumns.Id.Name];
+            IReadOnlyList<string> key = written.Outline.PrimaryKey;
             string repeated = $"(SELECT 1 FROM {SqlText.Table(written.Name)} "
                 + $"GROUP BY {SqlText.List(key.Select(SqlText.Name))} HAVING count(*) > 1)";
             if (await CountAsync(core, written, repeated, key, added, cancellationToken) > 0)

@@ -10,6 +10,8 @@ internal static class SerialCounters
 {
     public static bool AreIn(TableState table) => table.Metadata.Columns.Any(column => column.Rules.LastSerial is not null);
 
+    public static bool AreEqual(TableMetadata first, TableMetadata second) => ListIn(first).SequenceEqual(ListIn(second));
+
     /// <summary>Commits the counters that new files have reached, but not the files.</summary>
     /// <returns>False if another writer has used numbers since the planned state.</returns>
     public static async Task<bool> TryReserveAsync(
@@ -20,8 +22,8 @@ internal static class SerialCounters
         {
             MetadataEdit edit = roots.Edit(newest);
             edit.AdvanceSerials(files);
-            isReserved = ListIn(newest.Metadata).SequenceEqual(ListIn(planned.Metadata));
-            return isReserved && !ListIn(edit.Preview()).SequenceEqual(ListIn(newest.Metadata)) ? edit : null;
+            isReserved = AreEqual(newest.Metadata, planned.Metadata);
+            return isReserved ? edit : null;
         }, cancellationToken);
         return isReserved;
     }

@@ -103,6 +103,30 @@ internal sealed class TableDrafts(TableCore shared, Folder folder)
         return Put(changed);
     }
 
+    /// <returns>False if another writer has generated the same SERIAL values.</returns>
+    public async Task<bool> TryAddFilesAsync(
+        TableState planned, IReadOnlyList<DataFile> files, CancellationToken cancellationToken)
+    {
+        ImmutableList<TableState> before = _tables;
+        MetadataEdit edit = shared.Roots.Edit(planned);
+        edit.AdvanceSerials(files);
+        TableState changed = Change(planned, edit, files);
+        if (changed.Draft!.Base is null || SerialCounters.AreEqual(planned.Metadata, changed.Metadata)
+            || await SerialCounters.TryReserveAsync(shared.Roots, planned, files, cancellationToken))
+        {
+            return true;
+        }
+
+        if (PinsTables)
+        {
+            // The statement would generate the same values again. The commit finds out whether they are duplicates.
+            return true;
+        }
+
+        _tables = before;
+        return false;
+    }
+
     /// <summary>Returns a state that has all acknowledged rows in files. The flush is not a part of the transaction.</summary>
     public async Task<TableState> FlushAsync(TableNames names, TableName name, CancellationToken cancellationToken)
     {

@@ -20,7 +20,7 @@ public sealed class TableSession : IAsyncDisposable
     /// <summary>A statement that commits by itself is repeated this often after a conflict.</summary>
     private const int MaxRepeats = 10;
 
-    private readonly TableCore _core;
+    private readonly TableCore _own;
     private readonly TableQueries _direct;
     private readonly TableDrafts _drafts;
     private readonly DraftCommit _commit;
@@ -34,14 +34,14 @@ public sealed class TableSession : IAsyncDisposable
 
     private long? _heldSince;
 
-    internal TableSession(TableCore core, TableDrafts drafts, DraftCommit commit, TableQueries direct, TableQueries own)
+    internal TableSession(TableCore own, TableQueries queries, TableQueries direct, DraftCommit commit)
     {
-        _core = core;
-        _drafts = drafts;
+        _own = own;
+        _drafts = own.Drafts!;
         _commit = commit;
         _direct = direct;
-        _limits = new SessionLimits(core.SessionMemory);
-        Queries = own;
+        _limits = new SessionLimits(own.SessionMemory);
+        Queries = queries;
     }
 
     /// <summary>Describes statements and lists tables as this session sees them.</summary>
@@ -53,12 +53,15 @@ public sealed class TableSession : IAsyncDisposable
     /// <summary>Whether the transaction turned out not to be atomic, so that each statement commits by itself.</summary>
     public bool IsSplit { get; private set; }
 
+    /// <summary>Whether a commit would change what other sessions see.</summary>
+    public bool HasPendingChanges => _drafts.Pending.Any();
+
     /// <summary>Whether the transaction has changed or pinned any table.</summary>
     public bool HoldsTables => _drafts.Tables.Except(_committed).Any();
 
     /// <summary>The time until a transaction that holds tables must have ended, or null if it holds none.</summary>
     public TimeSpan? TimeLeft =>
-        _heldSince is { } since ? SessionLimits.MaxDuration - _core.Time.GetElapsedTime(since) : null;
+        _heldSince is { } since ? SessionLimits.MaxDuration - _own.Time.GetElapsedTime(since) : null;
 
     /// <summary>Whether each table stays as the transaction first sees it. Set this before the first statement.</summary>
     public bool PinsTables
@@ -97,14 +100,24 @@ public sealed class TableSession : IAsyncDisposable
             return await RunAloneAsync(request, cancellationToken);
         });
 
+    /// <inheritdoc cref="BatchTarget.FindAsync"/>
+    public Task<BatchTarget?> FindBatchTargetAsync(QueryRequest insert, CancellationToken cancellationToken) =>
+        BatchTarget.FindAsync(_own, Queries, insert, cancellationToken);
+
     /// <summary>Commits and ends the transaction. After a failure, the caller must roll it back.</summary>
-    /// <param name="request">Supplies the caller's current permissions, and receives warnings.</param>
+    /// <param name="request">Supplies the caller's current permissions, and receives warnings. It may be null
+    /// if no changes are pending.</param>
     /// <param name="cancellationToken">The transaction may or may not be committed.</param>
-    public async Task CommitAsync(QueryRequest request, CancellationToken cancellationToken)
+    public async Task CommitAsync(QueryRequest? request, CancellationToken cancellationToken)
     {
-        DemandTimeLeft();
-        await _drafts.Turn.ResumeAsync();
-        await PublishAsync(request, cancellationToken);
+        if (HasPendingChanges)
+        {
+            ArgumentNullException.ThrowIfNull(request);
+            DemandTimeLeft();
+            await _drafts.Turn.ResumeAsync();
+            await PublishAsync(request, cancellationToken);
+        }
+
         _committed = [.. _drafts.Tables.Where(table => table.Name.IsTemporary).Select(ApplyOnCommit).OfType<TableState>()];
         await EndAsync();
     }
@@ -194,7 +207,7 @@ public sealed class TableSession : IAsyncDisposable
             _onCommit[created.Id] = definition.OnCommit;
         }
 
-        _heldSince = HoldsTables ? _heldSince ?? _core.Time.GetTimestamp() : null;
+        _heldSince = HoldsTables ? _heldSince ?? _own.Time.GetTimestamp() : null;
         return result;
     }
 

@@ -6,6 +6,7 @@ using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Service;
+using Cairn.Tables.Statements;
 using Cairn.Tables.Syntax;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Contracts;
@@ -84,7 +85,9 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
         bool? isCached = null;
         try
         {
-            StatementResult result = await service.Queries.ExecuteAsync(request, cancellationToken);
+            Task<StatementResult> running = request.Session?.ExecuteAsync(request, cancellationToken)
+                ?? service.Queries.ExecuteAsync(request, cancellationToken);
+            StatementResult result = await running;
             isCached = false;
             return result;
         }
@@ -95,16 +98,19 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
     }
 
     public Task<StatementDescription> DescribeAsync(QueryRequest request, CancellationToken cancellationToken) =>
-        service.Queries.DescribeAsync(request, cancellationToken);
+        QueriesOf(request).DescribeAsync(request, cancellationToken);
 
     public Task<QueryRequest> QualifyAsync(QueryRequest request, CancellationToken cancellationToken) =>
-        service.Queries.QualifyAsync(request, cancellationToken);
+        QueriesOf(request).QualifyAsync(request, cancellationToken);
 
     public Task<List<string>> ListPathAsync(QueryRequest request, CancellationToken cancellationToken) =>
-        service.Queries.ListPathAsync(request, cancellationToken);
+        QueriesOf(request).ListPathAsync(request, cancellationToken);
 
     public Task<CatalogListing> ListAsync(QueryRequest request, CancellationToken cancellationToken) =>
-        service.Queries.ListAsync(request.Access, cancellationToken);
+        QueriesOf(request).ListAsync(request.Access, cancellationToken);
+
+    /// <summary>Returns the tables as the request's session sees them.</summary>
+    public TableQueries QueriesOf(QueryRequest request) => request.Session?.Queries ?? service.Queries;
 
     private static QueryRequest Read(Requests.Query query, Caller caller)
     {

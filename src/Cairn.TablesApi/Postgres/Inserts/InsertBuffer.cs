@@ -30,7 +30,7 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
     private readonly List<string?> _cells = [];
     private (string Sql, PlainInsert? Insert) _parsed = ("", null);
     private (PlainInsert Insert, string Sql)? _series;
-    private InsertTarget? _target;
+    private BatchTarget? _target;
     private BulkRows? _rows;
     private int _length;
 
@@ -49,7 +49,7 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
             return null;
         }
 
-        _target ??= await session.Transaction.Tables.FindInsertTargetAsync(
+        _target ??= await session.Transaction.Tables.FindBatchTargetAsync(
             session.NewRequest(sql, caller), cancellationToken);
         if (_target is not { } target || !caller.Access.May(TableAction.Write, target.Table)
             || ReadCells(insert, portal.Parameters, target) is not { } length
@@ -129,7 +129,7 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
     }
 
     /// <returns>The total length of the cells, or null if one of them is not certain to fit.</returns>
-    private int? ReadCells(PlainInsert insert, IReadOnlyList<Parameter> parameters, InsertTarget target)
+    private int? ReadCells(PlainInsert insert, IReadOnlyList<Parameter> parameters, BatchTarget target)
     {
         _cells.Clear();
         int length = 0;

@@ -1,8 +1,8 @@
 using System.Globalization;
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using Cairn.Tables;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Values;
 using static System.Globalization.CultureInfo;
 
 namespace Cairn.TablesApi.Postgres.Inserts;
@@ -11,6 +11,7 @@ namespace Cairn.TablesApi.Postgres.Inserts;
 /// <remarks>
 /// Invariant: this class neither converts a value nor refuses one. The engine casts the text of a recognized value,
 /// which gives what the original statement would have stored. Any other value takes the general path.
+/// A parameter has already been read as a value of its own type.
 /// </remarks>
 internal static partial class PlainValues
 {
@@ -42,7 +43,7 @@ internal static partial class PlainValues
             return Hexadecimal().IsMatch(digits);
         }
 
-        return IsSourceFor(cell.Type, column) && FitsOwnType(cell.Type, text) && Fits(cell.Type, text, column);
+        return IsSourceFor(cell.Type, column) && Fits(cell.Type, text, column);
     }
 
     private static bool IsSourceFor(string source, Column column) => (source, column.Type) switch
@@ -56,16 +57,6 @@ internal static partial class PlainValues
         ("timestamp", "timestamptz") => true,
         ("date" or "time" or "timestamp" or "timestamptz" or "uuid", _) => source == column.Type,
         _ => false,
-    };
-
-    /// <summary>The general path casts a parameter to its own type first.</summary>
-    private static bool FitsOwnType(string source, string text) => source switch
-    {
-        "int2" => IsInteger(text, short.MaxValue),
-        "int4" => IsInteger(text, int.MaxValue),
-        "int8" => IsInteger(text, long.MaxValue),
-        "timestamp" => IsTimestamp(text, allowsOffset: false),
-        _ => true,
     };
 
     private static bool Fits(string source, string text, Column column) => column.Type switch
@@ -137,10 +128,9 @@ internal static partial class PlainValues
     {
         try
         {
-            JsonDocument.Parse(text).Dispose();
-            return !DisputedJson().IsMatch(text);
+            return !DisputedJson().IsMatch(PostgresInput.Read("JSON", text));
         }
-        catch (JsonException)
+        catch (TableException)
         {
             return false;
         }

@@ -1,5 +1,4 @@
 using Cairn.TablesApi.Postgres.Catalog;
-using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
@@ -10,8 +9,12 @@ internal static class SessionCommands
     public static bool IsCommand(string firstWord) => firstWord is "begin" or "start" or "commit" or "end" or "rollback" or "abort"
         or "savepoint" or "release" or "set" or "reset" or "discard" or "deallocate" or "unlisten";
 
+    /// <param name="sql">The statement.</param>
+    /// <param name="session">Its session.</param>
+    /// <param name="flush">Writes the buffered rows, or discards them if the argument says that they are rolled back.</param>
+    /// <param name="commit">Commits the transaction.</param>
     /// <returns>The command tag.</returns>
-    public static string Run(string sql, SessionState session)
+    public static async Task<string> RunAsync(string sql, SessionState session, Func<bool, Task> flush, Func<Task> commit)
     {
         List<SqlNode> nodes = SqlNode.Parse(sql);
         string[] words = WordsOf(nodes);
@@ -23,15 +26,31 @@ internal static class SessionCommands
 
         switch (words)
         {
+            case ["commit" or "end"] when !transaction.IsFailed:
+                await commit();
+                return "COMMIT";
             case ["commit" or "end" or "rollback" or "abort"]:
-                session.Portals.EndTransaction(isCommit: words[0] is "commit" or "end" && transaction.Status != 'E');
-                return transaction.End(isCommit: words[0] is "commit" or "end");
+                await flush(true);
+                if (!await transaction.TryRollBackAsync())
+                {
+                    throw TransactionState.NotUndone();
+                }
+
+                return "ROLLBACK";
             case ["rollback", "to", _] or ["rollback", "to", "savepoint", _]:
+                await flush(true);
                 transaction.RollBackTo(words[^1]);
                 return "ROLLBACK";
         }
 
         transaction.DemandUsable();
+        await flush(false);
+        return Run(nodes, words, session);
+    }
+
+    private static string Run(List<SqlNode> nodes, string[] words, SessionState session)
+    {
+        TransactionState transaction = session.Transaction;
         if (SettingCommands.TryRun(nodes, session) is { } tag)
         {
             return tag;
@@ -40,7 +59,7 @@ internal static class SessionCommands
         switch (words)
         {
             case ["begin" or "start", .. var modes]:
-                transaction.SetReadOnly(ReadModes(modes));
+                SetModes(modes, "", session);
                 transaction.Begin();
                 return "BEGIN";
             case ["savepoint", var name]:
@@ -71,8 +90,12 @@ internal static class SessionCommands
                 session.Portals.Clear();
                 session.Statements.Clear();
                 session.Settings.Reset();
+                session.Transaction.Tables.DropTemporaryTables();
                 return "DISCARD ALL";
-            case ["discard", "temp" or "sequences" or "plans"] or ["unlisten", "*"]:
+            case ["discard", "temp" or "temporary"]:
+                session.Transaction.Tables.DropTemporaryTables();
+                return "DISCARD TEMP";
+            case ["discard", "sequences" or "plans"] or ["unlisten", "*"]:
                 // Connection pools send these. A session never has such objects.
                 return words[0].ToUpperInvariant();
             default:
@@ -85,36 +108,42 @@ internal static class SessionCommands
         switch (words)
         {
             case ["transaction", .. var modes]:
-                session.Transaction.SetReadOnly(ReadModes(modes));
+                SetModes(modes, "", session);
                 break;
             case ["characteristics", "as", "transaction", .. var modes]:
-                session.Settings.Set("default_transaction_read_only", (ReadModes(modes) ?? session.Settings.IsReadOnly) ? "on" : "off");
+                SetModes(modes, "default_", session);
                 break;
             default:
                 throw Unsupported("set");
         }
     }
 
-    /// <returns>Whether the modes ask for a read-only transaction, or null if they do not say.</returns>
-    private static bool? ReadModes(ReadOnlySpan<string> modes)
+    /// <summary>Stores transaction modes in the parameters whose names have the prefix.</summary>
+    private static void SetModes(ReadOnlySpan<string> modes, string prefix, SessionState session)
     {
-        bool? isReadOnly = null;
         while (!modes.IsEmpty)
         {
-            (int length, isReadOnly) = modes switch
+            (int length, string? name, string? value) = modes switch
             {
-                ["read", "only", ..] => (2, true),
-                ["read", "write", ..] => (2, false),
-                ["isolation", "level", "read", "committed" or "uncommitted", ..] => (4, isReadOnly),
-                ["not", "deferrable", ..] => (2, isReadOnly),
-                ["," or "deferrable", ..] => (1, isReadOnly),
+                ["read", "only", ..] => (2, "transaction_read_only", "on"),
+                ["read", "write", ..] => (2, "transaction_read_only", "off"),
+                ["isolation", "level", "read", "committed" or "uncommitted", ..] or ["isolation", "level", "repeatable", "read", ..]
+                    => (4, "transaction_isolation", $"{modes[2]} {modes[3]}"),
+                ["not", "deferrable", ..] => (2, null, null),
+                ["," or "deferrable", ..] => (1, null, null),
                 _ => throw new SqlStateException(
-                    SqlState.NotSupported, "The only transaction modes are ISOLATION LEVEL READ COMMITTED, READ ONLY and READ WRITE."),
+                    SqlState.NotSupported,
+                    "The transaction modes are ISOLATION LEVEL {READ COMMITTED | REPEATABLE READ}, READ ONLY and READ WRITE."),
             };
+            if (name is not null)
+            {
+                session.Settings.Set(prefix + name, value);
+            }
+
             modes = modes[length..];
         }
 
-        return isReadOnly;
+        session.Transaction.ApplySettings();
     }
 
     private static string[] WordsOf(List<SqlNode> nodes) =>

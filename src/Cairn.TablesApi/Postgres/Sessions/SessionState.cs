@@ -1,11 +1,14 @@
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Queries;
+using Cairn.Tables.Transactions;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
 
 /// <summary>What a session keeps between statements.</summary>
-internal sealed class SessionState(MessageChannel channel, SessionSettings settings, PortMemory memory, int processId) : IDisposable
+internal sealed class SessionState(
+    MessageChannel channel, SessionSettings settings, PortMemory memory, int processId, TableSession tables) : IDisposable
 {
     /// <summary>The JDBC driver caches 256 statements, and psycopg caches 100.</summary>
     public const int MaxStatements = 1_000;
@@ -20,7 +23,7 @@ internal sealed class SessionState(MessageChannel channel, SessionSettings setti
 
     public SessionSettings Settings { get; } = settings;
 
-    public TransactionState Transaction { get; } = new(channel, settings);
+    public TransactionState Transaction => field ??= new(Settings, tables, Portals);
 
     public NamedObjects<PreparedStatement> Statements { get; } =
         new("prepared statement", MaxStatements, memory.Retained, SqlState.UnknownStatement, SqlState.DuplicateStatement);
@@ -31,12 +34,19 @@ internal sealed class SessionState(MessageChannel channel, SessionSettings setti
     /// <summary>Returns a request with this session's settings. It sends each distinct warning to the client once.</summary>
     public QueryRequest NewRequest(string sql, Caller caller)
     {
+        Transaction.ApplySettings();
         HashSet<string> sent = [];
         return new QueryRequest(sql, caller.Access)
         {
             MaxBytes = Memory.FreeFileBytes,
             Dialect = Settings.Dialect,
-            SearchPath = Settings.SearchPath,
+            SearchPath = Settings.SearchPath with
+            {
+                TemporaryNamespace = TableName.TemporaryNamespace,
+                TemporaryTables = tables.TemporaryTables,
+            },
+            Session = tables,
+            LockTimeout = Settings.LockTimeout,
             Warn = warning =>
             {
                 lock (sent)
@@ -48,6 +58,18 @@ internal sealed class SessionState(MessageChannel channel, SessionSettings setti
                 }
             },
         };
+    }
+
+    /// <summary>Returns whether a statement outside a block is the last one before the transaction ends.</summary>
+    /// <remarks>A client that needs the response sends Sync or Flush next, so waiting for that message cannot block it.</remarks>
+    public async Task<bool> IsLastAsync(Portal portal, CancellationToken cancellationToken)
+    {
+        if (portal.IsSimple || portal.Bulk is not null)
+        {
+            return portal is { IsSimple: true, IsInScript: false };
+        }
+
+        return await channel.PeekTypeAsync(cancellationToken) == 'S';
     }
 
     public void Dispose()

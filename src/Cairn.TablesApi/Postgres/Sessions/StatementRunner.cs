@@ -8,14 +8,17 @@ using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.TablesApi.Postgres.Inserts;
 using Cairn.TablesApi.Postgres.Types;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
 
 /// <summary>Describes and runs the statements of a session with the permissions that its credential has at that moment.</summary>
-internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, SessionState session)
+internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, SessionState session) : IDisposable
 {
+    private readonly InsertBuffer _inserts = new(calls, session);
+
     public async Task<Caller> AdmitAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -73,17 +76,16 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         if (portal.Statement.Kind is null)
         {
             await client.AdmitAsync(cancellationToken);
-            return SessionCommands.Run(portal.Statement.Sql, session);
+            return await SessionCommands.RunAsync(
+                portal.Statement.Sql,
+                session,
+                isRollback => FlushAsync(isRollback, cancellationToken),
+                () => CommitAsync(cancellationToken));
         }
 
         session.Transaction.DemandWritable();
         using StatementResult result = await ExecuteAsync(portal, cancellationToken);
         bool isRowChange = result.Kind is "insert" or "update" or "delete" or "merge";
-        if (!isRowChange || result.Count != 0)
-        {
-            session.Transaction.CountWrite();
-        }
-
         return result switch
         {
             { Kind: "insert" } => $"INSERT 0 {result.Count}",
@@ -93,12 +95,54 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         };
     }
 
+    /// <summary>Commits the implicit transaction of a batch. If this fails, the caller must roll it back.</summary>
+    public async Task EndBatchAsync(CancellationToken cancellationToken)
+    {
+        TransactionState transaction = session.Transaction;
+        if (transaction.IsFailed || transaction.Tables.IsSplit)
+        {
+            await FlushAsync(transaction.IsFailed, cancellationToken);
+        }
+
+        if (!transaction.IsInBlock && !transaction.IsFailed)
+        {
+            await CommitAsync(cancellationToken);
+        }
+    }
+
+    public void Dispose() => _inserts.Dispose();
+
+    private Task CommitAsync(CancellationToken cancellationToken) => session.Transaction.CommitAsync(
+        () => FlushAsync(isRollback: false, cancellationToken),
+        async () => session.NewRequest("", await client.AdmitAsync(cancellationToken)),
+        cancellationToken);
+
+    /// <summary>A transaction that is not atomic keeps every row that it has acknowledged, even in a rollback.</summary>
+    private async Task FlushAsync(bool isRollback, CancellationToken cancellationToken)
+    {
+        if (_inserts.HasRows && (!isRollback || session.Transaction.Tables.IsSplit))
+        {
+            await _inserts.FlushAsync(await client.AdmitAsync(cancellationToken), cancellationToken);
+        }
+
+        _inserts.Dispose();
+    }
+
     private async Task<StatementResult> ExecuteAsync(Portal portal, CancellationToken cancellationToken)
     {
-        (long startedAt, int status, bool hasStarted) = (Stopwatch.GetTimestamp(), StatusCodes.Status200OK, false);
+        long startedAt = Stopwatch.GetTimestamp();
+        int status = StatusCodes.Status200OK;
         try
         {
             Caller caller = await AdmitAsync(cancellationToken);
+            if (await _inserts.TryAddAsync(portal, caller, cancellationToken) is { } count)
+            {
+                return new StatementResult("insert", count, null);
+            }
+
+            await _inserts.FlushAsync(caller, cancellationToken);
+            bool isAlone = !portal.Statement.IsQuery && !session.Transaction.IsInBlock
+                && !session.Transaction.Tables.HoldsTables && await session.IsLastAsync(portal, cancellationToken);
             IReadOnlyList<Parameter> parameters = await DecodeByteaAsync(portal, caller, cancellationToken);
             StatementTranslator translated =
                 new(portal.Statement.Sql, portal.Statement.IsQuery ? [.. parameters.Select(item => item.HideNull())] : parameters);
@@ -115,21 +159,20 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
 
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(session.Settings.StatementTimeout);
-            hasStarted = true;
-            QueryRequest request = translated.NewRequest(session, caller) with { Parameters = values, Bulk = portal.Bulk };
-            StatementResult result = await calls.Queries.ExecuteAsync(
-                request with { Returning = ReturningRunner.SinkOf(portal, session) }, timeout.Token);
+            QueryRequest request = translated.NewRequest(session, caller) with
+            {
+                Parameters = values,
+                Bulk = portal.Bulk,
+                Returning = ReturningRunner.SinkOf(portal, session),
+                CommitsAtOnce = isAlone,
+            };
+            StatementResult result = await calls.Queries.ExecuteAsync(request, timeout.Token);
             session.Settings.Apply(translated.Assignments);
+            _inserts.BeginSeries(portal, translated.Sql);
             return result;
         }
         catch (Exception failure)
         {
-            // After a cancellation or a failure of the store, it is unknown whether the statement has committed.
-            if (hasStarted && !portal.Statement.IsQuery && failure is not TableException { Error: not TableError.Unavailable })
-            {
-                session.Transaction.CountWrite();
-            }
-
             status = Failures.HttpStatusOf(failure);
             throw;
         }

@@ -41,10 +41,8 @@ with psycopg.connect() as connection:
         check(connection.execute(query, values, binary=placeholder == "%b", prepare=True).fetchall(), [values])
     connection.rollback()
     connection.cursor().executemany("INSERT INTO all_types (i, s) VALUES (%s, %s)", [(1, "a"), (2, None)])
-    try:
-        connection.rollback()
-        raise AssertionError("The rollback claimed to have undone the inserts.")
-    except psycopg.errors.FeatureNotSupported:
-        check(connection.execute("SELECT count(*) FROM all_types WHERE i = ANY(%s)", [[1, 2]]).fetchall(), [(2,)])
+    check(connection.execute("SELECT count(*) FROM all_types WHERE i = ANY(%s)", [[1, 2]]).fetchall(), [(2,)])
     check(connection.execute("SELECT i FROM all_types WHERE s = ANY(%s)", [["a", "b c"]]).fetchall(), [(1,)])
+    connection.rollback()
+    check(connection.execute("SELECT count(*) FROM all_types WHERE i = ANY(%s)", [[1, 2]]).fetchall(), [(0,)])
 print("ok")

@@ -17,7 +17,7 @@ namespace Cairn.Tables.Transactions;
 /// Purpose: a duplicate key must fail its own statement. This class therefore reads the table's greatest keys once, and
 /// then knows of most keys that they are new. It keeps only hashes, because a false alarm merely costs time.
 /// </remarks>
-public sealed class InsertTarget : IDisposable
+public sealed class BatchTarget : IDisposable
 {
     /// <summary>Reading this many keys takes about as long as a few statements.</summary>
     private const int MaxKnownKeys = 100_000;
@@ -33,7 +33,7 @@ public sealed class InsertTarget : IDisposable
     /// <summary>If not all keys were read, the first column of the least one that was.</summary>
     private string? _floor;
 
-    private InsertTarget(TableQueries queries, TableName table, IReadOnlyList<Column> columns, int[] key, MemoryLease memory)
+    private BatchTarget(TableQueries queries, TableName table, IReadOnlyList<Column> columns, int[] key, MemoryLease memory)
     {
         _queries = queries;
         _key = key;
@@ -75,7 +75,7 @@ public sealed class InsertTarget : IDisposable
     public void Dispose() => _memory.Dispose();
 
     /// <returns>Null if only the engine can check the table's rules, or if the node has no memory to spare.</returns>
-    internal static async Task<InsertTarget?> FindAsync(
+    internal static async Task<BatchTarget?> FindAsync(
         TableCore core, TableQueries queries, QueryRequest request, CancellationToken cancellationToken)
     {
         string sql = (await queries.QualifyAsync(request, cancellationToken)).Sql;
