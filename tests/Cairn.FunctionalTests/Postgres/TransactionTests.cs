@@ -23,7 +23,7 @@ public sealed class TransactionTests(S3Server server)
         await db.RunAsync("ROLLBACK TO a; UPDATE t SET s = 'x' WHERE id = 3; RELEASE a");
         Assert.Equal([1, 10, 2, 20], await other.ReadAsync(Rows));
         await other.RunAsync("INSERT INTO t VALUES (5, 50)");
-        await node.Tables.CallAsync("POST /api/v1/data", """{"table":"t","id":"6","payload":{"n":60}}""");
+        await node.Tables.CallAsync("POST /api/v1/data/write", "{'table':'t','data':{'id':'6','payload':{'n':60}}}");
         Assert.Equal([1, 11, 3, 31, 5, 50, 6, 60], await db.ReadAsync(Rows));
         await db.RunAsync("COMMIT");
         Assert.Equal([1, 11, 3, 31, 5, 50, 6, 60], await other.ReadAsync(Rows));
@@ -130,11 +130,11 @@ public sealed class TransactionTests(S3Server server)
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection db = await node.ConnectAsync(), other = await node.ConnectAsync();
         await db.RunAsync(Create);
-        await node.Tables.CallAsync("POST /api/v1/data", """{"table":"t","id":"3","payload":{"n":30}}""");
+        await node.Tables.CallAsync("POST /api/v1/data/write", "{'table':'t','data':{'id':'3','payload':{'n':30}}}");
         await db.RunAsync("START TRANSACTION ISOLATION LEVEL REPEATABLE READ; SAVEPOINT a");
         Assert.Equal([1, 10, 2, 20, 3, 30], await db.ReadAsync(Rows));
         await other.RunAsync("UPDATE t SET n = 0");
-        await node.Tables.CallAsync("POST /api/v1/data", """{"table":"t","id":"4","payload":{"n":40}}""");
+        await node.Tables.CallAsync("POST /api/v1/data/write", "{'table':'t','data':{'id':'4','payload':{'n':40}}}");
         await db.RunAsync("SET TRANSACTION ISOLATION LEVEL READ COMMITTED").FailsWithAsync("25001");
         await db.RunAsync("ROLLBACK TO a; UPDATE t SET n = n + 1 WHERE id = 1");
         Assert.Equal([1, 11, 2, 20, 3, 30], await db.ReadAsync(Rows));

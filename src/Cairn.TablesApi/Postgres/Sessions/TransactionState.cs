@@ -16,6 +16,7 @@ internal sealed class TransactionState(SessionSettings settings, TableSession ta
     private const int MaxSavepoints = 100;
     private const int MaxNameLength = 128;
     private const string IdleTimeoutState = "25P03";
+    private const string ConflictState = "40001";
 
     private readonly List<(string Name, long Commits, SettingValues Settings)> _savepoints = [];
 
@@ -48,7 +49,12 @@ internal sealed class TransactionState(SessionSettings settings, TableSession ta
         "The transaction was rolled back, because it exceeded idle_in_transaction_session_timeout or the time limit of "
         + "transactions. Connect again, and commit sooner.");
 
-    public void Begin() => IsInBlock = true;
+    /// <summary>The block keeps its isolation level even if a statement changes the session's default.</summary>
+    public void Begin()
+    {
+        settings.Set("transaction_isolation", settings.Isolation);
+        IsInBlock = true;
+    }
 
     public void Fail() => IsFailed = true;
 
@@ -91,7 +97,7 @@ internal sealed class TransactionState(SessionSettings settings, TableSession ta
         }
 
         // After a serialization failure, clients would repeat the statements that are already committed.
-        bool isConflict = error.State == SqlStates.Of(SqlCondition.SerializationFailure);
+        bool isConflict = error.State == ConflictState;
         return new SqlStateException(
             isConflict ? SqlState.ObjectInUse : error.State,
             $"{error.Message}\nChanges that this transaction or batch may already have committed are not rolled back.")
