@@ -9,6 +9,9 @@ public sealed partial record TableName
 {
     public const string DefaultNamespace = "default";
 
+    /// <summary>Holds the temporary tables of a session. Nothing is stored under this name.</summary>
+    public const string TemporaryNamespace = "pg_temp";
+
     /// <summary>The name of the database in information_schema and current_database().</summary>
     public const string CatalogName = "cairn";
 
@@ -19,6 +22,8 @@ public sealed partial record TableName
     public string Namespace { get; }
 
     public string Table { get; }
+
+    public bool IsTemporary => Namespace == TemporaryNamespace;
 
     /// <summary>It has no hyphens, and its parts begin with letters. Only the catalog creates tables with other names.</summary>
     internal bool IsPlain => IsPlainName(Namespace) && IsPlainName(Table);
@@ -52,6 +57,11 @@ public sealed partial record TableName
 
     internal static string CheckNamespace(string space)
     {
+        if (space.Equals(TemporaryNamespace, StringComparison.OrdinalIgnoreCase))
+        {
+            return TemporaryNamespace;
+        }
+
         if (space.Length > MaxNamespaceLength)
         {
             throw TableException.Invalid($"A namespace can have at most {MaxNamespaceLength} characters in all its levels.");

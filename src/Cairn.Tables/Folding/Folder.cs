@@ -33,6 +33,11 @@ internal sealed class Folder(TableCore core)
     /// <summary>Returns once every row that was acknowledged before the call is in a file.</summary>
     public async Task<TableState> FoldAllAsync(TableName name, CancellationToken cancellationToken)
     {
+        if (core.Drafts is { } drafts)
+        {
+            return await drafts.FlushAsync(core.Names, name, cancellationToken);
+        }
+
         TableView view = await core.Log.ReadAsync(name, cancellationToken);
         TableState state = view.State;
         for (int round = 0; view.Unfolded.Any(entry => entry.Number > state.Folded.GetValueOrDefault(entry.Lane)); round++)

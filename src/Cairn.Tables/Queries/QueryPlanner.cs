@@ -11,12 +11,10 @@ namespace Cairn.Tables.Queries;
 /// <summary>Finds the files and log objects that a statement reads.</summary>
 internal sealed class QueryPlanner(TableCore core)
 {
-    private const long CacheBytes = 8 << 20;
-
     // A generated SELECT is longer than the statement that it comes from, and its syntax tree is held in memory.
     private const int MaxGeneratedLength = 10 * TableLimits.StatementLength;
 
-    private readonly LruCache<Statement> _statements = new(core.Parts.Memory.ScaleCache(CacheBytes));
+    private readonly LruCache<Statement> _statements = core.Statements;
 
     public async Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken)
     {
@@ -58,6 +56,7 @@ internal sealed class QueryPlanner(TableCore core)
                 ? former
                 : SchemaPlan.Extend(metadata, [.. log.OrderBy(item => item.Written)]);
             SnapshotFiles files = await core.Snapshots.ReadAsync(metadata, past ?? metadata.Current, cancellationToken);
+            files = files.With(past is null ? view.State.Draft?.Files ?? [] : []);
             ColumnCondition[] conditions = [.. FileFilter.Bind(table.Conditions, parameters)];
             IReadOnlyList<ScanFile> chosen = FileFilter.Apply(files.Scans, columns, conditions);
             return new TableScan(

@@ -58,20 +58,12 @@ internal sealed class TableCreation(TableCore core, QueryPlanner planner)
         ChangeResult written = await TableCore.PlanAsync(async () => await core.Parts.Engine.ChangeAsync(
             await new ChangePlanner(core, planner).PlanAsync(insert, new TableView(table, []), request, cancellationToken),
             cancellationToken));
-        if (written.Files.Count > 0)
+        if (written.Files.Count > 0 && !await core.TryAddFilesAsync(table, written.Files, cancellationToken))
         {
-            await core.Roots.CommitAsync(table.Id, AddFilesAsync, cancellationToken);
+            throw new TableException(TableError.Conflict, "Another request changed the new table before it was filled. Try again.");
         }
 
         return written.Rows;
-
-        async Task<MetadataEdit?> AddFilesAsync(TableState state)
-        {
-            MetadataEdit edit = core.Roots.Edit(state);
-            FileChange change = FileChange.Of(written.Files);
-            await new SnapshotWriter(core.Parts).AddAsync(edit, state.Metadata, SnapshotFiles.None, change, cancellationToken);
-            return edit;
-        }
     }
 
     /// <summary>Lets the next maintenance delete a table that did not get its name. This also runs after a cancellation.</summary>

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Cairn.Primitives.Resources;
+using Cairn.Tables.Transactions;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Wire;
@@ -144,7 +145,8 @@ internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterO
         slot?.NoteAuthenticated();
 
         EnableKeepAlive(connection);
-        using SessionState state = new(channel, settings, memory, Interlocked.Increment(ref _lastProcessId));
+        await using TableSession tables = calls.Service.OpenSession();
+        using SessionState state = new(channel, settings, memory, Interlocked.Increment(ref _lastProcessId), tables);
         try
         {
             if (Interlocked.Increment(ref _sessionCount) > maxSessions)

@@ -86,31 +86,4 @@ public sealed class NpgsqlTests(S3Server server)
         await command.ExecuteScalarAsync().FailsWithAsync("0A000");
         NpgsqlConnection.ClearPool(db);
     }
-
-    [Fact]
-    public async Task A_rollback_succeeds_only_if_there_is_nothing_to_undo()
-    {
-        const string Insert = "INSERT INTO t (n) VALUES (1)";
-        await using PostgresNode node = await PostgresNode.StartAsync(server);
-        await using NpgsqlConnection db = await node.ConnectAsync();
-        List<string> warnings = [];
-        db.Notice += (_, notice) => warnings.Add(notice.Notice.MessageText);
-        await db.RunAsync("CREATE TABLE t (n int)");
-        await db.RunAsync("BEGIN; FROM t; DELETE FROM t WHERE n = 9; ROLLBACK");
-        NpgsqlTransaction transaction = await db.BeginTransactionAsync();
-        await db.RunAsync(Insert);
-        await transaction.RollbackAsync().FailsWithAsync("0A000");
-        Assert.Contains("ROLLBACK cannot undo", Assert.Single(warnings));
-
-        await db.RunAsync($"BEGIN; {Insert}; SAVEPOINT a; ROLLBACK TO a; COMMIT");
-        await db.RunAsync($"BEGIN; SAVEPOINT a; {Insert}; ROLLBACK TO a").FailsWithAsync("0A000");
-        await db.RunAsync(Insert).FailsWithAsync("25P02");
-        await db.RunAsync("COMMIT").FailsWithAsync("0A000");
-        Assert.Contains("not rolled back", await db.RunAsync($"{Insert}; FROM missing").FailsWithAsync("42P01"));
-        await db.RunAsync($"BEGIN READ ONLY; {Insert}").FailsWithAsync("25006");
-        await db.RunAsync("ROLLBACK");
-        await db.RunAsync("BEGIN ISOLATION LEVEL SERIALIZABLE").FailsWithAsync("0A000");
-        await db.RunAsync("SET TIME ZONE 'Asia/Tokyo'").FailsWithAsync("0A000");
-        Assert.Equal([4L], await db.ReadAsync("SELECT count(*) FROM t"));
-    }
 }

@@ -41,7 +41,7 @@ public sealed class ProtocolTests(S3Server server)
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         using WireClient writer = await SignInAsync(node), idle = await SignInAsync(node);
-        Assert.Equal("C N C ZT", await writer.CallAsync(Query("BEGIN; CREATE TABLE t (n int, id text, timestamp timestamptz)")));
+        Assert.Equal("C C ZT", await writer.CallAsync(Query("BEGIN; CREATE TABLE t (n int, id text, timestamp timestamptz)")));
         Task drained = node.Tables.Host.DrainAsync(TimeSpan.FromMinutes(1));
         Assert.Equal("57P01 closed", await idle.CallAsync());
         Assert.Equal("C ZI", await writer.CallAsync(Query("COMMIT")));

@@ -1,6 +1,9 @@
 using System.Text;
 using Cairn.Primitives.Memory;
 using Cairn.Tables;
+using Cairn.Tables.Service;
+using Cairn.Tables.Transactions;
+using Cairn.TablesApi.Postgres.Inserts;
 using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
@@ -11,6 +14,10 @@ namespace Cairn.UnitTests.Tables;
 /// <summary>The parsers of the PostgreSQL port either accept a damaged input or report it with a SQLSTATE.</summary>
 public sealed class PostgresFuzzTests
 {
+    /// <summary>No statement of these tests reaches the store or the engine.</summary>
+    private static readonly TableService Tables =
+        new(new(null!, null!, new() { NodeId = "n" }, TimeProvider.System, new SystemEntropy(), null!));
+
     [Theory]
     [InlineData("DECIMAL", "-12345.000678")]
     [InlineData("DATE", "2024-02-29")]
@@ -38,20 +45,23 @@ public sealed class PostgresFuzzTests
     [InlineData(@"SET LOCAL search_path TO a, 'b', ""C""; SET a.b=-1; SET TIME ZONE INTERVAL '+00:00' HOUR; SET a.c = E'\t'; RESET a.b")]
     [InlineData("SELECT set_config('a.b', $1::text, true), has_table_privilege(user, $$t$$, 'select'), pg_get_indexdef(1, 2, true)")]
     [InlineData("SELECT indkey[0], indkey::text, array_lower(indkey, 1) FROM cairn.information_schema.columns, version() AS v")]
+    [InlineData("CREATE TEMP TABLE pg_temp.t (a int) ON COMMIT DROP AS FROM u; INSERT INTO t (a) VALUES ($1::int, -1.5, 'b'), (NULL)")]
     public void Damaged_statements_are_translated_or_refused(string sql) => Mutations.Run(
         Encoding.UTF8.GetBytes(sql),
         bytes =>
         {
             MessageChannel channel = new(Stream.Null);
             PortMemory memory = new(MemoryBudget.CreateAmple(TimeProvider.System), 1, 1);
-            using SessionState session = new(channel, new SessionSettings(channel, [], hasPostgresSemantics: false), memory, 1);
+            using SessionState session = new(channel, new SessionSettings(channel, [], false), memory, 1, Tables.OpenSession());
             foreach (string text in PreparedStatement.Split(Encoding.UTF8.GetString(bytes)).Where(text => text.Length > 0))
             {
                 PreparedStatement statement = new(text, []);
                 _ = statement.Kind is null
-                    ? SessionCommands.Run(statement.Sql, session)
+                    ? SessionCommands.RunAsync(statement.Sql, session, _ => Task.CompletedTask, () => Task.CompletedTask).GetAwaiter().GetResult()
                     : statement.TranslateUnbound().Sql;
                 _ = session.Settings.StatementTimeout;
+                _ = PlainInsert.Parse(text);
+                _ = TemporaryDefinition.Parse(text);
             }
         },
         IsRefusal,

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Cairn.Primitives.Memory;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Copy;
-using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
@@ -20,9 +19,12 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
     /// <summary>An open portal keeps its result file, so it must not stay idle indefinitely.</summary>
     private static readonly TimeSpan PortalTimeout = TimeSpan.FromMinutes(30);
 
-    private readonly QueryProtocol _protocol = new(channel, state, new StatementRunner(calls, client, state), calls, client);
     private readonly int _secret = BitConverter.ToInt32(RandomNumberGenerator.GetBytes(sizeof(int)));
     private volatile CancellationTokenSource? _running;
+
+    private StatementRunner Runner { get; } = new(calls, client, state);
+
+    private QueryProtocol Protocol => field ??= new(channel, state, Runner, calls, client);
 
     /// <param name="draining">Ends the session as soon as it is idle.</param>
     /// <param name="closed">Signals that the client has disconnected.</param>
@@ -39,7 +41,11 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
         }
         catch (SqlStateException failure)
         {
-            throw MentionWrites(failure);
+            throw state.Transaction.Explain(failure);
+        }
+        finally
+        {
+            Runner.Dispose();
         }
     }
 
@@ -60,7 +66,7 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
     private async Task<bool> RunBatchAsync(CancellationToken draining, CancellationToken closed)
     {
         // A block with writes may finish during a shutdown, because its client would otherwise assume a rollback and repeat them.
-        char type = await ReadTypeAsync(state.Transaction.Writes == 0 ? draining : CancellationToken.None);
+        char type = await ReadTypeAsync(state.Transaction.HasWrites ? CancellationToken.None : draining);
         using var running = CancellationTokenSource.CreateLinkedTokenSource(closed);
         _running = running;
         for (bool isSkipping = false; type != 'X'; type = await ReadTypeAsync(CancellationToken.None))
@@ -71,6 +77,7 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
             await channel.SkipBodyAsync(closed);
             if (isLast)
             {
+                await EndBatchAsync(running.Token, closed);
                 return true;
             }
 
@@ -86,25 +93,44 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
     private async Task<char> ReadTypeAsync(CancellationToken draining)
     {
         using var idle = CancellationTokenSource.CreateLinkedTokenSource(draining);
-        idle.CancelAfter(state.Portals.Values.Any(portal => portal.HasPendingRows) ? PortalTimeout : Timeout.InfiniteTimeSpan);
+        bool waitsForFetch = false;
         try
         {
-            char type;
-            while ((type = await channel.ReadTypeAsync(idle.Token)) is 'd' or 'c' or 'f')
+            Task<char> reading = ReadTypeAfterCopyAsync(idle.Token);
+            if (!reading.IsCompleted)
             {
-                // The client of a COPY that has failed may still be sending.
-                await channel.ReadSizeAsync(CopyMessages.MaxDataBytes, CancellationToken.None);
-                await channel.SkipBodyAsync(CancellationToken.None);
+                TimeSpan? limit = state.Transaction.IdleLimit;
+                waitsForFetch = !(limit < PortalTimeout) && state.Portals.Values.Any(portal => portal.HasPendingRows);
+                idle.CancelAfter(waitsForFetch ? PortalTimeout : limit ?? Timeout.InfiniteTimeSpan);
             }
 
+            char type = await reading;
             return "QPBDECSHX".Contains(type) ? type : throw SqlStateException.Malformed($"its type {(int)type} is not supported");
         }
         catch (OperationCanceledException) when (idle.IsCancellationRequested)
         {
+            if (!draining.IsCancellationRequested && !waitsForFetch)
+            {
+                throw TransactionState.IdleTooLong();
+            }
+
             throw draining.IsCancellationRequested
                 ? new SqlStateException(SqlState.Shutdown, "This node is stopping. Connect again.")
                 : new SqlStateException(SqlState.LimitExceeded, $"A result was left unread for {PortalTimeout.TotalMinutes} minutes.");
         }
+    }
+
+    private async Task<char> ReadTypeAfterCopyAsync(CancellationToken cancellationToken)
+    {
+        char type;
+        while ((type = await channel.ReadTypeAsync(cancellationToken)) is 'd' or 'c' or 'f')
+        {
+            // The client of a COPY that has failed may still be sending.
+            await channel.ReadSizeAsync(CopyMessages.MaxDataBytes, CancellationToken.None);
+            await channel.SkipBodyAsync(CancellationToken.None);
+        }
+
+        return type;
     }
 
     private async Task<bool> TryHandleAsync(char type, int sizeBytes, CancellationToken running, CancellationToken closed)
@@ -117,42 +143,58 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
         }
         catch (Exception failure) when (failure is not ClientGoneException && !closed.IsCancellationRequested)
         {
-            SqlStateException error = Failures.Translate(failure, calls.Logger);
-            if (error.IsFatal)
-            {
-                throw error;
-            }
-
-            state.Transaction.Fail();
-            channel.SendError(MentionWrites(error), isFatal: false);
+            Report(failure);
             return false;
         }
     }
 
-    private SqlStateException MentionWrites(SqlStateException error) => state.Transaction.Writes == 0
-        ? error
-        : new(error.State, $"{error.Message}\nChanges that this transaction or batch has already made are not rolled back.")
+    private async Task EndBatchAsync(CancellationToken running, CancellationToken closed)
+    {
+        try
         {
-            Routine = error.Routine,
-        };
+            await Runner.EndBatchAsync(running);
+        }
+        catch (Exception failure) when (!closed.IsCancellationRequested)
+        {
+            Report(failure);
+        }
+
+        if (state.Transaction is { IsInBlock: false, IsFailed: true })
+        {
+            // The error has already said whether anything remains.
+            await state.Transaction.TryRollBackAsync();
+        }
+    }
+
+    private void Report(Exception failure)
+    {
+        SqlStateException error = Failures.Translate(failure, calls.Logger);
+        if (error.IsFatal)
+        {
+            throw error;
+        }
+
+        state.Transaction.Fail();
+        channel.SendError(state.Transaction.Explain(error), isFatal: false);
+    }
 
     private Task HandleAsync(char type, FieldReader message, CancellationToken cancellationToken)
     {
         switch (type)
         {
             case 'Q':
-                return _protocol.QueryAsync(message, cancellationToken);
+                return Protocol.QueryAsync(message, cancellationToken);
             case 'P':
-                return _protocol.ParseAsync(message, cancellationToken);
+                return Protocol.ParseAsync(message, cancellationToken);
             case 'D':
-                return _protocol.DescribeAsync(message, cancellationToken);
+                return Protocol.DescribeAsync(message, cancellationToken);
             case 'E':
-                return _protocol.ExecuteAsync(message, cancellationToken);
+                return Protocol.ExecuteAsync(message, cancellationToken);
             case 'B':
-                _protocol.Bind(message);
+                Protocol.Bind(message);
                 break;
             case 'C':
-                _protocol.Close(message);
+                Protocol.Close(message);
                 break;
         }
 
@@ -161,12 +203,6 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
 
     private Task SendReadyAsync()
     {
-        if (!state.Transaction.IsInBlock)
-        {
-            state.Transaction.End(isCommit: true);
-            state.Portals.EndTransaction(isCommit: true);
-        }
-
         channel.Send(BackendMessage.ReadyForQuery, new FieldWriter().Byte(state.Transaction.Status));
         return channel.FlushAsync();
     }

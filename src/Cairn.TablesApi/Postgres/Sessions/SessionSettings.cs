@@ -88,6 +88,8 @@ internal sealed class SessionSettings
 
     public TimeSpan StatementTimeout => GetTimeout("statement_timeout");
 
+    public TimeSpan LockTimeout => GetTimeout("lock_timeout");
+
     public TimeSpan IdleTransactionTimeout => GetTimeout("idle_in_transaction_session_timeout");
 
     /// <summary>Returns the current value of a parameter, given the standard spelling of its name.</summary>

@@ -20,6 +20,7 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
     private Stream _stream = stream;
     private FieldWriter _output = new();
     private int _unreadBytes;
+    private char? _peeked;
 
     public bool IsEncrypted => _stream is SslStream;
 
@@ -44,8 +45,18 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
         }
     }
 
+    /// <summary>Waits for the type of the next message, which the next read returns again.</summary>
+    public async Task<char> PeekTypeAsync(CancellationToken cancellationToken) =>
+        _peeked ??= await ReadTypeAsync(cancellationToken);
+
     public async Task<char> ReadTypeAsync(CancellationToken cancellationToken)
     {
+        if (_peeked is { } peeked)
+        {
+            _peeked = null;
+            return peeked;
+        }
+
         try
         {
             await _stream.ReadExactlyAsync(_header.AsMemory(0, 1), cancellationToken);
