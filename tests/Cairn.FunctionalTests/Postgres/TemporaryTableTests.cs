@@ -1,7 +1,6 @@
 using System.Text;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
-using Cairn.Tables.Transactions;
 using Npgsql;
 using Xunit;
 
@@ -44,7 +43,7 @@ public sealed class TemporaryTableTests(S3Server server)
         await db.RunAsync("CREATE TEMP TABLE c ON COMMIT PRESERVE ROWS AS SELECT n FROM b; COMMIT");
         await db.RunAsync("FROM a").FailsWithAsync("42P01");
         Assert.Equal([1], await db.ReadAsync("SELECT n FROM b UNION ALL SELECT n FROM c"));
-        IEnumerable<string> more = Enumerable.Range(0, SessionLimits.MaxTemporaryTables - 1)
+        IEnumerable<string> more = Enumerable.Range(0, 99)
             .Select(number => $"CREATE TEMP TABLE t{number} (n int)");
         await db.RunAsync(string.Join(';', more)).FailsWithAsync("54000");
     }
