@@ -165,6 +165,16 @@ public sealed class TableTransactionTests
     });
 
     [Fact]
+    public void A_session_has_a_limit_of_temporary_tables() => _world.Run(async () =>
+    {
+        await using TableSession session = _observer.OpenSession();
+        IEnumerable<string> creations = Enumerable.Range(0, 101).Select(number => $"CREATE TEMP TABLE t{number} (n INT)");
+        TableException refusal = await Assert.ThrowsAsync<TableException>(() => RunAsync(session, string.Join(';', creations)));
+        Assert.Equal(SqlCondition.LimitExceeded, refusal.Condition);
+        Assert.Equal(100, session.TemporaryTables.Count);
+    });
+
+    [Fact]
     public void Beside_older_nodes_a_replacement_warns_and_records_no_successor() => _world.Run(async () =>
     {
         await CreateSourceAsync();

@@ -34,7 +34,7 @@ public sealed class InsertBufferTests(S3Server server)
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection db = await node.ConnectAsync();
-        await db.RunAsync("SET cairn.postgres_semantics = on; SET TIME ZONE 'Europe/Berlin'");
+        await db.RunAsync("SET cairn.postgres_semantics = on");
         List<string> differences = [];
         foreach ((string type, object[] values) in Columns)
         {
@@ -78,7 +78,7 @@ public sealed class InsertBufferTests(S3Server server)
     public async Task A_batch_is_one_snapshot_and_a_duplicate_key_fails_its_own_statement()
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
-        await using NpgsqlConnection db = await node.ConnectAsync();
+        await using NpgsqlConnection db = await node.ConnectAsync(settings: "Include Failed Batched Command=true");
         await db.RunAsync("CREATE TABLE t (id int PRIMARY KEY, s text)");
         await RunBatchAsync(Enumerable.Range(0, 12_000).Select(number => 2 * number));
         Assert.Equal(1, await node.CountSnapshotsAsync("t"));

@@ -34,7 +34,7 @@ public sealed class TemporaryTableTests(S3Server server)
     }
 
     [Fact]
-    public async Task ON_COMMIT_drops_or_empties_a_table_and_a_session_has_a_limit()
+    public async Task ON_COMMIT_drops_or_empties_a_table()
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection db = await node.ConnectAsync();
@@ -43,9 +43,6 @@ public sealed class TemporaryTableTests(S3Server server)
         await db.RunAsync("CREATE TEMP TABLE c ON COMMIT PRESERVE ROWS AS SELECT n FROM b; COMMIT");
         await db.RunAsync("FROM a").FailsWithAsync("42P01");
         Assert.Equal([1], await db.ReadAsync("SELECT n FROM b UNION ALL SELECT n FROM c"));
-        IEnumerable<string> more = Enumerable.Range(0, 99)
-            .Select(number => $"CREATE TEMP TABLE t{number} (n int)");
-        await db.RunAsync(string.Join(';', more)).FailsWithAsync("54000");
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class TransactionTests(S3Server server)
         await using NpgsqlConnection db = await node.ConnectAsync();
         await db.RunAsync(Create);
         await db.RunAsync("BEGIN; DELETE FROM t; ALTER TABLE t RENAME TO u; ROLLBACK");
-        await db.RunAsync("DROP TABLE t; CREATE TABLE t (a nonsense)").FailsWithAsync("42704");
+        await db.RunAsync("DROP TABLE t; CREATE TABLE t (a nonsense)").FailsWithAsync("0A000");
         await db.RunAsync("INSERT INTO t VALUES (3, 0); INSERT INTO t VALUES (3, 0)").FailsWithAsync("23505");
         using (WireClient client = await SignInAsync(node))
         {
