@@ -1,10 +1,10 @@
 using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
-using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Core;
 

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core.Drafts;
+using Cairn.Tables.Core.Turns;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Inventory;
@@ -8,7 +10,6 @@ using Cairn.Tables.Log;
 using Cairn.Tables.Nodes;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
-using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Core;
 
@@ -46,6 +47,7 @@ internal sealed class TableCore
         Namespaces = new TableNamespaces(Parts, Names);
         Log = shared.Log.ForSession(Names, Roots, drafts);
         Inventories = shared.Inventories;
+        Nodes = shared.Nodes;
         Snapshots = shared.Snapshots;
         Statements = shared.Statements;
         Turns = shared.Turns;

@@ -2,11 +2,10 @@ using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Names;
-using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Queries;
 
-public sealed record QueryRequest(string Sql, TableAccess Access)
+public record QueryRequest(string Sql, TableAccess Access)
 {
     /// <summary>Rows in a page, 1 to 10,000.</summary>
     public int Limit { get; init; } = 100;
@@ -22,9 +21,6 @@ public sealed record QueryRequest(string Sql, TableAccess Access)
 
     /// <summary>A result that is not paged is cut after the row that exceeds this size.</summary>
     public long MaxBytes { get; init; } = long.MaxValue;
-
-    /// <summary>The session in whose transaction the statement runs. Without one, the statement commits by itself.</summary>
-    public TableSession? Session { get; init; }
 
     /// <summary>Whether the statement is the only one of its session's transaction.</summary>
     public bool CommitsAtOnce { get; init; }

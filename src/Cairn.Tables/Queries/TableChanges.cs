@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Core.Drafts;
+using Cairn.Tables.Core.Turns;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
@@ -8,7 +10,6 @@ using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Syntax;
-using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Queries;
 

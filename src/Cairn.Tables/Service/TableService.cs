@@ -4,6 +4,7 @@ using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Definitions;
 using Cairn.Tables.Folding;
 using Cairn.Tables.IcebergRest;
@@ -87,7 +88,7 @@ public sealed class TableService : IAsyncDisposable
     /// <summary>Creates the state of a connection that has transactions and temporary tables. It writes nothing yet.</summary>
     public TableSession OpenSession()
     {
-        TableCore own = new(_core, new TableDrafts(_core, _folder));
+        TableCore own = new(_core, new TableDrafts(_core, _folder.FoldAllAsync));
         return new TableSession(own, CreateQueries(own, new Folder(own)), Queries, new DraftCommit(_core, _folder));
     }
 

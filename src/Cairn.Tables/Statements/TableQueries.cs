@@ -6,7 +6,6 @@ using Cairn.Tables.Log;
 using Cairn.Tables.Names;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Syntax;
-using Cairn.Tables.Transactions;
 
 namespace Cairn.Tables.Statements;
 

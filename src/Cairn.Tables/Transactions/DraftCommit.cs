@@ -1,5 +1,6 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
 

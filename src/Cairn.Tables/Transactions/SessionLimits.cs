@@ -1,5 +1,6 @@
 using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core.Drafts;
 
 namespace Cairn.Tables.Transactions;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Statements;
 using Cairn.Tables.Syntax;

@@ -8,6 +8,7 @@ using Cairn.Tables.Queries;
 using Cairn.Tables.Service;
 using Cairn.Tables.Statements;
 using Cairn.Tables.Syntax;
+using Cairn.Tables.Transactions;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
@@ -85,7 +86,7 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
         bool? isCached = null;
         try
         {
-            Task<StatementResult> running = request.Session?.ExecuteAsync(request, cancellationToken)
+            Task<StatementResult> running = (request as SessionRequest)?.Session.ExecuteAsync(request, cancellationToken)
                 ?? service.Queries.ExecuteAsync(request, cancellationToken);
             StatementResult result = await running;
             isCached = false;
@@ -110,7 +111,8 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
         QueriesOf(request).ListAsync(request.Access, cancellationToken);
 
     /// <summary>Returns the tables as the request's session sees them.</summary>
-    public TableQueries QueriesOf(QueryRequest request) => request.Session?.Queries ?? service.Queries;
+    public TableQueries QueriesOf(QueryRequest request) =>
+        (request as SessionRequest)?.Session.Queries ?? service.Queries;
 
     private static QueryRequest Read(Requests.Query query, Caller caller)
     {

@@ -36,7 +36,7 @@ internal sealed class SessionState(
     {
         Transaction.ApplySettings();
         HashSet<string> sent = [];
-        return new QueryRequest(sql, caller.Access)
+        return new SessionRequest(sql, caller.Access, tables)
         {
             MaxBytes = Memory.FreeFileBytes,
             Dialect = Settings.Dialect,
@@ -45,7 +45,6 @@ internal sealed class SessionState(
                 TemporaryNamespace = TableName.TemporaryNamespace,
                 TemporaryTables = tables.TemporaryTables,
             },
-            Session = tables,
             LockTimeout = Settings.LockTimeout,
             Warn = warning =>
             {

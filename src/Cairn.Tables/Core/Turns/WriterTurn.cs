@@ -2,7 +2,7 @@ using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Storage;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Turns;
 
 /// <summary>A writer's place at the head of a table's queues. Dispose of it exactly once.</summary>
 /// <param name="Table">The table.</param>

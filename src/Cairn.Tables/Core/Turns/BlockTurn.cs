@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Cairn.Tables.Catalog;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Turns;
 
 /// <summary>Keeps a writer's turn from one statement of a transaction to the next.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>The tables by ID as one session sees them. A commit changes only the session's drafts.</summary>
 internal sealed class DraftRoots(TableEnvironment parts, TableRoots shared, TableDrafts drafts) : TableRoots(parts)

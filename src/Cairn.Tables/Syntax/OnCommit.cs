@@ -1,7 +1,7 @@
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Syntax;
 
 /// <summary>What the end of a transaction does to a temporary table.</summary>
-public enum OnCommit
+internal enum OnCommit
 {
     PreserveRows,
     DeleteRows,

@@ -4,7 +4,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>Keeps the roots of the temporary and the uncommitted tables of this node's sessions.</summary>
 /// <remarks>

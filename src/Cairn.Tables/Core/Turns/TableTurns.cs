@@ -2,7 +2,7 @@ using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Storage;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Turns;
 
 /// <summary>Runs the writers that could conflict on a table in the order of their arrival, so that none starves.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Cairn.Tables.Storage;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>The store as a transaction sees it. No statement can bypass the drafts and write to it by mistake.</summary>
 internal sealed class ReadOnlyStore(ITableStore store) : ITableStore

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Core.Turns;
 using Cairn.Tables.Iceberg;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>The states of tables that only one session sees: its changes, its temporary tables and its pinned tables.</summary>
 /// <remarks>
@@ -12,7 +11,7 @@ namespace Cairn.Tables.Transactions;
 /// name. Any other change throws <see cref="NotAtomicException"/>.
 /// Concurrency: one statement at a time, which may look up several tables concurrently.
 /// </remarks>
-internal sealed class TableDrafts(TableCore shared, Folder folder)
+internal sealed class TableDrafts(TableCore shared, Func<TableName, CancellationToken, Task<TableState>> flushAsync)
 {
     private ImmutableList<TableState> _tables = [];
 
@@ -139,10 +138,10 @@ internal sealed class TableDrafts(TableCore shared, Folder folder)
         if (PinsTables)
         {
             await Turn.TakeIfLostAsync(name, cancellationToken);
-            return Put(await folder.FoldAllAsync(name, cancellationToken));
+            return Put(await flushAsync(name, cancellationToken));
         }
 
-        await folder.FoldAllAsync(table.Draft?.Base?.Name ?? name, cancellationToken);
+        await flushAsync(table.Draft?.Base?.Name ?? name, cancellationToken);
         return await names.ReadAsync(name, cancellationToken);
     }
 

@@ -1,8 +1,7 @@
 using Cairn.Primitives.Codecs;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Syntax;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Syntax;
 
 /// <summary>A CREATE TEMPORARY TABLE, as the ordinary CREATE TABLE in the session's own namespace that implements it.</summary>
 internal sealed record TemporaryDefinition(string Sql, OnCommit OnCommit)

@@ -1,10 +1,9 @@
 using System.Text.Json;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>Decides whether new files still apply to a table that others have changed since the files were planned.</summary>
 /// <remarks>

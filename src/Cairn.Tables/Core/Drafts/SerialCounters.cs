@@ -2,7 +2,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>Keeps the counters of SERIAL columns outside transactions, like the sequences of PostgreSQL.</summary>
 /// <remarks>Purpose: two open transactions that append to a table must not generate the same key.</remarks>

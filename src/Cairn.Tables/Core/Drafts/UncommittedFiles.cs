@@ -1,8 +1,7 @@
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Core;
 using Cairn.Tables.Iceberg;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>Tracks the files and the staged tables that a session has written, and deletes those that it gives up.</summary>
 /// <remarks>Invariant: nothing is tracked that a commit names or may still come to name.</remarks>

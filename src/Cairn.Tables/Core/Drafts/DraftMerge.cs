@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Core;
 using Cairn.Tables.Iceberg;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>Applies the changes of a draft to a state that others have committed since the draft's base.</summary>
 internal static class DraftMerge

@@ -1,7 +1,7 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Storage;
 
-namespace Cairn.Tables.Transactions;
+namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>The names as one session sees them. A draft has the name in its metadata, and needs no object for it.</summary>
 internal sealed class DraftNames(TableEnvironment parts, TableRoots roots, TableNames shared, TableDrafts drafts)
