@@ -1,8 +1,9 @@
 using System.Text;
+using Cairn.Hosting;
 using Cairn.Primitives.Memory;
 using Cairn.Tables;
 using Cairn.Tables.Service;
-using Cairn.Tables.Transactions;
+using Cairn.Tables.Syntax;
 using Cairn.TablesApi.Postgres.Inserts;
 using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Types;
@@ -57,7 +58,8 @@ public sealed class PostgresFuzzTests
             {
                 PreparedStatement statement = new(text, []);
                 _ = statement.Kind is null
-                    ? SessionCommands.RunAsync(statement.Sql, session, _ => Task.CompletedTask, () => Task.CompletedTask).GetAwaiter().GetResult()
+                    ? SessionCommands.RunAsync(statement.Sql, session, _ => Task.CompletedTask, () => Task.CompletedTask)
+                        .GetAwaiter().GetResult()
                     : statement.TranslateUnbound().Sql;
                 _ = session.Settings.StatementTimeout;
                 _ = PlainInsert.Parse(text);

@@ -59,7 +59,7 @@ internal sealed class CopyInput(
     {
         Caller caller = await runner.AdmitAsync(cancellationToken);
         session.Transaction.DemandWritable();
-        InsertTarget target = await calls.Service.Queries.DescribeTargetAsync(
+        InsertTarget target = await session.Transaction.Tables.Queries.DescribeTargetAsync(
             session.NewRequest($"INSERT INTO {copy.Table} {copy.Columns} SELECT NULL", caller), cancellationToken);
         using MemoryLease memory = await session.Memory.ReserveCopyAsync(BufferBytes + BulkRows.MemoryBytes, cancellationToken);
         using CopyStaging staging = new(target, copy.Options, calls.Loads.NewBulkRows);
@@ -164,7 +164,7 @@ internal sealed class CopyInput(
         BadRowSearch search = new(async (start, end) =>
         {
             BulkSource trial = staging.SelectValues(BulkRows.Slice(staged, start, end)) with { IsTrial = true };
-            (await calls.Service.Queries.ExecuteAsync(insert with { Bulk = trial }, timeout.Token)).Dispose();
+            (await calls.Queries.QueriesOf(insert).ExecuteAsync(insert with { Bulk = trial }, timeout.Token)).Dispose();
         });
         try
         {
@@ -174,7 +174,7 @@ internal sealed class CopyInput(
             }
 
             BulkSource line = staging.SelectLines(BulkRows.Slice(staged, index, index + 1));
-            using StatementResult result = await calls.Service.Queries.ExecuteAsync(
+            using StatementResult result = await calls.Queries.QueriesOf(insert).ExecuteAsync(
                 insert with { Sql = $"SELECT line FROM {BulkSource.Table}", Bulk = line }, timeout.Token);
             using JsonDocument row = await JsonDocument.ParseAsync(result.Output!.Content, default, timeout.Token);
             return (row.RootElement.GetProperty("line").GetInt64(), cause);
