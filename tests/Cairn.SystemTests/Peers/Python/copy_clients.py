@@ -31,7 +31,7 @@ OPTIONS = [
     "",
     "(FORMAT binary)",
     "(FORMAT csv, HEADER)",
-    "(HEADER, DELIMITER '|', NULL 'NULL')",
+    "(HEADER, DELIMITER '|', NULL 'none')",
     "(FORMAT csv, DELIMITER E'\\t', QUOTE '''', ESCAPE '\\', NULL '\\N')",
     "WITH DELIMITER AS ';' NULL AS 'NULL' CSV HEADER QUOTE AS '|'",
 ]
