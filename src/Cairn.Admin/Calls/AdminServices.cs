@@ -1,5 +1,4 @@
 using Cairn.Admin.Status;
-using Cairn.Admin.TableAccess;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
 using Cairn.Delivery.Replication;

@@ -1,3 +1,4 @@
+using Cairn.Admin.Calls;
 using Cairn.Http.Tables;
 using Cairn.Objects.Versions;
 using Cairn.S3.Requests;
@@ -22,6 +23,7 @@ internal static class UserBuckets
     public static async Task<UserBucket> OpenAsync(S3Call request, string bucket, UserUploads uploads)
     {
         S3Call call = request.ForBucket(bucket);
+        call.SignedService = request.SignedService;
         call.BucketModel = await BucketLookup.LoadAsync(call, bucket);
         return new UserBucket(call.Store, call.BucketRef, prefix => call.AuthorizeListing(bucket, prefix) is null, MayRead)
         {

@@ -22,12 +22,7 @@ internal sealed class PreparedStatement
     private PreparedStatement(string sql, IReadOnlyList<int> declaredOids, PreparedStatement? outer)
     {
         List<SqlNode> nodes = SqlNode.Parse(sql);
-        if (AsyncpgTypeQuery.Matches(nodes))
-        {
-            sql = AsyncpgTypeQuery.Sql;
-            declaredOids = [AsyncpgTypeQuery.OidArray];
-        }
-
+        (sql, declaredOids) = DriverTypeQueries.Find(nodes) ?? (sql, [.. declaredOids]);
         Command = outer is null ? CursorParser.Parse(nodes) ?? (PortCommand?)CopyParser.Parse(nodes) : null;
         Sql = SettingCommands.TranslateShow(nodes) ?? sql;
         bool isForTables = nodes.Count > 0 && Command is null && !SessionCommands.IsCommand(nodes[0].Word);

@@ -2,8 +2,9 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Syntax;
 
-namespace Cairn.Tables.Exports;
+namespace Cairn.Tables.Statements;
 
 /// <summary>Stores the result of a query as one object, with the caller's permissions on the tables and on the bucket.</summary>
 /// <remarks>Failure: the object appears whole or not at all, because it is uploaded after the query has ended.</remarks>

@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Syntax;
 
-namespace Cairn.Tables.Exports;
+namespace Cairn.Tables.Syntax;
 
 /// <summary>Parses the COPY that writes an object.</summary>
 internal static partial class ExportParser

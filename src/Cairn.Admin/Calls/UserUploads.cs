@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Cairn.Admin.TableAccess;
+namespace Cairn.Admin.Calls;
 
 /// <summary>Stores an object for a user whose SQL statement has produced it.</summary>
 /// <remarks>
@@ -63,7 +63,7 @@ public sealed class UserUploads(RequestPipeline requests, S3Endpoint s3)
         {
             Call = call;
             call.Signature = caller.Signature with { Payload = default, Chunks = null };
-            call.SignedService = TableOperations.SignedService;
+            call.SignedService = caller.SignedService;
             call.IsSourceHidden = caller.IsSourceHidden;
 
             // Without a key, the same request would create a bucket.
