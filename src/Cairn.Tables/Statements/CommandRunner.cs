@@ -3,7 +3,6 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Definitions;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Exports;
 using Cairn.Tables.Log;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Syntax;

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Cairn.Primitives.Codecs;
-using Cairn.Tables.Exports;
 
 namespace Cairn.Tables.Syntax;
 

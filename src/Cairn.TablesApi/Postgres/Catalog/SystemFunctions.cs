@@ -60,6 +60,9 @@ internal static class SystemFunctions
         "pg_advisory_unlock_all" => "''",
         "pg_client_encoding" or "getdatabaseencoding" => "'UTF8'",
         "pg_encoding_to_char" => "if({0} = 6, 'UTF8', '')",
+        "quote_literal" => """
+            (if(contains({0}::VARCHAR, '\'), 'E', '') || '''' || replace(replace({0}::VARCHAR, '\', '\\'), '''', '''''') || '''')
+            """,
         "quote_ident" => """if(regexp_full_match({0}, '[a-z_][a-z0-9_]*') AND {0} <> 'default', {0}, '"' || replace({0}, '"', '""') || '"')""",
         "parse_ident" => $"list_transform(regexp_extract_all({{0}}, {Identifier}), "
             + """lambda _x: if(starts_with(_x, '"'), replace(substr(_x, 2, length(_x) - 2), '""', '"'), lower(_x)))""",
