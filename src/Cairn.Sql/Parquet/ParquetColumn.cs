@@ -14,9 +14,13 @@ internal sealed record ParquetColumn(ParquetField Field, IReadOnlyList<string> B
 
     public bool HasNanoseconds => LosesNanoseconds || Field.Contains(ParquetKind.LocalNanoseconds);
 
-    /// <summary>DuckDB could skip rows that match. A bloom filter tells 0 from -0, and one NaN from another.</summary>
-    public bool HasMisleadingStatistics { get; } = Chunks.Any(chunk =>
-        chunk.HasDeprecatedBounds || (chunk.BloomFilter is not null && Field.Kind == ParquetKind.Floating));
+    /// <summary>DuckDB could skip rows that match.</summary>
+    /// <remarks>
+    /// The order of deprecated bounds is undefined. In a bloom filter, DuckDB looks up only one of the bit patterns of
+    /// zero or NaN, and the escaped text of a BLOB instead of its bytes.
+    /// </remarks>
+    public bool HasMisleadingStatistics { get; } = Chunks.Any(chunk => chunk.HasDeprecatedBounds
+        || (chunk.BloomFilter is not null && Field.Kind is ParquetKind.Floating or ParquetKind.Bytes));
 
     /// <summary>The bytes that a reader of these rows needs. DuckDB also asks the bloom filters of row groups that it leaves out.</summary>
     /// <param name="span">Null: all rows.</param>

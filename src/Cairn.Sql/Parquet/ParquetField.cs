@@ -45,7 +45,7 @@ internal sealed record ParquetField(string Name, int? Id, IReadOnlyList<ParquetF
 
     private static ParquetKind KindOf(ThriftStruct element)
     {
-        const long Int96 = 3, Float = 4, Double = 5, Bytes = 6, Utf8 = 0;
+        const long Int96 = 3, Float = 4, Double = 5, Bytes = 6, FixedBytes = 7, Utf8 = 0, Bson = 20;
         const int String = 1, Time = 7, Timestamp = 8, Float16 = 15, Nanoseconds = 3;
         ThriftStruct? logical = element.FindStruct(10);
         if ((logical?.FindStruct(Timestamp) ?? logical?.FindStruct(Time)) is { } time)
@@ -66,7 +66,8 @@ internal sealed record ParquetField(string Name, int? Id, IReadOnlyList<ParquetF
             _ when logical?.FindStruct(Float16) is not null => ParquetKind.Floating,
             _ when logical?.FindStruct(String) is not null => ParquetKind.Text,
             (Bytes, Utf8) => ParquetKind.Text,
-            (Bytes, null) when logical is null => ParquetKind.Bytes,
+            (Bytes or FixedBytes, null) when logical is null => ParquetKind.Bytes,
+            (Bytes, Bson) => ParquetKind.Bytes,
             _ => ParquetKind.Other,
         };
     }

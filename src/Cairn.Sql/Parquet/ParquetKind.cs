@@ -5,7 +5,7 @@ internal enum ParquetKind
 {
     Other,
 
-    /// <summary>A byte array without a logical type. Older writers store text in this way.</summary>
+    /// <summary>A byte array that DuckDB reads as BLOB. Older writers also store text in this way.</summary>
     Bytes,
     Text,
     Floating,

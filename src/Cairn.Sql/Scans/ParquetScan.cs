@@ -3,11 +3,7 @@ using Cairn.Sql.Files;
 namespace Cairn.Sql.Scans;
 
 /// <summary>Writes the SQL that reads Parquet files of one schema under the name "source".</summary>
-/// <remarks>
-/// Invariant: DuckDB uses a statistic of the files only where it gives the result of a full scan. It would otherwise
-/// assume that bounds include NaN, look up only one of the bit patterns of zero or NaN in a bloom filter, and trust
-/// deprecated bounds, whose order is undefined.
-/// </remarks>
+/// <remarks>Invariant: DuckDB uses a statistic of the files only where it gives the result of a full scan.</remarks>
 internal sealed class ParquetScan(IReadOnlyList<CachedFile> files)
 {
     /// <summary>The call of the table function, without an alias.</summary>

@@ -33,13 +33,15 @@ public sealed class ExactFileTests(SqlTables tables) : IClassFixture<SqlTables>
             count, await tables.ReadAsync($"SELECT count(*) FROM read_parquet('s3://lake/{_name}') WHERE {condition}"));
     }
 
-    [Fact]
-    public async Task A_bloom_filter_hides_neither_negative_zero_nor_negative_NaN()
+    [Theory]
+    [InlineData("DOUBLE", "-0.0", "0")]
+    [InlineData("DOUBLE", "-NaN", "NaN")]
+    [InlineData("BLOB", "\\xFF", "\\xFF")]
+    public async Task A_bloom_filter_hides_no_equal_value(string type, string stored, string wanted)
     {
-        await tables.RunAsync($"CREATE TABLE {_name} AS SELECT ['-0.0', '-NaN', '-5'][range % 3 + 1]::DOUBLE AS x "
-            + "FROM range(3000)");
-        Assert.Equal("1000", await tables.ReadAsync($"SELECT count(*) FROM {_name} WHERE x = 0"));
-        Assert.Equal("1000", await tables.ReadAsync($"SELECT count(*) FROM {_name} WHERE x = 'NaN'"));
+        await tables.RunAsync(
+            $"CREATE TABLE {_name} AS SELECT ['{stored}', '-5'][range % 2 + 1]::{type} AS x FROM range(2000)");
+        Assert.Equal("1000", await tables.ReadAsync($"SELECT count(*) FROM {_name} WHERE x = '{wanted}'::{type}"));
     }
 
     [Fact]

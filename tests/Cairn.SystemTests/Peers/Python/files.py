@@ -24,7 +24,7 @@ from servers import Workspace
 from sql_servers import start_node
 
 # CSV and JSON have no statistics, so further queries on one of their columns would add little.
-CASES_PER_COLUMN = {"parquet": 16, "iceberg": 24, "import": 12, "csv": 2, "json": 2}
+CASES_PER_COLUMN = {"parquet": 24, "iceberg": 16, "import": 12, "csv": 2, "json": 2}
 MAX_REFUSED_SHARE = 0.25
 COMPARISONS = {"=": operator.eq, "<>": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 
@@ -107,10 +107,15 @@ def check_column(chance: random.Random, store: Store, source: Source, column: Co
 
     cases = [choose_case(chance, read, sql_type) for _ in range(CASES_PER_COLUMN[source.kind])]
     queries = [case.write(source.sql, column.sql) for case in cases]
-
-    # Cairn reads a table in full if a statement names it twice, so the queries on a table need a statement each.
-    batches = [[query] for query in queries] if source.kind in ("import", "iceberg") else [queries]
-    pruned = [rows for batch in batches for rows in run_queries(store, "", batch)]
+    if source.kind in ("import", "iceberg"):
+        # Cairn reads a table in full if a statement names it twice, so each query needs its own statement.
+        pruned = [run_queries(store, "", [query])[0] for query in queries]
+    elif column.shape == "plain" and sql_type.endswith(("INT", "INTEGER", "VARCHAR", "TIMESTAMP", "ZONE")):
+        pruned = run_queries(store, "", queries)
+    else:
+        # Only DuckDB prunes by such a column. It can do so through one shared view, which is much faster to define.
+        shared = f"WITH shared AS NOT MATERIALIZED (SELECT k, {column.name} FROM {source.sql})"
+        pruned = run_queries(store, shared, [case.write("shared", column.sql) for case in cases])
 
     # The optimizer knows nothing about the result of greatest, not even its bounds.
     scan = f"WITH scan AS MATERIALIZED (SELECT k, greatest({column.sql}, {column.sql}) AS v FROM {source.sql})"
@@ -149,8 +154,8 @@ def main() -> None:
                         agreed[source.kind] += CASES_PER_COLUMN[source.kind]
                     else:
                         refused += CASES_PER_COLUMN[source.kind]
-            except Exception as failure:
-                failure.add_note(f"The seed is {seed}.")
+            except BaseException as failure:
+                failure.add_note(f"The seed is {seed}. Before it, {agreed.total()} cases agreed and {refused} were refused.")
                 raise
             seed += 1
     print(f"{seed - options.seed} sets of files: {dict(agreed)} agreed, and {refused} further cases were refused")
