@@ -77,6 +77,7 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
                 "ON CONFLICT supports only the columns of the primary key. To match rows by other columns, use MERGE.");
         }
 
+        insert = insert.Columns is [] ? insert with { Columns = [columns[0].Name] } : insert;
         if (insert.Rows is null || Key.All(column => column.Rules.LastSerial is null))
         {
             return insert;

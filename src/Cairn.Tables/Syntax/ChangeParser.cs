@@ -13,14 +13,18 @@ internal static class ChangeParser
 
     public static Command ReadInsert(SqlReader reader)
     {
-        reader.Usage = "INSERT INTO table [(column, ...)] {VALUES (value, ...), ... | query} "
+        reader.Usage = "INSERT INTO table [(column, ...)] {VALUES (value, ...), ... | query | DEFAULT VALUES} "
             + "[ON CONFLICT [(key)] {DO NOTHING | DO UPDATE SET column = value, ... [WHERE condition]}] [RETURNING value, ...]";
         reader.Expect("into");
         TableName table = reader.ReadTableName();
         string? alias = reader.IsAt("as") ? ReadAlias(reader) : null;
         bool hasColumns = reader.IsAtGroup && !IsAtQuery(reader.Open(reader.Peek()[1..^1]));
         Command.Insert insert = new(table, hasColumns ? reader.ReadGroup(item => item.ReadColumnName()) : null) { Alias = alias };
-        if (reader.TryRead("values"))
+        if (!hasColumns && reader.TryRead("default values"))
+        {
+            insert = insert with { Columns = [], Rows = [["default"]] };
+        }
+        else if (reader.TryRead("values"))
         {
             insert = insert with { Rows = reader.ReadList(ReadValues) };
         }

@@ -16,7 +16,7 @@ internal abstract record Command
         public string? Returning { get; init; }
     }
 
-    /// <summary>Has either Rows or a Query. Columns is null if the statement lists none.</summary>
+    /// <summary>Has either Rows or a Query. Columns is null if the statement lists none, and empty for DEFAULT VALUES.</summary>
     public sealed record Insert(TableName Table, IReadOnlyList<string>? Columns) : Change(Table)
     {
         public IReadOnlyList<IReadOnlyList<string>>? Rows { get; init; }

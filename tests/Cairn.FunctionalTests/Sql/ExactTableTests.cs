@@ -94,6 +94,7 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal("a,1 c,3 d,4", await _session.ReadAsync("SELECT * FROM people ORDER BY id"));
         await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => _session.ReadAsync("INSERT INTO people (name) SELECT 'e'")));
         Assert.Equal("5 6 7", await _session.ReadAsync("SELECT id FROM people WHERE name = 'e' ORDER BY id"));
+        Assert.Equal(",8", await _session.ReadAsync("INSERT INTO people DEFAULT VALUES RETURNING *"));
     }
 
     [Fact]
