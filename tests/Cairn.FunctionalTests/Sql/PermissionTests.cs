@@ -66,6 +66,8 @@ public sealed class PermissionTests(SqlTables tables) : IClassFixture<SqlTables>
     [Theory]
     [InlineData("insert into @ values (1)", "Write")]
     [InlineData("insert into @_keyed values (1)", "Read Write")]
+    [InlineData("insert into @ values (1) returning 1", "Read Write")]
+    [InlineData("create index on @ (n)", "Create")]
     [InlineData("update @ set n = 1", "Read Write")]
     [InlineData("truncate @", "Read Write")]
     [InlineData("merge into @ using range(1) r on true when not matched then insert values (1)", "Read Write")]
