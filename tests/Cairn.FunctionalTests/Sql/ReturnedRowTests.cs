@@ -1,4 +1,3 @@
-using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Queries;
 using Xunit;
