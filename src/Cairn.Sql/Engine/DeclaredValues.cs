@@ -5,7 +5,9 @@ using Cairn.Tables.Schemas;
 
 namespace Cairn.Sql.Engine;
 
-/// <summary>Writes the SQL that converts between the stored type of a column and the type that it was declared with.</summary>
+/// <summary>
+/// Writes the SQL that converts between the stored type of a column and the type that it was declared with.
+/// </summary>
 internal static class DeclaredValues
 {
     // PostgreSQL rounds a timestamp away from its own epoch, the year 2000.
@@ -22,7 +24,9 @@ internal static class DeclaredValues
         return casts.Length == 0 ? select : $"SELECT * REPLACE ({SqlText.List(casts)}) FROM ({select})";
     }
 
-    /// <summary>Wraps the new rows of a change in a SELECT that applies the ranges, lengths and precisions of their columns.</summary>
+    /// <summary>
+    /// Wraps the new rows of a change in a SELECT that applies the ranges, lengths and precisions of their columns.
+    /// </summary>
     public static string Enforce(string select, ChangeJob job)
     {
         if (job.Columns.All(column => column.Rules == ColumnRules.None))
@@ -47,12 +51,15 @@ internal static class DeclaredValues
         {
             case { Type: ColumnRules.SmallInteger }:
                 string outOfRange = SqlFailure.Raise(
-                    SqlCondition.NumericOutOfRange, $"A value of the SMALLINT column {column.Name} must be between -32768 and 32767.");
-                return $"CASE WHEN {value} NOT BETWEEN {short.MinValue} AND {short.MaxValue} THEN {outOfRange} ELSE {value} END";
+                    SqlCondition.NumericOutOfRange,
+                    $"A value of the SMALLINT column {column.Name} must be between -32768 and 32767.");
+                return $"CASE WHEN {value} NOT BETWEEN {short.MinValue} AND {short.MaxValue} THEN {outOfRange} "
+                    + $"ELSE {value} END";
             case { MaxLength: { } length }:
                 // As the SQL standard demands, excess spaces at the end are removed without an error.
                 string tooLong = SqlFailure.Raise(
-                    SqlCondition.StringTooLong, $"A value of the column {column.Name} must have at most {length} characters.");
+                    SqlCondition.StringTooLong,
+                    $"A value of the column {column.Name} must have at most {length} characters.");
                 return $"CASE WHEN strlen({value}) <= {length} THEN {value} "
                     + $"WHEN length(rtrim({value}, ' ')) > {length} THEN {tooLong} ELSE left({value}, {length}) END";
             case { SecondDigits: { } digits } when column.Type == "time":
@@ -60,8 +67,9 @@ internal static class DeclaredValues
                 return $"CASE WHEN {time} = {TimeSpan.MicrosecondsPerDay} THEN TIME '24:00:00' "
                     + $"ELSE TIME '00:00:00' + to_microseconds({time}) END";
             case { SecondDigits: { } digits }:
-                string rounded = $"{Round($"(epoch_us({value}) - {PostgresEpochMicroseconds})", digits)} + {PostgresEpochMicroseconds}";
-                return $"CASE WHEN isfinite({value}) THEN make_{column.Type}({rounded}) ELSE {value} END";
+                string rounded = Round($"(epoch_us({value}) - {PostgresEpochMicroseconds})", digits);
+                string stamp = $"make_{column.Type}({rounded} + {PostgresEpochMicroseconds})";
+                return $"CASE WHEN isfinite({value}) THEN {stamp} ELSE {value} END";
             default:
                 return value;
         }

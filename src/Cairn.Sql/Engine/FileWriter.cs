@@ -101,7 +101,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     }
 
     /// <summary>An exact table has no timestamp by which its rows could be split into days.</summary>
-    private void ChoosePartition(IReadOnlyList<Column> columns) => _partition ??= FixedColumns.AreIn(columns) ? null : Unpartitioned;
+    private void ChoosePartition(IReadOnlyList<Column> columns) =>
+        _partition ??= FixedColumns.AreIn(columns) ? null : Unpartitioned;
 
     /// <returns>A subquery with the ids of the rows.</returns>
     private async Task<string> WriteScanAsync(TableScan rows, FileLease files, bool isReadAgain, CancellationToken cancellationToken)
@@ -192,7 +193,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
                 "Several source rows would change the same row of the table. Nothing was changed; remove the duplicates from the source.");
         }
 
-        if (job.ChecksUniqueIds && await worker.ReadTextAsync(KeyChecks.SelectDuplicate(job, Hits, kept), cancellationToken) is [var key])
+        if (job.ChecksUniqueIds
+            && await worker.ReadTextAsync(KeyChecks.SelectDuplicate(job, Hits, kept), cancellationToken) is [var key])
         {
             throw KeyChecks.Duplicate(job, key);
         }
@@ -223,7 +225,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
         if (_partition is not null)
         {
-            string sort = target.SortBy.Count == 0 ? "" : $"ORDER BY {SqlText.List(target.SortBy.Select(SqlText.Name))}";
+            string sort =
+                target.SortBy.Count == 0 ? "" : $"ORDER BY {SqlText.List(target.SortBy.Select(SqlText.Name))}";
             await WriteFileAsync($"SELECT {names} FROM {rows} {sort}", columns, null, null, cancellationToken);
             return;
         }

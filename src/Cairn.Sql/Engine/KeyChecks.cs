@@ -16,14 +16,16 @@ internal static class KeyChecks
     {
         string[] names = [.. KeyColumns.Of(job.Columns).Select(column => SqlText.Name(column.Name))];
         string key = SqlText.List(names);
-        string remaining = $"{SqlText.QualifiedName(job.Query.Statement.Tables.First(table => table.IsTarget).View)} AS existing";
+        string remaining =
+            $"{SqlText.QualifiedName(job.Query.Statement.Tables.First(table => table.IsTarget).View)} AS existing";
         if (job.Kind != ChangeKind.Insert)
         {
             remaining += $" ANTI JOIN {hits} USING ({ScanSql.File}, {ScanSql.Position})";
         }
 
         return $"SELECT concat_ws(', ', {SqlText.List(names.Select(name => $"{name}::VARCHAR"))}) "
-            + $"FROM (SELECT {key} FROM {kept} UNION ALL FROM (SELECT {key} FROM {remaining}) SEMI JOIN {kept} USING ({key})) "
+            + $"FROM (SELECT {key} FROM {kept} UNION ALL FROM (SELECT {key} FROM {remaining}) SEMI JOIN {kept} "
+            + $"USING ({key})) "
             + $"GROUP BY {key} HAVING count(*) > 1 LIMIT 1";
     }
 
@@ -32,8 +34,9 @@ internal static class KeyChecks
         string key = FixedColumns.AreIn(job.Columns)
             ? $"the ID {value}"
             : $"the key ({SqlText.List(KeyColumns.Of(job.Columns).Select(column => column.Name))})=({value})";
-        return new TableException(TableError.Exists, $"Duplicate key: more than one row would have {key}. Nothing was changed. "
-            + "To update existing rows, use ON CONFLICT or MERGE.")
+        string message = $"Duplicate key: more than one row would have {key}. Nothing was changed. "
+            + "To update existing rows, use ON CONFLICT or MERGE.";
+        return new TableException(TableError.Exists, message)
         {
             Condition = SqlCondition.UniqueViolation,
         };

@@ -6,7 +6,9 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Engine;
 
-/// <summary>Keeps the rows of a change in a local file, over which its RETURNING clause then runs like any other query.</summary>
+/// <summary>
+/// Keeps the rows of a change in a local file, over which its RETURNING clause then runs like any other query.
+/// </summary>
 internal sealed class ReturnedRows(ChangeJob job, string path) : IDisposable
 {
     /// <param name="worker">The worker that has the rows.</param>
@@ -28,7 +30,8 @@ internal sealed class ReturnedRows(ChangeJob job, string path) : IDisposable
         {
             output.Dispose();
             throw TableException.LimitExceeded(
-                "The result of RETURNING is too large. Nothing was changed. Return fewer columns, or change fewer rows at a time.");
+                "The result of RETURNING is too large. Nothing was changed. Return fewer columns, or change fewer "
+                + "rows at a time.");
         }
 
         if (job.Returning.Sink is null)

@@ -33,7 +33,8 @@ internal static class SettingRules
     /// <summary>This check is only for SQL. Through the API, sort_by may name a column that later rows will add.</summary>
     public static void CheckSortColumns(TableSettings settings, IEnumerable<string> columns)
     {
-        if (settings.SortBy.Select(ColumnName.Clean).Except(columns.Select(ColumnName.Clean)).FirstOrDefault() is { } unknown)
+        if (settings.SortBy.Select(ColumnName.Clean).Except(columns.Select(ColumnName.Clean))
+            .FirstOrDefault() is { } unknown)
         {
             throw TableException.Invalid($"sort_by names the column {unknown}, which the table does not have.");
         }
@@ -44,7 +45,8 @@ internal static class SettingRules
         if (settings.RetentionDays != 0 && !FixedColumns.AreIn(columns))
         {
             throw TableException.NotSupported(
-                "retention_days needs the built-in column timestamp, which an exact table does not have. Use DELETE to remove old rows.");
+                "retention_days needs the built-in column timestamp, which an exact table does not have. Use DELETE "
+                + "to remove old rows.");
         }
     }
 

@@ -49,12 +49,15 @@ internal sealed class TableOutline
         ? this
         : throw TableException.Invalid($"The table {Name} is read-only in Cairn. Change it with the engine that created it.");
 
-    /// <summary>The row API and imports give every row an id and a timestamp, for which an exact table has no columns.</summary>
+    /// <summary>
+    /// The row API and imports give every row an id and a timestamp, for which an exact table has no columns.
+    /// </summary>
     public TableOutline RequireRowApi()
     {
         if (IsExact)
         {
-            throw TableException.NotSupported($"The table {Name} was created with cairn.postgres_semantics, so the row API and imports "
+            throw TableException.NotSupported(
+                $"The table {Name} was created with cairn.postgres_semantics, so the row API and imports "
                 + "cannot use it. Use SQL instead, such as COPY or INSERT ... SELECT from an object.");
         }
 

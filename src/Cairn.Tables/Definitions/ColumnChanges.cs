@@ -28,17 +28,21 @@ internal sealed class ColumnChanges
 
         if (plan._columns.Count == 0)
         {
-            throw TableException.NotSupported("A table needs at least one column. Add another column first, or drop the table.");
+            throw TableException.NotSupported(
+                "A table needs at least one column. Add another column first, or drop the table.");
         }
 
         return plan._columns;
     }
 
     private static DeclaredType TypeOf(SchemaChange change) => change.SqlType ?? new DeclaredType(
-        ColumnTypes.Normalize(change.Type ?? throw TableException.Invalid($"To {change.Action} a column, specify a type.")),
+        ColumnTypes.Normalize(
+            change.Type ?? throw TableException.Invalid($"To {change.Action} a column, specify a type.")),
         ColumnRules.None);
 
-    /// <summary>The stored values are not checked again, so the new type must accept all values of the old one.</summary>
+    /// <summary>
+    /// The stored values are not checked again, so the new type must accept all values of the old one.
+    /// </summary>
     private static Column Widen(Column column, DeclaredType type)
     {
         ColumnRules old = column.Rules, next = type.Rules;
@@ -47,25 +51,29 @@ internal sealed class ColumnChanges
             || (next.MaxLength ?? int.MaxValue) < (old.MaxLength ?? int.MaxValue)
             || (next.SecondDigits ?? int.MaxValue) < (old.SecondDigits ?? int.MaxValue))
         {
-            throw TableException.NotSupported($"Cannot widen {column.Name} from {column.Type} to this type. Only int to long, float to "
+            throw TableException.NotSupported(
+                $"Cannot widen {column.Name} from {column.Type} to this type. Only int to long, float to "
                 + "double, and a higher precision or length are supported. Add a new column and fill it with UPDATE.");
         }
 
-        return column with { Type = type.Stored, Rules = next with { KeyPosition = old.KeyPosition, LastSerial = old.LastSerial } };
+        ColumnRules rules = next with { KeyPosition = old.KeyPosition, LastSerial = old.LastSerial };
+        return column with { Type = type.Stored, Rules = rules };
     }
 
     private void Apply(SchemaChange change)
     {
         if (change.SqlType?.Rules.LastSerial is not null)
         {
-            throw TableException.NotSupported("Only CREATE TABLE can declare a SERIAL column. Use INTEGER or BIGINT instead.");
+            throw TableException.NotSupported(
+                "Only CREATE TABLE can declare a SERIAL column. Use INTEGER or BIGINT instead.");
         }
 
         if (change.Action == "add")
         {
             string name = ChooseName(change.Column, change.KeepsName);
             DeclaredType type = TypeOf(change);
-            SchemaPlan.Add(_columns, SchemaPlan.Number(new Column(0, name, type.Stored) { Rules = type.Rules }, ref _lastId));
+            SchemaPlan.Add(
+                _columns, SchemaPlan.Number(new Column(0, name, type.Stored) { Rules = type.Rules }, ref _lastId));
             return;
         }
 
@@ -101,13 +109,15 @@ internal sealed class ColumnChanges
         if (_hasFixedColumns && column.IsRequired && action == "rename")
         {
             throw TableException.NotSupported(
-                $"The column {column.Name} is NOT NULL and cannot be renamed. Use ALTER COLUMN {column.Name} DROP NOT NULL first.");
+                $"The column {column.Name} is NOT NULL and cannot be renamed. Use ALTER COLUMN {column.Name} DROP "
+                + "NOT NULL first.");
         }
 
         if (column.Rules.KeyPosition is not null && action is "drop" or "make_optional")
         {
             throw TableException.NotSupported(
-                $"The column {column.Name} is part of the primary key, which cannot be changed. Copy the rows to a new table instead.");
+                $"The column {column.Name} is part of the primary key, which cannot be changed. Copy the rows to a "
+                + "new table instead.");
         }
     }
 
@@ -119,9 +129,11 @@ internal sealed class ColumnChanges
         }
 
         string name = keepsName ? wanted : ColumnName.Clean(wanted);
-        if ((_hasFixedColumns && FixedColumns.IsReserved(ColumnName.Fold(name))) || SchemaPlan.IndexOf(_columns, name) >= 0)
+        if ((_hasFixedColumns && FixedColumns.IsReserved(ColumnName.Fold(name)))
+            || SchemaPlan.IndexOf(_columns, name) >= 0)
         {
-            throw new TableException(TableError.Exists, $"The column name {name} is already in use. Choose another name.")
+            throw new TableException(
+                TableError.Exists, $"The column name {name} is already in use. Choose another name.")
             {
                 Condition = SqlCondition.DuplicateColumn,
             };

@@ -7,7 +7,9 @@ namespace Cairn.Tables.Definitions;
 
 /// <summary>Decides what the column names and types of one CREATE TABLE or ALTER TABLE mean.</summary>
 /// <param name="request">The caller's dialect, and the receiver of warnings.</param>
-/// <param name="isExact">Whether the table is exact. Other tables accept rows through the API, which checks only stored types.</param>
+/// <param name="isExact">
+/// Whether the table is exact. Other tables accept rows through the API, which checks only stored types.
+/// </param>
 internal sealed class ColumnDialect(QueryRequest request, bool isExact)
 {
     private bool KeepsCase => isExact || request.Dialect.HasPostgresSemantics;
@@ -18,12 +20,14 @@ internal sealed class ColumnDialect(QueryRequest request, bool isExact)
         DeclaredType type = ReadType(definition.Type);
         if (definition.IsIdentity && type.Stored is not ("int" or "long"))
         {
-            throw TableException.Invalid(SqlCondition.InvalidParameterValue, "An identity column must be SMALLINT, INTEGER or BIGINT.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidParameterValue, "An identity column must be SMALLINT, INTEGER or BIGINT.");
         }
 
         if (!isExact && definition.IsNullable && ColumnName.Fold(definition.Name) is "id" or "timestamp")
         {
-            throw TableException.NotSupported($"The column {definition.Name} can be null only in an exact table. {ExactTables.Remedy}");
+            throw TableException.NotSupported(
+                $"The column {definition.Name} can be null only in an exact table. {ExactTables.Remedy}");
         }
 
         ColumnRules rules = definition.IsIdentity ? type.Rules with { LastSerial = 0 } : type.Rules;
@@ -35,7 +39,8 @@ internal sealed class ColumnDialect(QueryRequest request, bool isExact)
     {
         DeclaredType type = DeclaredType.Find(SqlTypes.NarrowResult(column.Type), isFloatDouble: false)
             ?? throw TableException.NotSupported(
-                $"The column {column.Name} has the type {column.Type}, which a table cannot store. Cast it to {DeclaredType.Supported}.");
+                $"The column {column.Name} has the type {column.Type}, which a table cannot store. Cast it to "
+                + $"{DeclaredType.Supported}.");
         string name = KeepsCase ? ColumnName.Check(column.Name) : ColumnName.Clean(column.Name);
         return new Column(0, name, type.Stored) { Rules = Restrict(type.Rules) };
     }
@@ -84,8 +89,9 @@ internal sealed class ColumnDialect(QueryRequest request, bool isExact)
 
         if (request.Dialect.IsPostgres)
         {
-            request.Warn("This table stores SMALLINT as INTEGER and JSON as VARCHAR, and ignores the length of a text type and the "
-                + $"precision of a time type. To enforce them, use an exact table. {ExactTables.Remedy}");
+            request.Warn("This table stores SMALLINT as INTEGER and JSON as VARCHAR, and ignores the length of a "
+                + "text type and the precision of a time type. To enforce them, use an exact table. "
+                + ExactTables.Remedy);
         }
 
         return ColumnRules.None;

@@ -6,7 +6,8 @@ namespace Cairn.Tables.Definitions;
 
 /// <summary>Defines exact tables, which have only the columns that CREATE TABLE declares.</summary>
 /// <remarks>
-/// Invariants: such a table is unpartitioned, has no log, and never uses the field IDs of id and timestamp. The code for those two
+/// Invariants: such a table is unpartitioned, has no log, and never uses the field IDs of id and timestamp. The code
+/// for those two
 /// columns therefore never applies to a declared column of the same name.
 /// </remarks>
 internal static class ExactTables
@@ -31,12 +32,14 @@ internal static class ExactTables
         if (columns.Find(column => column.Rules is { LastSerial: not null, KeyPosition: null }) is { } serial)
         {
             // Only the key makes concurrent inserts conflict, which keeps them from generating the same numbers.
-            throw TableException.NotSupported($"The generated column {serial.Name} must be part of the primary key. Add PRIMARY KEY.");
+            throw TableException.NotSupported(
+                $"The generated column {serial.Name} must be part of the primary key. Add PRIMARY KEY.");
         }
 
         // The key is numbered first, because data files record the bounds of the columns with the lowest field IDs.
         int lastId = FixedColumns.Timestamp.Id;
-        foreach ((int index, Column column) in columns.Index().OrderBy(pair => pair.Item.Rules.KeyPosition ?? int.MaxValue).ToArray())
+        foreach ((int index, Column column) in
+            columns.Index().OrderBy(pair => pair.Item.Rules.KeyPosition ?? int.MaxValue).ToArray())
         {
             columns[index] = SchemaPlan.Number(column, ref lastId);
         }
@@ -51,11 +54,13 @@ internal static class ExactTables
         bool CanBeWritten(Column column) => column.Id > FixedColumns.Timestamp.Id
             && (ColumnTypes.Find(column.Type) is not null || column.Type == types.GetValueOrDefault(column.Id));
 
+        HashSet<Column> required = [.. before.Columns.Where(column => column.IsRequired)];
         if (after.Specs.Count != 1 || after.Specs.GetValueOrDefault(0) is not { Fields: [] }
-            || !after.Columns.Where(column => column.IsRequired).ToHashSet().SetEquals(before.Columns.Where(column => column.IsRequired))
+            || !required.SetEquals(after.Columns.Where(column => column.IsRequired))
             || !after.Columns.Except(before.Columns).All(CanBeWritten))
         {
-            throw TableException.Invalid("Cairn writes to this table, so the table must keep its NOT NULL columns and stay "
+            throw TableException.Invalid(
+                "Cairn writes to this table, so the table must keep its NOT NULL columns and stay "
                 + "unpartitioned. All other columns must be optional and use types that Cairn can write.");
         }
 
@@ -69,7 +74,8 @@ internal static class ExactTables
     {
         if (key.Count > KeyColumns.MaxCount)
         {
-            throw TableException.Invalid(SqlCondition.TooManyColumns, $"A primary key can have at most {KeyColumns.MaxCount} columns.");
+            throw TableException.Invalid(
+                SqlCondition.TooManyColumns, $"A primary key can have at most {KeyColumns.MaxCount} columns.");
         }
 
         foreach ((int place, string name) in key.Index())
@@ -78,7 +84,8 @@ internal static class ExactTables
             if (index < 0)
             {
                 throw TableException.Invalid(
-                    SqlCondition.UndefinedColumn, $"The primary key names the column {name}, which the table does not have.");
+                    SqlCondition.UndefinedColumn,
+                    $"The primary key names the column {name}, which the table does not have.");
             }
 
             Column column = columns[index];

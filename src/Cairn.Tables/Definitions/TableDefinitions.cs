@@ -109,15 +109,18 @@ public sealed class TableDefinitions
         }
     }
 
-    internal Task AlterAsync(Command.AlterColumns alter, QueryRequest request, CancellationToken cancellationToken) => AlterAsync(
-        alter.Name,
-        table => [.. alter.Changes.Select(new ColumnDialect(request, isExact: table.Outline.IsExact).Read)],
-        cancellationToken);
+    internal Task AlterAsync(Command.AlterColumns alter, QueryRequest request, CancellationToken cancellationToken) =>
+        AlterAsync(
+            alter.Name,
+            table => [.. alter.Changes.Select(new ColumnDialect(request, table.Outline.IsExact).Read)],
+            cancellationToken);
 
-    internal async Task IgnoreAsync(Command.CreateIndex index, QueryRequest request, CancellationToken cancellationToken)
+    internal async Task IgnoreAsync(
+        Command.CreateIndex index, QueryRequest request, CancellationToken cancellationToken)
     {
         await _core.Names.ReadAsync(index.Table, cancellationToken);
-        request.Warn("Cairn has no indexes, so this statement has no effect. To speed up filters on a column, set sort_by on the table.");
+        request.Warn("Cairn has no indexes, so this statement has no effect. To speed up filters on a column, set "
+            + "sort_by on the table.");
     }
 
     private static TableStatistics Count(TableMetadata metadata, SnapshotFiles files, List<LogObject> log)
@@ -140,13 +143,16 @@ public sealed class TableDefinitions
         };
     }
 
-    private async Task AlterAsync(TableName name, Func<TableState, IReadOnlyList<SchemaChange>> read, CancellationToken cancellationToken)
+    private async Task AlterAsync(
+        TableName name, Func<TableState, IReadOnlyList<SchemaChange>> read, CancellationToken cancellationToken)
     {
         // Rows in the log may bring columns that the changes name, and would bring back one that is dropped.
         TableState table = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
         IReadOnlyList<SchemaChange> changes = read(table);
         await TableDesign.RequireVersionAsync(_core, ColumnChanges.Apply(table.Metadata, changes), cancellationToken);
         await _core.Roots.EditAsync(
-            table.Id, state => _core.Roots.Edit(state).SetColumns(ColumnChanges.Apply(state.Metadata, changes)), cancellationToken);
+            table.Id,
+            state => _core.Roots.Edit(state).SetColumns(ColumnChanges.Apply(state.Metadata, changes)),
+            cancellationToken);
     }
 }

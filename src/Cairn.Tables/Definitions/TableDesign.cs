@@ -8,20 +8,25 @@ using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Definitions;
 
-/// <summary>Turns the columns, the key and the options of CREATE TABLE into a table's first metadata. Nothing is stored yet.</summary>
+/// <summary>
+/// Turns the columns, the key and the options of CREATE TABLE into a table's first metadata. Nothing is stored yet.
+/// </summary>
 internal sealed class TableDesign(TableCore core, Command.CreateTable create, QueryRequest request)
 {
     /// <param name="id">The ID of the new table.</param>
     /// <param name="declared">The columns of the statement or its query, without field IDs.</param>
     /// <param name="cancellationToken">Stops the check of the other nodes' versions.</param>
-    public async Task<MetadataEdit> BeginAsync(string id, IReadOnlyList<Column> declared, CancellationToken cancellationToken)
+    public async Task<MetadataEdit> BeginAsync(
+        string id, IReadOnlyList<Column> declared, CancellationToken cancellationToken)
     {
-        IReadOnlyList<string> key = create is { Key: [], Settings.HasUniqueIds: true } ? [FixedColumns.Id.Name] : create.Key;
+        IReadOnlyList<string> key =
+            create is { Key: [], Settings.HasUniqueIds: true } ? [FixedColumns.Id.Name] : create.Key;
         TableSettings settings = create.Settings with { HasUniqueIds = key.Count > 0 };
         if (request.Dialect.HasPostgresSemantics)
         {
             MetadataEdit exact = Begin(id, ExactTables.Define(declared, key), settings);
-            await core.Parts.RequirePostgresTablesAsync("a table without the columns id and timestamp", cancellationToken);
+            await core.Parts.RequirePostgresTablesAsync(
+                "a table without the columns id and timestamp", cancellationToken);
             return exact;
         }
 
@@ -34,9 +39,11 @@ internal sealed class TableDesign(TableCore core, Command.CreateTable create, Qu
         List<Column> columns = SchemaPlan.Define(declared);
         string builtIn = string.Join(' ', declared.Select(column => column.Name).Where(FixedColumns.IsReserved));
         MetadataEdit edit = Begin(id, columns, settings).SetProperty(TableProperties.Declared, builtIn);
-        bool hasConstraints = columns.Except([FixedColumns.Id, FixedColumns.Timestamp]).Any(column => column.IsRequired);
+        bool hasConstraints = columns.Except([FixedColumns.Id, FixedColumns.Timestamp])
+            .Any(column => column.IsRequired);
         if (hasConstraints
-            && await core.Parts.AllowSqlDefinitionsAsync("a NOT NULL column or an ID that is not text", cancellationToken) is { } obstacle)
+            && await core.Parts.AllowSqlDefinitionsAsync(
+                "a NOT NULL column or an ID that is not text", cancellationToken) is { } obstacle)
         {
             throw TableException.Invalid(obstacle);
         }
@@ -46,12 +53,16 @@ internal sealed class TableDesign(TableCore core, Command.CreateTable create, Qu
         return edit;
     }
 
-    /// <exception cref="TableException">Invalid: a node of an earlier release could not use one of the columns.</exception>
-    public static async Task RequireVersionAsync(TableCore core, IEnumerable<Column> columns, CancellationToken cancellationToken)
+    /// <exception cref="TableException">
+    /// Invalid: a node of an earlier release could not use one of the columns.
+    /// </exception>
+    public static async Task RequireVersionAsync(
+        TableCore core, IEnumerable<Column> columns, CancellationToken cancellationToken)
     {
         if (columns.FirstOrDefault(SchemaPlan.NeedsPostgresTables) is { } column)
         {
-            await core.Parts.RequirePostgresTablesAsync($"the name or the type of the column {column.Name}", cancellationToken);
+            await core.Parts.RequirePostgresTablesAsync(
+                $"the name or the type of the column {column.Name}", cancellationToken);
         }
     }
 

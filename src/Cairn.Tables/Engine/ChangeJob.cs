@@ -10,7 +10,9 @@ namespace Cairn.Tables.Engine;
 /// <param name="Columns">The columns of the table.</param>
 public sealed record ChangeJob(QueryJob Query, FileTarget Target, ChangeKind Kind, IReadOnlyList<Column> Columns)
 {
-    /// <summary>The place of a row's file in the scan, as SQL names it. No user's column begins with "cairn.".</summary>
+    /// <summary>
+    /// The place of a row's file in the scan, as SQL names it. No user's column begins with "cairn.".
+    /// </summary>
     public const string FileColumn = "\"cairn.file\"";
 
     public const string PositionColumn = "\"cairn.position\"";
@@ -18,7 +20,9 @@ public sealed record ChangeJob(QueryJob Query, FileTarget Target, ChangeKind Kin
     /// <summary>False for a row that a merge deletes.</summary>
     public const string KeptColumn = "\"cairn.kept\"";
 
-    /// <summary>The job fails if a new row has the key of another row. The query's target must then include all rows.</summary>
+    /// <summary>
+    /// The job fails if a new row has the key of another row. The query's target must then include all rows.
+    /// </summary>
     public bool ChecksUniqueIds { get; init; }
 
     /// <summary>The job only checks its rows. It writes no file.</summary>

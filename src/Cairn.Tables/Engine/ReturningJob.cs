@@ -10,7 +10,9 @@ public sealed record ReturningJob(QueryJob Query, string View, ReturningSink? Si
 {
     /// <summary>Returns the query together with the definition of its view.</summary>
     /// <param name="columns">The columns of the table.</param>
-    /// <param name="rows">A FROM clause with the changed rows in the columns c0, c1 and so on. Null gives no rows.</param>
+    /// <param name="rows">
+    /// A FROM clause with the changed rows in the columns c0, c1 and so on. Null gives no rows.
+    /// </param>
     public QueryJob Over(IReadOnlyList<Column> columns, string? rows)
     {
         IEnumerable<string> cells = columns.Select((column, index) =>

@@ -94,12 +94,15 @@ internal sealed class MetadataEdit
         });
     }
 
-    /// <summary>Records the greatest values that new files have in SERIAL columns, so that no number is generated twice.</summary>
+    /// <summary>
+    /// Records the greatest values that new files have in SERIAL columns, so that no number is generated twice.
+    /// </summary>
     public void AdvanceSerials(IReadOnlyList<DataFile> files) => ChangeRules(rules =>
     {
         foreach ((int id, ColumnRules own) in rules.Where(pair => pair.Value.LastSerial is not null).ToArray())
         {
-            IEnumerable<long?> greatest = files.Select(file => FileFilter.ReadWhole(file.UpperBounds.GetValueOrDefault(id)));
+            IEnumerable<long?> greatest =
+                files.Select(file => FileFilter.ReadWhole(file.UpperBounds.GetValueOrDefault(id)));
             rules[id] = own with { LastSerial = greatest.Append(own.LastSerial).Max() };
         }
     });
@@ -224,7 +227,8 @@ internal sealed class MetadataEdit
 
     private MetadataEdit ChangeRules(Action<Dictionary<int, ColumnRules>> change)
     {
-        Dictionary<int, ColumnRules> rules = ColumnRulesCodec.Decode((string?)_root["properties"]![ColumnRulesCodec.Property]);
+        Dictionary<int, ColumnRules> rules =
+            ColumnRulesCodec.Decode((string?)_root["properties"]![ColumnRulesCodec.Property]);
         change(rules);
         return SetProperty(ColumnRulesCodec.Property, ColumnRulesCodec.Encode(rules));
     }

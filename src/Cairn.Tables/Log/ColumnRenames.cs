@@ -10,7 +10,9 @@ namespace Cairn.Tables.Log;
 /// <summary>The log names columns and not their ids. This lets its rows follow a column that is renamed before they are folded.</summary>
 internal static class ColumnRenames
 {
-    /// <summary>Today's folded names by those in an earlier schema. A column that was added since counts with its first name.</summary>
+    /// <summary>
+    /// Today's folded names by those in an earlier schema. A column that was added since counts with its first name.
+    /// </summary>
     public static Dictionary<string, string> Since(int schemaId, TableMetadata table)
     {
         if (!table.Schemas.TryGetValue(schemaId, out IReadOnlyList<Column>? then))
@@ -18,7 +20,8 @@ internal static class ColumnRenames
             return [];
         }
 
-        Dictionary<int, string> now = table.Columns.ToDictionary(column => column.Id, column => ColumnName.Fold(column.Name));
+        Dictionary<int, string> now =
+            table.Columns.ToDictionary(column => column.Id, column => ColumnName.Fold(column.Name));
         return then.Concat(table.Schemas.OrderBy(schema => schema.Key).SelectMany(schema => schema.Value))
             .Select(column => column with { Name = ColumnName.Fold(column.Name) })
             .Where(column => now.ContainsKey(column.Id))
@@ -48,7 +51,8 @@ internal static class ColumnRenames
                     renamed[name] = renamed.GetValueOrDefault(name) | kind;
                 }
 
-                Encoding.UTF8.GetBytes($"{before}\"{JsonEncodedText.Encode(name, JsonText.Writing.Encoder)}\":", output);
+                Encoding.UTF8.GetBytes(
+                    $"{before}\"{JsonEncodedText.Encode(name, JsonText.Writing.Encoder)}\":", output);
                 output.Write(member.ValueIn(line.Span));
                 before = ',';
             }

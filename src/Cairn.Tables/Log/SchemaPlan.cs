@@ -3,7 +3,9 @@ using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Log;
 
-/// <summary>Computes the columns that a table has after new rows or declarations. Field ids are never used twice.</summary>
+/// <summary>
+/// Computes the columns that a table has after new rows or declarations. Field ids are never used twice.
+/// </summary>
 internal static class SchemaPlan
 {
     /// <summary>Adds a column for each new key, with a type that holds all its values. Returns the same list if none is new.</summary>
@@ -41,7 +43,8 @@ internal static class SchemaPlan
         ColumnLookup lookup = new(present.Select(column => column.Name));
         foreach (ColumnDeclaration declaration in declared)
         {
-            string name = ColumnName.Claim(lookup.Resolve(declaration.Name), taken), type = ColumnTypes.Normalize(declaration.Type);
+            string name = ColumnName.Claim(lookup.Resolve(declaration.Name), taken);
+            string type = ColumnTypes.Normalize(declaration.Type);
             if (IndexOf(columns, name) < 0)
             {
                 Add(columns, new Column(++lastId, name, type));
@@ -81,13 +84,15 @@ internal static class SchemaPlan
 
     /// <summary>Whether a node of an earlier release would misread the column, or ignore its rules.</summary>
     public static bool NeedsPostgresTables(Column column) =>
-        column.Name != ColumnName.Clean(column.Name) || ColumnTypes.Find(column.Type) is null || column.Rules != ColumnRules.None;
+        column.Name != ColumnName.Clean(column.Name) || ColumnTypes.Find(column.Type) is null
+            || column.Rules != ColumnRules.None;
 
     /// <summary>Gives a new column, and the elements of a list, the next field IDs.</summary>
     public static Column Number(Column column, ref int lastId)
     {
         int id = ++lastId;
-        string type = ColumnTypes.FindElement(column.Type) is { } element ? ColumnTypes.ListOf(element, ++lastId) : column.Type;
+        string type =
+            ColumnTypes.FindElement(column.Type) is { } element ? ColumnTypes.ListOf(element, ++lastId) : column.Type;
         return column with { Id = id, Type = type };
     }
 
@@ -97,7 +102,8 @@ internal static class SchemaPlan
         {
             throw TableException.Invalid(
                 SqlCondition.TooManyColumns,
-                $"A table can have at most {TableLimits.Columns} columns. Group rarely used fields into one nested JSON object.");
+                $"A table can have at most {TableLimits.Columns} columns. Group rarely used fields into one nested "
+                    + "JSON object.");
         }
 
         columns.Add(column);

@@ -5,7 +5,9 @@ using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Queries;
 
-/// <summary>Warns a PostgreSQL client of the columns that CREATE TABLE adds unless cairn.postgres_semantics is on.</summary>
+/// <summary>
+/// Warns a PostgreSQL client of the columns that CREATE TABLE adds unless cairn.postgres_semantics is on.
+/// </summary>
 internal static class AddedColumns
 {
     /// <param name="table">The new table.</param>
@@ -20,7 +22,9 @@ internal static class AddedColumns
         }
     }
 
-    /// <summary>Only the tables that the statement itself names are mentioned, because a view has its own list of columns.</summary>
+    /// <summary>
+    /// Only the tables that the statement itself names are mentioned, because a view has its own list of columns.
+    /// </summary>
     public static void WarnOfStar(ResolvedQuery query, Statement written, QueryRequest request)
     {
         if (!NeedsWarning(request) || written.Columns is not null)
@@ -34,13 +38,15 @@ internal static class AddedColumns
                 && table.State.Metadata.Properties.TryGetValue(TableProperties.Declared, out string? declared)
                 && Describe(declared) is { } added)
             {
-                request.Warn($"Cairn has added {added} to the table {table.State.Name}, which affects * and NATURAL JOIN. "
+                request.Warn(
+                    $"Cairn has added {added} to the table {table.State.Name}, which affects * and NATURAL JOIN. "
                     + "Name the columns, or create the table after SET cairn.postgres_semantics = on.");
             }
         }
     }
 
-    private static bool NeedsWarning(QueryRequest request) => request.Dialect is { IsPostgres: true, HasPostgresSemantics: false };
+    private static bool NeedsWarning(QueryRequest request) =>
+        request.Dialect is { IsPostgres: true, HasPostgresSemantics: false };
 
     private static string? Describe(string declared) =>
         new[] { FixedColumns.Id.Name, FixedColumns.Timestamp.Name }.Except(declared.Split(' ')).ToArray() switch

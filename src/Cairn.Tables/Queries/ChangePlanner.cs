@@ -18,11 +18,13 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
     {
         TableState state = target.State.RequireManaged();
         TargetTable table = new(state, await core.Log.ReadColumnsAsync(target, cancellationToken), change.Alias, request.Parameters);
-        ReturningJob? returning = await new ReturningPlanner(core, planner).PlanAsync(change, table, request, cancellationToken);
+        ReturningJob? returning = await new ReturningPlanner(core, planner)
+            .PlanAsync(change, table, request, cancellationToken);
         ChangeQuery query = change switch
         {
             Command.Insert insert =>
-                ChangeQuery.Of(table.Prepare(insert), table, await ListSelectedAsync(insert, request, cancellationToken)),
+                ChangeQuery.Of(
+                    table.Prepare(insert), table, await ListSelectedAsync(insert, request, cancellationToken)),
             Command.Update update => ChangeQuery.Of(update, table),
             Command.Merge merge => ChangeQuery.Of(merge, table),
             _ => ChangeQuery.Of((Command.Delete)change, table),
@@ -61,7 +63,8 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
         IEnumerable<IReadOnlyList<string>> assigned = change switch
         {
             Command.Update update => [update.Columns],
-            Command.Merge merge => merge.Clauses.Where(clause => clause.Action == ChangeKind.Update).Select(clause => clause.Columns!),
+            Command.Merge merge =>
+                merge.Clauses.Where(clause => clause.Action == ChangeKind.Update).Select(clause => clause.Columns!),
             _ => [],
         };
         return assigned.SelectMany(table.MatchUpdated).Intersect(table.Key).Any();

@@ -4,14 +4,20 @@ using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Queries;
 
-/// <summary>Converts a value for a column of type NUMERIC without a precision. PostgreSQL never rounds such a value.</summary>
+/// <summary>
+/// Converts a value for a column of type NUMERIC without a precision. PostgreSQL never rounds such a value.
+/// </summary>
 internal static partial class NumericSql
 {
-    /// <summary>A short constant is exact. A parameter without a value keeps the plain cast, from which its type is inferred.</summary>
+    /// <summary>
+    /// A short constant is exact. A parameter without a value keeps the plain cast, from which its type is inferred.
+    /// </summary>
     public static bool NeedsCheck(string value, bool hasParameterValues) =>
         !ShortConstant().IsMatch(value) && (hasParameterValues || !Parameter().IsMatch(value));
 
-    /// <summary>Returns an expression that fails if the cast would round. The lambda evaluates the value only once.</summary>
+    /// <summary>
+    /// Returns an expression that fails if the cast would round. The lambda evaluates the value only once.
+    /// </summary>
     public static string Cast(Column column, string value)
     {
         const string Fraction = "length(rtrim(regexp_extract(digits, '[.]([0-9]*)', 1), '0'))";

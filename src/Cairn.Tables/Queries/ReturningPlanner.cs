@@ -9,7 +9,9 @@ using Cairn.Tables.Syntax;
 namespace Cairn.Tables.Queries;
 
 /// <summary>Turns a RETURNING clause into a query of the changed rows.</summary>
-/// <remarks>Invariant: that query is inspected like any other, and must name no source besides the changed rows.</remarks>
+/// <remarks>
+/// Invariant: that query is inspected like any other, and must name no source besides the changed rows.
+/// </remarks>
 internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
 {
     /// <summary>Returns null if the statement has no such clause.</summary>
@@ -28,7 +30,8 @@ internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
             || SqlTokens.Split(list).Any(token => token.Value is ['$', >= '0' and <= '9', ..]))
         {
             throw TableException.NotSupported(
-                "RETURNING can use only the columns of the changed rows, and neither parameters nor other tables. Use a separate query.");
+                "RETURNING can use only the columns of the changed rows, and neither parameters nor other tables. Use "
+                + "a separate query.");
         }
 
         QueryJob query = new(statement with { Tables = [] }, [], [])
@@ -39,7 +42,9 @@ internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
         return new ReturningJob(query, view, request.Returning);
     }
 
-    /// <summary>Returns the columns that a statement other than a query returns. The caller has authorized the statement.</summary>
+    /// <summary>
+    /// Returns the columns that a statement other than a query returns. The caller has authorized the statement.
+    /// </summary>
     public Task<IReadOnlyList<ResultColumn>> DescribeAsync(QueryRequest request, CancellationToken cancellationToken) =>
         TableCore.PlanAsync<IReadOnlyList<ResultColumn>>(async () =>
         {
@@ -50,7 +55,8 @@ internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
 
             TableView target = await core.Log.ReadAsync(change.Table, cancellationToken);
             IReadOnlyList<Column> columns = await core.Log.ReadColumnsAsync(target, cancellationToken);
-            ReturningJob? job = await PlanAsync(change, new(target.State, columns, change.Alias, []), request, cancellationToken);
+            ReturningJob? job =
+                await PlanAsync(change, new(target.State, columns, change.Alias, []), request, cancellationToken);
             return (await core.Parts.Engine.DescribeAsync(job!.Over(columns, rows: null), cancellationToken)).Columns;
         });
 }

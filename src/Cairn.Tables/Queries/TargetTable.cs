@@ -66,7 +66,9 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
         return matched;
     }
 
-    /// <summary>Checks the columns of ON CONFLICT, and replaces DEFAULT in the SERIAL columns of VALUES with numbers.</summary>
+    /// <summary>
+    /// Checks the columns of ON CONFLICT, and replaces DEFAULT in the SERIAL columns of VALUES with numbers.
+    /// </summary>
     /// <remarks>The default of such a column is a window function, which VALUES cannot contain.</remarks>
     public Command.Insert Prepare(Command.Insert insert)
     {
@@ -83,15 +85,18 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
             return insert;
         }
 
-        Int128?[] last = [.. MatchInserted(insert.Columns, insert.Rows[0].Count).Select(column => (Int128?)column.Rules.LastSerial)];
-        string Number(string value, int place) => IsDefault(value) && last.ElementAtOrDefault(place) is not null ? $"{++last[place]}" : value;
+        Int128?[] last =
+            [.. MatchInserted(insert.Columns, insert.Rows[0].Count).Select(column => (Int128?)column.Rules.LastSerial)];
+        string Number(string value, int place) =>
+            IsDefault(value) && last.ElementAtOrDefault(place) is not null ? $"{++last[place]}" : value;
         return insert with { Rows = [.. insert.Rows.Select(row => row.Select(Number).ToArray())] };
     }
 
     /// <summary>Returns an expression of the column's type. A missing value, like the keyword DEFAULT, yields the default.</summary>
     public string Cast(Column column, string? value)
     {
-        if (column.Rules.Type == ColumnRules.Numeric && !IsDefault(value) && NumericSql.NeedsCheck(value, parameters.Count > 0))
+        if (column.Rules.Type == ColumnRules.Numeric && !IsDefault(value)
+            && NumericSql.NeedsCheck(value, parameters.Count > 0))
         {
             return NumericSql.Cast(column, value);
         }
@@ -119,7 +124,8 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
 
         ILookup<string, Column> byName = columns.ToLookup(column => ColumnName.Fold(column.Name));
         return [.. names.Select(name => byName[ColumnName.Fold(name)].FirstOrDefault() ?? throw TableException.Invalid(
-            SqlCondition.UndefinedColumn, $"The table {state.Name} has no column \"{name}\". Add it with ALTER TABLE."))];
+            SqlCondition.UndefinedColumn,
+            $"The table {state.Name} has no column \"{name}\". Add it with ALTER TABLE."))];
     }
 
     private string DefaultOf(Column column)

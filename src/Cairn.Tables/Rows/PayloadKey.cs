@@ -18,7 +18,8 @@ internal sealed class PayloadKey(byte[] raw, string name, Column? column)
     public Column? Column => column;
 
     /// <summary>What stands before its value in a line of the log.</summary>
-    public byte[] Start { get; } = [.. ",\""u8, .. JsonEncodedText.Encode(name, JsonText.Writing.Encoder).EncodedUtf8Bytes, .. "\":"u8];
+    public byte[] Start { get; } =
+        [.. ",\""u8, .. JsonEncodedText.Encode(name, JsonText.Writing.Encoder).EncodedUtf8Bytes, .. "\":"u8];
 
     /// <summary>The kinds of values that the batch has recorded for it.</summary>
     public ValueKinds Kinds { get; set; }
@@ -32,7 +33,9 @@ internal sealed class PayloadKey(byte[] raw, string name, Column? column)
             return null;
         }
 
-        return ListConversion.Convert(value, column.Type) is null ? $"The value of {column.Name} is not a valid {Describe(column)}" : null;
+        return ListConversion.Convert(value, column.Type) is null
+            ? $"The value of {column.Name} is not a valid {Describe(column)}"
+            : null;
     }
 
     private static string Describe(Column column) =>

@@ -1,6 +1,8 @@
 namespace Cairn.Tables.Schemas;
 
-/// <summary>Finds the column that a key of a payload means, in a table whose columns may have names such as "Order Date".</summary>
+/// <summary>
+/// Finds the column that a key of a payload means, in a table whose columns may have names such as "Order Date".
+/// </summary>
 internal sealed class ColumnLookup
 {
     private readonly HashSet<string> _folded;
@@ -15,7 +17,9 @@ internal sealed class ColumnLookup
     }
 
     /// <summary>Returns the folded name of the column, or the cleaned key if it needs a new column.</summary>
-    /// <remarks>An import cleans its headers, so a column also answers to its cleaned name unless that is ambiguous.</remarks>
+    /// <remarks>
+    /// An import cleans its headers, so a column also answers to its cleaned name unless that is ambiguous.
+    /// </remarks>
     public string Resolve(string key)
     {
         if (_byCleanName.Count == 0)

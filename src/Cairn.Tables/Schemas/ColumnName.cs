@@ -39,7 +39,8 @@ public static class ColumnName
     {
         if (name.Length == 0 || name.EnumerateRunes().Count() > MaxLength || name.Contains('\0'))
         {
-            throw TableException.Invalid(SqlCondition.InvalidName, $"A column name must have 1 to {MaxLength} characters other than NUL.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidName, $"A column name must have 1 to {MaxLength} characters other than NUL.");
         }
 
         if (Fold(name) is "__duckdb_field_id" || name.StartsWith("cairn.", StringComparison.OrdinalIgnoreCase))
@@ -54,7 +55,8 @@ public static class ColumnName
         TableException.Invalid(SqlCondition.ReservedName, $"The column name {name} is reserved. Choose another name.");
 
     internal static TableException Repeated(string name) => TableException.Invalid(
-        SqlCondition.DuplicateColumn, $"The column {name} is specified more than once. Names must differ in more than their case.");
+        SqlCondition.DuplicateColumn,
+        $"The column {name} is specified more than once. Names must differ in more than their case.");
 
     /// <summary>Takes a lowercase name, with a number behind it if it is reserved or taken.</summary>
     public static string Claim(string name, ISet<string> taken)

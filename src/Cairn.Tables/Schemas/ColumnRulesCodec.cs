@@ -38,6 +38,7 @@ internal static class ColumnRulesCodec
 
         Dictionary<int, ColumnRules> rules = Decode(json);
         return schemas.ToDictionary(schema => schema.Key, IReadOnlyList<Column> (schema) =>
-            [.. schema.Value.Select(column => column with { Rules = rules.GetValueOrDefault(column.Id, ColumnRules.None) })]);
+            [.. schema.Value.Select(
+                column => column with { Rules = rules.GetValueOrDefault(column.Id, ColumnRules.None) })]);
     }
 }

@@ -35,7 +35,9 @@ public static partial class ColumnTypes
 
     /// <summary>Returns the type of a list's elements, or null if the type is not a list.</summary>
     public static string? FindElement(string type) =>
-        type.StartsWith('{') && JsonElement.Parse(type).TryGetProperty("element", out JsonElement element) ? element.ToString() : null;
+        type.StartsWith('{') && JsonElement.Parse(type).TryGetProperty("element", out JsonElement element)
+            ? element.ToString()
+            : null;
 
     /// <param name="element">A primitive type.</param>
     /// <param name="elementId">The field ID of the elements, or 0 until the column is numbered.</param>
@@ -43,7 +45,8 @@ public static partial class ColumnTypes
         $$"""{"type":"list","element-id":{{elementId}},"element":"{{element}}","element-required":false}""";
 
     /// <summary>Whether files of the one type can be read as the other.</summary>
-    internal static bool CanWiden(string from, string to) => from == to || (from, to) is ("int", "long") or ("float", "double")
+    internal static bool CanWiden(string from, string to) => from == to
+        || (from, to) is ("int", "long") or ("float", "double")
         || (FindDecimal(from) is { } narrow && FindDecimal(to) is { } wide && wide.Scale == narrow.Scale
             && wide.Precision >= narrow.Precision);
 

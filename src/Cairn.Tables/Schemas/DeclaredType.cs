@@ -9,15 +9,20 @@ namespace Cairn.Tables.Schemas;
 /// <param name="Rules">What the declared type demands beyond the stored one.</param>
 internal sealed partial record DeclaredType(string Stored, ColumnRules Rules)
 {
-    public const string Supported = "BOOLEAN, INTEGER, BIGINT, REAL, DOUBLE PRECISION, DECIMAL(P,S) with P up to 38, VARCHAR, JSON, "
+    public const string Supported =
+        "BOOLEAN, INTEGER, BIGINT, REAL, DOUBLE PRECISION, DECIMAL(P,S) with P up to 38, VARCHAR, JSON, "
         + "DATE, TIME, TIMESTAMP, TIMESTAMPTZ, UUID, BYTEA, or an array such as INTEGER[]";
 
-    /// <summary>The scale of NUMERIC without a precision. The product of two such values still has 20 digits before the point.</summary>
+    /// <summary>
+    /// The scale of NUMERIC without a precision. The product of two such values still has 20 digits before the point.
+    /// </summary>
     public const int NumericScale = 9;
 
     private const int MaxSecondDigits = 6;
 
-    /// <summary>How the column differs from one of the same type in PostgreSQL, if that can change the result of a query.</summary>
+    /// <summary>
+    /// How the column differs from one of the same type in PostgreSQL, if that can change the result of a query.
+    /// </summary>
     public string? Warning { get; private init; }
 
     /// <summary>Returns null if no column can store the values of the type exactly.</summary>
@@ -25,7 +30,8 @@ internal sealed partial record DeclaredType(string Stored, ColumnRules Rules)
     /// <param name="isFloatDouble">FLOAT has eight bytes as in PostgreSQL, and not four as in DuckDB.</param>
     public static DeclaredType? Find(string text, bool isFloatDouble)
     {
-        Match type = Syntax().Match(string.Join(' ', SqlTokens.Split(text).Select(token => token.Value.ToLowerInvariant())));
+        IEnumerable<string> words = SqlTokens.Split(text).Select(token => token.Value.ToLowerInvariant());
+        Match type = Syntax().Match(string.Join(' ', words));
         int? Number(string group) => type.Groups[group].Success
             ? int.CreateSaturating(long.Parse(type.Groups[group].ValueSpan, CultureInfo.InvariantCulture))
             : null;
@@ -38,8 +44,11 @@ internal sealed partial record DeclaredType(string Stored, ColumnRules Rules)
             return scalar;
         }
 
-        bool isElement = scalar is { Stored: not "binary", Rules: { Type: null or ColumnRules.SmallInteger, LastSerial: null } };
-        return isElement ? scalar with { Stored = ColumnTypes.ListOf(scalar.Stored, 0), Rules = ColumnRules.None } : null;
+        bool isElement =
+            scalar is { Stored: not "binary", Rules: { Type: null or ColumnRules.SmallInteger, LastSerial: null } };
+        return isElement
+            ? scalar with { Stored = ColumnTypes.ListOf(scalar.Stored, 0), Rules = ColumnRules.None }
+            : null;
     }
 
     private static DeclaredType? FindScalar(string name, int? size, int? scale) => (name, size, scale) switch
@@ -50,12 +59,15 @@ internal sealed partial record DeclaredType(string Stored, ColumnRules Rules)
         (_, _, not null) => null,
         ("float", null, _) => new("float", ColumnRules.None)
         {
-            Warning = "FLOAT has four bytes unless cairn.postgres_semantics is on. Use DOUBLE PRECISION to keep all digits.",
+            Warning =
+                "FLOAT has four bytes unless cairn.postgres_semantics is on. Use DOUBLE PRECISION to keep all digits.",
         },
         ("float", >= 1 and <= 24, _) => Plain("float"),
         ("float", >= 25 and <= 53, _) => Plain("double"),
-        ("varchar" or "character varying" or "char varying", null or > 0, _) => new("string", new() { MaxLength = size }),
-        ("char" or "character" or "bpchar", null or > 0, _) => new("string", new() { MaxLength = name == "bpchar" ? size : size ?? 1 })
+        ("varchar" or "character varying" or "char varying", null or > 0, _) =>
+            new("string", new() { MaxLength = size }),
+        ("char" or "character", null, _) => FindScalar("bpchar", 1, null),
+        ("char" or "character" or "bpchar", null or > 0, _) => new("string", new() { MaxLength = size })
         {
             Warning = "CHAR is stored like VARCHAR: values are not padded, and trailing spaces count in comparisons.",
         },

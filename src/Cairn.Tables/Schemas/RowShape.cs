@@ -52,7 +52,8 @@ public sealed class RowShape
 
     /// <summary>Whether all such values can go to the worker unchanged.</summary>
     internal bool FitsAsItIs(IReadOnlyDictionary<string, ValueKinds> kinds) => kinds.All(pair =>
-        _columns.TryGetValue(pair.Key, out Column? column) && column.Name == pair.Key && ColumnTypes.FitsAsItIs(column.Type, pair.Value));
+        _columns.TryGetValue(pair.Key, out Column? column) && column.Name == pair.Key
+            && ColumnTypes.FitsAsItIs(column.Type, pair.Value));
 
     /// <summary>Writes one line of the log in this shape, without its line break.</summary>
     /// <returns>Whether a value went to _rest.</returns>

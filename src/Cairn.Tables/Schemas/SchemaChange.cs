@@ -7,7 +7,8 @@ namespace Cairn.Tables.Schemas;
 /// <param name="Type">As in a declaration.</param>
 /// <param name="NewName">For rename.</param>
 /// <param name="After">For move.</param>
-public sealed record SchemaChange(string Action, string Column, string? Type = null, string? NewName = null, string? After = null)
+public sealed record SchemaChange(
+    string Action, string Column, string? Type = null, string? NewName = null, string? After = null)
 {
     /// <summary>The meaning of Type, if the change comes from SQL.</summary>
     internal DeclaredType? SqlType { get; init; }

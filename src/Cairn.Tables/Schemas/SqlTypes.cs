@@ -30,7 +30,9 @@ public static partial class SqlTypes
 
     internal static string? FindForResult(string type) => Find(NarrowResult(type));
 
-    /// <summary>Replaces HUGEINT, the type of a sum of integers. Storing one of its few values with 39 digits fails.</summary>
+    /// <summary>
+    /// Replaces HUGEINT, the type of a sum of integers. Storing one of its few values with 39 digits fails.
+    /// </summary>
     internal static string NarrowResult(string type) => type is "HUGEINT" or "UHUGEINT" ? "decimal(38, 0)" : type;
 
     /// <summary>Returns the narrowest decimal type that holds the number exactly, or null if there is none.</summary>

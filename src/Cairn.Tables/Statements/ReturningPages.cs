@@ -7,13 +7,16 @@ namespace Cairn.Tables.Statements;
 /// <summary>Runs a statement with RETURNING, and returns its rows in pages like those of a query.</summary>
 internal sealed class ReturningPages(CommandRunner commands, ResultPages pages)
 {
-    public async Task<QueryPage> RunAsync(Command.Change change, QueryRequest request, CancellationToken cancellationToken)
+    public async Task<QueryPage> RunAsync(
+        Command.Change change, QueryRequest request, CancellationToken cancellationToken)
     {
         ResultScope scope = new(request.Access.Principal, [change.Table.ToString()]);
         ResultPiece? first = null;
         ReturningSink sink = new(StoreAsync) { MaxRows = TableLimits.PagedRows };
-        await commands.RunAsync(change, request with { Returning = sink, MaxBytes = pages.MaxBytes }, cancellationToken);
-        return new QueryPage(first!.Columns, first.Rows, first.Next) { Kind = StatementParser.KindOf(request.Sql), Tables = scope.Tables };
+        await commands.RunAsync(
+            change, request with { Returning = sink, MaxBytes = pages.MaxBytes }, cancellationToken);
+        string kind = StatementParser.KindOf(request.Sql);
+        return new QueryPage(first!.Columns, first.Rows, first.Next) { Kind = kind, Tables = scope.Tables };
 
         async Task StoreAsync(QueryOutput output, CancellationToken stop)
         {

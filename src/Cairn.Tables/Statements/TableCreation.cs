@@ -28,9 +28,13 @@ internal sealed class TableCreation(TableCore core, QueryPlanner planner)
         }
 
         ColumnDialect dialect = new(request, isExact: request.Dialect.HasPostgresSemantics);
-        IReadOnlyList<Column> declared = create.Query is null
-            ? [.. create.Columns.Select(dialect.Read)]
-            : [.. (await planner.DescribeAsync(request with { Sql = create.Query }, cancellationToken)).Columns.Select(dialect.Read)];
+        List<Column> declared = [.. create.Columns.Select(dialect.Read)];
+        if (create.Query is not null)
+        {
+            QueryShape shape = await planner.DescribeAsync(request with { Sql = create.Query }, cancellationToken);
+            declared.AddRange(shape.Columns.Select(dialect.Read));
+        }
+
         string id = core.Parts.NewId();
         MetadataEdit edit = await new TableDesign(core, create, request).BeginAsync(id, declared, cancellationToken);
         if (create.Query is null)

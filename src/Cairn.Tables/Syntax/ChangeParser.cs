@@ -14,7 +14,8 @@ internal static class ChangeParser
     public static Command ReadInsert(SqlReader reader)
     {
         reader.Usage = "INSERT INTO table [(column, ...)] {VALUES (value, ...), ... | query | DEFAULT VALUES} "
-            + "[ON CONFLICT [(key)] {DO NOTHING | DO UPDATE SET column = value, ... [WHERE condition]}] [RETURNING value, ...]";
+            + "[ON CONFLICT [(key)] {DO NOTHING | DO UPDATE SET column = value, ... [WHERE condition]}] "
+            + "[RETURNING value, ...]";
         reader.Expect("into");
         TableName table = reader.ReadTableName();
         string? alias = reader.IsAt("as") ? ReadAlias(reader) : null;
@@ -48,7 +49,8 @@ internal static class ChangeParser
         TableName table = reader.ReadTableName();
         string? alias = ReadAlias(reader, "set");
         (string[] columns, string[] values) = ReadAssignments(reader);
-        return new Command.Update(table, columns, values, ReadWhere(reader)) { Alias = alias, Returning = ReadReturning(reader) };
+        return new Command.Update(
+            table, columns, values, ReadWhere(reader)) { Alias = alias, Returning = ReadReturning(reader) };
     }
 
     public static Command ReadDelete(SqlReader reader)

@@ -5,11 +5,15 @@ namespace Cairn.Tables.Syntax;
 /// <summary>Parses the columns and constraints of CREATE TABLE, and the changes of columns in ALTER TABLE.</summary>
 internal static class ColumnParser
 {
-    private static readonly string[] Unsupported = ["default", "unique", "check", "references", "foreign", "collate", "generated", "like"];
+    private static readonly string[] Unsupported =
+        ["default", "unique", "check", "references", "foreign", "collate", "generated", "like"];
 
-    private static readonly string[] AfterType = [",", "not", "null", "primary", "constraint", "as", "using", .. Unsupported];
+    private static readonly string[] AfterType =
+        [",", "not", "null", "primary", "constraint", "as", "using", .. Unsupported];
 
-    /// <summary>Reads a column, or returns null for a table constraint. Adds the folded names of a primary key to the list.</summary>
+    /// <summary>
+    /// Reads a column, or returns null for a table constraint. Adds the folded names of a primary key to the list.
+    /// </summary>
     public static ColumnDefinition? ReadElement(SqlReader reader, List<string> key)
     {
         SkipConstraintName(reader);
@@ -94,7 +98,9 @@ internal static class ColumnParser
 
         bool isQuoted = reader.Peek().StartsWith('"');
         string name = reader.ReadName();
-        return isQuoted ? name : string.Concat(name.Select(letter => char.IsAscii(letter) ? char.ToLowerInvariant(letter) : letter));
+        return isQuoted
+            ? name
+            : string.Concat(name.Select(letter => char.IsAscii(letter) ? char.ToLowerInvariant(letter) : letter));
     }
 
     private static void SkipConstraintName(SqlReader reader)
@@ -110,13 +116,15 @@ internal static class ColumnParser
         if (key.Count > 0)
         {
             throw TableException.Invalid(
-                SqlCondition.InvalidTableDefinition, "A table can have only one primary key. Use PRIMARY KEY (a, b) for several columns.");
+                SqlCondition.InvalidTableDefinition,
+                "A table can have only one primary key. Use PRIMARY KEY (a, b) for several columns.");
         }
 
         key.AddRange(names);
     }
 
-    private static TableException Unexpected(SqlReader reader) => reader.IsAt(Unsupported) ? Refuse(reader) : reader.Unexpected();
+    private static TableException Unexpected(SqlReader reader) =>
+        reader.IsAt(Unsupported) ? Refuse(reader) : reader.Unexpected();
 
     private static TableException Refuse(SqlReader reader) => TableException.NotSupported(reader.Unexpected().Message);
 }

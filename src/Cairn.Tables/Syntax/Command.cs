@@ -16,7 +16,9 @@ internal abstract record Command
         public string? Returning { get; init; }
     }
 
-    /// <summary>Has either Rows or a Query. Columns is null if the statement lists none, and empty for DEFAULT VALUES.</summary>
+    /// <summary>
+    /// Has either Rows or a Query. Columns is null if the statement lists none, and empty for DEFAULT VALUES.
+    /// </summary>
     public sealed record Insert(TableName Table, IReadOnlyList<string>? Columns) : Change(Table)
     {
         public IReadOnlyList<IReadOnlyList<string>>? Rows { get; init; }
@@ -40,7 +42,8 @@ internal abstract record Command
 
     /// <summary>Has either Columns or a Query.</summary>
     public sealed record CreateTable(
-        TableName Name, bool IfNotExists, IReadOnlyList<ColumnDefinition> Columns, TableSettings Settings, string? Query) : Command
+        TableName Name, bool IfNotExists, IReadOnlyList<ColumnDefinition> Columns, TableSettings Settings,
+        string? Query) : Command
     {
         /// <summary>The folded names of the columns of the primary key.</summary>
         public IReadOnlyList<string> Key { get; init; } = [];

@@ -84,7 +84,8 @@ internal static class DefinitionParser
         reader.Usage = "CREATE INDEX [IF NOT EXISTS] [name] ON table [USING method] (column, ...)";
         if (!reader.TryRead("index"))
         {
-            throw TableException.NotSupported("A unique index is not supported. Declare a primary key in CREATE TABLE instead.");
+            throw TableException.NotSupported(
+                "A unique index is not supported. Declare a primary key in CREATE TABLE instead.");
         }
 
         reader.TryRead("concurrently");
@@ -112,7 +113,8 @@ internal static class DefinitionParser
         bool ifNotExists = reader.TryRead("if not exists");
         TableName name = reader.ReadTableName();
         List<string> key = [];
-        List<ColumnDefinition?>? elements = reader.IsAtGroup ? reader.ReadGroup(item => ColumnParser.ReadElement(item, key)) : null;
+        List<ColumnDefinition?>? elements =
+            reader.IsAtGroup ? reader.ReadGroup(item => ColumnParser.ReadElement(item, key)) : null;
         TableSettings settings = reader.TryRead("with") ? ReadOptions(reader)(new TableSettings()) : new TableSettings();
         if (elements is null)
         {
@@ -120,7 +122,8 @@ internal static class DefinitionParser
             return new Command.CreateTable(name, ifNotExists, [], settings, reader.ReadUntil());
         }
 
-        return new Command.CreateTable(name, ifNotExists, [.. elements.OfType<ColumnDefinition>()], settings, null) { Key = key };
+        return new Command.CreateTable(
+            name, ifNotExists, [.. elements.OfType<ColumnDefinition>()], settings, null) { Key = key };
     }
 
     private static Func<TableSettings, TableSettings> ReadOptions(SqlReader reader)

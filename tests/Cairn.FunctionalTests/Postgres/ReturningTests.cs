@@ -22,7 +22,8 @@ public sealed class ReturningTests(S3Server server)
         byte[] insert = Parse("INSERT INTO t (n) VALUES (1), (2) RETURNING *");
         byte[] describe = Message("D", "P"u8.ToArray(), "");
         Assert.Equal("1 2 T ZI", await client.CallAsync(insert, Bind(), describe, Sync));
-        Assert.Equal("1 2 T D s D C C ZI", await client.CallAsync(insert, Bind(), describe, Execute(rows: 1), Execute(), Execute(), Sync));
+        Assert.Equal("1 2 T D s D C C ZI", await client.CallAsync(
+            insert, Bind(), describe, Execute(rows: 1), Execute(), Execute(), Sync));
         Assert.Equal("T C ZI", await client.CallAsync(Query("DELETE FROM t WHERE n = 9 RETURNING n")));
 
         // A driver would repeat this statement, so it must not have been committed.

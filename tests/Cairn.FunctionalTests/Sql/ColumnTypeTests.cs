@@ -50,7 +50,8 @@ public sealed class ColumnTypeTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("j", "'{'", SqlCondition.InvalidText)]
     [InlineData("n", "0.0000000001", SqlCondition.NotSupported)]
     [InlineData("n", "'1e-10'", SqlCondition.NotSupported)]
-    public async Task A_value_that_does_not_fit_the_declared_type_is_refused(string column, string value, SqlCondition condition)
+    public async Task A_value_that_does_not_fit_the_declared_type_is_refused(
+        string column, string value, SqlCondition condition)
     {
         await _session.RunAsync("CREATE TABLE IF NOT EXISTS narrow (s varchar(3), i smallint, j json, n numeric)");
         await _session.RefuseAsync($"INSERT INTO narrow ({column}) VALUES ({value})", condition);
@@ -85,7 +86,8 @@ public sealed class ColumnTypeTests(SqlTables tables) : IClassFixture<SqlTables>
         await _session.RefuseAsync("ALTER TABLE grown ALTER t TYPE varchar(9)", SqlCondition.NotSupported);
         await _session.RefuseAsync("ALTER TABLE grown ALTER t TYPE json", SqlCondition.NotSupported);
         await _session.RunAsync(
-            "ALTER TABLE grown ALTER s TYPE varchar(2), ALTER i TYPE int, RENAME s TO u", "INSERT INTO grown VALUES ('ab', 40000)");
+            "ALTER TABLE grown ALTER s TYPE varchar(2), ALTER i TYPE int, RENAME s TO u",
+            "INSERT INTO grown VALUES ('ab', 40000)");
         await _session.RefuseAsync("UPDATE grown SET u = 'abc'", SqlCondition.StringTooLong);
     }
 
@@ -94,11 +96,13 @@ public sealed class ColumnTypeTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         await tables.RunAsync("CREATE TABLE streamed (t time, n int[], d date[])");
         WriteReceipt receipt = await tables.WriteAsync(
-            "streamed", "a - {'t':'01:02:03.5','n':[1,null],'d':['2024-01-02']}", "b - {'t':'25:00:00','n':[1.5],'d':[[]]}");
+            "streamed", "a - {'t':'01:02:03.5','n':[1,null],'d':['2024-01-02']}",
+            "b - {'t':'25:00:00','n':[1.5],'d':[[]]}");
         Assert.Equal(1, Assert.Single(receipt.Misfits).Index);
         const string Expected = "{'t':'01:02:03.5','n':[1,null],'d':['2024-01-02']} {'t':null,'n':null,'d':null}";
         await tables.AssertBeforeAndAfterFoldAsync("streamed", "SELECT t, n, d FROM streamed ORDER BY id", Expected);
-        await tables.Service.Changes.UpdateAsync("streamed", new("a", null, """{"other":1}"""u8.ToArray()), true, default);
+        await tables.Service.Changes.UpdateAsync(
+            "streamed", new("a", null, """{"other":1}"""u8.ToArray()), true, default);
         Assert.Equal(Expected, await tables.AskAsync("SELECT t, n, d FROM streamed ORDER BY id"));
     }
 }

@@ -8,7 +8,9 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;
 
-/// <summary>Tables that are created with PostgreSQL's semantics, and therefore have only their declared columns.</summary>
+/// <summary>
+/// Tables that are created with PostgreSQL's semantics, and therefore have only their declared columns.
+/// </summary>
 public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
 {
     private readonly PostgresDialect _session = new(tables);
@@ -35,7 +37,8 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
             "INSERT INTO plain (file_index) VALUES (5)",
             "UPDATE plain SET id = 2 WHERE \"timestamp\" = 'again'",
             "DELETE FROM plain WHERE file_index = 1");
-        Assert.Equal("2,again,3,4 ,,5, 1.5,noon,7,8", await _session.ReadAsync("SELECT * FROM plain ORDER BY file_index"));
+        Assert.Equal(
+            "2,again,3,4 ,,5, 1.5,noon,7,8", await _session.ReadAsync("SELECT * FROM plain ORDER BY file_index"));
         await _session.RunAsync("ALTER TABLE plain DROP id, RENAME \"timestamp\" TO id, ADD \"timestamp\" timestamptz");
         Assert.Equal("noon,7,8,", await _session.ReadAsync("SELECT * FROM plain WHERE id = 'noon'"));
     }
@@ -65,7 +68,8 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
         await _session.RefuseAsync("ALTER TABLE stock DROP item", SqlCondition.NotSupported);
         await _session.RunAsync(
             "UPDATE stock SET item = item + 1",
-            "INSERT INTO stock VALUES (5, 'a', 2), (6, 'c', 2) ON CONFLICT (\"Shop\", item) DO UPDATE SET n = excluded.n",
+            "INSERT INTO stock VALUES (5, 'a', 2), (6, 'c', 2) ON CONFLICT (\"Shop\", item) DO UPDATE SET "
+                + "n = excluded.n",
             "INSERT INTO stock VALUES (7, 'a', 2), (8, 'd', 2), (8, 'd', 2) ON CONFLICT DO NOTHING",
             "ALTER TABLE stock RENAME item TO article");
         Assert.Equal("5,a,2 0,a,3 0,b,2 6,c,2 8,d,2", await _session.ReadAsync("SELECT * FROM stock ORDER BY 2, 3"));
@@ -76,11 +80,13 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
     public async Task A_key_is_checked_in_files_of_which_only_some_columns_are_fetched()
     {
         await _session.RunAsync("CREATE TABLE large (noise text, k int PRIMARY KEY, n int)");
-        await tables.RunAsync("INSERT INTO large SELECT sha256(i::text) || md5(i::text), i, -i FROM range(120000) t(i)");
+        await tables.RunAsync(
+            "INSERT INTO large SELECT sha256(i::text) || md5(i::text), i, -i FROM range(120000) t(i)");
         await using SqlTables cold = new(tables.Bucket, options => options with { CacheBytes = 1 });
         await cold.RefuseAsync("INSERT INTO large (k) VALUES (7)", TableError.Exists);
         await cold.RefuseAsync(
-            "MERGE INTO large USING (SELECT 1 AS m) s ON n = m WHEN NOT MATCHED THEN INSERT (k) VALUES (7)", TableError.Exists);
+            "MERGE INTO large USING (SELECT 1 AS m) s ON n = m WHEN NOT MATCHED THEN INSERT (k) VALUES (7)",
+            TableError.Exists);
     }
 
     [Fact]
@@ -92,7 +98,8 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
             "DELETE FROM people WHERE id = 2",
             "INSERT INTO people (name) VALUES ('c'), ('d') ON CONFLICT DO NOTHING");
         Assert.Equal("a,1 c,3 d,4", await _session.ReadAsync("SELECT * FROM people ORDER BY id"));
-        await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => _session.ReadAsync("INSERT INTO people (name) SELECT 'e'")));
+        await Task.WhenAll(
+            Enumerable.Range(0, 3).Select(_ => _session.ReadAsync("INSERT INTO people (name) SELECT 'e'")));
         Assert.Equal("5 6 7", await _session.ReadAsync("SELECT id FROM people WHERE name = 'e' ORDER BY id"));
         Assert.Equal(",8", await _session.ReadAsync("INSERT INTO people DEFAULT VALUES RETURNING *"));
     }
@@ -105,7 +112,8 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
         Func<Task>[] calls =
         [
             () => tables.Service.Writes.WriteAsync("closed", [row], null, default),
-            () => tables.Service.Loads.LoadAsync("closed", [new("n", "int")], new[] { row }.ToAsyncEnumerable(), default),
+            () => tables.Service.Loads.LoadAsync(
+                "closed", [new("n", "int")], new[] { row }.ToAsyncEnumerable(), default),
             () => tables.Service.Changes.UpdateAsync("closed", row, isPartial: true, default),
             () => tables.Service.Changes.FindAsync("closed", "a", default),
             () => tables.Service.Changes.DeleteAsync("closed", ["a"], default),
@@ -123,8 +131,10 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
     [Fact]
     public async Task Compaction_and_a_restore_keep_the_rows_and_the_key()
     {
-        await _session.RunAsync("CREATE TABLE merged (\"The Key\" int PRIMARY KEY, tags text[]) WITH (sort_by = 'The Key')");
-        await _session.RunAsync([.. Enumerable.Range(0, 8).Select(n => $"INSERT INTO merged VALUES ({8 - n}, ARRAY['x'])")]);
+        await _session.RunAsync(
+            "CREATE TABLE merged (\"The Key\" int PRIMARY KEY, tags text[]) WITH (sort_by = 'The Key')");
+        await _session.RunAsync(
+            [.. Enumerable.Range(0, 8).Select(n => $"INSERT INTO merged VALUES ({8 - n}, ARRAY['x'])")]);
         await _session.RunAsync("DELETE FROM merged WHERE \"The Key\" > 2");
         await tables.Service.CompactAsync("merged", default);
         TableDescription compacted = await tables.Service.Definitions.DescribeAsync("merged", default);
@@ -132,7 +142,8 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
 
         string backup = (await tables.Service.Backups.BackUpAsync(default)).Name;
         await _session.RunAsync("ALTER TABLE merged DROP tags", "TRUNCATE merged", "DROP TABLE merged");
-        await tables.Service.Restores.RestoreAsync(new() { BackupFile = backup, Overwrites = true, Patterns = ["merged"] }, default);
+        await tables.Service.Restores.RestoreAsync(
+            new() { BackupFile = backup, Overwrites = true, Patterns = ["merged"] }, default);
         Assert.Equal("1,[\"x\"] 2,[\"x\"]", await _session.ReadAsync("SELECT * FROM merged"));
         await _session.RefuseAsync("INSERT INTO merged VALUES (1)", SqlCondition.UniqueViolation);
     }
@@ -146,12 +157,20 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("ALTER TABLE old RENAME n TO \"N\"", true)]
     public async Task What_an_older_node_would_misread_needs_the_new_wire_version(string sql, bool hasSemantics)
     {
-        TableServiceParts parts = new(tables.Bucket, tables.Engine, new() { NodeId = "mixed" }, TimeProvider.System, tables, tables);
-        await using TableService mixed = new(parts with { AllowPostgresTablesAsync = (_, _) => new("Upgrade all nodes.") });
-        QueryRequest request = new("CREATE TABLE IF NOT EXISTS old (n smallint, f float(53), j jsonb, s varchar(9))", TableAccess.Full);
+        TableServiceParts parts =
+            new(tables.Bucket, tables.Engine, new() { NodeId = "mixed" }, TimeProvider.System, tables, tables);
+        await using TableService mixed =
+            new(parts with { AllowPostgresTablesAsync = (_, _) => new("Upgrade all nodes.") });
+        QueryRequest request =
+            new("CREATE TABLE IF NOT EXISTS old (n smallint, f float(53), j jsonb, s varchar(9))", TableAccess.Full);
         await mixed.Queries.QueryAsync(request, default);
-        request = request with { Sql = sql, Dialect = new() { IsPostgres = hasSemantics, HasPostgresSemantics = hasSemantics } };
-        TableException refused = await Assert.ThrowsAsync<TableException>(() => mixed.Queries.QueryAsync(request, default));
+        request = request with
+        {
+            Sql = sql,
+            Dialect = new() { IsPostgres = hasSemantics, HasPostgresSemantics = hasSemantics },
+        };
+        TableException refused =
+            await Assert.ThrowsAsync<TableException>(() => mixed.Queries.QueryAsync(request, default));
         Assert.Equal("Upgrade all nodes.", refused.Message);
     }
 
@@ -163,7 +182,8 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Empty(released.Warnings);
         await released.RunAsync("CREATE TABLE added (n int)");
         Assert.Equal(["n", "id", "timestamp"], await released.ListColumnsAsync("added"));
-        await released.RunAsync("SELECT count(*), max(n) FROM added", "INSERT INTO added VALUES (1)", "UPDATE added SET n = 2");
+        await released.RunAsync(
+            "SELECT count(*), max(n) FROM added", "INSERT INTO added VALUES (1)", "UPDATE added SET n = 2");
         Assert.Single(released.Warnings);
         foreach (string sql in (string[])["SELECT * FROM added", "SELECT 1 FROM added a NATURAL JOIN added b"])
         {

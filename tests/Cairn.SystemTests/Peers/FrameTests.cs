@@ -7,5 +7,6 @@ namespace Cairn.SystemTests.Peers;
 public sealed class FrameTests
 {
     [Fact]
-    public async Task A_frame_comes_back_as_it_was_written() => Assert.Equal("ok", (await AnalystScript.RunAsync("frames.py")).Trim());
+    public async Task A_frame_comes_back_as_it_was_written() =>
+        Assert.Equal("ok", (await AnalystScript.RunAsync("frames.py")).Trim());
 }

@@ -6,7 +6,8 @@ namespace Cairn.TablesApi.Postgres.Sessions;
 
 /// <summary>Describes and runs an INSERT, UPDATE or DELETE with RETURNING.</summary>
 /// <remarks>
-/// Invariants: unlike a query, such a statement never runs when it is only described. Its rows are compared with the client's
+/// Invariants: unlike a query, such a statement never runs when it is only described. Its rows are compared with the
+/// client's
 /// description before the commit, because drivers prepare and run the statement again after a mismatch.
 /// </remarks>
 internal sealed class ReturningRunner(MessageChannel channel, SessionState session, StatementRunner runner)
@@ -31,7 +32,8 @@ internal sealed class ReturningRunner(MessageChannel channel, SessionState sessi
     });
 
     /// <summary>Returns null if the word RETURNING is only a name in the statement.</summary>
-    public async Task<RowLayout?> DescribeAsync(PreparedStatement statement, FormatCodes formats, CancellationToken cancellationToken)
+    public async Task<RowLayout?> DescribeAsync(
+        PreparedStatement statement, FormatCodes formats, CancellationToken cancellationToken)
     {
         IReadOnlyList<ResultColumn> columns = (await runner.DescribeAsync(statement, cancellationToken)).Columns;
         return columns.Count == 0 ? null : Lay(columns, formats, session);
@@ -46,7 +48,8 @@ internal sealed class ReturningRunner(MessageChannel channel, SessionState sessi
         }
         else if (portal.Tag is null)
         {
-            throw new SqlStateException(SqlState.UnknownPortal, "The portal has already run. Bind the statement again.");
+            throw new SqlStateException(
+                SqlState.UnknownPortal, "The portal has already run. Bind the statement again.");
         }
         else
         {
