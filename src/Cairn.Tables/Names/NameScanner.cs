@@ -116,6 +116,13 @@ internal sealed class NameScanner
             _next++;
         }
 
+        if (TryRead("index") && Array.IndexOf(_words, "on") is > 0 and var on)
+        {
+            _next = on + 1;
+            ReadTarget(NameUse.Existing);
+            return false;
+        }
+
         if (!TryRead("table") && !TryRead("view"))
         {
             return false;

@@ -47,7 +47,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
     {
         try
         {
-            return new RelationColumn(column.Name, SqlText.TypeOf(column), column.IsRequired);
+            return new RelationColumn(column.Name, SqlText.TypeOf(column), column.IsRequired) { Rules = column.Rules };
         }
         catch (TableException)
         {

@@ -1,4 +1,9 @@
+using Cairn.Tables.Schemas;
+
 namespace Cairn.Tables.Queries;
 
 /// <summary>A column of a table or view, with DuckDB's name for its type.</summary>
-public sealed record RelationColumn(string Name, string Type, bool IsRequired);
+public sealed record RelationColumn(string Name, string Type, bool IsRequired)
+{
+    public ColumnRules Rules { get; init; } = ColumnRules.None;
+}

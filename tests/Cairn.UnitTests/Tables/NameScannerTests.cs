@@ -27,6 +27,7 @@ public sealed class NameScannerTests
     [InlineData("CREATE TEMP TABLE t AS SELECT a FROM t", "t")]
     [InlineData("DROP VIEW IF EXISTS t, cairn.s.u CASCADE", "t cairn.s.u")]
     [InlineData("ALTER TABLE t RENAME TO u", "t")]
+    [InlineData("CREATE INDEX i ON t (a, b)", "t")]
     [InlineData("TRUNCATE t", "t")]
     [InlineData("COPY t (a, b) FROM stdin", "t")]
     [InlineData("COPY (FROM t) TO 's3://b/k' WITH (FORMAT csv, HEADER)", "t")]

@@ -19,9 +19,10 @@ internal static class StandardViews
     public static IEnumerable<SystemRelation> All =>
     [
         new($"{Prefix}columns", $"""
-            {Table} column_name:text ordinal_position:int is_nullable:text data_type:text udt_name:text numeric_precision:int
-            numeric_scale:int numeric_precision_radix:int datetime_precision:int udt_catalog='{Database}' udt_schema='pg_catalog'
-            is_identity='NO' is_generated='NEVER' column_default:text character_maximum_length:int character_octet_length:int
+            {Table} column_name:text ordinal_position:int is_nullable:text data_type:text udt_name:text
+            character_maximum_length:int is_identity:text numeric_precision:int numeric_scale:int
+            numeric_precision_radix:int datetime_precision:int udt_catalog='{Database}' udt_schema='pg_catalog'
+            is_generated='NEVER' column_default:text character_octet_length:int
             character_set_catalog:text character_set_schema:text character_set_name:text collation_catalog:text collation_schema:text
             collation_name:text domain_catalog:text domain_schema:text domain_name:text interval_type:text identity_generation:text
             identity_start:text identity_increment:text generation_expression:text
@@ -76,7 +77,7 @@ internal static class StandardViews
     {
         foreach ((int index, RelationColumn column) in table.Columns.Index())
         {
-            PostgresType type = PostgresType.Of(column.Type);
+            PostgresType type = DeclaredType.Of(column).Type;
             (int Precision, int Scale)? digits = ColumnTypes.FindDecimal(column.Type.ToLowerInvariant());
 
             // These are the precision, the scale and the radix of a number, and the decimal places of a time.
@@ -87,12 +88,13 @@ internal static class StandardViews
                 "float8" => [53, null, 2],
                 "numeric" => [digits?.Precision, digits?.Scale, 10],
                 "date" => [null, null, null, 0],
-                _ => type.Category is 'D' or 'T' ? [null, null, null, 6] : [],
+                _ => type.Category is 'D' or 'T' ? [null, null, null, column.Rules.SecondDigits ?? 6] : [],
             };
             yield return
             [
                 .. NameOf(table), column.Name, index + 1, column.IsRequired ? "NO" : "YES",
-                type.Element is null ? type.SqlName : "ARRAY", type.Name, .. sizes,
+                type.Element is null ? type.SqlName : "ARRAY", type.Name, column.Rules.MaxLength,
+                column.Rules.LastSerial is null ? "NO" : "YES", .. sizes,
             ];
         }
     }

@@ -97,6 +97,13 @@ internal sealed partial class StatementTranslator
                 bool hasAlias = IsAlias(At(nodes, ++index));
                 sql.Append(Select(relation)).Append(hasAlias ? "" : $" AS \"{relation.Name.Split('.')[^1]}\"");
             }
+            else if (_isCatalogQuery && node.Text == "=" && At(nodes, index + 1).Word == "any"
+                && At(nodes, index + 2).Children is [{ IsName: true }, { Text: "." }, { Name: "indkey" or "conkey" or "confkey" }] key)
+            {
+                // The engine turns ANY into a subquery, which it cannot use in an outer join.
+                sql.Append(" IN ").AppendJoin("", key);
+                index += 3;
+            }
             else if (isTable && node.Text == "(")
             {
                 sql.Append('(').Append(Translate(nodes[index++].Children, clause)).Append(')');

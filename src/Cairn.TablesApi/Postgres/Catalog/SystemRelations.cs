@@ -28,9 +28,9 @@ internal static class SystemRelations
             """,
             ListClasses),
         new("pg_attribute", """
-            attrelid attname:text attnum:int2 atttypid attlen:int2 atttypmod:int attnotnull:bool atthasdef=false attisdropped=false
-            attidentity='' attgenerated='' attcollation=0 attstorage='p' attcompression='' attstattarget=-1 attndims=0 attislocal=true
-            attinhcount=0 attacl:text[] attoptions:text[] attfdwoptions:text[] atthasmissing=false
+            attrelid attname:text attnum:int2 atttypid attlen:int2 atttypmod:int attnotnull:bool attidentity:text
+            atthasdef=false attisdropped=false attgenerated='' attcollation=0 attstorage='p' attcompression='' attstattarget=-1
+            attndims=0 attislocal=true attinhcount=0 attacl:text[] attoptions:text[] attfdwoptions:text[] atthasmissing=false
             """,
             ListAttributes),
         new("pg_constraint", """
@@ -171,9 +171,10 @@ internal static class SystemRelations
         from owner in catalog.Relations.Select(item => (item.Oid, Columns: item.Relation.Columns.AsEnumerable()))
             .Concat(catalog.Keys.Select(key => (key.Oid, Columns: key.Columns.Select(part => part.Column))))
         from column in owner.Columns.Index()
-        let type = PostgresType.Of(column.Item.Type)
-        let modifier = PostgresType.ModifierOf(column.Item.Type)
-        select Row(owner.Oid, column.Item.Name, column.Index + 1, type.Oid, type.SizeBytes, modifier, column.Item.IsRequired);
+        let declared = DeclaredType.Of(column.Item)
+        select Row(
+            owner.Oid, column.Item.Name, column.Index + 1, declared.Type.Oid, declared.Type.SizeBytes, declared.Modifier,
+            column.Item.IsRequired, column.Item.Rules.LastSerial is null ? "" : "d");
 
     private static IEnumerable<object?[]> ListDependencies(CatalogSnapshot catalog) =>
     [

@@ -1,0 +1,16 @@
+using Cairn.Tables.Queries;
+using Cairn.TablesApi.Postgres.Types;
+
+namespace Cairn.TablesApi.Postgres.Catalog;
+
+/// <summary>The type that the catalog shows for a column.</summary>
+/// <param name="Type">The type without its size.</param>
+/// <param name="Modifier">The size in the encoding of atttypmod, or -1.</param>
+internal sealed record DeclaredType(PostgresType Type, int Modifier)
+{
+    public const int VarcharOid = 1043;
+
+    public static DeclaredType Of(RelationColumn column) => column is { Type: "VARCHAR", Rules.MaxLength: { } length }
+        ? new(PostgresType.Find(VarcharOid)!, length + sizeof(int))
+        : new(PostgresType.Of(column.Type), PostgresType.ModifierOf(column.Type));
+}
