@@ -44,7 +44,8 @@ public sealed partial record TableName
     public static bool IsSystemName(string name) => SystemName().IsMatch(name);
 
     public static TableException TooManyParts() => TableException.Invalid(
-        "A table name can have at most two parts: namespace.table. Put a nested namespace in quotes, as in \"sales.eu\".orders.");
+        "A table name can have at most two parts: namespace.table. Put a nested namespace in quotes, as in \"sales.eu\".orders. "
+        + $"On the PostgreSQL port, the database {CatalogName} can precede them.");
 
     public override string ToString() => Namespace == DefaultNamespace ? Table : $"{Namespace}.{Table}";
 
