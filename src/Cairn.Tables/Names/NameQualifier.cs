@@ -26,8 +26,7 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request)
     {
         string sql = request.Sql;
         if (request.SearchPath is not { } path
-            || (path.IsDefault && !sql.Contains(TableName.CatalogName, StringComparison.OrdinalIgnoreCase)
-                && !sql.Contains("pg_temp", StringComparison.OrdinalIgnoreCase)))
+            || (path.IsDefault && !sql.Contains(TableName.CatalogName, StringComparison.OrdinalIgnoreCase)))
         {
             return request;
         }
@@ -47,10 +46,6 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request)
                 case (NameUse.Column, [TableName.CatalogName, _, var owner, ..]) when tables.Contains(owner):
                     qualified.Append(' ');
                     copied = mention.Parts[1].Index;
-                    break;
-                case (_, ["pg_temp", _]) when path.TemporaryNamespace is { } temporary:
-                    qualified.Append(SqlText.Name(temporary));
-                    copied += first.Length;
                     break;
                 case (_, [var table]) when !path.IsDefault && TableName.IsValidName(table):
                     string space = mention.Use == NameUse.Created
@@ -107,9 +102,9 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request)
 
     private async Task<string> FindAsync(SearchPath path, string table, CancellationToken cancellationToken)
     {
-        if (path.TemporaryNamespace is { } temporary && path.TemporaryTables.Contains(table))
+        if (path.TemporaryTables.Contains(table))
         {
-            return temporary;
+            return TableName.TemporaryNamespace;
         }
 
         if (_found.TryGetValue(table, out string? known))

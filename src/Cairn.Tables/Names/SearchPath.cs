@@ -13,9 +13,6 @@ public sealed partial record SearchPath(IReadOnlyList<string> Namespaces)
     /// <summary>Each namespace can cost a read of the store for every name in a statement.</summary>
     public const int MaxNamespaces = 32;
 
-    /// <summary>The namespace that holds the session's temporary tables, which statements call pg_temp.</summary>
-    public string? TemporaryNamespace { get; init; }
-
     /// <summary>The names of the temporary tables, in lower case. They precede all namespaces of the path.</summary>
     public IReadOnlySet<string> TemporaryTables { get; init; } = new HashSet<string>();
 

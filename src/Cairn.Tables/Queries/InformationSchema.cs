@@ -15,7 +15,7 @@ internal static class InformationSchema
     // Columns are text, except those that end in a number sign, which are integers.
     private static readonly Dictionary<string, (string Columns, Func<Relation, IEnumerable<object?[]>> Rows)> Tables = new()
     {
-        ["tables"] = ($"{TableColumns} table_type", table => [[.. NameOf(table), table.ViewSql is null ? "BASE TABLE" : "VIEW"]]),
+        ["tables"] = ($"{TableColumns} table_type", table => [[.. NameOf(table), TypeOf(table)]]),
         ["views"] = ($"{TableColumns} view_definition check_option is_updatable",
             table => table.ViewSql is null ? [] : [[.. NameOf(table), table.ViewSql, "NONE", "NO"]]),
         ["columns"] = ($"{TableColumns} column_name ordinal_position# column_default is_nullable data_type character_maximum_length# "
@@ -52,6 +52,13 @@ internal static class InformationSchema
         ("table_schema", "=", "text", var space) => name.Namespace == space,
         ("table_name", "=", "text", var table) => name.Table == table,
         _ => true,
+    };
+
+    private static string TypeOf(Relation table) => table switch
+    {
+        { ViewSql: not null } => "VIEW",
+        { Name.IsTemporary: true } => "LOCAL TEMPORARY",
+        _ => "BASE TABLE",
     };
 
     private static object?[] NameOf(Relation table) => [CatalogName, table.Name.Namespace, table.Name.Table];

@@ -83,7 +83,8 @@ internal sealed class CatalogSnapshot
 
     /// <summary>Whether a statement reaches this table by its name alone.</summary>
     public bool IsVisible(TableName name) =>
-        Path.FirstOrDefault(space => _oidsByName.ContainsKey(TableName.Of(space, name.Table))) == name.Namespace;
+        Path.Prepend(TableName.TemporaryNamespace)
+            .FirstOrDefault(space => _oidsByName.ContainsKey(TableName.Of(space, name.Table))) == name.Namespace;
 
     private int AssignOid(string name)
     {

@@ -11,13 +11,15 @@ internal static class Qualifiers
         foreach (SqlNode node in nodes)
         {
             kept.Add(node.Closing.Length == 0 ? node : node with { Children = Remove(node.Children) });
+            if (kept is [.., { Name: "pg_catalog" } schema, { Text: "." }, _])
+            {
+                ReplaceLast(kept, 3, node with { Space = schema.Space + " " });
+            }
+
             switch (kept)
             {
                 case [.., { Name: CatalogSnapshot.Database } database, { Text: "." }, { Name: "pg_catalog" or "information_schema" }]:
                     ReplaceLast(kept, 3, node with { Space = database.Space + " " });
-                    break;
-                case [.., { Name: "pg_catalog" } schema, { Text: "." }, _]:
-                    ReplaceLast(kept, 3, node with { Space = schema.Space + " " });
                     break;
                 case [.., { Word: "operator" }, { Children: [{ IsName: false, IsString: false } symbol] }]:
                     ReplaceLast(kept, 2, symbol with { Space = " " });

@@ -1,3 +1,4 @@
+using Cairn.Tables.Queries;
 using Cairn.TablesApi.Postgres.Types;
 using static Cairn.TablesApi.Postgres.Catalog.SystemRelation;
 
@@ -21,8 +22,8 @@ internal static class SystemRelations
         new("pg_namespace", $"oid nspname:text nspowner={Owner} nspacl:text[]",
             catalog => catalog.Namespaces.Select(space => Row(space.Value, space.Key)).Append(Row(CatalogOid, "pg_catalog"))),
         new("pg_class", $"""
-            oid relname:text relnamespace relkind:text relnatts:int2 relhasindex:bool relam relowner={Owner} reltype=0 reloftype=0
-            relpages=0 reltuples=-1 reltoastrelid=0 reltablespace=0 relpersistence='p' relchecks=0 relhasrules=false relhastriggers=false
+            oid relname:text relnamespace relkind:text relnatts:int2 relhasindex:bool relam relpersistence:text relowner={Owner}
+            reltype=0 reloftype=0 relpages=0 reltuples=-1 reltoastrelid=0 reltablespace=0 relchecks=0 relhasrules=false relhastriggers=false
             relhassubclass=false relrowsecurity=false relforcerowsecurity=false relreplident='d' relispartition=false relacl:text[]
             reloptions:text[] relpartbound:text relfilenode=0 relallvisible=0 relisshared=false relispopulated=true
             """,
@@ -160,11 +161,13 @@ internal static class SystemRelations
            let table = item.Relation
            let kind = table.ViewSql is null ? "r" : "v"
            let space = catalog.Namespaces[table.Name.Namespace]
-           select Row(item.Oid, table.Name.Table, space, kind, table.Columns.Count, table.PrimaryKey.Count > 0, 0),
+           select Row(item.Oid, table.Name.Table, space, kind, table.Columns.Count, table.PrimaryKey.Count > 0, 0, PersistenceOf(table)),
         .. from key in catalog.Keys
            let space = catalog.Namespaces[key.Table.Namespace]
-           select Row(key.Oid, key.Name, space, "i", key.Relation.PrimaryKey.Count, false, KeyMethodOid),
+           select Row(key.Oid, key.Name, space, "i", key.Relation.PrimaryKey.Count, false, KeyMethodOid, PersistenceOf(key.Relation)),
     ];
+
+    private static string PersistenceOf(Relation table) => table.Name.IsTemporary ? "t" : "p";
 
     /// <summary>An index has columns of its own, by which the ODBC driver finds the order of a key.</summary>
     private static IEnumerable<object?[]> ListAttributes(CatalogSnapshot catalog) =>
