@@ -37,7 +37,7 @@ internal sealed class CursorRunner(MessageChannel channel, SessionState session,
         if (isResumed || portal.RanAtFlush != channel.Flushes)
         {
             // The caller may have lost the permission to read the tables since the query ran.
-            await runner.DescribeAsync(portal.Statement, cancellationToken);
+            await runner.ReauthorizeAsync(portal, cancellationToken);
         }
         else
         {

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Queries;
 using Cairn.TablesApi.Postgres.Cursors;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
@@ -38,6 +39,9 @@ internal sealed class Portal(PreparedStatement statement, IReadOnlyList<Paramete
 
     /// <summary>The command tag of a statement with RETURNING that has succeeded.</summary>
     public string? Tag { get; set; }
+
+    /// <summary>The query as it has run. Its names no longer depend on the search path.</summary>
+    public QueryRequest? Request { get; set; }
 
     /// <summary>The result of a query that has run.</summary>
     public ResultRows? Rows { get; set; }

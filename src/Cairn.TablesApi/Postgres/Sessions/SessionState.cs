@@ -1,4 +1,3 @@
-using Cairn.Tables.Catalog;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Transactions;
 using Cairn.TablesApi.Access;
@@ -40,11 +39,7 @@ internal sealed class SessionState(
         {
             MaxBytes = Memory.FreeFileBytes,
             Dialect = Settings.Dialect,
-            SearchPath = Settings.SearchPath with
-            {
-                TemporaryNamespace = TableName.TemporaryNamespace,
-                TemporaryTables = tables.TemporaryTables,
-            },
+            SearchPath = Settings.SearchPath with { TemporaryTables = tables.TemporaryTables },
             LockTimeout = Settings.LockTimeout,
             Warn = warning =>
             {

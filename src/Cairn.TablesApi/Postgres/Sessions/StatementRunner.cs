@@ -35,14 +35,22 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         session.Transaction.DemandUsable();
     }
 
-    public async Task<StatementDescription> DescribeAsync(PreparedStatement statement, CancellationToken cancellationToken)
+    public Task<StatementDescription> DescribeAsync(PreparedStatement statement, CancellationToken cancellationToken) =>
+        DescribeAsync(statement, caller => statement.TranslateUnbound().NewRequest(session, caller), cancellationToken);
+
+    /// <summary>Checks that the caller may still read the tables of a portal that has run.</summary>
+    public Task ReauthorizeAsync(Portal portal, CancellationToken cancellationToken) => portal.Request is { } ran
+        ? DescribeAsync(portal.Statement, caller => ran with { Access = caller.Access }, cancellationToken)
+        : DescribeAsync(portal.Statement, cancellationToken);
+
+    private async Task<StatementDescription> DescribeAsync(
+        PreparedStatement statement, Func<Caller, QueryRequest> newRequest, CancellationToken cancellationToken)
     {
         long startedAt = Stopwatch.GetTimestamp();
         try
         {
             Caller caller = await AdmitAsync(cancellationToken);
-            QueryRequest request = statement.TranslateUnbound().NewRequest(session, caller);
-            StatementDescription description = await calls.Queries.DescribeAsync(request, cancellationToken);
+            StatementDescription description = await calls.Queries.DescribeAsync(newRequest(caller), cancellationToken);
             return description with { Columns = CatalogTypes.Refine(statement.Sql, description.Columns) };
         }
         catch (Exception failure)
@@ -166,6 +174,12 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
                 Returning = ReturningRunner.SinkOf(portal, session),
                 CommitsAtOnce = isAlone,
             };
+            if (portal.Statement.IsQuery)
+            {
+                request = await calls.Queries.QualifyAsync(request, timeout.Token) with { SearchPath = null };
+                portal.Request = request with { Parameters = [] };
+            }
+
             StatementResult result = await calls.Queries.ExecuteAsync(request, timeout.Token);
             session.Settings.Apply(translated.Assignments);
             _inserts.BeginSeries(portal, translated.Sql);
