@@ -11,7 +11,7 @@ TABLES = """
     CREATE SCHEMA sales;
     CREATE TABLE sales.orders (id int PRIMARY KEY, "Order Date" date, city text, price numeric(10, 2), weight float8, sent timestamptz);
     INSERT INTO sales.orders
-        SELECT n, DATE '2024-01-01' + n, 'city ' || n % 3, n + 0.99, n / 7.0::float8, TIMESTAMPTZ '2024-02-29 01:02:03.456789+02'
+        SELECT n, DATE '2024-01-01' + n::int, 'city ' || n % 3, n + 0.99, n / 7::float8, TIMESTAMPTZ '2024-02-29 01:02:03.456789+02'
         FROM generate_series(1, 250) AS numbers(n);
     CREATE VIEW sales.cities AS SELECT DISTINCT city FROM sales.orders"""
 
