@@ -1,7 +1,7 @@
+using System.Numerics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Cairn.Tables.Queries;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Iceberg;
@@ -101,8 +101,9 @@ internal sealed class MetadataEdit
     {
         foreach ((int id, ColumnRules own) in rules.Where(pair => pair.Value.LastSerial is not null).ToArray())
         {
-            IEnumerable<long?> greatest =
-                files.Select(file => FileFilter.ReadWhole(file.UpperBounds.GetValueOrDefault(id)));
+            // A bound is a little-endian integer of four or eight bytes.
+            IEnumerable<long?> greatest = files.Where(file => file.UpperBounds.ContainsKey(id))
+                .Select(file => (long?)new BigInteger(file.UpperBounds[id]));
             rules[id] = own with { LastSerial = greatest.Append(own.LastSerial).Max() };
         }
     });
