@@ -1,4 +1,3 @@
-using Cairn.Sql.Engine;
 using Cairn.Sql.Files;
 using Cairn.Sql.Scans;
 using Cairn.Sql.Worker;

@@ -1,0 +1,83 @@
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Sql.Scans;
+
+/// <summary>
+/// Writes the SQL that converts between the stored type of a column and the type that it was declared with.
+/// </summary>
+internal static class DeclaredValues
+{
+    // PostgreSQL rounds a timestamp away from its own epoch, the year 2000.
+    private const long PostgresEpochMicroseconds = 946_684_800_000_000;
+
+    /// <summary>Gives the columns of a table's rows the types that statements see.</summary>
+    public static string Show(string select, IReadOnlyList<Column> columns)
+    {
+        string[] casts =
+        [
+            .. columns.Where(column => column.Rules.Type == ColumnRules.Json)
+                .Select(column => $"{SqlText.Name(column.Name)}::JSON AS {SqlText.Name(column.Name)}"),
+        ];
+        return casts.Length == 0 ? select : $"SELECT * REPLACE ({SqlText.List(casts)}) FROM ({select})";
+    }
+
+    /// <summary>
+    /// Wraps the new rows of a change in a SELECT that applies the ranges, lengths and precisions of their columns.
+    /// </summary>
+    public static string Enforce(string select, ChangeJob job)
+    {
+        if (job.Columns.All(column => column.Rules == ColumnRules.None))
+        {
+            return select;
+        }
+
+        string[] others = job.Kind switch
+        {
+            ChangeKind.Insert => [],
+            ChangeKind.Merge => [ScanSql.File, ScanSql.Position, ChangeJob.KeptColumn],
+            _ => [ScanSql.File, ScanSql.Position],
+        };
+        IEnumerable<string> cells = job.Columns.Select(column => $"{Enforce(column)} AS {SqlText.Name(column.Name)}");
+        return $"SELECT {SqlText.List(cells.Concat(others))} FROM ({select})";
+    }
+
+    private static string Enforce(Column column)
+    {
+        string value = SqlText.Name(column.Name);
+        switch (column.Rules)
+        {
+            case { Type: ColumnRules.SmallInteger }:
+                string outOfRange = SqlFailure.Raise(
+                    SqlCondition.NumericOutOfRange,
+                    $"A value of the SMALLINT column {column.Name} must be between -32768 and 32767.");
+                return $"CASE WHEN {value} NOT BETWEEN {short.MinValue} AND {short.MaxValue} THEN {outOfRange} "
+                    + $"ELSE {value} END";
+            case { MaxLength: { } length }:
+                // As the SQL standard demands, excess spaces at the end are removed without an error.
+                string tooLong = SqlFailure.Raise(
+                    SqlCondition.StringTooLong,
+                    $"A value of the column {column.Name} must have at most {length} characters.");
+                return $"CASE WHEN strlen({value}) <= {length} THEN {value} "
+                    + $"WHEN length(rtrim({value}, ' ')) > {length} THEN {tooLong} ELSE left({value}, {length}) END";
+            case { SecondDigits: { } digits } when column.Type == "time":
+                string time = Round($"epoch_us({value})", digits);
+                return $"CASE WHEN {time} = {TimeSpan.MicrosecondsPerDay} THEN TIME '24:00:00' "
+                    + $"ELSE TIME '00:00:00' + to_microseconds({time}) END";
+            case { SecondDigits: { } digits }:
+                string rounded = Round($"(epoch_us({value}) - {PostgresEpochMicroseconds})", digits);
+                string stamp = $"make_{column.Type}({rounded} + {PostgresEpochMicroseconds})";
+                return $"CASE WHEN isfinite({value}) THEN {stamp} ELSE {value} END";
+            default:
+                return value;
+        }
+    }
+
+    /// <summary>Rounds halves away from zero. DuckDB's integer division truncates towards zero.</summary>
+    private static string Round(string microseconds, int digits)
+    {
+        long unit = TimeSpan.MicrosecondsPerSecond / (long)Math.Pow(10, digits);
+        return $"(({microseconds} + sign({microseconds})::BIGINT * {unit / 2}) // {unit} * {unit})";
+    }
+}
