@@ -39,6 +39,7 @@ public static class WorkerProgram
         using DuckDBConnection connection = new($"DataSource=:memory:;threads={limits.Threads}");
         // DuckDB starts its threads here.
         SessionThread.RunLowered(connection.Open);
+        DecimalCasts.Register(connection);
         WorkerSession session = new(connection, Path.Combine(folder, OutputName));
         // The order matters: after the last two, no statement can change any of the others.
         if (session.Answer(new WorkerRequest(WorkerAction.Run, $"""

@@ -1,0 +1,69 @@
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Sql.Values;
+
+/// <summary>Decides from its words whether a statement could convert a value inexactly. Only then is its plan examined.</summary>
+internal sealed class ConversionRisks(QueryJob job, StatementText text)
+{
+    // Two decimals of up to this precision always have a common type that holds both.
+    private const int SafePrecision = ColumnTypes.MaxPrecision / 2;
+
+    private static readonly string[] CommonTypeWords = ["union", "except", "intersect", "case", "coalesce", "ifnull", "greatest", "least"];
+
+    private readonly ILookup<string, string> _types = job.Scans.SelectMany(scan => scan.Columns)
+        .ToLookup(column => column.Name, column => column.Type, StringComparer.OrdinalIgnoreCase);
+
+    private readonly HashSet<string> _words = [.. Enumerable.Range(0, text.Count).Where(text.IsName).Select(text.Word)];
+
+    /// <summary>Whether the statement reads a view or an object, whose columns can have any type.</summary>
+    private bool HasUnknownColumns => job.Statement.Views.Count > 0;
+
+    public bool Exist()
+    {
+        bool hasDates = HasUnknownColumns || HasColumn(type => type == "date") || _words.Any(word => word.Contains("date"));
+        bool hasFloats = HasUnknownColumns || HasColumn(type => type == "float") || _words.Overlaps(["float", "float4", "real"]);
+        return MixesDecimals() || Enumerable.Range(0, text.Count).Any(index => text.FindConstant(index) switch
+        {
+            null => MayCompareTextColumn(index),
+            { IsText: false } number => hasFloats && IsCompared(index) && number.Number is { IsFloat: false },
+            var value when text.IsCast(index, out string type) && type is not ("varchar" or "text") => value.MayChangeInCast,
+            var value => value.MayChangeImplicitly || (hasDates && value.HasTimeOfDay),
+        });
+    }
+
+    /// <summary>Whether the token, with its sign, stands next to a comparison operator.</summary>
+    public bool IsCompared(int index) =>
+        (text.FindComparison(text[index - 1] is "-" or "+" ? index - 2 : index - 1) ?? text.FindComparison(index + 1)) is not null;
+
+    private bool HasColumn(Func<string, bool> matches) => _types.Any(types => types.Any(matches));
+
+    private bool MixesDecimals() => _words.Overlaps(CommonTypeWords) && (HasUnknownColumns || _words.Overlaps(["decimal", "numeric"])
+        || HasColumn(type => ColumnTypes.FindDecimal(type) is var (precision, _) && (precision > SafePrecision || _words.Contains("sum"))));
+
+    /// <summary>DuckDB converts a text column to the type of the other operand, but only in a test for equality.</summary>
+    private bool MayCompareTextColumn(int index)
+    {
+        string word = text.Word(index);
+        if (word is "using" or "natural" or "nullif" || (word, text.Word(index + 1)) is ("distinct", "from") or ("case", not "when"))
+        {
+            return true;
+        }
+
+        if (word != "in" && text.FindComparison(index) is not ("=" or "==" or "<>" or "!="))
+        {
+            return false;
+        }
+
+        int left = text.Word(index - 1) == "not" ? index - 2 : index - 1, right = index + 1;
+        while (text[right] is "(" or "-")
+        {
+            right++;
+        }
+
+        string[] types = [.. _types[text[left].Trim('"')]];
+        return text.FindConstant(right) is not { } value
+            ? text.Word(right) != "select"
+            : !value.IsText && (types.Length == 0 || types.Contains("string") || HasUnknownColumns);
+    }
+}
