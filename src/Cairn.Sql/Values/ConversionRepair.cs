@@ -13,12 +13,15 @@ internal sealed class ConversionRepair(StatementText text, ConversionRisks risks
 {
     private const string Remedy = "Add a cast to the type in which the values should be compared.";
 
-    private HashSet<int> _planned = [];
+    // A column's name has at most a catalog, a schema and a table before it.
+    private const int MaxNameTokens = 7;
+
+    // The replacement of each operand, by the operand together with the two tokens on the side of its operator.
+    private readonly Dictionary<(string Tokens, int Count), string> _repaired = [];
 
     public void Apply(JsonElement plan)
     {
         (List<PlanCast> casts, HashSet<long> locations) = PlanCast.ReadAll(plan);
-        _planned = [.. locations.Where(tokens.ContainsKey).Select(location => tokens[location])];
         foreach (PlanCast cast in casts)
         {
             int? at = FindToken(cast.Location);
@@ -38,6 +41,8 @@ internal sealed class ConversionRepair(StatementText text, ConversionRisks risks
                     + "numbers and no type holds both. Cast them to a common type.");
             }
         }
+
+        RepairCopies([.. locations.Where(tokens.ContainsKey).Select(location => tokens[location])]);
     }
 
     private int? FindToken(long? location) => location is { } offset && tokens.TryGetValue(offset, out int index) ? index : null;
@@ -81,13 +86,13 @@ internal sealed class ConversionRepair(StatementText text, ConversionRisks risks
             return;
         }
 
-        int count = 1;
-        while (text[(start ?? 0) + count] == "." && text.IsName((start ?? 0) + count + 1))
+        int first = start ?? -1, count = 1;
+        while (count < MaxNameTokens && text[first + count] == "." && text.IsName(first + count + 1))
         {
             count += 2;
         }
 
-        if (!cast.IsOfColumn || start is not { } first || !text.IsName(first) || text[first + count] == "(")
+        if (!cast.IsOfColumn || !text.IsName(first) || text[first + count] is "(" or ".")
         {
             warn($"A text is rounded to the type {cast.Target.Name} before it is compared, so unequal values can match. {Remedy}");
             return;
@@ -100,19 +105,33 @@ internal sealed class ConversionRepair(StatementText text, ConversionRisks risks
         Replace(first, count, $"CASE WHEN regexp_matches({column}, {SqlText.Text(pattern)}) THEN {failure} ELSE {column} END");
     }
 
-    /// <summary>Also replaces the copies of the expression, which the binder merges with the first, as in GROUP BY.</summary>
-    private void Replace(int first, int count, string sql)
+    /// <summary>The binder merges equal aggregates and the expressions of GROUP BY, so the plan has only one of their copies.</summary>
+    private void RepairCopies(HashSet<int> planned)
+    {
+        foreach (int count in _repaired.Keys.Select(key => key.Count).Distinct().ToArray())
+        {
+            for (int first = 0; first < text.Count; first++)
+            {
+                if (!planned.Contains(first) && text[first - 1] != "." && _repaired.TryGetValue(KeyOf(first, count), out string? sql))
+                {
+                    Replace(first, count, sql);
+                }
+            }
+        }
+    }
+
+    private (string Tokens, int Count) KeyOf(int first, int count)
     {
         bool isOnTheLeft = text.FindComparison(first + count) is not null || text.Word(first + count) is "in" or "not" or "between";
-        int from = isOnTheLeft ? 0 : -2;
-        bool IsCopy(int index) => !_planned.Contains(index) && text[index - 1] != "."
-            && Enumerable.Range(from, count + 2).All(offset => text.Word(index + offset) == text.Word(first + offset));
-        foreach (int start in text.FindAll(text[first]).Where(IsCopy).Append(first))
+        return (string.Join(' ', Enumerable.Range(isOnTheLeft ? first : first - 2, count + 2).Select(text.Word)), count);
+    }
+
+    private void Replace(int first, int count, string sql)
+    {
+        _repaired[KeyOf(first, count)] = sql;
+        for (int offset = 0; offset < count; offset++)
         {
-            for (int offset = 0; offset < count; offset++)
-            {
-                text.Replace(start + offset, offset == 0 ? sql : "");
-            }
+            text.Replace(first + offset, offset == 0 ? sql : "");
         }
     }
 }

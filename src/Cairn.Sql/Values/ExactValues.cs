@@ -15,6 +15,7 @@ namespace Cairn.Sql.Values;
 /// Purpose: DuckDB converts a text to the type of the other operand, so price = '1.234' would find the price 1.23.
 /// Only the binder knows these types. So (1) the words of the statement show whether there is any risk, (2) DuckDB binds it, with the
 /// values in place of the parameters, and returns the plan, and (3) each constant that the plan would change gets an exact type.
+/// Invariant: DuckDB's parser confirms that each changed text names the same tables and functions as the checked one.
 /// </remarks>
 /// <param name="worker">A worker that has the views of the job.</param>
 /// <param name="files">The files of these views.</param>
@@ -27,6 +28,11 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
 
     private const string Unchecked =
         "Cairn cannot check whether this statement rounds a text in a comparison. Cast such texts to their type.";
+
+    // The parts of a syntax tree that decide what a statement reads.
+    private const string Names = """
+        "((table|schema|catalog|function)_name|key)":"([^"\\]|\\.)+"|"type":"(BASE_TABLE|TABLE_FUNCTION|SHOW_REF)"|"error":true
+        """;
 
     private static readonly JsonDocumentOptions Reading = new() { MaxDepth = 10_000 };
 
@@ -56,6 +62,7 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         // DuckDB names a column without an alias after its expression. The names do not depend on the values of the parameters.
         IReadOnlyList<ResultColumn> columns = await DescribeAsync(job.Statement.Sql, [.. job.Parameters.Select(HideRisk)]);
         (string sql, IReadOnlyList<JsonElement> parameters) = text.Build();
+        await DemandSameNamesAsync(text.Sql, sql);
         sql = $"SELECT * FROM ({sql}\n) AS result({SqlText.List(columns.Select(column => SqlText.Name(column.Name)))})";
         return repaired with { Statement = repaired.Statement with { Sql = sql }, Parameters = parameters };
     }
@@ -72,10 +79,12 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
             return view;
         }
 
+        string sql = text.Build().Sql;
+        await DemandSameNamesAsync(text.Sql, sql);
         try
         {
-            await DescribeAsync(text.Build().Sql, []);
-            return view with { Sql = text.Build().Sql };
+            await DescribeAsync(sql, []);
+            return view with { Sql = sql };
         }
         catch (TableException failure) when (failure.Condition == SqlCondition.UndefinedColumn)
         {
@@ -99,6 +108,11 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         int margin = MarginBytes
             + job.Statement.Views.Skip(job.Objects.Count).Select(view => Encoding.UTF8.GetByteCount(view.Sql)).Append(0).Max();
         (string inlined, Dictionary<long, int> tokens) = text.Inline(margin);
+        if (parameters.Any(value => value.ValueKind == JsonValueKind.String))
+        {
+            await DemandSameNamesAsync(text.Sql, inlined);
+        }
+
         IReadOnlyList<string> json = await worker.ReadTextAsync( // (2)
             $"SELECT json_serialize_plan({SqlText.Text(inlined)}, skip_null := true, skip_empty := true, skip_default := true)::VARCHAR",
             stop);
@@ -158,6 +172,18 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         IEnumerable<NamedQuery> views = job.Statement.Views.Select((view, index) =>
             index < job.Objects.Count ? view with { Sql = $"FROM ({view.Sql}) LIMIT 0", IsMaterialized = true } : view);
         await worker.Views.DefineAsync(job with { Statement = job.Statement with { Views = [.. views] } }, files, stop);
+    }
+
+    /// <summary>Fails if DuckDB splits the statement into other tokens than Cairn does, and a change has hit a text.</summary>
+    private async Task DemandSameNamesAsync(string before, string after)
+    {
+        static string ListNames(string sql) =>
+            $"list_filter(regexp_extract_all(json_serialize_sql({SqlText.Text(sql)})::VARCHAR, {SqlText.Text(Names)}), "
+            + """lambda name: name NOT IN ('"function_name":"error"', '"function_name":"regexp_matches"'))""";
+        if (await worker.ReadTextAsync($"SELECT ({ListNames(before)} = {ListNames(after)})::VARCHAR", stop) is not ["true"])
+        {
+            throw TableException.NotSupported("Cairn cannot keep a constant of this statement exact. Cast the constant to its type.");
+        }
     }
 
     private async Task<IReadOnlyList<ResultColumn>> DescribeAsync(string sql, IReadOnlyList<JsonElement> parameters) =>

@@ -9,7 +9,6 @@ using static System.Globalization.CultureInfo;
 namespace Cairn.Sql.Values;
 
 /// <summary>The tokens of a checked SELECT and its parameters, with the tokens that are to be replaced.</summary>
-/// <remarks>Invariant: a replacement reads no table and no column that the statement does not, so the statement stays safe.</remarks>
 internal sealed class StatementText
 {
     // The binder needs the value of a text only if it is a format, a pattern or the like.
@@ -18,17 +17,21 @@ internal sealed class StatementText
     private readonly string _sql;
     private readonly Match[] _tokens;
     private readonly string[] _texts;
+    private readonly string[] _words;
     private readonly IReadOnlyList<JsonElement> _parameters;
     private readonly Dictionary<int, string> _replacements = [];
-    private ILookup<string, int>? _indexes;
 
     public StatementText(string sql, IReadOnlyList<JsonElement> parameters)
     {
         _sql = StatementParser.NumberParameters(sql, allowsBothForms: true);
         _tokens = [.. SqlTokens.Split(_sql)];
         _texts = [.. _tokens.Select(token => token.Value)];
+        _words = [.. _texts.Select(token => token.ToLowerInvariant())];
         _parameters = parameters;
     }
+
+    /// <summary>The statement without any replacement.</summary>
+    public string Sql => _sql;
 
     public int Count => _tokens.Length;
 
@@ -40,9 +43,8 @@ internal sealed class StatementText
     /// <summary>The token, or an empty text outside the statement.</summary>
     public string this[int index] => index >= 0 && index < Count ? _texts[index] : "";
 
-    public string Word(int index) => this[index].ToLowerInvariant();
-
-    public IEnumerable<int> FindAll(string token) => (_indexes ??= Enumerable.Range(0, Count).ToLookup(index => _texts[index]))[token];
+    /// <summary>Returns the token in lowercase.</summary>
+    public string Word(int index) => index >= 0 && index < Count ? _words[index] : "";
 
     public bool IsName(int index) => this[index] is [var first, ..] and not [.., '\''] && (first is '"' or '_' || char.IsLetter(first));
 

@@ -46,8 +46,8 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
     {
         IReadOnlyList<Column> given = table.MatchInserted(insert.Columns, (selected ?? insert.Rows![0]).Count);
 
-        // The name of an expression with a parameter changes with the type that ExactNumbers chooses.
-        bool hasNames = selected?.Any(name => name.Contains('$')) == false;
+        // The name of an expression changes when the engine gives one of its constants or parameters an exact type.
+        bool hasNames = selected?.Any(name => name.AsSpan().ContainsAny("$'(.") || name is [>= '0' and <= '9' or '-', ..]) == false;
         string[] names = [.. hasNames ? selected!.Select(SqlText.Name) : given.Select((_, index) => $"col{index}")];
         string alias = hasNames || selected is null ? Source : $"{Source}({SqlText.List(names)})";
         Dictionary<Column, string> values = given.Zip(names, (column, name) => (column, $"{Source}.{name}")).ToDictionary();
