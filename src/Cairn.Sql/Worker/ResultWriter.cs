@@ -65,6 +65,14 @@ internal sealed partial class ResultWriter
         _file.Write(_line.WrittenSpan);
     }
 
+    /// <summary>Returns the SELECT to write as Parquet. DuckDB would store an integer of 128 bits as a double.</summary>
+    public static string SelectForParquet(string select, IReadOnlyList<ResultColumn> columns)
+    {
+        string casts = SqlText.List(columns.Where(column => column.Type is "HUGEINT" or "UHUGEINT")
+            .Select(column => $"{SqlText.Name(column.Name)}::DECIMAL(38,0) AS {SqlText.Name(column.Name)}"));
+        return casts.Length == 0 ? select : $"SELECT * REPLACE ({casts}) FROM ({select})";
+    }
+
     /// <summary>Returns the SQL that turns a value of this type into text, and the kind of that text.</summary>
     public static (CellKind Kind, string Sql) Choose(string type, string value)
     {
@@ -73,6 +81,8 @@ internal sealed partial class ResultWriter
             + $"ELSE {value}::VARCHAR END";
         return type switch
         {
+            // The function to_json would parse the value again, and round its numbers.
+            "JSON" => (CellKind.Json, $"{value}::VARCHAR"),
             _ when NestedType().IsMatch(type) => (CellKind.Json, $"to_json({value})::VARCHAR"),
             _ when PlainType().IsMatch(type) => (CellKind.Plain, $"{value}::VARCHAR"),
             "DOUBLE" or "FLOAT" => (CellKind.Floating, $"{value}::VARCHAR"),
@@ -97,7 +107,7 @@ internal sealed partial class ResultWriter
             (text.TrimEnd('0').TrimEnd('.') + (kind == CellKind.UtcTime ? "Z" : ""), true),
         // The space tells the JSON value null from SQL's NULL, for readers that keep the two apart.
         (CellKind.Json, _) when !_isCsv && text.AsSpan().Trim() is "null" => ("null ", false),
-        (CellKind.Json, _) when IsJson(text) => (text.Replace('\n', ' '), false),
+        (CellKind.Json, _) when IsJson(text) => (text.Replace('\n', ' ').Replace('\r', ' '), false),
         _ => (text, true),
     };
 
@@ -127,7 +137,7 @@ internal sealed partial class ResultWriter
         return text.Length == 0 || text.AsSpan().ContainsAny(QuotedCharacters) ? SqlText.Name(text) : text;
     }
 
-    [GeneratedRegex(@"^(JSON|VARIANT)$|^(STRUCT|MAP|UNION)\(|\]$")]
+    [GeneratedRegex(@"^VARIANT$|^(STRUCT|MAP|UNION)\(|\]$")]
     private static partial Regex NestedType();
 
     [GeneratedRegex(@"^(BOOLEAN|U?(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT)|BIGNUM|DECIMAL\(.*\))$")]

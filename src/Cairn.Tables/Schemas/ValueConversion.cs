@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Cairn.Tables.Values;
 
 namespace Cairn.Tables.Schemas;
 
@@ -34,7 +35,7 @@ internal static partial class ValueConversion
             "int" => !isText && int.TryParse(ToPlain(text, 0), CultureInfo.InvariantCulture, out int small) ? $"{small}" : null,
             "long" => !isText && long.TryParse(ToPlain(text, 0), CultureInfo.InvariantCulture, out long large) ? $"{large}" : null,
             "float" or "double" when isText => text is "NaN" or "Infinity" or "-Infinity" ? Quote(text) : null,
-            "float" => kind is ValueKinds.Whole or ValueKinds.Fraction && Math.Abs(value.GetDouble()) <= float.MaxValue ? text : null,
+            "float" => kind is ValueKinds.Whole or ValueKinds.Fraction && FitsFloat(text) ? text : null,
             "date" => DateOnly.TryParseExact(text, "yyyy-MM-dd", out DateOnly date)
                 ? $"{TimeText.ToDay(new DateTimeOffset(date, TimeOnly.MinValue, TimeSpan.Zero))}"
                 : null,
@@ -51,6 +52,10 @@ internal static partial class ValueConversion
         };
         return converted is null ? null : Encoding.UTF8.GetBytes(converted);
     }
+
+    /// <summary>A float rounds every number, but it must not become infinite or zero.</summary>
+    private static bool FitsFloat(string text) => float.Parse(text, CultureInfo.InvariantCulture) is var nearest
+        && float.IsFinite(nearest) && (nearest != 0 || ExactNumber.Parse(text) is { Digits: "" });
 
     /// <summary>None of the texts that come here needs an escape.</summary>
     private static string Quote(string text) => $"\"{text}\"";

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
@@ -108,7 +107,7 @@ public sealed class ExactValueTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.RunAsync("INSERT INTO stock (k, label) SELECT 3, price = '1.234' FROM stock WHERE k = 1");
         Assert.Equal("false", await tables.ReadAsync("SELECT label FROM stock WHERE k = 3"));
         Assert.Equal("{'(qty = '5.6')':false}", await tables.AskAsync("SELECT qty = '5.6' FROM stock WHERE k = 2"));
-        tables.Objects.Put("stock.csv", Encoding.UTF8.GetBytes("k,qty\n1,6\n2,5\n"));
+        tables.Objects.Put("stock.csv", "k,qty\n1,6\n2,5\n");
         Assert.Equal("1", await tables.ReadAsync("SELECT k FROM 's3://lake/stock.csv' WHERE qty > '5.6'"));
     }
 
