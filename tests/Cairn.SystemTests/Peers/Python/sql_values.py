@@ -6,8 +6,10 @@ supported. After each change, the tables must be equal too. The arguments are th
 
 import random
 import sys
+import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from pathlib import Path
 
 import psycopg
 from psycopg import pq
@@ -253,8 +255,8 @@ def compare(cairn: pq.abc.PGconn, postgres: pq.abc.PGconn, count: int, seed: int
 def main() -> None:
     count, seed = int(sys.argv[1]), int(sys.argv[2])
     with (
-        Workspace() as workspace,
-        start_node(workspace) as node,
+        tempfile.TemporaryDirectory() as folder,
+        start_node(workspace := Workspace(Path(folder))) as node,
         start_postgres(workspace) as postgres_url,
         psycopg.connect(node.postgres_url, autocommit=True) as cairn,
         psycopg.connect(postgres_url, autocommit=True) as postgres,
