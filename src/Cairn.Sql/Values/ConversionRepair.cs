@@ -17,7 +17,7 @@ internal sealed class ConversionRepair(StatementText text, ConversionRisks risks
     private const int MaxNameTokens = 7;
 
     // The replacement of each operand, by the operand together with the two tokens on the side of its operator.
-    private readonly Dictionary<(string Tokens, int Count), string> _repaired = [];
+    private readonly Dictionary<(string Tokens, int Count, bool IsOnTheLeft), string> _repaired = [];
 
     public void Apply(JsonElement plan)
     {
@@ -49,7 +49,7 @@ internal sealed class ConversionRepair(StatementText text, ConversionRisks risks
 
     private void RepairConstant(PlanCast cast, int index, bool isImplicit)
     {
-        // A negative number has the location of its sign, and a cast from text to text leaves only its location in the plan.
+        // A negative number has the location of its sign, and a text with a cast to text has that of the cast.
         int operand = text.Word(index) switch
         {
             "-" => index + 1,
@@ -57,6 +57,11 @@ internal sealed class ConversionRepair(StatementText text, ConversionRisks risks
             "cast" => index + 2,
             _ => index,
         };
+        while (operand != index && text[operand] is "(" or ")")
+        {
+            operand += Math.Sign(operand - index);
+        }
+
         if (text.FindConstant(operand) is not { } value)
         {
             return;
@@ -120,10 +125,11 @@ internal sealed class ConversionRepair(StatementText text, ConversionRisks risks
         }
     }
 
-    private (string Tokens, int Count) KeyOf(int first, int count)
+    private (string Tokens, int Count, bool IsOnTheLeft) KeyOf(int first, int count)
     {
         bool isOnTheLeft = text.FindComparison(first + count) is not null || text.Word(first + count) is "in" or "not" or "between";
-        return (string.Join(' ', Enumerable.Range(isOnTheLeft ? first : first - 2, count + 2).Select(text.Word)), count);
+        IEnumerable<string> words = Enumerable.Range(isOnTheLeft ? first : first - 2, count + 2).Select(text.Word);
+        return (string.Join(' ', words), count, isOnTheLeft);
     }
 
     private void Replace(int first, int count, string sql)

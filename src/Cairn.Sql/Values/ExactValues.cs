@@ -31,7 +31,7 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
 
     // The parts of a syntax tree that decide what a statement reads.
     private const string Names = """
-        "((table|schema|catalog|function)_name|key)":"([^"\\]|\\.)+"|"type":"(BASE_TABLE|TABLE_FUNCTION|SHOW_REF)"|"error":true
+        "((table|schema|catalog|function)_name":"([^"\\]|\\.)+|key":"[^0-9"][^"]*)"|"type":"(BASE_TABLE|TABLE_FUNCTION|SHOW_REF)"
         """;
 
     private static readonly JsonDocumentOptions Reading = new() { MaxDepth = 10_000 };

@@ -52,10 +52,12 @@ internal sealed record PlanCast(PlanType Source, PlanType Target, long? Location
     {
         JsonElement operand = cast.GetProperty("child");
         string kind = TextOf(operand, "expression_class");
+        bool isCastText = kind == "BOUND_CAST" && TypeOf(operand).Name == "VARCHAR"
+            && Read(operand) is { IsOfConstant: true, Source.Name: "VARCHAR" };
         return new(TypeOf(operand), TypeOf(cast), LocationOf(cast))
         {
             IsOfColumn = kind is "BOUND_REF" or "BOUND_COLUMN_REF",
-            IsOfConstant = kind == "BOUND_CONSTANT",
+            IsOfConstant = kind == "BOUND_CONSTANT" || isCastText,
             OperandLocation = LocationOf(operand),
         };
     }
