@@ -5,6 +5,7 @@ using Cairn.Sql.Parquet;
 using Cairn.Sql.Safety;
 using Cairn.Sql.Scans;
 using Cairn.Sql.Sources;
+using Cairn.Sql.Values;
 using Cairn.Sql.Worker;
 using Cairn.Sql.Workers;
 using Cairn.Tables;
@@ -216,7 +217,8 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             return await _readers.RunAsync(limit, Stopwatch.GetElapsedTime(began), async (worker, stop) =>
             {
                 await worker.Views.DefineAsync(pruned, files, stop);
-                return await work(worker, await ExactNumbers.BindAsync(pruned, sample => ReadShapeAsync(worker, sample, stop)), stop);
+                QueryJob exact = await new ExactValues(worker, files, pruned, stop).RepairAsync();
+                return await work(worker, await ExactNumbers.BindAsync(exact, sample => ReadShapeAsync(worker, sample, stop)), stop);
             }, cancellationToken);
         }
         catch (Exception failure) when (job.Objects.Count > 0 && ObjectErrors.Translate(failure, job.Objects, files) is { } translated)

@@ -158,6 +158,7 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
     {
         if (request.Format == ResultFormat.Parquet)
         {
+            select = ResultWriter.SelectForParquet(select, columns);
             Read($"COPY ({select}) TO {SqlText.Text(outputPath)} (FORMAT parquet, COMPRESSION zstd)", request, _ => 0);
             using FileStream written = File.OpenRead(outputPath);
             _writtenRows = ParquetFooter.CountRows(ParquetFooter.ReadFields(written.SafeFileHandle, written.Length));

@@ -56,7 +56,7 @@ public static class StatementParser
     }
 
     /// <summary>Replaces each ? with $1, $2 and so on, because the generated SELECT reorders and repeats expressions.</summary>
-    internal static string NumberParameters(string sql, bool allowsBothForms = false)
+    public static string NumberParameters(string sql, bool allowsBothForms = false)
     {
         StringBuilder numbered = new();
         (int copied, int highest, bool hasNumbers, bool hasMarks) = (0, 0, false, false);

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Cairn.Tables;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Values;
 using Cairn.TablesApi.Rest;
 using Cairn.TablesApi.Rpc.Contract;
 using Google.Protobuf.WellKnownTypes;
@@ -74,6 +75,7 @@ internal static class RecordCodec
         JsonValueKind.String => Value.ForString(value.GetString()),
         JsonValueKind.Number when value.GetDouble() is var number
             && (Math.Abs(number) < MaxExact || value.GetRawText().AsSpan().ContainsAny(".eE"))
+            && ExactNumber.Parse(value.GetRawText()) is { IsDouble: true }
             => Value.ForNumber(number),
         JsonValueKind.Number => Value.ForString(value.GetRawText()),
         JsonValueKind.True or JsonValueKind.False => Value.ForBool(value.GetBoolean()),
