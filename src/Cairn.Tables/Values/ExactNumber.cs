@@ -26,7 +26,7 @@ public readonly record struct ExactNumber(bool IsNegative, string Digits, int Sc
     public bool IsDouble => ToDouble() is var nearest
         && (HasValueOf(nearest.ToString(InvariantCulture)) || HasValueOf(nearest.ToString("G17", InvariantCulture)));
 
-    /// <summary>Whether this is how a client prints a four-byte float, which is either its shortest form or its value as a double.</summary>
+    /// <summary>Whether this is how a client prints a float: in its shortest form, or with its value as a double.</summary>
     public bool IsFloat => float.Parse(Scientific, InvariantCulture) is var nearest
         && (HasValueOf(nearest.ToString(InvariantCulture)) || nearest == ToDouble());
 

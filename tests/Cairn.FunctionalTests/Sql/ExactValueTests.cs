@@ -116,8 +116,8 @@ public sealed class ExactValueTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         Random random = new(60);
         string Digits(int count) => string.Concat(Enumerable.Range(0, count).Select(_ => random.Next(10)));
-        string[] numbers =
-            [.. Enumerable.Range(0, 500).Select(n => $"{(n % 2 == 0 ? "-" : "")}{Digits(random.Next(1, 12))}.{Digits(random.Next(1, 26))}")];
+        string[] numbers = [.. Enumerable.Range(0, 500)
+            .Select(n => $"{(n % 2 == 0 ? "-" : "")}{Digits(random.Next(1, 12))}.{Digits(random.Next(1, 26))}")];
         string rows = string.Join(", ", numbers.Select((number, index) => $"({index}, {number}, {number})"));
         await tables.RunAsync("CREATE TABLE reals (k INTEGER, x DOUBLE, f REAL)", $"INSERT INTO reals VALUES {rows}");
         QueryPage page = await tables.Service.Queries.QueryAsync(new("FROM reals ORDER BY k", TableAccess.Full) { Limit = 500 }, default);
