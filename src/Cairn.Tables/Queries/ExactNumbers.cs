@@ -5,6 +5,7 @@ using Cairn.Primitives.Codecs;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Syntax;
+using Cairn.Tables.Values;
 using static System.Globalization.CultureInfo;
 
 namespace Cairn.Tables.Queries;
@@ -12,11 +13,11 @@ namespace Cairn.Tables.Queries;
 /// <summary>Passes a number parameter as text with a cast wherever DuckDB's driver could change its value.</summary>
 /// <remarks>
 /// Purpose: the driver binds a number as a double, and rounds it if DuckDB infers an integer, as in a comparison with one.
-/// Neither DOUBLE nor DECIMAL suits every statement, because DuckDB's conversions between them can change the last digits.
+/// Neither DOUBLE nor DECIMAL suits every statement, because a decimal can overflow and a double has too few digits.
 /// </remarks>
 public static class ExactNumbers
 {
-    // DuckDB converts a decimal to the nearest double only if a double holds both its digits and its power of ten exactly.
+    // A number of this size is the same as a decimal and as a double, so either type is right for it.
     private const int SafeDigits = 15;
     private const double MaxSafe = 1e15;
 
@@ -50,12 +51,13 @@ public static class ExactNumbers
         int copied = 0;
         foreach ((Match token, int place, _) in uses.Where(use => !use.IsCast))
         {
-            string text = job.Parameters[place].GetRawText();
+            ExactNumber number = ExactNumber.Parse(job.Parameters[place].GetRawText())!.Value;
             string? inferred = cast.Contains(place) ? null : shape.ParameterTypes.ElementAtOrDefault(place);
-            if (!SuitsDriver(text, inferred))
+            if (!SuitsDriver(number, inferred))
             {
-                string type = ChooseType(text, inferred, prefersDecimals)
-                    ?? throw TableException.Invalid($"The number in {token} is outside the range of DOUBLE. Pass it as a string.");
+                string type = ChooseType(number, inferred, prefersDecimals)
+                    ?? throw TableException.Invalid(
+                        SqlCondition.NumericOutOfRange, $"The number in {token} is outside the range of DOUBLE. Pass it as a string.");
                 values[place] = ToText(job.Parameters[place]);
                 typed.Append(sql, copied, token.Index - copied).Append(InvariantCulture, $"CAST({token} AS {type})");
                 copied = token.Index + token.Length;
@@ -68,7 +70,11 @@ public static class ExactNumbers
 
     private static bool NeedsType(JsonElement value) => value.ValueKind == JsonValueKind.Number && !value.TryGetInt64(out _);
 
-    private static JsonElement ToText(JsonElement number) => JsonSerializer.SerializeToElement(number.GetRawText());
+    /// <summary>DuckDB misreads some decimals that have an exponent, so a number that a decimal holds is written without one.</summary>
+    private static JsonElement ToText(JsonElement value) => JsonSerializer.SerializeToElement(
+        ExactNumber.Parse(value.GetRawText()) is { Digits.Length: > 0 } number && ExactNumber.FindType(number) is not null
+            ? number.ToString()
+            : value.GetRawText());
 
     /// <summary>DuckDB names a column without an alias after its expression, which would now include the cast.</summary>
     private static string KeepNames(string sql, IReadOnlyList<ResultColumn> columns) => columns.Any(column => column.Name.Contains('$'))
@@ -118,36 +124,26 @@ public static class ExactNumbers
     }
 
     /// <summary>Whether the driver can bind the number unaided, given the type that DuckDB infers.</summary>
-    private static bool SuitsDriver(string number, string? inferred)
+    private static bool SuitsDriver(ExactNumber number, string? inferred) => inferred switch
     {
-        double nearest = double.Parse(number, InvariantCulture);
-        return inferred switch
-        {
-            null or "DECIMAL" => false,
-            "FLOAT" or "DOUBLE" => true,
-            "TINYINT" or "SMALLINT" or "INTEGER" or "BIGINT" or "HUGEINT" => IsDouble(number, nearest) && double.IsInteger(nearest),
-            _ => IsDouble(number, nearest),
-        };
-    }
+        null or "DECIMAL" => false,
+        "FLOAT" or "DOUBLE" => true,
+        "TINYINT" or "SMALLINT" or "INTEGER" or "BIGINT" or "HUGEINT" => number is { IsDouble: true, Places: 0 },
+        _ => number.IsDouble,
+    };
 
     /// <summary>Returns null if the number is outside the range of every type.</summary>
-    private static string? ChooseType(string number, string? inferred, bool prefersDecimals)
+    private static string? ChooseType(ExactNumber number, string? inferred, bool prefersDecimals)
     {
-        double nearest = double.Parse(number, InvariantCulture);
-        string? exact = SqlTypes.FindForNumber(number);
-        if (!IsDouble(number, nearest))
+        double nearest = number.ToDouble();
+        string? exact = ExactNumber.FindType(number);
+        if (!number.IsDouble)
         {
             return exact ?? (double.IsNormal(nearest) ? "DOUBLE" : null);
         }
 
-        bool fits = exact is not null && ColumnTypes.FindDecimal(exact.ToLowerInvariant())?.Scale <= MaxScale;
-        bool isShort = DigitsOf(number).Length <= SafeDigits && Math.Abs(nearest) <= MaxSafe;
+        bool fits = exact is not null && number.Scale <= MaxScale;
+        bool isShort = number.Trim().Digits.Length <= SafeDigits && Math.Abs(nearest) <= MaxSafe;
         return fits && (inferred == "DECIMAL" || (prefersDecimals && isShort)) ? exact : "DOUBLE";
     }
-
-    /// <summary>Clients print a double either in its shortest form or with 17 digits.</summary>
-    private static bool IsDouble(string number, double nearest) => DigitsOf(number) is var digits
-        && (digits == DigitsOf(nearest.ToString(InvariantCulture)) || digits == DigitsOf(nearest.ToString("G17", InvariantCulture)));
-
-    private static string DigitsOf(string number) => string.Concat(number.Split('e', 'E')[0].Where(char.IsAsciiDigit)).Trim('0');
 }
