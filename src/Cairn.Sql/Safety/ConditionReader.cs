@@ -44,6 +44,7 @@ internal static class ConditionReader
             ("VERSION", ("text", { Length: > 0 } name)) => (null, null, name),
             ("TIMESTAMP", ("time" or "text", var text)) when TimeText.TryParse(text, out DateTimeOffset time) => (null, time, null),
             _ => throw TableException.Invalid(
+                SqlCondition.InvalidParameterValue,
                 "Use AT (VERSION => 123) with a snapshot ID, AT (VERSION => 'name') with a branch or tag, "
                 + "or AT (TIMESTAMP => '2024-01-18 10:30:00')."),
         };

@@ -21,7 +21,9 @@ internal static partial class Inspection
     {
         if (text.Contains('\0'))
         {
-            throw TableException.Invalid("A statement cannot contain a NUL character. Use chr(0) instead.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidCharacter,
+                "A statement cannot contain a NUL character. Use chr(0) instead.");
         }
 
         // Spaces take the place of EXPLAIN, so that positions in messages stay right. The worker puts the rest in brackets.
@@ -77,7 +79,8 @@ internal static partial class Inspection
         }
         catch (JsonException)
         {
-            throw TableException.Invalid("The statement is nested too deeply or contains a number that is too large. Simplify it.");
+            throw TableException.LimitExceeded(
+                "The statement is nested too deeply or contains a number that is too large. Simplify it.");
         }
 
         if ((string?)tree["error_type"] == "parser")
@@ -93,7 +96,8 @@ internal static partial class Inspection
 
         return tree["statements"] is JsonArray { Count: 1 }
             ? tree
-            : throw TableException.Invalid("Send one statement at a time: a query, EXPLAIN of a query, SHOW, DESCRIBE, INSERT, UPDATE, "
+            : throw TableException.NotSupported(
+                "Send one statement at a time: a query, EXPLAIN of a query, SHOW, DESCRIBE, INSERT, UPDATE, "
                 + "DELETE, MERGE, TRUNCATE, CREATE, ALTER or DROP. Only a query can begin with WITH, "
                 + "and a PIVOT must list its values with IN.");
     }

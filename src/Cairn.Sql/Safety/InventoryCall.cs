@@ -25,6 +25,7 @@ internal static class InventoryCall
             || $"{item["with_ordinality"]}" == "WITH_ORDINALITY")
         {
             throw TableException.Invalid(
+                SqlCondition.InvalidParameterValue,
                 $"{name} takes the name of a bucket and an optional prefix, both as string literals: {name}('photos', '2024/').");
         }
 

@@ -28,7 +28,8 @@ internal static class ObjectArguments
             "csv" or "tsv" => new(ObjectFormat.Csv),
             "json" => new(ObjectFormat.Json),
             "jsonl" or "ndjson" => new(ObjectFormat.Json) { HasTopLevelRows = true },
-            _ => throw TableException.Invalid($"The extension of {address} does not name a supported format. "
+            _ => throw TableException.NotSupported(
+                $"The extension of {address} does not name a supported format. "
                 + "Use read_parquet, read_csv or read_json, or load the file with cairn sql import."),
         };
         return new ObjectReference([address], options);
@@ -45,7 +46,8 @@ internal static class ObjectArguments
             string name = $"{(hasEqualsSign ? argument["left"]!["column_names"]?[0] : argument["alias"])}".ToLowerInvariant();
             if (!OptionsOf(format).Contains(name))
             {
-                throw TableException.Invalid($"The option '{name}' is not supported. Use {string.Join(", ", OptionsOf(format).Order())}, "
+                throw TableException.NotSupported(
+                    $"The option '{name}' is not supported. Use {string.Join(", ", OptionsOf(format).Order())}, "
                     + "or load the file with cairn sql import.");
             }
 
@@ -70,7 +72,9 @@ internal static class ObjectArguments
 
     private static ObjectOptions Apply(ObjectOptions options, string name, JsonNode value)
     {
-        TableException Expected(string what) => TableException.Invalid($"The option {name} must be {what}.");
+        TableException Expected(string what) => TableException.Invalid(
+            SqlCondition.InvalidParameterValue,
+            $"The option {name} must be {what}.");
         bool Flag() => ReadFlag(value) ?? throw Expected("true or false");
         string Text() => ReadText(value) ?? throw Expected("a string constant");
         return name switch
@@ -93,7 +97,9 @@ internal static class ObjectArguments
                 [not ('"' or '\r' or '\n') and var separator] => options with { Separator = separator },
                 _ => throw Expected(@"one character, or '\t'"),
             },
-            _ when options.Types.Count > 0 => throw TableException.Invalid("Set either the option columns or the option types."),
+            _ when options.Types.Count > 0 => throw TableException.Invalid(
+                SqlCondition.InvalidParameterValue,
+                "Set either the option columns or the option types."),
             _ => options with
             {
                 Types = [.. (FindArguments(value, "struct_pack") ?? throw Expected("a struct like {'zip': 'VARCHAR'}")).Select(ReadColumn)],
@@ -107,12 +113,14 @@ internal static class ObjectArguments
         string name = $"{field!["alias"]}";
         return SqlTypes.Find(ReadText(field) ?? "") is { } type
             ? new ResultColumn(name, SqlText.Type(type))
-            : throw TableException.Invalid($"The type of the column {name} must be a type that tables support, such as 'VARCHAR'.");
+            : throw TableException.NotSupported(
+                $"The type of the column {name} must be a type that tables support, such as 'VARCHAR'.");
     }
 
     private static string CheckAddress(string? address) => address?.StartsWith(ObjectReference.Scheme, StringComparison.Ordinal) == true
         ? address
-        : throw TableException.Invalid("SQL reads only tables, and objects of this store that are named by a constant such as "
+        : throw TableException.NotSupported(
+            "SQL reads only tables, and objects of this store that are named by a constant such as "
             + "'s3://bucket/key'. Load other files with cairn sql import.");
 
     private static JsonNode?[]? FindArguments(JsonNode? node, string function) =>

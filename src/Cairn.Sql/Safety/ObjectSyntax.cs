@@ -21,7 +21,8 @@ internal static class ObjectSyntax
 
         if (node["at_clause"] is not null || $"{node["with_ordinality"]}" == "WITH_ORDINALITY")
         {
-            throw TableException.Invalid("AT and WITH ORDINALITY do not apply to objects.");
+            throw TableException.NotSupported(
+                "AT and WITH ORDINALITY do not apply to objects.");
         }
 
         string alias = $"{node["alias"]}" is { Length: > 0 } given ? given : name;

@@ -54,7 +54,8 @@ internal sealed partial class SyntaxWalk
         printed.Visit(statement, [], []);
         if (printed.SourceCount > 0)
         {
-            throw TableException.Invalid("The names of parameters, operators and functions in this statement must not need quotes.");
+            throw TableException.NotSupported(
+                "The names of parameters, operators and functions in this statement must not need quotes.");
         }
     }
 
@@ -143,11 +144,13 @@ internal sealed partial class SyntaxWalk
                 break;
             case "TABLE_FUNCTION" when TextOf(item["function"]!, "function_name") is var name
                 && !FunctionRules.TableFunctions.Contains(name, StringComparer.OrdinalIgnoreCase):
-                throw TableException.Invalid($"The table function {name} is not available. Available table functions: "
+                throw TableException.NotSupported(
+                    $"The table function {name} is not available. Available table functions: "
                     + "read_parquet, read_csv, read_json, bucket_inventory, bucket_journal, "
                     + $"{string.Join(", ", FunctionRules.TableFunctions)}.");
             case "SHOW_REF" when item["query"] is null:
-                throw TableException.Invalid("This form of SHOW is not supported. Use SHOW TABLES, or query information_schema.");
+                throw TableException.NotSupported(
+                    "This form of SHOW is not supported. Use SHOW TABLES, or query information_schema.");
         }
     }
 
@@ -202,7 +205,8 @@ internal sealed partial class SyntaxWalk
 
     private static string CheckWithName(string name) => PlainWord().IsMatch(name) && !TableName.IsSystemName(name)
         ? name
-        : throw TableException.Invalid($"The WITH clause name '{name}' may contain only letters, digits and underscores.");
+        : throw TableException.NotSupported(
+            $"The WITH clause name '{name}' may contain only letters, digits and underscores.");
 
     [GeneratedRegex(@"^[\w ]+\z")]
     private static partial Regex PlainWord();

@@ -43,7 +43,7 @@ public sealed partial record TableName
     /// <summary>Whether SQL uses the name for something of its own.</summary>
     public static bool IsSystemName(string name) => SystemName().IsMatch(name);
 
-    public static TableException TooManyParts() => TableException.Invalid(
+    public static TableException TooManyParts() => TableException.NotSupported(
         "A table name can have at most two parts: namespace.table. Put a nested namespace in quotes, as in \"sales.eu\".orders. "
         + $"On the PostgreSQL port, the database {CatalogName} can precede them.");
 
@@ -52,7 +52,9 @@ public sealed partial record TableName
     internal TableName RequirePlain() => IsPlain ? this : throw NotPlain(ToString(), "table");
 
     internal static TableException NotPlain(string name, string kind) =>
-        TableException.Invalid($"'{name}' is not a valid {kind} name. Use a letter followed by up to 63 letters, digits or underscores.");
+        TableException.Invalid(
+            SqlCondition.InvalidName,
+            $"'{name}' is not a valid {kind} name. Use a letter followed by up to 63 letters, digits or underscores.");
 
     internal static bool IsPlainName(string name) => char.IsAsciiLetter(name[0]) && !name.Contains('-', StringComparison.Ordinal);
 
@@ -65,12 +67,16 @@ public sealed partial record TableName
 
         if (space.Length > MaxNamespaceLength)
         {
-            throw TableException.Invalid($"A namespace can have at most {MaxNamespaceLength} characters in all its levels.");
+            throw TableException.Invalid(
+                SqlCondition.NameTooLong,
+                $"A namespace can have at most {MaxNamespaceLength} characters in all its levels.");
         }
 
         string[] levels = [.. space.Split('.').Select(level => CheckName(level, "namespace"))];
         return IsReserved(levels[0])
-            ? throw TableException.Invalid($"The name '{levels[0]}' is reserved in SQL. Choose another namespace.")
+            ? throw TableException.Invalid(
+                SqlCondition.ReservedName,
+                $"The name '{levels[0]}' is reserved in SQL. Choose another namespace.")
             : string.Join('.', levels);
     }
 
@@ -85,7 +91,9 @@ public sealed partial record TableName
 
     private static string CheckName(string name, string kind) => IsValidName(name)
         ? name.ToLowerInvariant()
-        : throw TableException.Invalid($"'{(name.Length > 80 ? name[..80] : name)}' is not a valid {kind} name. Use up to 64 "
+        : throw TableException.Invalid(
+            SqlCondition.InvalidName,
+            $"'{(name.Length > 80 ? name[..80] : name)}' is not a valid {kind} name. Use up to 64 "
             + "letters, digits, underscores or hyphens, and do not begin with a hyphen, duckdb_, sqlite_, pragma_ or pg_.");
 
     [GeneratedRegex(@"^[a-zA-Z0-9_][a-zA-Z0-9_-]{0,63}\z")]

@@ -84,7 +84,8 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
         int scans = references.Concat(_tables.Select(pair => pair.Reference)).DistinctBy(table => table.View).Count();
         if (Math.Max(scans, _found.Count + fresh.Length) > MaxNames)
         {
-            throw TableException.Invalid($"A statement can read at most {MaxNames} tables and views.");
+            throw TableException.LimitExceeded(
+                $"A statement can read at most {MaxNames} tables and views.");
         }
 
         List<TableView?> tables = await StoreCalls.MapAsync(fresh, name => FindTableAsync(name, cancellationToken));
@@ -142,7 +143,8 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
     {
         if (_objects.Count == MaxNames)
         {
-            throw TableException.Invalid($"A statement can read objects in at most {MaxNames} places. Use a glob or a list of addresses.");
+            throw TableException.LimitExceeded(
+                $"A statement can read objects in at most {MaxNames} places. Use a glob or a list of addresses.");
         }
 
         // SQL converts an IN list of mixed kinds to a common type, which may change how its values compare.
@@ -188,13 +190,17 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
     {
         if (_path.Contains(name))
         {
-            throw TableException.Invalid($"The view {name} refers to itself. Replace or drop it.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidObjectDefinition,
+                $"The view {name} refers to itself. Replace or drop it.");
         }
 
         ViewMetadata view = await core.Names.FindViewAsync(name, cancellationToken) ?? throw TableNames.NotFound(name);
         if (reference is not { Snapshot: null, Time: null, Ref: null })
         {
-            throw TableException.Invalid($"AT applies only to tables, and {name} is a view. Put the AT clause into the view's query.");
+            throw TableException.Invalid(
+                SqlCondition.WrongObjectType,
+                $"AT applies only to tables, and {name} is a view. Put the AT clause into the view's query.");
         }
 
         Statement body = await planner.InspectAsync(view.RequireSql(name), cancellationToken);

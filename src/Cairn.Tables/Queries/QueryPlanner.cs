@@ -20,7 +20,8 @@ internal sealed class QueryPlanner(TableCore core)
     {
         if (sql.Length > MaxGeneratedLength)
         {
-            throw TableException.Invalid("The statement has too many values or clauses. Split it into several statements.");
+            throw TableException.LimitExceeded(
+                "The statement has too many values or clauses. Split it into several statements.");
         }
 
         return _statements.Find(sql) ?? _statements.Put(sql, await core.Parts.Engine.InspectAsync(sql, cancellationToken), 4L * sql.Length);
@@ -74,7 +75,9 @@ internal sealed class QueryPlanner(TableCore core)
         if (table.Ref is { } name && name != TableMetadata.MainBranch)
         {
             return (metadata.Refs.TryGetValue(name, out long head) ? metadata.FindSnapshot(head) : null)
-                ?? throw TableException.Invalid($"The table {table.Name} has no branch or tag '{name}'. These names are case-sensitive.");
+                ?? throw TableException.Invalid(
+                    SqlCondition.UndefinedObject,
+                    $"The table {table.Name} has no branch or tag '{name}'. These names are case-sensitive.");
         }
 
         if (table is { Snapshot: null, Time: null })
@@ -84,6 +87,7 @@ internal sealed class QueryPlanner(TableCore core)
 
         return (table.Snapshot is { } id ? metadata.FindSnapshot(id) : metadata.FindSnapshot(table.Time!.Value))
             ?? throw TableException.Invalid(
+                SqlCondition.UndefinedObject,
                 $"The table {table.Name} has no such snapshot. List its snapshots with GET /api/v1/tables/{table.Name}.");
     }
 }

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using static System.Globalization.CultureInfo;
 
 namespace Cairn.Tables.Schemas;
 
@@ -34,19 +33,6 @@ public static partial class SqlTypes
     /// Replaces HUGEINT, the type of a sum of integers. Storing one of its few values with 39 digits fails.
     /// </summary>
     internal static string NarrowResult(string type) => type is "HUGEINT" or "UHUGEINT" ? "decimal(38, 0)" : type;
-
-    /// <summary>Returns the narrowest decimal type that holds the number exactly, or null if there is none.</summary>
-    public static string? FindForNumber(string text)
-    {
-        Match number = Number().Match(text.Trim());
-        int exponent = number.Groups["exponent"].Success ? int.Parse(number.Groups["exponent"].ValueSpan, InvariantCulture) : 0;
-        int scale = Math.Max(0, number.Groups["fraction"].Length - exponent);
-        int precision = Math.Max(1, scale + Math.Max(0, number.Groups["whole"].Length + exponent));
-        return number.Success && precision <= ColumnTypes.MaxPrecision ? $"DECIMAL({precision}, {scale})" : null;
-    }
-
-    [GeneratedRegex(@"^[-+]?(?=\.?[0-9])(?>0*)(?<whole>[0-9]*)(\.(?<fraction>[0-9]*))?([eE](?<exponent>[-+]?[0-9]{1,3}))?\z")]
-    private static partial Regex Number();
 
     [GeneratedRegex(@"^(varchar|character varying)\( ?[1-9][0-9]* ?\)\z")]
     private static partial Regex TextWithLength();

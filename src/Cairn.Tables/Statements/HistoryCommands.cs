@@ -28,14 +28,18 @@ internal sealed class HistoryCommands(TableCore core, Folder folder)
     }
 
     private static string CheckUnreserved(string name) => name == TableMetadata.MainBranch || BackupName.IsTag(name)
-        ? throw TableException.Invalid($"The branch or tag '{name}' is managed by Cairn. Use another name.")
+        ? throw TableException.Invalid(
+            SqlCondition.ReservedName,
+            $"The branch or tag '{name}' is managed by Cairn. Use another name.")
         : name;
 
     private MetadataEdit Create(TableState state, Command.CreateRef create)
     {
         if (create.Ref.Length is 0 or > MaxNameLength || long.TryParse(create.Ref, CultureInfo.InvariantCulture, out _))
         {
-            throw TableException.Invalid($"The name of a {create.Kind} must have 1 to {MaxNameLength} characters and not be a number.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidName,
+                $"The name of a {create.Kind} must have 1 to {MaxNameLength} characters and not be a number.");
         }
 
         if (state.Metadata.Refs.ContainsKey(CheckUnreserved(create.Ref)))
@@ -44,7 +48,9 @@ internal sealed class HistoryCommands(TableCore core, Folder folder)
         }
 
         long snapshot = create.Snapshot ?? state.Metadata.Current?.Id
-            ?? throw TableException.Invalid($"The table {state.Name} has no snapshot yet. Write rows first.");
+            ?? throw TableException.Invalid(
+                SqlCondition.NotInPrerequisiteState,
+                $"The table {state.Name} has no snapshot yet. Write rows first.");
         return core.Roots.Edit(state).SetRef(create.Ref, new JsonObject { ["type"] = create.Kind, ["snapshot-id"] = snapshot });
     }
 
@@ -54,6 +60,8 @@ internal sealed class HistoryCommands(TableCore core, Folder folder)
             : throw new TableException(TableError.NotFound, $"The table {state.Name} has no {drop.Kind} '{drop.Ref}'.");
 
     private MetadataEdit Switch(TableState state, Command.SetMaintenance set) => state.IsManaged
-        ? throw TableException.Invalid($"Cairn created the table {state.Name} and always maintains it.")
+        ? throw TableException.Invalid(
+            SqlCondition.NotInPrerequisiteState,
+            $"Cairn created the table {state.Name} and always maintains it.")
         : core.Roots.Edit(state).SetProperty(TableProperties.Maintenance, set.IsEnabled ? "true" : null);
 }

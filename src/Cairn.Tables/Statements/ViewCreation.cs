@@ -35,7 +35,9 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
     {
         if (names.Count != view.Columns.Count || names.Except([""], StringComparer.OrdinalIgnoreCase).Count() < names.Count)
         {
-            throw TableException.Invalid($"The column list must have {view.Columns.Count} different names, one for each selected column.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidObjectDefinition,
+                $"The column list must have {view.Columns.Count} different names, one for each selected column.");
         }
 
         IEnumerable<string> cells = view.Columns.Zip(names, (column, name) => $"body.{SqlText.Name(column.Name)} AS {SqlText.Name(name)}");
@@ -52,20 +54,25 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
         QueryShape shape = await planner.DescribeAsync(query, cancellationToken);
         if (statement.IsExplain || shape.ParameterTypes.Count > 0)
         {
-            throw TableException.Invalid("The query of a view must be a SELECT without parameters.");
+            throw TableException.NotSupported(
+                "The query of a view must be a SELECT without parameters.");
         }
 
         if (shape.Columns.Count > TableLimits.Columns
             || shape.Columns.Sum(column => (long)column.Name.Length + column.Type.Length) > TableLimits.StatementLength)
         {
-            throw TableException.Invalid($"A view can have at most {TableLimits.Columns} columns, whose names and types "
+            throw TableException.Invalid(
+                SqlCondition.TooManyColumns,
+                $"A view can have at most {TableLimits.Columns} columns, whose names and types "
                 + $"must not exceed {TableLimits.StatementLength} characters in total.");
         }
 
         ResolvedQuery resolved = await planner.ResolveAsync(query, cancellationToken);
         if (resolved.Statement.Views.Any(view => view.View == TableReference.Of(name).View))
         {
-            throw TableException.Invalid($"The view {name} would refer to itself. Select from its tables instead.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidObjectDefinition,
+                $"The view {name} would refer to itself. Select from its tables instead.");
         }
 
         if (resolved.Objects.Count > 0 && await core.Parts.AllowFullCatalogAsync("a view of objects", cancellationToken) is { } obstacle)

@@ -52,7 +52,7 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     {
         if (await AllowFullCatalogAsync(feature, cancellationToken) is { } obstacle)
         {
-            throw TableException.Invalid(obstacle);
+            throw TableException.Invalid(SqlCondition.NotInPrerequisiteState, obstacle);
         }
     }
 
@@ -61,7 +61,7 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     {
         if (await AllowPostgresTablesAsync(feature, cancellationToken) is { } obstacle)
         {
-            throw TableException.Invalid(obstacle);
+            throw TableException.Invalid(SqlCondition.NotInPrerequisiteState, obstacle);
         }
     }
 

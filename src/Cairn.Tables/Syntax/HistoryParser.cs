@@ -33,5 +33,7 @@ internal static class HistoryParser
 
     private static long ReadSnapshotId(SqlReader reader) => long.TryParse(reader.ReadUntil(), CultureInfo.InvariantCulture, out long id)
         ? id
-        : throw TableException.Invalid("AS OF VERSION must be followed by a snapshot ID.");
+        : throw TableException.Invalid(
+            SqlCondition.SyntaxError,
+            "AS OF VERSION must be followed by a snapshot ID.");
 }

@@ -28,7 +28,9 @@ internal sealed class SqlReader
             {
                 "(" or "[" or "{" => 1,
                 ")" or "]" or "}" => -1,
-                ";" => throw TableException.Invalid("Send one statement at a time."),
+                ";" => throw TableException.Invalid(
+                    SqlCondition.SyntaxError,
+                    "Send one statement at a time."),
                 _ => 0,
             };
             if (depth < 0 || SqlTokens.IsOpen(token))
@@ -171,8 +173,12 @@ internal sealed class SqlReader
         string problem = IsAtEnd
             ? "The statement is incomplete."
             : $"The syntax at \"{string.Concat(Peek().EnumerateRunes().Take(MaxQuotedLength))}\" is invalid or not supported.";
-        return TableException.Invalid($"{problem} Use {Usage}.");
+        return TableException.Invalid(
+            SqlCondition.SyntaxError,
+            $"{problem} Use {Usage}.");
     }
 
-    private static TableException Unbalanced() => TableException.Invalid("The statement has an unmatched bracket, quote or comment.");
+    private static TableException Unbalanced() => TableException.Invalid(
+        SqlCondition.SyntaxError,
+        "The statement has an unmatched bracket, quote or comment.");
 }

@@ -29,7 +29,7 @@ public static class StatementParser
     {
         if (string.IsNullOrWhiteSpace(sql) || sql.Length > TableLimits.StatementLength)
         {
-            throw TableException.Invalid(
+            throw TableException.LimitExceeded(
                 $"A statement must have 1 to {TableLimits.StatementLength} characters. Example: SELECT * FROM events.");
         }
 
@@ -79,7 +79,9 @@ public static class StatementParser
         }
 
         return hasNumbers && hasMarks && !allowsBothForms
-            ? throw TableException.Invalid("Use either ? or numbered parameters such as $1, but not both.")
+            ? throw TableException.Invalid(
+                SqlCondition.SyntaxError,
+                "Use either ? or numbered parameters such as $1, but not both.")
             : numbered.Append(sql.AsSpan(copied)).ToString();
     }
 }

@@ -40,7 +40,7 @@ public sealed class PostgresAccessTests(S3Server server)
         await db.RunAsync("FROM pg_class, hidden_space.hidden").FailsWithAsync("42501");
         await db.Command("FROM hidden_view").PrepareAsync().FailsWithAsync("42501");
         await db.RunAsync("DELETE FROM shown WHERE true").FailsWithAsync("42501");
-        await db.RunAsync("FROM pg_class, duckdb_views()").FailsWithAsync("42000");
+        await db.RunAsync("FROM pg_class, duckdb_views()").FailsWithAsync("0A000");
         Assert.Equal(["shown"], await db.ReadAsync("SELECT relname FROM \"pg_catalog\".\"pg_class\""));
         await db.RunAsync("SELECT current_setting('allowed_directories')").FailsWithAsync("42704");
     }
