@@ -96,7 +96,7 @@ public sealed class CopyTests(S3Server server)
         Assert.Equal("G 57014 ZI", await client.CallAsync(simple, Data("4\n"), Message("f", "reason")));
         Assert.Equal("1 2 G 57014 ZI", await client.CallAsync(extended, Data("4\n"), Message("f", "reason"), Sync));
         Assert.Equal("G 22P02 ZI", await client.CallAsync(simple, Data($"x\n{new string('1', 200_000)}"), Data("5"), Done));
-        Assert.Equal("H d d c C ZI", await client.CallAsync(Query("COPY t TO STDOUT")));
+        Assert.Equal("N H d d c C ZI", await client.CallAsync(Query("COPY t TO STDOUT")));
         Assert.Equal("1 2 H d c C ZI", await client.CallAsync(Parse("COPY (FROM t LIMIT 0) TO STDOUT BINARY"), Bind(), Execute(), Sync));
         Assert.Equal("0A000 ZI", await client.CallAsync(Query("COPY t FROM 'rows.csv'")));
         Assert.Equal("0A000 ZI", await client.CallAsync(Query("COPY t TO PROGRAM 'true'")));
