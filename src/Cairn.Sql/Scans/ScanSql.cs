@@ -77,9 +77,13 @@ internal static class ScanSql
             places.Add(own, places.Count);
         }
 
-        return columns.Select(column => footer.Find(column) is { } own
-            ? new ColumnProjection(column.Mapping).Project(source.Field(places[own]), own.Field, column.Type)
-            : $"({PartitionSql.Constant(group[0], column)})::{SqlText.Type(column.Type)}");
+        return columns.Select(column => footer.Find(column) switch
+        {
+            null => $"({PartitionSql.Constant(group[0], column)})::{SqlText.Type(column.Type)}",
+            var own when column.Type is "int" or "long" && own.BoundTypes.ElementAtOrDefault(0) != column.Type =>
+                ParquetScan.Widen(source.Field(places[own]), SqlText.Type(column.Type)),
+            var own => new ColumnProjection(column.Mapping).Project(source.Field(places[own]), own.Field, column.Type),
+        });
     }
 
     /// <summary>Adds NULL for the columns that are not read from these files.</summary>

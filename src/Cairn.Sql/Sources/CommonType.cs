@@ -1,3 +1,4 @@
+using Cairn.Sql.Scans;
 using Cairn.Tables;
 using Cairn.Tables.Schemas;
 
@@ -121,7 +122,7 @@ internal static class CommonType
         return Array.Find(Integers, entry => entry.Name == type) is { Digits: > 0 } found ? (found.Digits, 0) : null;
     }
 
-    /// <summary>These conversions need no check, which lets DuckDB apply filters to the original values.</summary>
+    /// <summary>These conversions need no check.</summary>
     private static bool AlwaysFits(string from, string to) => (FindDigits(from), FindDigits(to)) switch
     {
         ({ } own, { } common) => own.Whole <= common.Whole && own.Scale <= common.Scale
@@ -136,6 +137,7 @@ internal static class CommonType
         string text = $"{value}::VARCHAR";
         return (from, to) switch
         {
+            _ when FindBits(to) is not null => ParquetScan.Widen(value, to),
             _ when AlwaysFits(from, to) => $"{value}::{to}",
             (_, "JSON") => $"to_json({value})",
             (_, "BLOB") => $"encode({value})",

@@ -181,7 +181,7 @@ internal sealed class TableMetadata
         {
             Mapping = mapping,
             InitialDefault =
-                field.TryGetProperty(ColumnDefaults.Initial, out JsonElement value) ? value.GetRawText() : null,
+                field.TryGetProperty("initial-default", out JsonElement value) ? value.GetRawText() : null,
         }),
     ];
 

@@ -115,6 +115,14 @@ public sealed class ExactFileTests(SqlTables tables) : IClassFixture<SqlTables>
     }
 
     [Fact]
+    public async Task The_smallest_value_of_a_glob_is_found_in_a_file_with_a_narrower_integer()
+    {
+        tables.Objects.Put($"{_name}/1.parquet", ProjectionTests.Write("SELECT 4294967296 AS v FROM range(2)", ""));
+        tables.Objects.Put($"{_name}/2.parquet", ProjectionTests.Write("SELECT 5 AS v", ""));
+        Assert.Equal("5", await tables.ReadAsync($"FROM 's3://lake/{_name}/*.parquet' ORDER BY v LIMIT 1"));
+    }
+
+    [Fact]
     public async Task The_other_fields_of_JSON_documents_are_not_dropped_silently()
     {
         tables.Objects.Put($"{_name}/1.json", """{"number": 1, "items": [{"sku": "a"}, {"sku": "b"}]}""");

@@ -92,6 +92,14 @@ public sealed class ProjectionTests(SqlTables tables) : IClassFixture<SqlTables>
     }
 
     [Fact]
+    public async Task The_smallest_value_is_found_in_a_file_from_before_the_column_was_widened()
+    {
+        ScanFile wide = new(await UploadAsync("SELECT 4294967296 AS v FROM range(2)", ", FIELD_IDS {v: 1}"), []);
+        ScanFile narrow = new(await UploadAsync("SELECT 5 AS v", ", FIELD_IDS {v: 1}"), []);
+        Assert.Equal("{'v':5}", await AskAsync([new Column(1, "v", "long")], "LIMIT 1", wide, narrow));
+    }
+
+    [Fact]
     public async Task Decimal_that_is_too_wide_is_refused_by_name()
     {
         // The precision is field 8 of the schema element, right behind the scale. Thrift doubles both numbers.
@@ -127,9 +135,11 @@ public sealed class ProjectionTests(SqlTables tables) : IClassFixture<SqlTables>
         return file;
     }
 
-    private async Task<string> AskAsync(Column[] columns, params ScanFile[] files)
+    private Task<string> AskAsync(Column[] columns, params ScanFile[] files) => AskAsync(columns, "", files);
+
+    private async Task<string> AskAsync(Column[] columns, string limit, params ScanFile[] files)
     {
-        Statement statement = await tables.Engine.InspectAsync("SELECT * FROM t ORDER BY 1", default);
+        Statement statement = await tables.Engine.InspectAsync($"SELECT * FROM t ORDER BY 1 {limit}", default);
         using QueryOutput output = await tables.Engine.QueryAsync(
             new QueryJob(statement, [new TableScan("other", columns, files, [], HasUniqueIds: false)], []), default);
         using StreamReader rows = new(output.Content);

@@ -1,13 +1,14 @@
 using System.Text.Json;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 
-namespace Cairn.Tables.Iceberg;
+namespace Cairn.Tables.IcebergRest;
 
 /// <summary>Checks the default values that another engine gives to the fields of a table.</summary>
 internal static class ColumnDefaults
 {
-    public const string Initial = "initial-default";
+    private const string Initial = "initial-default";
 
     /// <exception cref="TableException">Invalid: a node would ignore one of the new defaults.</exception>
     public static async Task CheckAsync(
