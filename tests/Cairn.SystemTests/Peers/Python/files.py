@@ -71,8 +71,9 @@ def choose_case(chance: random.Random, read: list[Value], sql_type: str) -> Case
 def is_explained(stored: Value, read: Value, column: Column, warnings: list[str]) -> bool:
     """Whether a warning announces this change, or the manual describes it."""
     own = " ".join(warning for warning in warnings if f"column {column.name}" in warning)
-    if isinstance(stored, Moment) and isinstance(read, Moment):
-        return "cut off" in own and abs(stored.nanoseconds - read.nanoseconds) < 1000
+    if isinstance(stored, Moment) and isinstance(read, Moment | str):
+        moment = Moment.parse(read) if isinstance(read, str) else read
+        return "cut off" in own and abs(stored.nanoseconds - moment.nanoseconds) < 1000
     if read is None:
         return any("_rest" in warning for warning in warnings)
     if isinstance(stored, Decimal) and isinstance(read, float) and read == float(stored) and 0 < abs(read) < float("inf"):
