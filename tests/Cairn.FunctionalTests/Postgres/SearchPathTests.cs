@@ -33,6 +33,59 @@ public sealed class SearchPathTests(S3Server server)
         Assert.Equal([1, 3], await plain.ReadAsync("SELECT a.n, b.n FROM t a, public.t b"));
     }
 
+    /// <summary>DuckDB's parser decides what a name means on the default path, so it is the reference for the other one.</summary>
+    [Fact]
+    public async Task Random_queries_read_the_same_tables_in_another_schema()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection plain = await node.ConnectAsync();
+        await using NpgsqlConnection db = await node.ConnectAsync(settings: "Search Path=sales");
+        await plain.RunAsync("CREATE VIEW t AS SELECT 1 AS n; CREATE VIEW u AS SELECT 100 AS n; "
+            + "CREATE VIEW sales.t AS SELECT -1 AS n; CREATE VIEW sales.u AS SELECT -100 AS n");
+        Random random = new(1);
+        for (int round = 0; round < 25; round++)
+        {
+            string sql = $"SELECT sum(n)::int FROM ({Query(3)})";
+            Assert.True(-(int)(await plain.ReadAsync(sql))[0] == (int)(await db.ReadAsync(sql))[0], sql);
+        }
+
+        string Name() => random.GetItems(["t", "u", "T", "\"u\""], 1)[0];
+
+        string Source(int depth) => random.Next(2) == 0 ? Name() : $"({Query(depth - 1)})";
+
+        string Query(int depth) => (depth == 0 ? 0 : random.Next(1, 7)) switch
+        {
+            0 => random.GetItems(["FROM ", "TABLE ", "SELECT n FROM "], 1)[0] + Name(),
+            1 => $"WITH t AS ({Query(depth - 1)}), u AS ({Query(depth - 1)}) FROM {Source(depth)}",
+            2 => $"WITH {Name()}(n) AS ({Query(depth - 1)}) SELECT a.n + b.n AS n FROM {Source(depth)} a, {Source(depth)} b",
+            3 => $"({Query(depth - 1)}) UNION ALL ({Query(depth - 1)})",
+            4 => $"SELECT t.n + u.n AS n FROM ({Source(depth)} t JOIN {Source(depth)} AS u ON t.n IS DISTINCT FROM NULL)",
+            5 => $"SELECT n + (SELECT min(abs(n)) * min(sign(n)) FROM {Source(depth)}) AS n FROM {Source(depth)} ORDER BY n, n",
+            _ => $"SELECT b.n FROM range(1), LATERAL ({Query(depth - 1)}) b WHERE extract(year FROM current_date) > 0",
+        };
+    }
+
+    [Fact]
+    public async Task A_cursor_keeps_its_tables_when_the_path_changes()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync(settings: "Search Path=sales");
+        await db.RunAsync("CREATE TABLE sales.t AS SELECT 1 AS n");
+        await db.RunAsync("BEGIN; DECLARE c CURSOR FOR SELECT n FROM t; SET search_path = other");
+        Assert.Equal([1], await db.ReadAsync("FETCH c"));
+    }
+
+    [Fact]
+    public async Task A_temporary_table_precedes_the_path_in_statements_and_in_the_catalog()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync(settings: "Search Path=sales");
+        await db.RunAsync("CREATE TABLE sales.t AS SELECT 1 AS n; CREATE TEMP TABLE t AS SELECT n + 1 AS n FROM t");
+        Assert.Equal([2, 1], await db.ReadAsync("SELECT a.n, b.n FROM t a, sales.t b"));
+        Assert.Equal(["t"], await db.ReadAsync(
+            "SELECT relpersistence FROM pg_class WHERE pg_table_is_visible(oid) AND relname ~ '^t$' COLLATE pg_catalog.default"));
+    }
+
     [Fact]
     public async Task A_namespace_can_have_the_name_of_the_database()
     {
