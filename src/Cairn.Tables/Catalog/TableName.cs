@@ -36,7 +36,9 @@ public sealed partial record TableName
 
     /// <summary>Reads "namespace.table", or returns null if that is not a valid name.</summary>
     public static TableName? TryParse(string text) =>
-        text.LastIndexOf('.') is > 0 and var last && IsValidNamespace(text[..last]) && IsValidName(text[(last + 1)..]) ? Parse(text) : null;
+        text.LastIndexOf('.') is > 0 and var last && IsValidNamespace(text[..last]) && IsValidName(text[(last + 1)..])
+            ? Parse(text)
+            : null;
 
     public static TableName Of(string space, string table) => new(CheckNamespace(space), CheckName(table, "table"));
 
@@ -44,7 +46,8 @@ public sealed partial record TableName
     public static bool IsSystemName(string name) => SystemName().IsMatch(name);
 
     public static TableException TooManyParts() => TableException.NotSupported(
-        "A table name can have at most two parts: namespace.table. Put a nested namespace in quotes, as in \"sales.eu\".orders. "
+        "A table name can have at most two parts: namespace.table. "
+        + "Put a nested namespace in quotes, as in \"sales.eu\".orders. "
         + $"On the PostgreSQL port, the database {CatalogName} can precede them.");
 
     public override string ToString() => Namespace == DefaultNamespace ? Table : $"{Namespace}.{Table}";

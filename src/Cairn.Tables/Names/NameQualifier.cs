@@ -7,11 +7,13 @@ using Cairn.Tables.Queries;
 
 namespace Cairn.Tables.Names;
 
-/// <summary>Rewrites the table names of one statement to the form namespace.table, by the search path of its session.</summary>
+/// <summary>
+/// Rewrites the table names of one statement to the form namespace.table, by the search path of its session.
+/// </summary>
 /// <remarks>
 /// Purpose: no later step knows the path. A view stores the rewritten text, so it means the same to every reader.
-/// Invariant: a name is looked up only if the caller has some permission on it, so the outcome never depends on a table that
-/// the caller may not know of. The statement's own permissions are checked afterwards, on the rewritten names.
+/// Invariant: a name is looked up only if the caller has some permission on it, so the outcome never depends on a table
+/// that the caller may not know of. The statement's own permissions are checked afterwards, on the rewritten names.
 /// </remarks>
 /// <param name="core">The catalog.</param>
 /// <param name="request">The statement, with the caller's path and permissions.</param>
@@ -94,7 +96,8 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request)
         }
 
         throw new TableException(
-            TableError.NotFound, $"No schema of search_path exists. Use CREATE SCHEMA, or write the name as schema.{table}.")
+            TableError.NotFound,
+            $"No schema of search_path exists. Use CREATE SCHEMA, or write the name as schema.{table}.")
         {
             Condition = SqlCondition.UndefinedSchema,
         };
@@ -114,7 +117,8 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request)
 
         if (_found.Count == MaxNames)
         {
-            throw TableException.LimitExceeded($"A statement can have at most {MaxNames} table names without a schema. Add their schemas.");
+            throw TableException.LimitExceeded(
+                $"A statement can have at most {MaxNames} table names without a schema. Add their schemas.");
         }
 
         if (path.Namespaces.Count == 0)
@@ -127,7 +131,9 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request)
         return _found[table];
     }
 
-    /// <summary>If no table is found, the first candidate lets the statement fail, or do nothing, in its usual way.</summary>
+    /// <summary>
+    /// If no table is found, the first candidate lets the statement fail, or do nothing, in its usual way.
+    /// </summary>
     private async Task<string> SearchAsync(SearchPath path, string table, CancellationToken cancellationToken)
     {
         TableName[] candidates = [.. path.Namespaces.Select(space => TableName.Of(space, table))

@@ -6,7 +6,8 @@ namespace Cairn.Tables.Names;
 
 /// <summary>Finds the places where a statement of any kind names a table or a view.</summary>
 /// <remarks>
-/// Purpose: DuckDB provides a syntax tree only for a SELECT, and the names must be replaced in the text, which a view stores.
+/// Purpose: DuckDB provides a syntax tree only for a SELECT, and the names must be replaced in the text, which a view
+/// stores.
 /// Invariant: this is not a security boundary. Permissions are checked on the names that the final text contains.
 /// Failure: a malformed statement gives some list of names, and its parser reports the mistake later.
 /// </remarks>
@@ -54,7 +55,8 @@ internal sealed class NameScanner
     }
 
     private static bool IsName(string word) =>
-        word is ['"', _, .., '"'] || (word is [var first, ..] && (first == '_' || char.IsLetter(first)) && word[^1] != '\'');
+        word is ['"', _, .., '"']
+            || (word is [var first, ..] && (first == '_' || char.IsLetter(first)) && word[^1] != '\'');
 
     private string Peek(int ahead = 0) => _words.ElementAtOrDefault(_next + ahead) ?? "";
 
@@ -96,14 +98,16 @@ internal sealed class NameScanner
             return false;
         }
 
-        if ((Peek(1) != "(" && TryRead("copy")) || TryRead("show", "columns", "from") || TryRead("show", "columns", "in"))
+        if ((Peek(1) != "(" && TryRead("copy")) || TryRead("show", "columns", "from")
+            || TryRead("show", "columns", "in"))
         {
             ReadTarget(NameUse.Existing);
             return false;
         }
 
         _level.ExpectsTable = TryRead("desc");
-        return verb != "show" || Peek(1) is not ("tables" or "views" or "schemas" or "namespaces" or "databases" or "all");
+        return verb != "show"
+            || Peek(1) is not ("tables" or "views" or "schemas" or "namespaces" or "databases" or "all");
     }
 
     private bool ReadCreate()
@@ -254,7 +258,9 @@ internal sealed class NameScanner
         return true;
     }
 
-    /// <summary>Reads up to the query of one WITH clause. It reads nothing of other phrases, such as WITH TIME ZONE.</summary>
+    /// <summary>
+    /// Reads up to the query of one WITH clause. It reads nothing of other phrases, such as WITH TIME ZONE.
+    /// </summary>
     private void ReadWithClause(bool isFirst)
     {
         int start = _next;

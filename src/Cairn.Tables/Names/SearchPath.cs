@@ -19,7 +19,9 @@ public sealed partial record SearchPath(IReadOnlyList<string> Namespaces)
     /// <summary>Unqualified names mean what they mean without a path.</summary>
     public bool IsDefault => Namespaces is [TableName.DefaultNamespace] && TemporaryTables.Count == 0;
 
-    /// <summary>Reads PostgreSQL's list of identifiers, and leaves out those that cannot be namespaces, such as pg_catalog.</summary>
+    /// <summary>
+    /// Reads PostgreSQL's list of identifiers, and leaves out those that cannot be namespaces, such as pg_catalog.
+    /// </summary>
     /// <param name="text">The value of search_path.</param>
     /// <param name="user">The name that "$user" stands for.</param>
     /// <returns>Null if the list is malformed or too long.</returns>

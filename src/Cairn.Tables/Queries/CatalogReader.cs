@@ -95,7 +95,8 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
             return null;
         }
 
-        return new Relation(name, [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false))], view.Sql)
+        return new Relation(
+            name, [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false))], view.Sql)
         {
             Reads = view.Reads,
         };

@@ -73,7 +73,8 @@ internal static class InformationSchema
             yield return
             [
                 .. NameOf(table), column.Name, index + 1, null, column.IsRequired ? "NO" : "YES", column.Type,
-                column.Rules.MaxLength, digits?.Precision, digits?.Scale, table.PrimaryKey.Contains(column.Name) ? "PRI" : null,
+                column.Rules.MaxLength, digits?.Precision, digits?.Scale,
+                table.PrimaryKey.Contains(column.Name) ? "PRI" : null,
             ];
         }
     }

@@ -13,9 +13,11 @@ public sealed class SearchPathTests(S3Server server)
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection plain = await node.ConnectAsync();
         await using NpgsqlConnection db = await node.ConnectAsync(settings: "Search Path=missing,sales,default");
-        await plain.RunAsync("CREATE SCHEMA sales; CREATE TABLE t AS SELECT 1 AS n; CREATE VIEW old AS SELECT n FROM t");
+        await plain.RunAsync(
+            "CREATE SCHEMA sales; CREATE TABLE t AS SELECT 1 AS n; CREATE VIEW old AS SELECT n FROM t");
         Assert.Equal([1, "sales"], await db.ReadAsync("SELECT n, current_schema() FROM t"));
-        await db.RunAsync("CREATE TABLE t AS SELECT n + 1 AS n FROM t; CREATE VIEW v AS SELECT t.n + old.n AS n FROM t, old");
+        await db.RunAsync(
+            "CREATE TABLE t AS SELECT n + 1 AS n FROM t; CREATE VIEW v AS SELECT t.n + old.n AS n FROM t, old");
         await db.RunAsync("UPDATE t SET n = n + $1 * (SELECT max(n) FROM t)", 4);
         Assert.Equal([10, 1, 11], await db.ReadAsync("SELECT t.n, old.n, v.n FROM t, old, v"));
         Assert.Equal([1, 11], await plain.ReadAsync("SELECT t.n, v.n FROM t, sales.v"));
@@ -33,7 +35,9 @@ public sealed class SearchPathTests(S3Server server)
         Assert.Equal([1, 3], await plain.ReadAsync("SELECT a.n, b.n FROM t a, public.t b"));
     }
 
-    /// <summary>DuckDB's parser decides what a name means on the default path, so it is the reference for the other one.</summary>
+    /// <summary>
+    /// DuckDB's parser decides what a name means on the default path, so it is the reference for the other one.
+    /// </summary>
     [Fact]
     public async Task Random_queries_read_the_same_tables_in_another_schema()
     {
@@ -57,10 +61,13 @@ public sealed class SearchPathTests(S3Server server)
         {
             0 => random.GetItems(["FROM ", "TABLE ", "SELECT n FROM "], 1)[0] + Name(),
             1 => $"WITH t AS ({Query(depth - 1)}), u AS ({Query(depth - 1)}) FROM {Source(depth)}",
-            2 => $"WITH {Name()}(n) AS ({Query(depth - 1)}) SELECT a.n + b.n AS n FROM {Source(depth)} a, {Source(depth)} b",
+            2 => $"WITH {Name()}(n) AS ({Query(depth - 1)}) SELECT a.n + b.n AS n "
+                + $"FROM {Source(depth)} a, {Source(depth)} b",
             3 => $"({Query(depth - 1)}) UNION ALL ({Query(depth - 1)})",
-            4 => $"SELECT t.n + u.n AS n FROM ({Source(depth)} t JOIN {Source(depth)} AS u ON t.n IS DISTINCT FROM NULL)",
-            5 => $"SELECT n + (SELECT min(abs(n)) * min(sign(n)) FROM {Source(depth)}) AS n FROM {Source(depth)} ORDER BY n, n",
+            4 => $"SELECT t.n + u.n AS n FROM ({Source(depth)} t "
+                + $"JOIN {Source(depth)} AS u ON t.n IS DISTINCT FROM NULL)",
+            5 => $"SELECT n + (SELECT min(abs(n)) * min(sign(n)) FROM {Source(depth)}) AS n "
+                + $"FROM {Source(depth)} ORDER BY n, n",
             _ => $"SELECT b.n FROM range(1), LATERAL ({Query(depth - 1)}) b WHERE extract(year FROM current_date) > 0",
         };
     }
@@ -83,7 +90,8 @@ public sealed class SearchPathTests(S3Server server)
         await db.RunAsync("CREATE TABLE sales.t AS SELECT 1 AS n; CREATE TEMP TABLE t AS SELECT n + 1 AS n FROM t");
         Assert.Equal([2, 1], await db.ReadAsync("SELECT a.n, b.n FROM t a, sales.t b"));
         Assert.Equal(["t"], await db.ReadAsync(
-            "SELECT relpersistence FROM pg_class WHERE pg_table_is_visible(oid) AND relname ~ '^t$' COLLATE pg_catalog.default"));
+            "SELECT relpersistence FROM pg_class WHERE pg_table_is_visible(oid) "
+            + "AND relname ~ '^t$' COLLATE pg_catalog.default"));
     }
 
     [Fact]
@@ -107,14 +115,17 @@ public sealed class SearchPathTests(S3Server server)
         using TestUser user = await TestUser.AddWithAsync(
             server, $"{Allow("GetTableData", "shown/*")},{Allow("PutTableData", "hidden/inbox")}");
         await using NpgsqlConnection root = await node.ConnectAsync();
-        await using NpgsqlConnection db = await node.ConnectAsync(user.AccessKey, user.SecretKey, "Search Path=hidden,shown");
+        await using NpgsqlConnection db =
+            await node.ConnectAsync(user.AccessKey, user.SecretKey, "Search Path=hidden,shown");
         await root.RunAsync("CREATE TABLE shown.t AS SELECT 1 AS n");
         List<object> before = await ObserveAsync();
-        await root.RunAsync("CREATE TABLE hidden.t AS SELECT 2 AS n; CREATE TABLE hidden.u (n int); CREATE TABLE hidden.inbox (n int)");
+        await root.RunAsync(
+            "CREATE TABLE hidden.t AS SELECT 2 AS n; CREATE TABLE hidden.u (n int); CREATE TABLE hidden.inbox (n int)");
         Assert.Equal(before, await ObserveAsync());
         Assert.Equal([1, true, false, false, true, false, false, "shown"], before[..8]);
         Assert.Equal(1, await db.RunAsync("INSERT INTO inbox (n) VALUES (1)"));
-        Assert.Equal(["t", "SELECT"], await db.ReadAsync("SELECT table_name, privilege_type FROM information_schema.table_privileges"));
+        Assert.Equal(["t", "SELECT"],
+            await db.ReadAsync("SELECT table_name, privilege_type FROM information_schema.table_privileges"));
         await db.RunAsync("SELECT has_table_privilege('other', 't', 'select')").FailsWithAsync("0A000");
 
         async Task<List<object>> ObserveAsync() =>
@@ -137,7 +148,8 @@ public sealed class SearchPathTests(S3Server server)
         Assert.Equal(["sales, \"Old\", \"select\"", "0"], await ReadAsync("search_path", "statement_timeout"));
         Assert.Equal(
             ["a'b", "on"],
-            await db.ReadAsync("SELECT pg_catalog.set_config($1, $2, false), set_config('jit', 'TRUE', $3) AS j", "app.id", "a'b", true));
+            await db.ReadAsync("SELECT pg_catalog.set_config($1, $2, false), set_config('jit', 'TRUE', $3) AS j",
+                "app.id", "a'b", true));
         Assert.Equal(["a'b", "off"], await ReadAsync("app.id", "jit"));
         await db.RunAsync("RESET ALL");
         Assert.Equal(["\"default\""], await db.ReadAsync("SHOW search_path"));
@@ -152,5 +164,7 @@ public sealed class SearchPathTests(S3Server server)
     }
 
     private static string Allow(string action, string table) =>
-        $$"""{"Effect":"Allow","Action":"s3tables:{{action}}","Resource":"arn:aws:s3tables:::bucket/*/table/{{table}}"}""";
+        $$"""
+        {"Effect":"Allow","Action":"s3tables:{{action}}","Resource":"arn:aws:s3tables:::bucket/*/table/{{table}}"}
+        """;
 }

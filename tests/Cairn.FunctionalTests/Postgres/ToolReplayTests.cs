@@ -4,7 +4,9 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Postgres;
 
-/// <summary>Sends the kinds of statements that dbt, Metabase, Grafana and Power BI send. The tools themselves do not run.</summary>
+/// <summary>
+/// Sends the kinds of statements that dbt, Metabase, Grafana and Power BI send. The tools themselves do not run.
+/// </summary>
 public sealed class ToolReplayTests(S3Server server)
 {
     private const string Tables = """
@@ -21,19 +23,22 @@ public sealed class ToolReplayTests(S3Server server)
             from pg_class as v join pg_namespace as vs on vs.oid = v.relnamespace
             join pg_depend as own on own.refobjid = v.oid and own.classid = 'pg_rewrite'::regclass and own.deptype = 'i'
             join pg_rewrite on pg_rewrite.oid = own.objid and pg_rewrite.ev_class = v.oid
-            join pg_depend as used on used.objid = own.objid and used.refclassid = 'pg_class'::regclass and used.refobjid != v.oid
+            join pg_depend as used on used.objid = own.objid and used.refclassid = 'pg_class'::regclass
+                and used.refobjid != v.oid
             join pg_class as t on t.oid = used.refobjid
             join pg_namespace as ts on ts.oid = t.relnamespace and ts.nspname not like 'pg\_%'
             """;
         const string Relations = """
-            select 'cairn' as database, tablename as name, schemaname as schema, 'table' as type from pg_tables where schemaname ilike 'SALES'
+            select 'cairn' as database, tablename as name, schemaname as schema, 'table' as type from pg_tables
+                where schemaname ilike 'SALES'
             union all select 'cairn', viewname, schemaname, 'view' from pg_views where schemaname ilike 'sales'
             union all select 'cairn', matviewname, schemaname, 'materialized_view' from pg_matviews order by name
             """;
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection db = await ConnectAsync(node);
         Assert.Equal("sales prices sales orders", await ReadAsync(db, Dependencies));
-        foreach ((string kind, string name) in new[] { ("table", "total"), ("table", "total"), ("view", "top"), ("view", "top") })
+        foreach ((string kind, string name) in new[] { ("table", "total"), ("table", "total"), ("view", "top"),
+            ("view", "top") })
         {
             await db.RunAsync($"""
                 BEGIN;
@@ -54,12 +59,14 @@ public sealed class ToolReplayTests(S3Server server)
             where table_name = 'prices' and table_schema = 'sales' order by ordinal_position
             """));
         Assert.Equal("VIEW price numeric(10,2) cairn", await ReadAsync(db, """
-            select case t.relkind when 'v' then 'VIEW' else 'BASE TABLE' end, a.attname, pg_catalog.format_type(a.atttypid, a.atttypmod),
+            select case t.relkind when 'v' then 'VIEW' else 'BASE TABLE' end, a.attname,
+                pg_catalog.format_type(a.atttypid, a.atttypmod),
                 pg_get_userbyid(t.relowner)
             from pg_catalog.pg_namespace s join pg_catalog.pg_class t on t.relnamespace = s.oid
             join pg_catalog.pg_attribute a on a.attrelid = t.oid
             left outer join pg_catalog.pg_description d on (d.objoid = t.oid and d.objsubid = a.attnum)
-            where upper(t.relname) = upper('prices') and not pg_is_other_temp_schema(s.oid) and t.relpersistence in ('p', 'u')
+            where upper(t.relname) = upper('prices') and not pg_is_other_temp_schema(s.oid) and t.relpersistence
+                in ('p', 'u')
             """));
     }
 
@@ -70,19 +77,25 @@ public sealed class ToolReplayTests(S3Server server)
         await using NpgsqlConnection db = await ConnectAsync(node);
         Assert.Equal("sales orders TABLE  sales prices VIEW ", await ReadAsync(db, """
             SELECT "n"."nspname" AS "schema", "c"."relname" AS "name",
-                CASE "c"."relkind" WHEN 'r' THEN 'TABLE' WHEN 'v' THEN 'VIEW' ELSE NULL END AS "type", NULLIF("stat"."n_live_tup", 0)
-            FROM "pg_catalog"."pg_class" AS "c" INNER JOIN "pg_catalog"."pg_namespace" AS "n" ON "c"."relnamespace" = "n"."oid"
-            LEFT JOIN "pg_catalog"."pg_description" AS "d" ON ("c"."oid" = "d"."objoid") AND ("d"."classoid" = 'pg_class'::regclass)
-            LEFT JOIN "pg_stat_user_tables" AS "stat" ON ("n"."nspname" = "stat"."schemaname") AND ("c"."relname" = "stat"."relname")
+                CASE "c"."relkind" WHEN 'r' THEN 'TABLE' WHEN 'v' THEN 'VIEW' ELSE NULL END AS "type",
+                    NULLIF("stat"."n_live_tup", 0)
+            FROM "pg_catalog"."pg_class" AS "c" INNER JOIN "pg_catalog"."pg_namespace" AS "n"
+                ON "c"."relnamespace" = "n"."oid"
+            LEFT JOIN "pg_catalog"."pg_description" AS "d" ON ("c"."oid" = "d"."objoid")
+                AND ("d"."classoid" = 'pg_class'::regclass)
+            LEFT JOIN "pg_stat_user_tables" AS "stat" ON ("n"."nspname" = "stat"."schemaname")
+                AND ("c"."relname" = "stat"."relname")
             WHERE ("n"."nspname" !~ '^def') AND c.relkind in ('r', 'p', 'v', 'f', 'm') ORDER BY "type" ASC, "name" ASC
             """));
         Assert.Equal("price numeric False  id int4 True ", await ReadAsync(db, """
             SELECT "c"."column_name", FORMAT('%s', "c"."udt_name"), "pk"."column_name" IS NOT NULL AS "pk?",
-                COL_DESCRIPTION(CAST(CAST(FORMAT('%I.%I', CAST("c"."table_schema" AS TEXT), CAST("c"."table_name" AS TEXT)) AS REGCLASS)
+                COL_DESCRIPTION(CAST(CAST(FORMAT('%I.%I', CAST("c"."table_schema" AS TEXT),
+                    CAST("c"."table_name" AS TEXT)) AS REGCLASS)
                     AS OID), "c"."ordinal_position")
             FROM "information_schema"."columns" AS "c" LEFT JOIN (
                 SELECT "tc"."table_name", "kc"."column_name" FROM "information_schema"."table_constraints" AS "tc"
-                INNER JOIN "information_schema"."key_column_usage" AS "kc" ON "tc"."constraint_name" = "kc"."constraint_name"
+                INNER JOIN "information_schema"."key_column_usage" AS "kc"
+                    ON "tc"."constraint_name" = "kc"."constraint_name"
                 WHERE "tc"."constraint_type" = 'PRIMARY KEY') AS "pk"
                 ON ("c"."table_name" = "pk"."table_name") AND ("c"."column_name" = "pk"."column_name")
             WHERE c.table_schema !~ '^information_schema|catalog_history|pg_' AND "c"."table_name" IN ('orders')
@@ -91,8 +104,10 @@ public sealed class ToolReplayTests(S3Server server)
         Assert.Equal("orders True True prices True False", await ReadAsync(db, """
             with table_privileges as (
                 select t.name as table,
-                    pg_catalog.has_any_column_privilege(current_user, '"' || t.schemaname || '"."' || t.name || '"', 'select') as select,
-                    pg_catalog.has_table_privilege(current_user, '"' || t.schemaname || '"."' || t.name || '"', 'delete') as delete
+                    pg_catalog.has_any_column_privilege(current_user,
+                        '"' || t.schemaname || '"."' || t.name || '"', 'select') as select,
+                    pg_catalog.has_table_privilege(current_user, '"' || t.schemaname || '"."' || t.name || '"',
+                        'delete') as delete
                 from (select schemaname, tablename as name from pg_catalog.pg_tables
                     union select schemaname, viewname from pg_catalog.pg_views) t
                 where t.schemaname ~ 'ale' and pg_catalog.has_schema_privilege(current_user, t.schemaname, 'usage'))
@@ -116,16 +131,20 @@ public sealed class ToolReplayTests(S3Server server)
         Assert.Equal("1400", await ReadAsync(db, "SELECT current_setting('server_version_num')::int/100 as version"));
         Assert.Equal("", await ReadAsync(db, "SELECT extversion FROM pg_extension WHERE extname = 'timescaledb'"));
         Assert.Equal("events sales.orders sales.prices", await ReadAsync(db, $"""
-            SELECT CASE WHEN {InPath} THEN quote_ident(table_name) ELSE quote_ident(table_schema) || '.' || quote_ident(table_name) END
+            SELECT CASE WHEN {InPath} THEN quote_ident(table_name)
+                ELSE quote_ident(table_schema) || '.' || quote_ident(table_name) END
                 AS "table"
-            FROM information_schema.tables WHERE quote_ident(table_schema) NOT IN ('information_schema', 'pg_catalog') ORDER BY 1
+            FROM information_schema.tables WHERE quote_ident(table_schema) NOT IN ('information_schema',
+                'pg_catalog') ORDER BY 1
             """));
-        foreach ((string table, string expected) in new[] { ("events", "id integer"), ("sales.prices", "price numeric") })
+        foreach ((string table, string expected) in new[] { ("events", "id integer"),
+            ("sales.prices", "price numeric") })
         {
             Assert.Equal(expected, await ReadAsync(db, $"""
                 SELECT quote_ident(column_name) AS "column", data_type AS "type" FROM information_schema.columns
                 WHERE CASE WHEN array_length(parse_ident('{table}'),1) = 2
-                    THEN quote_ident(table_schema) = (parse_ident('{table}'))[1] AND quote_ident(table_name) = (parse_ident('{table}'))[2]
+                    THEN quote_ident(table_schema) = (parse_ident('{table}'))[1]
+                        AND quote_ident(table_name) = (parse_ident('{table}'))[2]
                     ELSE quote_ident(table_name) = '{table}' AND {InPath} END
                 """));
         }
@@ -143,7 +162,8 @@ public sealed class ToolReplayTests(S3Server server)
             """));
         Assert.Equal("", await ReadAsync(db, """
             select k.COLUMN_NAME from (
-                select distinct constraint_catalog, constraint_schema, unique_constraint_schema, constraint_name, unique_constraint_name
+                select distinct constraint_catalog, constraint_schema, unique_constraint_schema,
+                    constraint_name, unique_constraint_name
                 from INFORMATION_SCHEMA.REFERENTIAL_CONSTRAINTS) r
             inner join INFORMATION_SCHEMA.KEY_COLUMN_USAGE k on r.UNIQUE_CONSTRAINT_NAME = k.CONSTRAINT_NAME
             """));
@@ -173,7 +193,8 @@ public sealed class ToolReplayTests(S3Server server)
                 JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[own.attnum - 1]
                 WHERE i.indrelid = 'sales.orders'::regclass
                 """));
-        Assert.Equal([new short[] { 2 }], await db.ReadAsync("SELECT indkey FROM pg_index WHERE indrelid = 'sales.orders'::regclass"));
+        Assert.Equal([new short[] { 2 }],
+            await db.ReadAsync("SELECT indkey FROM pg_index WHERE indrelid = 'sales.orders'::regclass"));
         Assert.Equal($"{S3Server.AccessKey} default", await ReadAsync(db, "SELECT user, current_schema"));
         await db.RunAsync("CREATE TABLE logins AS SELECT 'ann' AS user");
         Assert.Equal("ann", await ReadAsync(db, "SELECT user FROM logins"));
@@ -186,5 +207,6 @@ public sealed class ToolReplayTests(S3Server server)
         return db;
     }
 
-    private static async Task<string> ReadAsync(NpgsqlConnection db, string sql) => string.Join(' ', await db.ReadAsync(sql));
+    private static async Task<string> ReadAsync(NpgsqlConnection db, string sql) =>
+        string.Join(' ', await db.ReadAsync(sql));
 }

@@ -43,9 +43,12 @@ public sealed class PostgresFuzzTests
     [Theory]
     [InlineData("BEGIN READ ONLY; SAVEPOINT a; ROLLBACK TO a; SET statement_timeout = '5s'; SHOW TimeZone; RESET ALL; DEALLOCATE x; END")]
     [InlineData(@"SELECT format_type(a, $1::numeric), CAST('t' AS regclass), '\x00'::bytea FROM pg_catalog.pg_class c WHERE c.a ~ 'b'")]
-    [InlineData(@"SET LOCAL search_path TO a, 'b', ""C""; SET a.b=-1; SET TIME ZONE INTERVAL '+00:00' HOUR; SET a.c = E'\t'; RESET a.b")]
-    [InlineData("SELECT set_config('a.b', $1::text, true), has_table_privilege(user, $$t$$, 'select'), pg_get_indexdef(1, 2, true)")]
-    [InlineData("SELECT indkey[0], indkey::text, array_lower(indkey, 1) FROM cairn.information_schema.columns, version() AS v")]
+    [InlineData(@"SET LOCAL search_path TO a, 'b', ""C""; SET a.b=-1")]
+    [InlineData(@"SET TIME ZONE INTERVAL '+00:00' HOUR; SET a.c = E'\t'; RESET a.b")]
+    [InlineData("SELECT set_config('a.b', $1::text, true), has_table_privilege(user, $$t$$, 'select')")]
+    [InlineData("SELECT pg_get_indexdef(1, 2, true)")]
+    [InlineData(
+        "SELECT indkey[0], indkey::text, array_lower(indkey, 1) FROM cairn.information_schema.columns, version() AS v")]
     [InlineData("CREATE TEMP TABLE pg_temp.t (a int) ON COMMIT DROP AS FROM u; INSERT INTO t (a) VALUES ($1::int, -1.5, 'b'), (NULL)")]
     public void Damaged_statements_are_translated_or_refused(string sql) => Mutations.Run(
         Encoding.UTF8.GetBytes(sql),
@@ -53,12 +56,14 @@ public sealed class PostgresFuzzTests
         {
             MessageChannel channel = new(Stream.Null);
             PortMemory memory = new(MemoryBudget.CreateAmple(TimeProvider.System), 1, 1);
-            using SessionState session = new(channel, new SessionSettings(channel, [], false), memory, 1, Tables.OpenSession());
+            using SessionState session =
+                new(channel, new SessionSettings(channel, [], false), memory, 1, Tables.OpenSession());
             foreach (string text in PreparedStatement.Split(Encoding.UTF8.GetString(bytes)).Where(text => text.Length > 0))
             {
                 PreparedStatement statement = new(text, []);
                 _ = statement.Kind is null
-                    ? SessionCommands.RunAsync(statement.Sql, session, _ => Task.CompletedTask, () => Task.CompletedTask)
+                    ? SessionCommands.RunAsync(statement.Sql, session, _ => Task.CompletedTask,
+                        () => Task.CompletedTask)
                         .GetAwaiter().GetResult()
                     : statement.TranslateUnbound().Sql;
                 _ = session.Settings.StatementTimeout;

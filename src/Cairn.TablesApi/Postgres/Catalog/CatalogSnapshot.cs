@@ -62,7 +62,9 @@ internal sealed class CatalogSnapshot
 
     public IReadOnlyList<CatalogKey> Keys { get; }
 
-    /// <summary>PostgreSQL stores the query of a view as a rule, and records the view's dependencies for that rule.</summary>
+    /// <summary>
+    /// PostgreSQL stores the query of a view as a rule, and records the view's dependencies for that rule.
+    /// </summary>
     public IReadOnlyList<(int Oid, int ViewOid, Relation View)> Rules { get; }
 
     public required TableAccess Access { get; init; }

@@ -2,10 +2,14 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.TablesApi.Postgres.Catalog;
 
-/// <summary>Gives the results of catalog queries the two types that drivers parse differently from ordinary arrays.</summary>
+/// <summary>
+/// Gives the results of catalog queries the two types that drivers parse differently from ordinary arrays.
+/// </summary>
 internal static class CatalogTypes
 {
-    /// <summary>PostgreSQL numbers the elements of these columns of pg_index from 0, and prints them without braces.</summary>
+    /// <summary>
+    /// PostgreSQL numbers the elements of these columns of pg_index from 0, and prints them without braces.
+    /// </summary>
     public static bool IsVector(string column) => column is "indkey" or "indoption" or "indclass" or "indcollation";
 
     public static IReadOnlyList<ResultColumn> Refine(string sql, IReadOnlyList<ResultColumn> columns)
@@ -30,7 +34,9 @@ internal static class CatalogTypes
         })];
     }
 
-    /// <summary>Returns the alias of a selected item that collects names, as in array_agg(a.attname) AS names.</summary>
+    /// <summary>
+    /// Returns the alias of a selected item that collects names, as in array_agg(a.attname) AS names.
+    /// </summary>
     private static string? FindNameArray(List<SqlNode> item) =>
         item is [{ Name: "array_agg" }, { Children: [.., var column] }, .. var rest]
         && column.Name is "attname" or "relname" or "nspname" or "conname" or "typname"

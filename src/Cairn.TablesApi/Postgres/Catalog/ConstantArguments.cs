@@ -9,7 +9,9 @@ namespace Cairn.TablesApi.Postgres.Catalog;
 internal static class ConstantArguments
 {
     /// <summary>Finds the calls of set_config, in the order of the text.</summary>
-    /// <remarks>The session applies each call once, so a call is refused wherever the engine might repeat or skip it.</remarks>
+    /// <remarks>
+    /// The session applies each call once, so a call is refused wherever the engine might repeat or skip it.
+    /// </remarks>
     public static List<SettingAssignment> ReadAssignments(List<SqlNode> statement, IReadOnlyList<Parameter> parameters)
     {
         SqlNode[] all = [.. SqlNode.Flatten(statement)];
@@ -17,7 +19,8 @@ internal static class ConstantArguments
         if (count > SessionSettings.MaxCustomParameters)
         {
             throw new SqlStateException(
-                SqlState.LimitExceeded, $"A statement can call set_config {SessionSettings.MaxCustomParameters} times. Split it.");
+                SqlState.LimitExceeded,
+                $"A statement can call set_config {SessionSettings.MaxCustomParameters} times. Split it.");
         }
 
         List<SettingAssignment> assignments = [];
@@ -39,7 +42,8 @@ internal static class ConstantArguments
         if (assignments.Count < count)
         {
             throw new SqlStateException(
-                SqlState.NotSupported, "Call set_config in a SELECT without FROM or WHERE, and pass it constants or parameters.");
+                SqlState.NotSupported,
+                "Call set_config in a SELECT without FROM or WHERE, and pass it constants or parameters.");
         }
 
         return assignments;

@@ -6,7 +6,9 @@ namespace Cairn.TablesApi.Postgres.Catalog;
 /// <summary>Expresses a caller's permissions as PostgreSQL's privileges.</summary>
 internal static class Privileges
 {
-    /// <summary>Policies apply to names, so the permission to create something of any name is tested with an unlikely one.</summary>
+    /// <summary>
+    /// Policies apply to names, so the permission to create something of any name is tested with an unlikely one.
+    /// </summary>
     private const string AnyName = "_";
 
     public static IEnumerable<string> OnRelation(TableAccess access, Relation relation) =>
@@ -26,5 +28,7 @@ internal static class Privileges
         access.May(TableAction.Create, TableName.Of(space, AnyName)) ? ["USAGE", "CREATE"] : ["USAGE"];
 
     public static string[] OnDatabase(TableAccess access) =>
-        access.MayOnNamespace(TableAction.Create, AnyName) ? ["CONNECT", "TEMP", "TEMPORARY", "CREATE"] : ["CONNECT", "TEMP", "TEMPORARY"];
+        access.MayOnNamespace(TableAction.Create, AnyName)
+            ? ["CONNECT", "TEMP", "TEMPORARY", "CREATE"]
+            : ["CONNECT", "TEMP", "TEMPORARY"];
 }

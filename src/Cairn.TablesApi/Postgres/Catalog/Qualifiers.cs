@@ -18,7 +18,8 @@ internal static class Qualifiers
 
             switch (kept)
             {
-                case [.., { Name: CatalogSnapshot.Database } database, { Text: "." }, { Name: "pg_catalog" or "information_schema" }]:
+                case [.., { Name: CatalogSnapshot.Database } database, { Text: "." },
+                    { Name: "pg_catalog" or "information_schema" }]:
                     ReplaceLast(kept, 3, node with { Space = database.Space + " " });
                     break;
                 case [.., { Word: "operator" }, { Children: [{ IsName: false, IsString: false } symbol] }]:
@@ -28,10 +29,12 @@ internal static class Qualifiers
                     kept.RemoveRange(kept.Count - 2, 2);
                     break;
                 case [.., { Name: "information_schema" }, { Text: "." }, _]
-                    when node.Name == "_pg_expandarray" || SystemRelations.Find(StandardViews.Prefix + node.Name) is not null:
+                    when node.Name == "_pg_expandarray"
+                        || SystemRelations.Find(StandardViews.Prefix + node.Name) is not null:
                     ReplaceLast(kept, 3, new SqlNode(" ", StandardViews.Prefix + node.Name));
                     break;
-                case [.., var view, { Text: "." }] when view.Text.StartsWith(StandardViews.Prefix, StringComparison.Ordinal):
+                case [.., var view, { Text: "." }]
+                    when view.Text.StartsWith(StandardViews.Prefix, StringComparison.Ordinal):
                     // A column follows, and the subquery that replaces the view has no schema.
                     kept[^2] = new SqlNode(" ", view.Text[StandardViews.Prefix.Length..]);
                     break;

@@ -33,7 +33,8 @@ internal sealed partial record SqlNode(string Space, string Text)
     /// <summary>The content of a string or a quoted name. Any other token is in lower case.</summary>
     public string Value => Text switch
     {
-        [('"' or '\'') and var quote, .. var inner, var last] when last == quote => inner.Replace($"{quote}{quote}", $"{quote}"),
+        [('"' or '\'') and var quote, .. var inner, var last] when last == quote =>
+            inner.Replace($"{quote}{quote}", $"{quote}"),
         ['e' or 'E', '\'', .. var inner, '\''] => Escape().Replace(inner, Unescape),
         _ when IsString && Text[0] == '$' => Text[(Text.IndexOf('$', 1) + 1)..^(Text.IndexOf('$', 1) + 1)],
         _ => Word,
@@ -105,7 +106,8 @@ internal sealed partial record SqlNode(string Space, string Text)
         'r' => "\r",
         't' => "\t",
         'b' or 'f' or 'x' or 'u' or 'U' or (>= '0' and <= '7') =>
-            throw new SqlStateException(SqlState.NotSupported, "This escape is not supported here. Write the character itself."),
+            throw new SqlStateException(
+                SqlState.NotSupported, "This escape is not supported here. Write the character itself."),
         _ => escape.Value[1..],
     };
 

@@ -5,7 +5,9 @@ using static Cairn.TablesApi.Postgres.Catalog.SystemRelation;
 
 namespace Cairn.TablesApi.Postgres.Catalog;
 
-/// <summary>The views of information_schema that only this port has, or that have PostgreSQL's own columns on it.</summary>
+/// <summary>
+/// The views of information_schema that only this port has, or that have PostgreSQL's own columns on it.
+/// </summary>
 internal static class StandardViews
 {
     public const string Prefix = "information_schema.";
@@ -22,25 +24,28 @@ internal static class StandardViews
             {Table} column_name:text ordinal_position:int is_nullable:text data_type:text udt_name:text
             character_maximum_length:int is_identity:text numeric_precision:int numeric_scale:int
             numeric_precision_radix:int datetime_precision:int udt_catalog='{Database}' udt_schema='pg_catalog'
-            is_generated='NEVER' column_default:text character_octet_length:int
-            character_set_catalog:text character_set_schema:text character_set_name:text collation_catalog:text collation_schema:text
-            collation_name:text domain_catalog:text domain_schema:text domain_name:text interval_type:text identity_generation:text
-            identity_start:text identity_increment:text generation_expression:text
+            is_generated='NEVER' column_default:text character_octet_length:int character_set_catalog:text
+            character_set_schema:text character_set_name:text collation_catalog:text collation_schema:text
+            collation_name:text domain_catalog:text domain_schema:text domain_name:text interval_type:text
+            identity_generation:text identity_start:text identity_increment:text generation_expression:text
             """,
             catalog => catalog.Relations.SelectMany(item => ListColumns(item.Relation))),
         .. from name in (string[])["table_privileges", "role_table_grants"]
-           select new SystemRelation(Prefix + name, $"grantor:text grantee:text {Table} {Grant} with_hierarchy='NO'", catalog =>
+           select new SystemRelation(
+               Prefix + name, $"grantor:text grantee:text {Table} {Grant} with_hierarchy='NO'", catalog =>
                from item in catalog.Relations
                from privilege in Privileges.OnRelation(catalog.Access, item.Relation)
                select Row([Database, catalog.User, .. NameOf(item.Relation), privilege])),
         .. from name in (string[])["column_privileges", "role_column_grants"]
-           select new SystemRelation(Prefix + name, $"grantor:text grantee:text {Table} column_name:text {Grant}", catalog =>
+           select new SystemRelation(
+               Prefix + name, $"grantor:text grantee:text {Table} column_name:text {Grant}", catalog =>
                from item in catalog.Relations
                from privilege in Privileges.OnRelation(catalog.Access, item.Relation).Except(["DELETE", "TRUNCATE"])
                from column in item.Relation.Columns
                select Row([Database, catalog.User, .. NameOf(item.Relation), column.Name, privilege])),
         new($"{Prefix}constraint_table_usage", $"{Table} {Constraint}",
-            catalog => catalog.Keys.Select(key => Row([.. NameOf(key.Relation), Database, key.Table.Namespace, key.Name]))),
+            catalog =>
+                catalog.Keys.Select(key => Row([.. NameOf(key.Relation), Database, key.Table.Namespace, key.Name]))),
         new($"{Prefix}constraint_column_usage", $"{Table} column_name:text {Constraint}", catalog =>
             from key in catalog.Keys
             from column in key.Relation.PrimaryKey
@@ -50,19 +55,21 @@ internal static class StandardViews
             from source in rule.View.Reads
             select Row([.. NameOf(rule.View), Database, source.Namespace, source.Table])),
         new($"{Prefix}character_sets", """
-            character_set_catalog:text character_set_schema:text character_set_name='UTF8' character_repertoire='UCS' form_of_use='UTF8'
-            default_collate_catalog:text default_collate_schema:text default_collate_name:text
+            character_set_catalog:text character_set_schema:text character_set_name='UTF8' character_repertoire='UCS'
+            form_of_use='UTF8' default_collate_catalog:text default_collate_schema:text default_collate_name:text
             """,
             _ => [[]]) { IsIndependent = true },
         new($"{Prefix}check_constraints", $"{Constraint} check_clause:text"),
         new($"{Prefix}domains", "domain_catalog:text domain_schema:text domain_name:text data_type:text"),
-        new($"{Prefix}parameters", $"{Routine} ordinal_position:int parameter_mode:text parameter_name:text data_type:text"),
+        new($"{Prefix}parameters",
+            $"{Routine} ordinal_position:int parameter_mode:text parameter_name:text data_type:text"),
         new($"{Prefix}referential_constraints", $"""
-            {Constraint} unique_constraint_catalog:text unique_constraint_schema:text unique_constraint_name:text match_option:text
-            update_rule:text delete_rule:text
+            {Constraint} unique_constraint_catalog:text unique_constraint_schema:text unique_constraint_name:text
+            match_option:text update_rule:text delete_rule:text
             """),
         new($"{Prefix}routines", $"""
-            {Routine} routine_catalog:text routine_schema:text routine_name:text routine_type:text data_type:text routine_definition:text
+            {Routine} routine_catalog:text routine_schema:text routine_name:text routine_type:text data_type:text
+            routine_definition:text
             """),
         new($"{Prefix}sequences", "sequence_catalog:text sequence_schema:text sequence_name:text data_type:text"),
         new($"{Prefix}triggers", """

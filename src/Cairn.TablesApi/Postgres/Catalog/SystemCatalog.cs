@@ -12,7 +12,8 @@ internal static class SystemCatalog
 {
     /// <returns>The values that follow the client's parameters.</returns>
     public static async Task<IEnumerable<JsonElement>> ReadAsync(
-        StatementTranslator translated, TableCalls calls, SessionState session, Caller caller, CancellationToken cancellationToken)
+        StatementTranslator translated, TableCalls calls, SessionState session, Caller caller,
+        CancellationToken cancellationToken)
     {
         IReadOnlyList<SystemRelation> relations = translated.Relations;
         QueryRequest request = session.NewRequest("", caller);
@@ -29,6 +30,7 @@ internal static class SystemCatalog
             Assignments = translated.Assignments,
             AskedNames = translated.AskedNames,
         };
-        return [.. relations.Select(relation => JsonElement.Parse(JsonText.Encode(JsonText.EncodeText(relation.Rows!(catalog)))))];
+        return [.. relations.Select(relation =>
+            JsonElement.Parse(JsonText.Encode(JsonText.EncodeText(relation.Rows!(catalog)))))];
     }
 }

@@ -22,16 +22,18 @@ internal static class SystemRelations
         new("pg_namespace", $"oid nspname:text nspowner={Owner} nspacl:text[]",
             catalog => catalog.Namespaces.Select(space => Row(space.Value, space.Key)).Append(Row(CatalogOid, "pg_catalog"))),
         new("pg_class", $"""
-            oid relname:text relnamespace relkind:text relnatts:int2 relhasindex:bool relam relpersistence:text relowner={Owner}
-            reltype=0 reloftype=0 relpages=0 reltuples=-1 reltoastrelid=0 reltablespace=0 relchecks=0 relhasrules=false relhastriggers=false
-            relhassubclass=false relrowsecurity=false relforcerowsecurity=false relreplident='d' relispartition=false relacl:text[]
-            reloptions:text[] relpartbound:text relfilenode=0 relallvisible=0 relisshared=false relispopulated=true
+            oid relname:text relnamespace relkind:text relnatts:int2 relhasindex:bool relam relpersistence:text
+            relowner={Owner} reltype=0 reloftype=0 relpages=0 reltuples=-1 reltoastrelid=0 reltablespace=0 relchecks=0
+            relhasrules=false relhastriggers=false relhassubclass=false relrowsecurity=false relforcerowsecurity=false
+            relreplident='d' relispartition=false relacl:text[] reloptions:text[] relpartbound:text relfilenode=0
+            relallvisible=0 relisshared=false relispopulated=true
             """,
             ListClasses),
         new("pg_attribute", """
             attrelid attname:text attnum:int2 atttypid attlen:int2 atttypmod:int attnotnull:bool attidentity:text
-            atthasdef=false attisdropped=false attgenerated='' attcollation=0 attstorage='p' attcompression='' attstattarget=-1
-            attndims=0 attislocal=true attinhcount=0 attacl:text[] attoptions:text[] attfdwoptions:text[] atthasmissing=false
+            atthasdef=false attisdropped=false attgenerated='' attcollation=0 attstorage='p' attcompression=''
+            attstattarget=-1 attndims=0 attislocal=true attinhcount=0 attacl:text[] attoptions:text[]
+            attfdwoptions:text[] atthasmissing=false
             """,
             ListAttributes),
         new("pg_constraint", """
@@ -42,9 +44,10 @@ internal static class SystemRelations
             catalog => catalog.Keys.Select(key =>
                 Row(key.Oid, key.Name, catalog.Namespaces[key.Table.Namespace], key.TableOid, key.Oid, key.Numbers))),
         new("pg_index", """
-            indexrelid indrelid indkey:int2[] indnatts:int2 indnkeyatts:int2 indclass:bigint[] indcollation:bigint[] indoption:int2[]
-            indisunique=true indisprimary=true indisexclusion=false indimmediate=true indisclustered=false indisvalid=true
-            indisready=true indislive=true indisreplident=false indexprs:text indpred:text
+            indexrelid indrelid indkey:int2[] indnatts:int2 indnkeyatts:int2 indclass:bigint[] indcollation:bigint[]
+            indoption:int2[] indisunique=true indisprimary=true indisexclusion=false indimmediate=true
+            indisclustered=false indisvalid=true indisready=true indislive=true indisreplident=false indexprs:text
+            indpred:text
             """,
             catalog =>
                 from key in catalog.Keys
@@ -52,10 +55,11 @@ internal static class SystemRelations
                 let zeros = $"[{string.Join(',', new int[count])}]"
                 select Row(key.Oid, key.TableOid, key.Numbers, count, count, zeros, zeros, zeros)),
         new("pg_indexes", "schemaname:text tablename:text indexname:text tablespace:text indexdef:text",
-            catalog => catalog.Keys.Select(key => Row(key.Table.Namespace, key.Table.Table, key.Name, null, key.IndexDefinition))),
+            catalog => catalog.Keys.Select(key =>
+                Row(key.Table.Namespace, key.Table.Table, key.Name, null, key.IndexDefinition))),
         new("pg_tables", """
-            schemaname:text tablename:text tableowner:text tablespace:text hasindexes:bool hasrules=false hastriggers=false
-            rowsecurity=false
+            schemaname:text tablename:text tableowner:text tablespace:text hasindexes:bool hasrules=false
+            hastriggers=false rowsecurity=false
             """,
             catalog =>
                 from item in catalog.Tables
@@ -66,16 +70,19 @@ internal static class SystemRelations
                 Row(rule.View.Name.Namespace, rule.View.Name.Table, Database, rule.View.ViewSql, rule.ViewOid))),
         new("pg_rewrite", "oid ev_class rulename='_RETURN' ev_type='1' ev_enabled='O' is_instead=true",
             catalog => catalog.Rules.Select(rule => Row(rule.Oid, rule.ViewOid))),
-        new("pg_depend", "classid objid objsubid:int refclassid refobjid refobjsubid:int deptype:text", ListDependencies),
+        new("pg_depend", "classid objid objsubid:int refclassid refobjid refobjsubid:int deptype:text",
+            ListDependencies),
 
         // Cairn collects no statistics, so the counters are NULL.
-        .. from name in (string[])["pg_stat_user_tables", "pg_stat_all_tables", "pg_statio_user_tables", "pg_statio_all_tables"]
+        .. from name in (string[])["pg_stat_user_tables", "pg_stat_all_tables", "pg_statio_user_tables",
+            "pg_statio_all_tables"]
            select new SystemRelation(name, """
-               relid schemaname:text relname:text seq_scan seq_tup_read idx_scan idx_tup_fetch n_tup_ins n_tup_upd n_tup_del
-               n_live_tup n_dead_tup last_vacuum:timestamptz last_autovacuum:timestamptz last_analyze:timestamptz
-               last_autoanalyze:timestamptz heap_blks_read heap_blks_hit
+               relid schemaname:text relname:text seq_scan seq_tup_read idx_scan idx_tup_fetch n_tup_ins n_tup_upd
+               n_tup_del n_live_tup n_dead_tup last_vacuum:timestamptz last_autovacuum:timestamptz
+               last_analyze:timestamptz last_autoanalyze:timestamptz heap_blks_read heap_blks_hit
                """,
-               catalog => catalog.Tables.Select(item => Row(item.Oid, item.Relation.Name.Namespace, item.Relation.Name.Table))),
+               catalog => catalog.Tables.Select(item =>
+                   Row(item.Oid, item.Relation.Name.Namespace, item.Relation.Name.Table))),
     ];
 
     private static readonly SystemRelation[] OfServer =
@@ -90,8 +97,9 @@ internal static class SystemRelations
                 type.Oid, type.Name, type.SqlName, type.SizeBytes, type.Category, type.ArrayOid, type.Element?.Oid ?? 0,
                 type.Element is null ? 0 : ArrayReceiveOid, type.Element is null ? $"{type.Name}in" : "array_in"))),
         new("pg_proc", $"""
-            oid proname:text pronamespace={CatalogOid} proowner={Owner} prokind='f' prorettype proretset=false pronargs:int2
-            proargtypes:bigint[] proallargtypes:bigint[] proargmodes:text[] proargnames:text[] prolang prosrc:text
+            oid proname:text pronamespace={CatalogOid} proowner={Owner} prokind='f' prorettype proretset=false
+            pronargs:int2 proargtypes:bigint[] proallargtypes:bigint[] proargmodes:text[] proargnames:text[] prolang
+            prosrc:text
             """,
             _ => [Row(ArrayReceiveOid, "array_recv")]),
         new("pg_database", $"""
@@ -100,12 +108,13 @@ internal static class SystemRelations
             """,
             _ => [Row(Database)]),
         new("pg_roles", """
-            rolname:text oid rolcanlogin:bool rolsuper=false rolinherit=true rolcreaterole=false rolcreatedb=false rolconnlimit=-1
-            rolreplication=false rolbypassrls=false rolvaliduntil:timestamptz rolconfig:text[]
+            rolname:text oid rolcanlogin:bool rolsuper=false rolinherit=true rolcreaterole=false rolcreatedb=false
+            rolconnlimit=-1 rolreplication=false rolbypassrls=false rolvaliduntil:timestamptz rolconfig:text[]
             """,
             catalog => [Row(catalog.User, CatalogSnapshot.UserOid, true), Row(Database, Owner, false)]),
         new("pg_user", """
-            usename:text usesysid usecreatedb=false usesuper=false userepl=false usebypassrls=false valuntil:timestamptz useconfig:text[]
+            usename:text usesysid usecreatedb=false usesuper=false userepl=false usebypassrls=false valuntil:timestamptz
+            useconfig:text[]
             """,
             catalog => [Row(catalog.User, CatalogSnapshot.UserOid)]),
         new("pg_am", "oid amname:text amtype='i'", _ => [Row(KeyMethodOid, "btree")]),
@@ -161,10 +170,12 @@ internal static class SystemRelations
            let table = item.Relation
            let kind = table.ViewSql is null ? "r" : "v"
            let space = catalog.Namespaces[table.Name.Namespace]
-           select Row(item.Oid, table.Name.Table, space, kind, table.Columns.Count, table.PrimaryKey.Count > 0, 0, PersistenceOf(table)),
+           select Row(item.Oid, table.Name.Table, space, kind, table.Columns.Count, table.PrimaryKey.Count > 0, 0,
+               PersistenceOf(table)),
         .. from key in catalog.Keys
            let space = catalog.Namespaces[key.Table.Namespace]
-           select Row(key.Oid, key.Name, space, "i", key.Relation.PrimaryKey.Count, false, KeyMethodOid, PersistenceOf(key.Relation)),
+           select Row(key.Oid, key.Name, space, "i", key.Relation.PrimaryKey.Count, false, KeyMethodOid,
+               PersistenceOf(key.Relation)),
     ];
 
     private static string PersistenceOf(Relation table) => table.Name.IsTemporary ? "t" : "p";
@@ -176,7 +187,8 @@ internal static class SystemRelations
         from column in owner.Columns.Index()
         let declared = DeclaredType.Of(column.Item)
         select Row(
-            owner.Oid, column.Item.Name, column.Index + 1, declared.Type.Oid, declared.Type.SizeBytes, declared.Modifier,
+            owner.Oid, column.Item.Name, column.Index + 1, declared.Type.Oid, declared.Type.SizeBytes,
+            declared.Modifier,
             column.Item.IsRequired, column.Item.Rules.LastSerial is null ? "" : "d");
 
     private static IEnumerable<object?[]> ListDependencies(CatalogSnapshot catalog) =>

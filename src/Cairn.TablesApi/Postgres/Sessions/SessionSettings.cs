@@ -7,7 +7,9 @@ using Cairn.TablesApi.Postgres.Wire;
 namespace Cairn.TablesApi.Postgres.Sessions;
 
 /// <summary>The run-time parameters of a session.</summary>
-/// <remarks>Invariant: as in PostgreSQL, a rollback undoes SET, and every end of a transaction undoes SET LOCAL.</remarks>
+/// <remarks>
+/// Invariant: as in PostgreSQL, a rollback undoes SET, and every end of a transaction undoes SET LOCAL.
+/// </remarks>
 internal sealed class SessionSettings
 {
     public const string Semantics = "cairn.postgres_semantics";
@@ -19,7 +21,8 @@ internal sealed class SessionSettings
     private static readonly ImmutableDictionary<string, string> Defaults =
         SettingRule.All.ToImmutableDictionary(rule => rule.Name, rule => rule.Default);
 
-    private static readonly string[] ReportedNames = [.. SettingRule.All.Where(rule => rule.IsReported).Select(rule => rule.Name)];
+    private static readonly string[] ReportedNames =
+        [.. SettingRule.All.Where(rule => rule.IsReported).Select(rule => rule.Name)];
 
     private readonly MessageChannel _channel;
     private readonly Dictionary<string, string> _reported = [];
@@ -35,7 +38,8 @@ internal sealed class SessionSettings
         _channel = channel;
         Dictionary<string, string> startup = new(requested);
         startup.Remove("user", out string? user);
-        _initial = Defaults.SetItem(Semantics, hasPostgresSemantics ? "on" : "off").SetItem("session_authorization", user ?? "");
+        _initial = Defaults.SetItem(Semantics, hasPostgresSemantics ? "on" : "off")
+            .SetItem("session_authorization", user ?? "");
         _values = new SettingValues(_initial, []);
         Report();
         foreach ((string name, string value) in startup)
@@ -97,7 +101,8 @@ internal sealed class SessionSettings
         _values.Local.GetValueOrDefault(name) ?? _values.Session[IsOfTransaction(name) ? $"default_{name}" : name];
 
     /// <summary>A null value restores the value that the session started with.</summary>
-    public void Set(string name, string? value, bool isLocal = false) => Store(FindRule(name), Check(name, value), isLocal);
+    public void Set(string name, string? value, bool isLocal = false) =>
+        Store(FindRule(name), Check(name, value), isLocal);
 
     /// <summary>Returns the value that <see cref="Set"/> would store, or throws its error.</summary>
     public string Check(string name, string? value)
@@ -106,7 +111,8 @@ internal sealed class SessionSettings
         if (!_values.Session.ContainsKey(rule.Name) && _values.Session.Count >= Defaults.Count + MaxCustomParameters)
         {
             throw new SqlStateException(
-                SqlState.LimitExceeded, $"A session can define {MaxCustomParameters} parameters of its own. Reuse their names.");
+                SqlState.LimitExceeded,
+                $"A session can define {MaxCustomParameters} parameters of its own. Reuse their names.");
         }
 
         if (value is null)
@@ -122,26 +128,32 @@ internal sealed class SessionSettings
         if (rule.IsLimited)
         {
             throw new SqlStateException(
-                SqlState.NotSupported, $"Cairn does not support this value for {rule.Name}, which remains '{Get(rule.Name)}'.");
+                SqlState.NotSupported,
+                $"Cairn does not support this value for {rule.Name}, which remains '{Get(rule.Name)}'.");
         }
 
         throw TableException.Invalid(
-            SqlCondition.InvalidParameterValue, $"The value for {rule.Name} is invalid or too long. Use a value such as '{rule.Default}'.");
+            SqlCondition.InvalidParameterValue,
+            $"The value for {rule.Name} is invalid or too long. Use a value such as '{rule.Default}'.");
     }
 
     /// <summary>This cannot fail if each assignment has passed <see cref="Check"/> before.</summary>
     public void Apply(IEnumerable<SettingAssignment> assignments)
     {
-        (SettingAssignment Call, string Value)[] accepted = [.. assignments.Select(call => (call, Check(call.Name, call.Value)))];
+        (SettingAssignment Call, string Value)[] accepted =
+            [.. assignments.Select(call => (call, Check(call.Name, call.Value)))];
         foreach ((SettingAssignment call, string value) in accepted)
         {
             Store(FindRule(call.Name), value, call.IsLocal);
         }
     }
 
-    /// <summary>Restores the values that the session started with. The modes of the current transaction remain.</summary>
+    /// <summary>
+    /// Restores the values that the session started with. The modes of the current transaction remain.
+    /// </summary>
     public void Reset() =>
-        Restore(new SettingValues(_initial, _values.Local.RemoveRange(_values.Local.Keys.Where(name => !IsOfTransaction(name)))));
+        Restore(new SettingValues(
+            _initial, _values.Local.RemoveRange(_values.Local.Keys.Where(name => !IsOfTransaction(name)))));
 
     public SettingValues Save() => _values;
 
@@ -162,11 +174,14 @@ internal sealed class SessionSettings
 
     public void Warn(string message) => _channel.SendWarning(message);
 
-    /// <summary>Such a parameter lasts for one transaction, and otherwise follows its counterpart with the prefix default_.</summary>
+    /// <summary>
+    /// Such a parameter lasts for one transaction, and otherwise follows its counterpart with the prefix default_.
+    /// </summary>
     private static bool IsOfTransaction(string name) => name is "transaction_isolation" or "transaction_read_only";
 
     private static SettingRule FindRule(string name) => SettingRule.Find(name)
-        ?? throw new SqlStateException(SqlState.UndefinedObject, $"Cairn has no parameter {name}. SHOW ALL lists the parameters.");
+        ?? throw new SqlStateException(
+            SqlState.UndefinedObject, $"Cairn has no parameter {name}. SHOW ALL lists the parameters.");
 
     private void Store(SettingRule rule, string value, bool isLocal)
     {
@@ -183,7 +198,9 @@ internal sealed class SessionSettings
     }
 
     private TimeSpan GetTimeout(string name) =>
-        SettingRule.ReadMilliseconds(Get(name)) is > 0 and int ms ? TimeSpan.FromMilliseconds(ms) : Timeout.InfiniteTimeSpan;
+        SettingRule.ReadMilliseconds(Get(name)) is > 0 and int ms
+            ? TimeSpan.FromMilliseconds(ms)
+            : Timeout.InfiniteTimeSpan;
 
     private void Report()
     {

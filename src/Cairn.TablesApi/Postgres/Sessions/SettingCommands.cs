@@ -15,12 +15,15 @@ internal static class SettingCommands
             return null;
         }
 
-        // SHOW with a name that has a period describes a table, so an application reads its own parameters with current_setting.
+        // SHOW with a name that has a period describes a table, so an application reads its own parameters with
+        // current_setting.
         string name = ReadName(nodes[1..]);
-        SettingRule? rule = SettingRule.All.FirstOrDefault(rule => rule.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        SettingRule? rule =
+            SettingRule.All.FirstOrDefault(rule => rule.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
         if (rule is not null)
         {
-            return $"SELECT setting AS {SqlText.Name(rule.Name)} FROM pg_settings WHERE name = {SqlText.Text(rule.Name)}";
+            return $"SELECT setting AS {SqlText.Name(rule.Name)} FROM pg_settings "
+                + $"WHERE name = {SqlText.Text(rule.Name)}";
         }
 
         return name == "all" ? "SELECT name, setting FROM pg_settings" : null;
@@ -79,7 +82,9 @@ internal static class SettingCommands
         }
 
         string name = ReadName(nodes[..sign]);
-        List<SqlNode> value = nodes[sign].Text is ['=', var prefix] ? [new("", $"{prefix}"), .. nodes[(sign + 1)..]] : nodes[(sign + 1)..];
+        List<SqlNode> value = nodes[sign].Text is ['=', var prefix]
+            ? [new("", $"{prefix}"), .. nodes[(sign + 1)..]]
+            : nodes[(sign + 1)..];
         return (name, ReadValue(name, value));
     }
 
@@ -88,7 +93,8 @@ internal static class SettingCommands
         [{ Word: "time" }, { Word: "zone" }] => "timezone",
         [{ Word: "transaction" }, { Word: "isolation" }, { Word: "level" }] => "transaction_isolation",
         [{ Word: "session" }, { Word: "authorization" }] => "session_authorization",
-        _ => string.Join(' ', nodes.Select(node => node.Value)).Replace(" . ", ".", StringComparison.Ordinal).ToLowerInvariant(),
+        _ => string.Join(' ', nodes.Select(node => node.Value)).Replace(" . ", ".", StringComparison.Ordinal)
+            .ToLowerInvariant(),
     };
 
     /// <returns>Null for DEFAULT.</returns>
