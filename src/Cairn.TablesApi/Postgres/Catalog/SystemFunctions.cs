@@ -52,7 +52,8 @@ internal static class SystemFunctions
         "current_database" => $"'{CatalogSnapshot.Database}'",
         "current_schemas" => $"list_concat(if({{0}}, ['pg_catalog'], []), {Path})",
         "current_setting" =>
-            $"coalesce({Setting}, if({(count > 1 ? "{1}" : "false")}, NULL, {Fail(SqlCondition.UndefinedObject, "parameter", "Use SHOW ALL.")}))",
+            $"coalesce({Setting}, if({(count > 1 ? "{1}" : "false")}, NULL, "
+            + $"{Fail(SqlCondition.UndefinedObject, "parameter", "Use SHOW ALL.")}))",
         "version" => $"'PostgreSQL {CatalogSnapshot.ServerVersion} (Cairn)'",
         "pg_backend_pid" => "(SELECT pid FROM {pg_stat_activity})",
         "pg_is_in_recovery" => "false",
