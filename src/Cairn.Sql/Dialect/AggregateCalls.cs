@@ -1,0 +1,114 @@
+using Cairn.Sql.Dialect.Values;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>Translates one call of an aggregate or a window function. Some become several of DuckDB's aggregates.</summary>
+/// <param name="translation">The statement's state.</param>
+/// <param name="clauses">The clauses of the call, which each of those aggregates repeats.</param>
+internal sealed class AggregateCalls(Translation translation, CallClauses clauses)
+{
+    private Casts Casts => translation.Casts;
+
+    /// <summary>Returns null if the call has no rule here.</summary>
+    public Term? Translate(string name, Term[] arguments)
+    {
+        arguments = clauses.IsDistinct ? [.. arguments.Select(Comparisons.Normalize)] : arguments;
+        return (name, arguments) switch
+        {
+            ("count" or "count_star" or "row_number" or "rank" or "dense_rank", _) => Call(name, Kind.Int8, arguments),
+            ("ntile", [var count]) => Cast(name, Kind.Int4, Casts.Convert(count, Kind.Int4)),
+            ("every", [var condition]) => Call("bool_and", Kind.Bool, condition),
+            ("sum", [{ Kind: Kind.Int2 or Kind.Int4 } value]) when translation.IsStrict => Cast(name, Kind.Int8, value),
+            ("sum", [{ Kind: Kind.Float4 } value]) when translation.IsStrict => Cast(name, Kind.Float4, value),
+            ("sum", [{ Type.IsExact: true } or { Kind: Kind.Interval }]) => Sum(arguments[0]),
+            ("avg", [{ Type.IsExact: true } value]) => translation.Arithmetic.Compute(Sum(value), "/", Count(value)),
+            ("avg", [{ Kind: Kind.Interval } value]) => OwnCalls.Call("interval/", Kind.Interval, Sum(value), Count(value)),
+            ("var_samp" or "var_pop" or "stddev_samp" or "stddev_pop", [{ Type.IsExact: true } value]) => Spread(name, value),
+            ("min" or "max", [{ Kind: Kind.Numeric or Kind.Interval } value]) =>
+                Call($"arg_{name}", value.Type, value, Comparisons.ToKey(value)),
+            ("min" or "max" or "first_value" or "last_value" or "nth_value" or "any_value", [{ Kind: > Kind.Untyped } value, ..])
+                when arguments.Length == (name == "nth_value" ? 2 : 1) => Call(name, value.Type, arguments),
+            ("lag" or "lead", [{ Kind: > Kind.Untyped } value, ..]) => Shift(name, value, arguments),
+            ("array_agg", [{ Kind: > Kind.Untyped } value]) when Casts.ToElement(value) is var element =>
+                Call(name, SqlType.ArrayOf(element.Type), element),
+            ("string_agg", [var value, var separator]) when arguments.All(TextCalls.IsText) =>
+                Call(name, Kind.Text, Casts.Convert(value, Kind.Text), separator.IsNull ? Term.Of("") : separator),
+            ("corr" or "regr_slope" or "regr_intercept" or "regr_r2", [{ Type.IsNumber: true }, { Type.IsNumber: true }]) => new Term(
+                $"nullif({Call(name, Kind.Float8, [.. arguments.Select(value => Casts.Convert(value, Kind.Float8))])}, 'NaN')",
+                Kind.Float8),
+            _ => null,
+        };
+    }
+
+    private Term Call(string name, SqlType type, params Term[] arguments) =>
+        new(clauses.Write(SqlText.Name(name), arguments.Select(argument => argument.Sql)), type);
+
+    private Term Cast(string name, SqlType type, params Term[] arguments) => Term.Cast(Call(name, type, arguments).Sql, type);
+
+    private Term Count(Term value) => Call("count", Kind.Int8, value);
+
+    private Term? Shift(string name, Term value, Term[] arguments) => arguments is [_, var distance, var fallback]
+        ? translation.Comparisons.Choose([value, fallback], values => Call(name, value.Type, values[0], distance, values[1]).Sql)
+        : Call(name, value.Type, arguments);
+
+    private Term Sum(Term value)
+    {
+        SqlType whole = SqlType.Whole(SqlType.MaxPrecision);
+        if (value.Kind is not (Kind.Numeric or Kind.Interval))
+        {
+            SqlType type = SqlType.Decimal(SqlType.MaxPrecision, value.Type.Scale) with { IsPadded = value.Type.IsPadded };
+            return Call("sum", value.Type.IsHeldAsInteger ? whole : type, value);
+        }
+
+        RefuseDistinct();
+        if (value.Kind == Kind.Interval)
+        {
+            string Total(string part, Kind kind) => Cast("sum", kind, new Term(part, kind)).Sql;
+            return Term.Cast(
+                $"to_months({Total($"12 * date_part('year', {value}) + date_part('month', {value})", Kind.Int4)}) "
+                + $"+ to_days({Total($"date_part('day', {value})", Kind.Int4)}) "
+                + $"+ to_microseconds({Total($"epoch_us({value} - {Clock.CalendarPart(value)})", Kind.Int8)})",
+                Kind.Interval);
+        }
+
+        IEnumerable<Term> parts = Enumerable.Range(0, OwnFunctions.SumParts)
+            .Select(index => Call("sum", whole, OwnCalls.Call("numeric_part", whole, value, Term.Of(index))));
+        Term scale = Call("max", Kind.Int4, OwnCalls.Call("numeric_scale", Kind.Int4, value));
+        return OwnCalls.Call("numeric_sum", Kind.Numeric, [scale, .. parts]);
+    }
+
+    private Term Spread(string name, Term value)
+    {
+        RefuseDistinct();
+        Term Compute(Term left, string symbol, Term right) => translation.Arithmetic.Compute(left, symbol, right)!;
+        Term Exact(Term number) => Casts.Convert(number, Kind.Numeric);
+        Term SumProducts(Term left, Term right) => Exact(Sum(Compute(Casts.ToAnyNumeric(left), "*", right)));
+        Term squares;
+        if (value.Kind == Kind.Int8)
+        {
+            // The sum of the squares can exceed 128 bits, so each value is split into two halves.
+            Term unit = Term.Of(1 << 30);
+            Term high = new($"({value} >> 30)", SqlType.Whole(10));
+            Term low = new($"({value} & {(1 << 30) - 1})", SqlType.Whole(10));
+            Term middle = Compute(SumProducts(high, low), "*", Term.Of(2));
+            Term upper = Compute(Compute(SumProducts(high, high), "*", unit), "+", middle);
+            squares = Compute(Compute(upper, "*", unit), "+", SumProducts(low, low));
+        }
+        else
+        {
+            squares = SumProducts(value, value);
+        }
+
+        return OwnCalls.Call("numeric_spread", Kind.Numeric, Term.Of(name), Count(value), Exact(Sum(value)), squares);
+    }
+
+    private void RefuseDistinct()
+    {
+        if (clauses.IsDistinct)
+        {
+            throw TableException.NotSupported("Cairn cannot use DISTINCT in this aggregate. Use SELECT DISTINCT in a subquery.");
+        }
+    }
+}

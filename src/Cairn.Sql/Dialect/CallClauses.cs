@@ -1,0 +1,104 @@
+using System.Text.Json.Nodes;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>The clauses of a function call: DISTINCT, ORDER BY, FILTER and OVER.</summary>
+internal sealed class CallClauses
+{
+    private readonly string _inside;
+    private readonly string _after;
+    private readonly bool _isWindow;
+
+    public CallClauses(Translation translation, JsonNode call, Scope scope)
+    {
+        Term Translate(JsonNode node) => translation.Expressions.Translate(node, scope);
+        _isWindow = call.Text("class") == "WINDOW";
+        IsDistinct = call.Flag("distinct");
+        JsonNode[] orders = _isWindow ? call.Items("arg_orders") : call["order_bys"].Items("orders");
+        Term[] keys = [.. orders.Select(order => Translate(order["expression"]!))];
+
+        // In WITHIN GROUP, the sort key is also the argument.
+        bool ordersArgument = call.Function() is "quantile_cont" or "quantile_disc" or "mode";
+        OrderedArgument = ordersArgument && keys is [var only] ? ToOrderedArgument(translation, call.Function(), only) : null;
+        _inside = WriteOrder(orders, OrderedArgument is null ? keys.Select(Comparisons.ToKey) : [OrderedArgument])
+            + (call.Flag("ignore_nulls") ? " IGNORE NULLS" : "");
+        _after = (call["filter"] ?? call["filter_expr"]) is { } filter ? $" FILTER (WHERE {Translate(filter)})" : "";
+        _after += _isWindow ? $" OVER ({WriteWindow(translation, call, Translate)})" : "";
+    }
+
+    public bool IsDistinct { get; }
+
+    /// <summary>The value that an aggregate with WITHIN GROUP works on.</summary>
+    public Term? OrderedArgument { get; }
+
+    public bool IsEmpty => !IsDistinct && _inside.Length + _after.Length == 0;
+
+    /// <summary>Writes ORDER BY. In PostgreSQL, NULL sorts as the largest value.</summary>
+    public static string WriteOrder(JsonNode[] orders, IEnumerable<Term> keys)
+    {
+        IEnumerable<string> items = orders.Zip(keys, (order, key) => (order.Text("type"), order.Text("null_order")) switch
+        {
+            ("DESCENDING", "NULLS LAST") => $"{key} DESC NULLS LAST",
+            ("DESCENDING", _) => $"{key} DESC NULLS FIRST",
+            (_, "NULLS FIRST") => $"{key} NULLS FIRST",
+            _ => key.Sql,
+        });
+        return orders.Length == 0 ? "" : $" ORDER BY {SqlText.List(items)}";
+    }
+
+    public string Write(string function, IEnumerable<string> arguments) =>
+        $"{function}({(IsDistinct ? "DISTINCT " : "")}{SqlText.List(arguments)}{_inside}){_after}";
+
+    /// <summary>Writes a call with the same type of result, which refers to no column.</summary>
+    public string WriteSample(string function, IEnumerable<string> arguments)
+    {
+        string order = OrderedArgument is { Type.IsForeign: false } value ? $" ORDER BY CAST(NULL AS {value.Type.Sql})" : "";
+        return $"{function}({SqlText.List(arguments)}{order}){(_isWindow ? " OVER ()" : "")}";
+    }
+
+    private static Term ToOrderedArgument(Translation translation, string function, Term value) =>
+        function == "quantile_cont" && value.Type.IsNumber ? translation.Casts.Convert(value, Kind.Float8) : Casts.ToElement(value);
+
+    private static string WriteWindow(Translation translation, JsonNode call, Func<JsonNode, Term> translate)
+    {
+        JsonNode[] orders = call.Items("orders");
+        Term[] keys = [.. orders.Select(order => translate(order["expression"]!))];
+        string bounds = $"{call.Text("start")} {call.Text("end")}";
+        string unit = bounds.Contains("_ROWS") ? "ROWS" : bounds.Contains("_GROUPS") ? "GROUPS" : "RANGE";
+        string WriteBound(string side)
+        {
+            if (call[$"{side}_expr"] is not { } node)
+            {
+                return call.Text(side) switch
+                {
+                    "UNBOUNDED_PRECEDING" => "UNBOUNDED PRECEDING",
+                    "UNBOUNDED_FOLLOWING" => "UNBOUNDED FOLLOWING",
+                    _ => "CURRENT ROW",
+                };
+            }
+
+            if (unit == "RANGE" && keys is [{ Kind: Kind.Numeric or Kind.Interval }])
+            {
+                throw TableException.NotSupported("Cairn cannot use RANGE with a distance on this value. Cast it, or use ROWS.");
+            }
+
+            Term distance = translate(node);
+            bool isInterval = unit == "RANGE" && distance.Kind == Kind.Untyped && keys is [{ Type.IsNumber: false }];
+            distance = isInterval ? translation.Casts.Convert(distance, Kind.Interval) : translation.Casts.ToEngineValue(distance);
+            return $"{distance} {(call.Text(side).Contains("PRECEDING") ? "PRECEDING" : "FOLLOWING")}";
+        }
+
+        string[] partitions = [.. call.Items("partitions").Select(node => Comparisons.ToKey(translate(node)).Sql)];
+        string exclusion = call.Text("exclude_clause") switch
+        {
+            "CURRENT_ROW" => " EXCLUDE CURRENT ROW",
+            "GROUP" => " EXCLUDE GROUP",
+            "TIES" => " EXCLUDE TIES",
+            _ => "",
+        };
+        return (partitions.Length == 0 ? "" : $"PARTITION BY {SqlText.List(partitions)}")
+            + $"{WriteOrder(orders, keys.Select(Comparisons.ToKey))} {unit} BETWEEN {WriteBound("start")} AND {WriteBound("end")}{exclusion}";
+    }
+}

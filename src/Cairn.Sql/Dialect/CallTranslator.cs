@@ -1,0 +1,194 @@
+using System.Text.Json.Nodes;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>Translates a function call or an operator. A call that no rule accepts keeps DuckDB's meaning.</summary>
+internal sealed class CallTranslator(Translation translation, Scope scope)
+{
+    private static readonly HashSet<string> LambdaFunctions =
+    [
+        "apply", "array_apply", "array_filter", "array_reduce", "array_transform", "filter", "list_apply", "list_filter",
+        "list_reduce", "list_transform", "reduce",
+    ];
+
+    // These functions of DuckDB read the calendar fields of a timestamp.
+    private static readonly HashSet<string> CalendarFunctions = [.. """
+        century date_add date_diff date_sub datediff datepart datesub datetrunc day dayname dayofmonth dayofweek dayofyear decade
+        hour isodow isoyear json_array json_object last_day millennium minute month monthname quarter range strftime time_bucket
+        to_json week weekday weekofyear year yearweek
+        """.Split(' ', '\n')];
+
+    /// <summary>Returns the name of the function in PostgreSQL, where DuckDB's parser has replaced it.</summary>
+    public static string NameOf(JsonNode call, SourceText source)
+    {
+        switch (call.Function())
+        {
+            case "date_part" when call.Text("schema") == "main":
+                return TimeCalls.Extract;
+            case "regexp_full_match":
+                // The parser gives the location of a negated operator to the NOT above it.
+                int? token = source.Find(call) ?? source.Find(call.Parent!.Parent!);
+                return source[token ?? -1] switch
+                {
+                    "similar" or "not" => PatternCalls.Similar,
+                    var word when word.Contains('~') => "~",
+                    _ => call.Function(),
+                };
+            case var name:
+                return name;
+        }
+    }
+
+    public Term Translate(JsonNode call)
+    {
+        if (call.Text("schema") is not ("" or "main") || call.Flag("export_state"))
+        {
+            throw new ForeignSyntaxException("a qualified function");
+        }
+
+        string name = NameOf(call, translation.Source);
+        JsonNode[] children = [.. call.Items("children"), .. new[] { call["offset_expr"], call["default_expr"] }.OfType<JsonNode>()];
+        if (LambdaFunctions.Contains(name) && children is [_, var lambda, ..] && lambda.Text("class") == "LAMBDA")
+        {
+            return TranslateLambda(name, children);
+        }
+
+        Term[] arguments = [.. children.Select(child => translation.Expressions.Translate(child, scope))];
+        string[] names = [.. children.Select(child => child.Text("alias"))];
+        CallClauses clauses = new(translation, call, scope);
+        if (name == "make_interval")
+        {
+            return new TimeCalls(translation).MakeInterval(arguments, names);
+        }
+
+        RefuseSet(name, call);
+        bool isNamed = names.Any(argument => argument.Length > 0);
+        return (isNamed ? null : Apply(Standardize(name, arguments.Length), arguments, clauses))
+            ?? Delegate(call, arguments, names, clauses);
+    }
+
+    private static string Standardize(string name, int argumentCount) => name switch
+    {
+        "ceiling" => "ceil",
+        "^" or "pow" => "power",
+        "log10" when argumentCount == 1 => "log",
+        "|/" => "sqrt",
+        "||/" => "cbrt",
+        "@" => "abs",
+        "char_length" or "character_length" => "length",
+        "substr" => "substring",
+        "position" => "strpos",
+        "trim" => "btrim",
+        "variance" => "var_samp",
+        "stddev" => "stddev_samp",
+        "transaction_timestamp" => "now",
+        _ => name,
+    };
+
+    /// <summary>In a condition, PostgreSQL refuses regexp_matches, so there it can keep DuckDB's meaning.</summary>
+    private static void RefuseSet(string name, JsonNode call)
+    {
+        JsonNode list = call.Parent!;
+        bool isValue = list.Parent is JsonObject owner && (owner["select_list"] == list || owner.Text("type") == "ARRAY_EXTRACT");
+        if (name == "regexp_matches" && isValue)
+        {
+            throw TableException.NotSupported("In PostgreSQL, regexp_matches returns a set of arrays, which Cairn cannot. "
+                + "Use regexp_match for the groups, or regexp_like for a boolean.");
+        }
+    }
+
+    private Term? Apply(string name, Term[] arguments, CallClauses clauses)
+    {
+        Term? aggregate = new AggregateCalls(translation, clauses).Translate(name, arguments);
+        if (aggregate is not null || !clauses.IsEmpty)
+        {
+            return aggregate;
+        }
+
+        ArrayCalls arrays = new(translation);
+        if (arrays.ListRows(name, arguments) is { } rows)
+        {
+            return new Term($"\"unnest\"({rows})", rows.Type.Element!);
+        }
+
+        return (name, arguments) switch
+        {
+            ("greatest" or "least", [_, ..]) => translation.Comparisons.ChooseExtreme(name, arguments),
+            ("nullif", [var value, var other]) => NullIf(value, other),
+            _ => NumberCalls.Translate(translation, name, arguments)
+                ?? new TimeCalls(translation).Translate(name, arguments)
+                ?? arrays.Translate(name, arguments)
+                ?? new PatternCalls(translation).Translate(name, arguments)
+                ?? TextCalls.Translate(translation, name, arguments)
+                ?? Signatures.Translate(translation, name, arguments),
+        };
+    }
+
+    /// <summary>The result has the type in which the operator = receives the first value.</summary>
+    private Term? NullIf(Term value, Term other)
+    {
+        Casts casts = translation.Casts;
+        if (translation.Comparisons.FindCommonType([value, other]) is not { } common)
+        {
+            return null;
+        }
+
+        Term result = value switch
+        {
+            { Type.IsExact: true } when common.IsFloat => casts.Convert(value, Kind.Float8),
+            _ when common.Kind is Kind.Decimal or Kind.Numeric => casts.ToAnyNumeric(value),
+            { Kind: Kind.Untyped } => casts.Convert(value, common),
+            _ => value,
+        };
+
+        // DuckDB's nullif also repeats its first argument.
+        string Write(string sql) => $"CASE WHEN {translation.Comparisons.Compare(value, "=", other)} THEN NULL ELSE {sql} END";
+        return Term.Cast(Write(result.Sql), result.Type) with { Unpadded = result.Unpadded is { } exact ? Write(exact) : null };
+    }
+
+    private Term Delegate(JsonNode call, Term[] arguments, string[] names, CallClauses clauses)
+    {
+        string name = call.Function();
+        if (name is "to_char" or "to_date" or "to_number" || (name == "to_timestamp" && arguments.Length == 2))
+        {
+            throw TableException.NotSupported($"Cairn does not support {name} with these arguments. Use a cast, strptime or printf.");
+        }
+
+        if (CalendarFunctions.Contains(name) && translation.Clock != Clock.Utc && arguments.Any(value => value.Kind == Kind.TimestampTz))
+        {
+            translation.Warnings.Add($"The function {name} uses UTC instead of the session's time zone. "
+                + "Cast its argument to timestamp to get the local time.");
+        }
+
+        // An operator is a function with the same name.
+        string function = SqlText.Name(name);
+        IEnumerable<string> Label(IReadOnlyList<string> values) =>
+            values.Zip(names, (value, label) => label.Length == 0 ? value : $"{SqlText.Name(label)} := {value}");
+        Term sample = translation.Delegate(arguments, values => clauses.WriteSample(function, Label(values)));
+        return sample with
+        {
+            Sql = clauses.Write(function, Label([.. arguments.Select(value => translation.Casts.ToEngineValue(value).Sql)])),
+        };
+    }
+
+    private Term TranslateLambda(string name, JsonNode[] children)
+    {
+        Term list = translation.Expressions.Translate(children[0], scope);
+        Term[] rest = [.. children[2..].Select(child => translation.Casts.ToEngineValue(translation.Expressions.Translate(child, scope)))];
+        JsonNode head = children[1]["lhs"]!;
+        string[] parameters = [.. (head.Function() == "row" ? head.Items("children") : [head])
+            .Select(parameter => parameter.Texts("column_names") is [var word] ? word : throw new ForeignSyntaxException("a lambda"))];
+        bool reduces = name.EndsWith("reduce", StringComparison.Ordinal);
+        Scope inner = new(scope);
+        inner.Columns.AddRange(parameters.Select((parameter, index) =>
+            ScopeColumn.Of(parameter, index < (reduces ? 2 : 1) ? list.Type.Element ?? SqlType.Unknown : Kind.Int8)));
+        Term body = translation.Casts.ToEngineValue(translation.Expressions.Translate(children[1]["expr"]!, inner));
+        string lambda = $"lambda {SqlText.List(parameters.Select(SqlText.Name))}: {body}";
+        SqlType result = body.Kind == Kind.Untyped ? Kind.Text : body.Type;
+        return new Term(
+            $"{SqlText.Name(name)}({SqlText.List([list.Sql, lambda, .. rest.Select(value => value.Sql)])})",
+            name.EndsWith("filter", StringComparison.Ordinal) ? list.Type : reduces ? result : SqlType.ArrayOf(result));
+    }
+}

@@ -1,0 +1,42 @@
+using System.Text.Json.Nodes;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>Finds the name that PostgreSQL gives a result column without an alias.</summary>
+internal static class ColumnLabels
+{
+    public const string None = "?column?";
+
+    public static string Find(Translation translation, JsonNode node) => FindOwn(translation, node) ?? node.Text("class") switch
+    {
+        "CAST" => new CastTranslator(translation, node).Label,
+        "CASE" => "case",
+        _ => None,
+    };
+
+    /// <summary>Returns a name that also applies to a cast of the expression, or null.</summary>
+    private static string? FindOwn(Translation translation, JsonNode node) => node.Text("type") switch
+    {
+        "COLUMN_REF" => translation.Source.Fold(node.Texts("column_names")[^1]),
+        "OPERATOR_CAST" or "COLLATE" => FindOwn(translation, node["child"]!),
+        "CASE_EXPR" => FindOwn(translation, node["else_expr"]!),
+        "ARRAY_EXTRACT" or "ARRAY_SLICE" => FindOwn(translation, node.Items("children")[0]),
+        "OPERATOR_COALESCE" => "coalesce",
+        "ARRAY_CONSTRUCTOR" => "array",
+        "GROUPING_FUNCTION" => "grouping",
+        "SUBQUERY" when node.Text("subquery_type") == "EXISTS" => "exists",
+        "SUBQUERY" when translation.Source[translation.Source.Find(node) ?? -1] == "array" => "array",
+        "SUBQUERY" when node.Text("subquery_type") == "SCALAR" && node["subquery"]!["node"].Items("select_list") is [var item] =>
+            item.Text("alias") is { Length: > 0 } alias ? translation.Source.Fold(alias) : Find(translation, item),
+        _ when node.Function().Length == 0 || node.Flag("is_operator") => null,
+        _ => CallTranslator.NameOf(node, translation.Source) switch
+        {
+            "count_star" => "count",
+            "trim" => "btrim",
+            "quantile_cont" => "percentile_cont",
+            "quantile_disc" => "percentile_disc",
+            "~" or PatternCalls.Similar or "like_escape" or "not_like_escape" or "ilike_escape" or "not_ilike_escape" => null,
+            var name => name,
+        },
+    };
+}

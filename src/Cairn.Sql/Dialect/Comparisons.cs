@@ -1,0 +1,158 @@
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>Finds the common type of several values, and compares them in it.</summary>
+internal sealed class Comparisons(Casts casts)
+{
+    /// <summary>A decimal of the largest precision has an unknown size. Up to this scale, it still has 20 whole digits.</summary>
+    public const int MaxRoomyScale = 18;
+
+    /// <summary>Returns a value that sorts and compares as PostgreSQL's does.</summary>
+    public static Term ToKey(Term value) => value.Kind switch
+    {
+        Kind.Numeric => OwnCalls.Call("numeric_key", Kind.Text, value) with { Literal = null },
+
+        // DuckDB compares the fields one by one if their signs differ.
+        Kind.Interval => new Term($"epoch_us({value})", Kind.Int8),
+        _ => value,
+    };
+
+    /// <summary>Returns the same value in a form that DuckDB can group.</summary>
+    public static Term Normalize(Term value) =>
+        value.Kind == Kind.Numeric ? OwnCalls.Call("numeric_trim", Kind.Numeric, value) : value;
+
+    /// <summary>Returns the type of a CASE or a UNION of these values, or null if PostgreSQL has none.</summary>
+    public SqlType? FindCommonType(IReadOnlyList<Term> values)
+    {
+        SqlType[] types = [.. values.Select(value => value.Type).Where(type => type.Kind != Kind.Untyped).Distinct()];
+        if (types.Length == 0 || types.All(type => type.IsText))
+        {
+            return types is [{ Kind: Kind.Char }, ..] ? Kind.Char : Kind.Text;
+        }
+
+        Kind widest = types.Max(type => type.Kind);
+        if (widest == Kind.Decimal && types.All(type => type.IsNumber))
+        {
+            return FindCommonDecimal([.. values.Where(value => !value.IsNull).Select(value => casts.ToAnyNumeric(value).Type)]);
+        }
+
+        if (types is [{ IsForeign: false } only])
+        {
+            return only;
+        }
+
+        if (types.All(type => type.IsNumber) || types.All(type => type.IsDated))
+        {
+            return widest;
+        }
+
+        return types.All(type => type.Kind == Kind.Array)
+            && FindCommonType([.. types.Select(type => new Term("", type.Element!))]) is { Kind: not Kind.Numeric } element
+                ? SqlType.ArrayOf(element)
+                : null;
+    }
+
+    /// <summary>Converts the operands of a comparison, so that DuckDB's operators give PostgreSQL's result.</summary>
+    public Term[] Align(params IReadOnlyList<Term> values) => [.. Unify(values).Select(ToKey)];
+
+    /// <summary>Converts the operands of a comparison to one type.</summary>
+    public Term[] Unify(IReadOnlyList<Term> values)
+    {
+        if (FindCommonType(values) is not { } type)
+        {
+            return [.. values.Select(casts.ToEngineValue)];
+        }
+
+        Term[] typed = [.. values.Where(value => value.Kind != Kind.Untyped)];
+        if (type.Kind == Kind.Decimal && typed.Length == values.Count && typed.All(value => value.Type.IsHeldAsInteger))
+        {
+            return typed;
+        }
+
+        type = type.Kind switch
+        {
+            Kind.Float4 when values.Count == 2 && typed.Any(value => value.Kind != Kind.Float4) => Kind.Float8,
+            Kind.Decimal when typed.Any(value => casts.ToAnyNumeric(value).Type.WholeDigits > type.WholeDigits) => Kind.Numeric,
+            _ => type,
+        };
+        Term Convert(Term value) => value.Type.IsInteger && type.IsInteger ? value : casts.Convert(value, type);
+        return type.Kind == Kind.Char
+            ? [.. values.Select(value => casts.Convert(value.Kind == Kind.Text ? value : Convert(value), Kind.Text))]
+            : [.. values.Select(Convert)];
+    }
+
+    public Term Compare(Term left, string comparison, Term right)
+    {
+        Term[] sides = Align(left, right);
+        return new Term($"({sides[0]} {comparison} {sides[1]})", Kind.Bool);
+    }
+
+    /// <summary>Compares two row constructors field by field. DuckDB would treat a NULL field as a value.</summary>
+    public Term CompareRows(IReadOnlyList<Term> left, string comparison, IReadOnlyList<Term> right)
+    {
+        string Field(int index, string how) => Compare(left[index], how, right[index]).Sql;
+        if (comparison[0] is '<' or '>' && comparison != "<>")
+        {
+            string sql = Field(left.Count - 1, comparison);
+            for (int index = left.Count - 2; index >= 0; index--)
+            {
+                sql = $"CASE WHEN {Field(index, "=")} THEN {sql} ELSE {Field(index, comparison[..1])} END";
+            }
+
+            return new Term(sql, Kind.Bool);
+        }
+
+        string joint = comparison is "=" or "IS NOT DISTINCT FROM" ? " AND " : " OR ";
+        return new Term($"({string.Join(joint, left.Select((_, index) => Field(index, comparison)))})", Kind.Bool);
+    }
+
+    /// <summary>Writes an expression that yields one of its operands. Returns null if they have no common type.</summary>
+    /// <param name="operands">The possible results.</param>
+    /// <param name="write">Writes the expression over operands that have the common type.</param>
+    public Term? Choose(IReadOnlyList<Term> operands, Func<IReadOnlyList<Term>, string> write)
+    {
+        if (FindCommonType(operands) is not { } type)
+        {
+            return null;
+        }
+
+        string WriteAs(SqlType common) => write([.. operands.Select(operand => casts.Convert(operand, common))]);
+        bool canUnpad = type.IsPadded && operands.All(operand => !operand.Type.IsPadded || operand.Unpadded is not null);
+        return Term.Cast(WriteAs(type), type) with { Unpadded = canUnpad ? WriteAs(Kind.Numeric) : null };
+    }
+
+    /// <summary>Translates greatest and least.</summary>
+    public Term? ChooseExtreme(string function, IReadOnlyList<Term> operands) => Choose(operands, values => values[0].Kind switch
+    {
+        Kind.Numeric => OwnCalls.Call($"numeric_{function}", Kind.Numeric, values).Sql,
+        Kind.Interval => OwnCalls.Call($"interval_{function}", Kind.Interval, values).Sql,
+        _ => $"{function}({SqlText.List(values.Select(value => value.Sql))})",
+    });
+
+    private static SqlType FindCommonDecimal(SqlType[] types)
+    {
+        if (types.Any(type => type.Kind != Kind.Decimal))
+        {
+            return Kind.Numeric;
+        }
+
+        int scale = types.Max(type => type.Scale);
+        int precision = types.Max(type => type.WholeDigits) + scale;
+        if (types.All(type => type.IsHeldAsInteger))
+        {
+            return SqlType.Whole(precision);
+        }
+
+        bool hasUnknownSize = types.Any(type => type.Precision == SqlType.MaxPrecision);
+        if (precision > SqlType.MaxPrecision && !(hasUnknownSize && scale <= MaxRoomyScale))
+        {
+            return Kind.Numeric;
+        }
+
+        return SqlType.Decimal(Math.Min(precision, SqlType.MaxPrecision), scale) with
+        {
+            IsPadded = types.Any(type => type.IsPadded || type.Scale != scale),
+        };
+    }
+}

@@ -1,0 +1,181 @@
+using System.Text.Json.Nodes;
+using Cairn.Sql.Dialect.Values;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using static System.Globalization.CultureInfo;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>Translates any expression of the syntax tree.</summary>
+internal sealed class ExpressionTranslator(Translation translation)
+{
+    private Casts Casts => translation.Casts;
+
+    public Term Translate(JsonNode node, Scope scope)
+    {
+        Term term = translation.Charge(node.Text("class") switch
+        {
+            "CONSTANT" => TranslateConstant(node),
+            "PARAMETER" when node.Text("identifier") is var number && number.All(char.IsAsciiDigit) =>
+                new Term($"${number}", Kind.Untyped) { IsParameter = true },
+            "COLUMN_REF" => TranslateName(node.Texts("column_names"), scope),
+            "POSITIONAL_REFERENCE" when (int)node["index"]! is var place =>
+                new Term($"#{place}", scope.Columns.ElementAtOrDefault(place - 1)?.Value.Type ?? SqlType.Unknown),
+            "CAST" => new CastTranslator(translation, node).Translate(Translate(node["child"]!, scope)),
+            "FUNCTION" or "WINDOW" => new CallTranslator(translation, scope).Translate(node),
+            "COMPARISON" or "BETWEEN" or "CONJUNCTION" or "SUBQUERY" => new ConditionTranslator(translation, scope).Translate(node),
+            "OPERATOR" => TranslateOperator(node, scope),
+            "CASE" => TranslateCase(node, scope),
+            "COLLATE" => Collate(Translate(node["child"]!, scope), node.Text("collation")),
+            "LAMBDA" => translation.Delegate(
+                [Translate(node["lhs"]!, scope), Translate(node["expr"]!, scope)], sides => $"json_extract({sides[0]}, {sides[1]})"),
+            "PARAMETER" => throw new ForeignSyntaxException("a named parameter"),
+            _ => throw new ForeignSyntaxException("* or COLUMNS in an expression"),
+        });
+        return term.Kind == Kind.Numeric && scope.NumericGroups.Contains(term.Sql) ? Comparisons.Normalize(term) : term;
+    }
+
+    public Term TranslateCondition(JsonNode node, Scope scope)
+    {
+        Term condition = Translate(node, scope);
+        return condition.Kind == Kind.Untyped ? Casts.Convert(condition, Kind.Bool) : condition;
+    }
+
+    private static Term Collate(Term value, string collation) => collation.ToLowerInvariant() is "c" or "posix" or "default"
+        ? value
+        : new Term($"({value} COLLATE {SqlText.QualifiedName(collation)})", value.Kind == Kind.Untyped ? Kind.Text : value.Type);
+
+    private static Int128 ReadUnits(JsonNode value) => value is JsonObject halves
+        ? new Int128((ulong)(long)halves["upper"]!, (ulong)halves["lower"]!)
+        : (long)value;
+
+    private Term TranslateConstant(JsonNode node)
+    {
+        JsonNode constant = node["value"]!;
+        if (constant.Flag("is_null"))
+        {
+            return Term.Null;
+        }
+
+        JsonNode value = constant["value"]!;
+        switch (constant["type"]!.Text("id"))
+        {
+            case "VARCHAR" when value.ToString() is ['b' or 'x', ..] && translation.Source.Find(node) is { } token
+                && translation.Source[token] is ['b' or 'x', '\'', ..]:
+                throw TableException.NotSupported(@"Cairn has no bit strings. Use an integer, or a bytea such as '\x1f'.");
+            case "VARCHAR":
+                return Term.Of(value.ToString(), Kind.Untyped);
+            case "BOOLEAN":
+                return new Term((bool)value ? "true" : "false", Kind.Bool);
+            case "INTEGER":
+                return Term.Of((int)value);
+            case "BIGINT":
+                return Term.Cast($"{(long)value}", (long)value == int.MinValue ? Kind.Int4 : Kind.Int8) with { Literal = $"{(long)value}" };
+            case "HUGEINT" when ReadUnits(value) == long.MinValue:
+                return Term.Cast($"{long.MinValue}", Kind.Int8) with { Literal = $"{long.MinValue}" };
+            case "HUGEINT":
+                return Casts.ReadNumeric(ReadUnits(value).ToString(InvariantCulture));
+            case "DECIMAL":
+                return Casts.ReadNumeric(new Numeric(ReadUnits(value), (int)constant["type"]!["type_info"]!["scale"]!).ToString());
+            case "DOUBLE" or "UHUGEINT" when translation.Source.Find(node) is { } token:
+                // The tree has only the nearest double. The location is that of a sign, if there is one.
+                while (translation.Source[token] is [not ((>= '0' and <= '9') or '.'), ..])
+                {
+                    token++;
+                }
+
+                return Casts.ReadNumeric((value.ToString()[0] == '-' ? "-" : "") + translation.Source[token].Replace("_", ""));
+            default:
+                throw new ForeignSyntaxException("a literal");
+        }
+    }
+
+    private Term TranslateName(string[] names, Scope scope)
+    {
+        string Join(IEnumerable<string> parts) => string.Join('.', parts.Select(SqlText.Name));
+        for (int length = names.Length; length > 0; length--)
+        {
+            if (scope.FindAnyColumn(names[..length]) is { } column)
+            {
+                // The remaining names select fields of a struct.
+                Term value = column.Value with { Sql = Join([.. names[..(length - 1)], column.Name]) };
+                SqlType type = names[length..].Aggregate(value, TakeField).Type;
+                return length == names.Length ? value : new Term(Join(names), type);
+            }
+        }
+
+        if (names is not [var word])
+        {
+            return new Term(Join(names), SqlType.Unknown);
+        }
+
+        // The alias is hidden meanwhile, because its own expression may mention the same name.
+        if (scope.Aliases.Remove(word, out JsonNode? aliased))
+        {
+            SqlType type = Translate(aliased, scope).Type;
+            scope.Aliases[word] = aliased;
+            return new Term(SqlText.Name(word), type);
+        }
+
+        return new TimeCalls(translation).TranslateKeyword(word) ?? new Term(SqlText.Name(word), SqlType.Unknown);
+    }
+
+    private Term TakeField(Term record, string field) =>
+        translation.Delegate([record], values => $"({values[0]}).{SqlText.Name(field)}");
+
+    private Term TranslateOperator(JsonNode node, Scope scope)
+    {
+        string type = node.Text("type");
+        if (type.StartsWith("COMPARE", StringComparison.Ordinal) || type is "OPERATOR_NOT" or "OPERATOR_IS_NULL" or "OPERATOR_IS_NOT_NULL")
+        {
+            return new ConditionTranslator(translation, scope).Translate(node);
+        }
+
+        if (type == "ARRAY_SLICE")
+        {
+            return TranslateSlice(node.Items("children"), scope);
+        }
+
+        Term[] operands = [.. node.Items("children").Select(child => Translate(child, scope))];
+        string Call(string function, IEnumerable<object> values) => $"{function}({string.Join(", ", values)})";
+        return (type, operands) switch
+        {
+            ("OPERATOR_COALESCE", _) => translation.Comparisons.Choose(operands, values => Call("coalesce", values))
+                ?? translation.Delegate(operands, values => Call("coalesce", values)),
+            ("ARRAY_CONSTRUCTOR", _) => new ArrayCalls(translation).Construct(operands)
+                ?? translation.Delegate(operands, values => Call("list_value", values)),
+            ("ARRAY_EXTRACT", [{ Kind: Kind.Array } array, { Type.IsNumber: true } or { Kind: Kind.Untyped }]) =>
+                new Term($"({array})[{new ArrayCalls(translation).Bound(operands[1], 0)}]", array.Type.Element!),
+            ("ARRAY_EXTRACT", _) => translation.Delegate(operands, values => $"({values[0]})[{values[1]}]"),
+            ("STRUCT_EXTRACT", [var record, { Literal: { } field }]) => TakeField(record, field),
+            ("GROUPING_FUNCTION", _) => Term.Cast(Call("GROUPING", operands), Kind.Int4),
+            ("OPERATOR_TRY", [var value]) => new Term($"TRY({value})", value.Type),
+            _ => throw new ForeignSyntaxException("an operator"),
+        };
+    }
+
+    private Term TranslateSlice(JsonNode[] children, Scope scope)
+    {
+        Term value = Translate(children[0], scope);
+        bool isArray = value.Kind == Kind.Array && children.Length == 3;
+
+        // An omitted bound is an empty list.
+        IEnumerable<string> bounds = children[1..].Select((child, index) =>
+            child.Text("class") == "CONSTANT" && child["value"]!["type"]!.Text("id") == "LIST"
+                ? ""
+                : (isArray ? new ArrayCalls(translation).Bound(Translate(child, scope), 1 - index) : Translate(child, scope)).Sql);
+        return new Term($"({value})[{string.Join(" : ", bounds)}]", value.Kind == Kind.Untyped ? Kind.Text : value.Type);
+    }
+
+    private Term TranslateCase(JsonNode node, Scope scope)
+    {
+        JsonNode[] checks = node.Items("case_checks");
+        Term[] conditions = [.. checks.Select(check => TranslateCondition(check["when_expr"]!, scope))];
+        Term[] results = [.. checks.Select(check => check["then_expr"]!).Append(node["else_expr"]!).Select(item => Translate(item, scope))];
+        string Write(IReadOnlyList<object> values) =>
+            $"CASE {string.Concat(conditions.Select((condition, index) => $"WHEN {condition} THEN {values[index]} "))}ELSE {values[^1]} END";
+        return translation.Comparisons.Choose(results, Write) ?? new Term(
+            Write([.. results.Select(Casts.ToEngineValue)]),
+            translation.Delegate(results, values => $"coalesce({SqlText.List(values)})").Type);
+    }
+}

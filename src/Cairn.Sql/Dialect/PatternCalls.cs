@@ -1,0 +1,138 @@
+using System.Text.RegularExpressions;
+using Cairn.Sql.Dialect.Values;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>Translates LIKE, SIMILAR TO, and the operators and functions for regular expressions.</summary>
+internal sealed partial class PatternCalls(Translation translation)
+{
+    public const string Similar = "similar to";
+
+    /// <summary>Returns null if the call is none of these, or if an argument is not text.</summary>
+    public Term? Translate(string name, Term[] arguments)
+    {
+        if (arguments.Length < 2 || !arguments.All(TextCalls.IsText) || !IsPatternFunction(name))
+        {
+            return null;
+        }
+
+        // A parameter in substring($1, $2) is more likely a position, although PostgreSQL would read it as a pattern.
+        if (name == "substring" && (arguments.Length > 2 || arguments[1].IsParameter))
+        {
+            return null;
+        }
+
+        Term[] texts = [.. arguments.Select(translation.Casts.ToOutputText)];
+        (Term text, Term pattern) = (texts[0], texts[1]);
+        return (name, texts.Length) switch
+        {
+            ("~~" or "!~~" or "~~*" or "!~~*", 2) => Like(name, text, pattern),
+            ("~", 2) when !translation.IsStrict => MatchWhole(text, pattern),
+            ("~" or "~*" or "!~*", 2) => Term.Cast(
+                $"{(name[0] == '!' ? "NOT " : "")}regexp_matches({text}, {Convert(pattern)}{(name[^1] == '*' ? ", 'i'" : "")})", Kind.Bool),
+            (Similar, 2) => Term.Cast($"regexp_full_match({text}, {OwnCalls.Call("similar", Kind.Text, pattern)})", Kind.Bool),
+            ("substring", 2) => Term.Cast(
+                Extract(text, pattern, OwnCalls.Call("regex_group", Kind.Int4, pattern).Sql, ""), Kind.Text),
+            ("regexp_like", 2 or 3) => Term.Cast($"regexp_matches({text}, {Convert(pattern)}{Flags(texts, 2)})", Kind.Bool),
+            ("regexp_match", 2 or 3) => FindGroups(text, pattern, Flags(texts, 2)),
+            ("regexp_replace", 3 or 4) => Replace(text, pattern, texts[2], Flags(texts, 3)),
+            ("regexp_split_to_array", 2 or 3) => Term.Cast(
+                $"regexp_split_to_array({text}, {ConvertForExtraction(pattern)}{Flags(texts, 2)})", SqlType.ArrayOf(Kind.Text)),
+            _ => null,
+        };
+    }
+
+    private static bool IsPatternFunction(string name) =>
+        name is Similar or "substring" || name.Contains('~') || name.StartsWith("regexp_", StringComparison.Ordinal);
+
+    private static Term Convert(Term pattern) => OwnCalls.Call("regex", Kind.Text, pattern);
+
+    private static string Flags(Term[] arguments, int index)
+    {
+        if (index >= arguments.Length)
+        {
+            return "";
+        }
+
+        if (arguments[index].Literal is not { } flags || flags.Any(flag => flag is not ('g' or 'i' or 'c' or 's')))
+        {
+            throw TableException.NotSupported("The flags of a regular expression must be a literal of the letters g, i, c and s.");
+        }
+
+        return $", {SqlText.Text(flags)}";
+    }
+
+    private Term Like(string symbol, Term text, Term pattern)
+    {
+        string like = $"{text} {(symbol[0] == '!' ? "NOT " : "")}{(symbol[^1] == '*' ? "ILIKE" : "LIKE")} {pattern}";
+        bool mayEscape = pattern.Literal is { } literal
+            ? literal.Contains('\\')
+            : pattern.Sql.AsSpan().ContainsAny('\\', '"') || translation.Job.HasBackslashInParameters;
+        if (mayEscape && !translation.IsStrict)
+        {
+            translation.WarnOfDifference(@"LIKE has no escape character, but PostgreSQL's is the backslash. Write ESCAPE '\'");
+        }
+
+        bool escapes = translation.IsStrict && (mayEscape || pattern.Literal is null);
+        return new Term(escapes ? $@"({like} ESCAPE '\')" : $"({like})", Kind.Bool);
+    }
+
+    private Term MatchWhole(Term text, Term pattern)
+    {
+        if (pattern.Literal is not { } literal || !Anchored().IsMatch(literal))
+        {
+            translation.WarnOfDifference("The operators ~ and !~ compare the whole text, but any part of it in PostgreSQL");
+        }
+
+        return Term.Cast($"regexp_full_match({text}, {pattern})", Kind.Bool);
+    }
+
+    private Term ConvertForExtraction(Term pattern)
+    {
+        if (pattern.Literal is { } literal && Patterns.HasCompetingAlternatives(literal))
+        {
+            translation.Warnings.Add("If several alternatives of a regular expression match, Cairn takes the first one, "
+                + "but PostgreSQL takes the longest. Write the longest one first.");
+        }
+
+        return Convert(pattern);
+    }
+
+    /// <summary>Unlike regexp_extract, this yields NULL for a group that did not match.</summary>
+    private string Extract(Term text, Term pattern, string group, string flags) =>
+        $"regexp_extract_all({text}, {ConvertForExtraction(pattern)}, {group}{flags})[1]";
+
+    private Term FindGroups(Term text, Term pattern, string flags)
+    {
+        if (pattern.Literal is not { } literal)
+        {
+            throw TableException.NotSupported("The pattern of regexp_match must be a literal. Use substring instead.");
+        }
+
+        int count = Patterns.CountGroups(literal);
+        IEnumerable<string> groups = Enumerable.Range(Math.Min(count, 1), Math.Max(count, 1))
+            .Select(group => Extract(text, pattern, $"{group}", flags));
+        return Term.Cast(
+            $"CASE WHEN regexp_matches({text}, {Convert(pattern)}{flags}) THEN [{SqlText.List(groups)}] END", SqlType.ArrayOf(Kind.Text));
+    }
+
+    private Term Replace(Term text, Term pattern, Term replacement, string flags)
+    {
+        if (flags.Contains('g') && replacement.Literal != "" && pattern.Literal is { } literal && Optional().IsMatch(literal))
+        {
+            translation.Warnings.Add("The pattern of regexp_replace can match an empty text. Directly after another match, "
+                + "PostgreSQL replaces that text too, but Cairn does not. Use + instead of *.");
+        }
+
+        Term converted = OwnCalls.Call("regex_replacement", Kind.Text, replacement);
+        return Term.Cast($"regexp_replace({text}, {ConvertForExtraction(pattern)}, {converted}{flags})", Kind.Text);
+    }
+
+    [GeneratedRegex(@"^(\^|\.\*)[^|]*(?<!\\)(\$|\.\*)\z")]
+    private static partial Regex Anchored();
+
+    [GeneratedRegex(@"^(?>(\\.|\[[^\]]*\]|\([^()]*\)|[^\\\[(])[*?])+\$?\z")]
+    private static partial Regex Optional();
+}

@@ -1,0 +1,41 @@
+using System.Text.Json.Nodes;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>The names that an expression can use, with their types.</summary>
+/// <remarks>The printed SQL keeps the caller's names, so DuckDB reports a name that is missing or ambiguous.</remarks>
+internal sealed class Scope(Scope? outer)
+{
+    public Scope? Outer => outer;
+
+    /// <summary>The columns of the FROM clause, in the order of *.</summary>
+    public List<ScopeColumn> Columns { get; } = [];
+
+    public List<(string Schema, string Name, IReadOnlyList<ScopeColumn> Columns)> Tables { get; } = [];
+
+    /// <summary>The WITH clauses. A recursive one notes that it is read.</summary>
+    public Dictionary<string, Func<IReadOnlyList<ScopeColumn>>> Queries { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The aliases of the select list, which DuckDB allows in all clauses.</summary>
+    public Dictionary<string, JsonNode> Aliases { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The SQL of the GROUP BY expressions that hold a numeric as text.</summary>
+    public HashSet<string> NumericGroups { get; } = [];
+
+    public IReadOnlyList<ScopeColumn>? FindQuery(string name) =>
+        Queries.TryGetValue(name, out Func<IReadOnlyList<ScopeColumn>>? read) ? read() : outer?.FindQuery(name);
+
+    /// <summary>Looks only at this level.</summary>
+    /// <param name="names">The name of a column, which can follow those of its catalog, schema and table.</param>
+    public ScopeColumn? FindColumn(string[] names)
+    {
+        IEnumerable<ScopeColumn> columns = names.Length == 1 ? Columns : Tables
+            .Where(table => ScopeColumn.AreSame(table.Name, names[^2])
+                && (names.Length == 2 || ScopeColumn.AreSame(table.Schema, names[^3])))
+            .SelectMany(table => table.Columns);
+        return columns.FirstOrDefault(column => ScopeColumn.AreSame(column.Name, names[^1]))
+            ?? columns.FirstOrDefault(column => ScopeColumn.AreSame(column.Synonym, names[^1]));
+    }
+
+    public ScopeColumn? FindAnyColumn(string[] names) => FindColumn(names) ?? outer?.FindAnyColumn(names);
+}

@@ -1,0 +1,19 @@
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>A column of a table, a query or a join.</summary>
+/// <param name="Name">The name under which DuckDB knows it.</param>
+/// <param name="Value">A reference to it.</param>
+internal sealed record ScopeColumn(string Name, Term Value)
+{
+    /// <summary>The name without the suffix that makes it unique.</summary>
+    public string Label { get; init; } = Name;
+
+    /// <summary>The name that the column has in the other dialect. Statements may use either name.</summary>
+    public string? Synonym { get; init; }
+
+    public static ScopeColumn Of(string name, SqlType type) => new(name, new Term(SqlText.Name(name), type));
+
+    public static bool AreSame(string? name, string other) => string.Equals(name, other, StringComparison.OrdinalIgnoreCase);
+}

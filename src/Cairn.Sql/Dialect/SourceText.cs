@@ -1,0 +1,117 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Cairn.Primitives.Codecs;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>Finds in the text of a statement what DuckDB's syntax tree omits, such as the length in varchar(10).</summary>
+internal sealed class SourceText
+{
+    private readonly Lazy<(string[] Words, int[] Offsets)> _tokens;
+    private readonly Lazy<HashSet<string>> _quoted;
+
+    public SourceText(string sql)
+    {
+        Text = Ascii.IsValid(sql) ? sql : NormalizeSpaces(sql);
+        _tokens = new(Split);
+        _quoted = new(() => [.. _tokens.Value.Words.Where(word => word[0] == '"').Select(word => word[1..^1].Replace("\"\"", "\""))]);
+    }
+
+    /// <summary>The text to parse. The locations in its tree count its bytes.</summary>
+    public string Text { get; }
+
+    /// <summary>A word in lower case, a name with its quotes, or an empty text outside the statement.</summary>
+    public string this[int index] => _tokens.Value.Words.ElementAtOrDefault(index) ?? "";
+
+    /// <summary>Returns the index of the token at which a node begins, or null if the parser has generated the node.</summary>
+    public int? Find(JsonNode node)
+    {
+        if (node["query_location"] is not JsonValue location || !location.TryGetValue(out int offset))
+        {
+            return null;
+        }
+
+        int index = Array.BinarySearch(_tokens.Value.Offsets, offset);
+        return index >= 0 ? index : ~index - 1;
+    }
+
+    /// <summary>Returns a name as PostgreSQL reads it: in lower case, unless the statement has it in quotes.</summary>
+    public string Fold(string name) => !name.Any(char.IsAsciiLetterUpper) || _quoted.Value.Contains(name)
+        ? name
+        : string.Concat(name.Select(letter => char.IsAsciiLetterUpper(letter) ? char.ToLowerInvariant(letter) : letter));
+
+    /// <summary>Returns the index of the first token of a cast's type, or null if the statement does not name the type.</summary>
+    public int? FindType(JsonNode cast)
+    {
+        if (Find(cast) is not { } start)
+        {
+            return cast["child"] is { } literal && literal.Text("class") == "CONSTANT" ? FindTypeBefore(literal) : null;
+        }
+
+        if (this[start].EndsWith("::", StringComparison.Ordinal))
+        {
+            return start + 1;
+        }
+
+        for (int index = start + 2, depth = 0; this[start] is "cast" or "try_cast" && this[index].Length > 0; index++)
+        {
+            depth += this[index] switch { "(" => 1, ")" => -1, _ => 0 };
+            if (depth == 0 && this[index] == "as")
+            {
+                return index + 1;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>DuckDB replaces Unicode spaces before it parses, which would shift the locations.</summary>
+    private static string NormalizeSpaces(string sql)
+    {
+        char[] text = [.. sql.Select(letter => char.IsAscii(letter) ? letter : ' ')];
+        foreach (Match token in SqlTokens.Split(sql))
+        {
+            if (token.ValueSpan is not [(>= '\u2000' and <= '\u200F') or '\u2060' or '\uFEFF'])
+            {
+                token.ValueSpan.CopyTo(text.AsSpan(token.Index));
+            }
+        }
+
+        return new string(text);
+    }
+
+    /// <summary>Handles a literal such as timestamp(0) with time zone '...'.</summary>
+    private int? FindTypeBefore(JsonNode literal)
+    {
+        if (Find(literal) is not { } end || this[end] is not ([.., '\''] or [.., '$']))
+        {
+            return null;
+        }
+
+        int index = end - (this[end - 1] == "zone" ? 4 : 1);
+        while (this[index] is ")" or "(" or "," or "varying" or "precision" or [>= '0' and <= '9', ..])
+        {
+            index--;
+        }
+
+        return index;
+    }
+
+    private (string[] Words, int[] Offsets) Split()
+    {
+        List<string> words = [];
+        List<int> offsets = [];
+        int counted = 0;
+        int bytes = 0;
+        foreach (Match token in SqlTokens.Split(Text))
+        {
+            bytes += Encoding.UTF8.GetByteCount(Text.AsSpan(counted..token.Index));
+            counted = token.Index;
+            words.Add(token.ValueSpan[0] is '"' or '\'' ? token.Value : token.Value.ToLowerInvariant());
+            offsets.Add(bytes);
+        }
+
+        return ([.. words], [.. offsets]);
+    }
+}

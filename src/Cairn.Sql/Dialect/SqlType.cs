@@ -1,0 +1,103 @@
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>The type of an expression in PostgreSQL, and the type in which DuckDB holds its value.</summary>
+/// <remarks>The two can differ in kind. A year is a numeric, but it stays a BIGINT so that DuckDB's functions accept it.</remarks>
+internal sealed record SqlType(Kind Kind, string Sql)
+{
+    public const int MaxPrecision = ColumnTypes.MaxPrecision;
+
+    public static SqlType Unknown { get; } = new(Kind.Unknown, "");
+
+    /// <summary>The most digits that a value of an integer or decimal type has.</summary>
+    public int Precision { get; init; }
+
+    public int Scale { get; init; }
+
+    /// <summary>A decimal whose values can have more trailing zeros than they have in PostgreSQL.</summary>
+    public bool IsPadded { get; init; }
+
+    public SqlType? Element { get; private init; }
+
+    public bool IsInteger => Kind is Kind.Int2 or Kind.Int4 or Kind.Int8;
+
+    public bool IsExact => Kind is >= Kind.Int2 and <= Kind.Numeric;
+
+    public bool IsFloat => Kind is Kind.Float4 or Kind.Float8;
+
+    public bool IsNumber => IsExact || IsFloat;
+
+    public bool IsText => Kind is Kind.Text or Kind.Char;
+
+    public bool IsDated => Kind is Kind.Date or Kind.Timestamp or Kind.TimestampTz;
+
+    public bool IsForeign => Kind is Kind.Unknown or Kind.Other;
+
+    /// <summary>DuckDB holds the value in an integer type.</summary>
+    public bool IsHeldAsInteger => Sql is "INTEGER" or [.., 'I', 'N', 'T'];
+
+    public int WholeDigits => Precision - Scale;
+
+    /// <summary>The type that a client of PostgreSQL expects.</summary>
+    public SqlType Standard => Kind switch
+    {
+        Kind.Unknown or Kind.Other or Kind.Array => this,
+        Kind.Decimal => Sql is "HUGEINT" or "UHUGEINT" ? this : Decimal(Precision, Scale) with { IsPadded = IsPadded },
+        _ => Of(Kind),
+    };
+
+    public static implicit operator SqlType(Kind kind) => Of(kind);
+
+    public static SqlType Of(Kind kind) => kind switch
+    {
+        Kind.Bool => new(kind, "BOOLEAN"),
+        Kind.Int2 => new(kind, "SMALLINT") { Precision = 5 },
+        Kind.Int4 => new(kind, "INTEGER") { Precision = 10 },
+        Kind.Int8 => new(kind, "BIGINT") { Precision = 19 },
+        Kind.Float4 => new(kind, "FLOAT"),
+        Kind.Float8 => new(kind, "DOUBLE"),
+        Kind.Untyped or Kind.Numeric or Kind.Text or Kind.Char => new(kind, "VARCHAR"),
+        Kind.Bytea => new(kind, "BLOB"),
+        Kind.TimestampTz => new(kind, "TIMESTAMP WITH TIME ZONE"),
+        Kind.Date or Kind.Timestamp or Kind.Time or Kind.Interval or Kind.Uuid or Kind.Json =>
+            new(kind, kind.ToString().ToUpperInvariant()),
+        _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+    };
+
+    public static SqlType Decimal(int precision, int scale) =>
+        new(Kind.Decimal, $"DECIMAL({precision},{scale})") { Precision = precision, Scale = scale };
+
+    /// <summary>Returns a numeric without decimals that DuckDB holds in an integer type.</summary>
+    public static SqlType Whole(int precision) =>
+        new(Kind.Decimal, precision < 19 ? "BIGINT" : "HUGEINT") { Precision = Math.Min(precision, MaxPrecision) };
+
+    public static SqlType ArrayOf(SqlType element) =>
+        element.Kind == Kind.Unknown ? Unknown : new(Kind.Array, $"{element.Sql}[]") { Element = element };
+
+    /// <summary>Reads DuckDB's name of a type.</summary>
+    public static SqlType Parse(string name) => name switch
+    {
+        [.. var element, '[', ']'] => ArrayOf(Parse(element)),
+        "BOOLEAN" => Kind.Bool,
+        "TINYINT" or "UTINYINT" or "SMALLINT" => Of(Kind.Int2) with { Sql = name },
+        "USMALLINT" or "INTEGER" => Of(Kind.Int4) with { Sql = name },
+        "UINTEGER" or "BIGINT" => Of(Kind.Int8) with { Sql = name },
+        "UBIGINT" => Whole(20) with { Sql = name },
+        "HUGEINT" or "UHUGEINT" => Whole(MaxPrecision) with { Sql = name },
+        "FLOAT" => Kind.Float4,
+        "DOUBLE" => Kind.Float8,
+        "VARCHAR" => Kind.Text,
+        "BLOB" => Kind.Bytea,
+        "DATE" => Kind.Date,
+        "TIMESTAMP" or "TIMESTAMP_S" or "TIMESTAMP_MS" => Of(Kind.Timestamp) with { Sql = name },
+        "TIMESTAMP WITH TIME ZONE" => Kind.TimestampTz,
+        "TIME" => Kind.Time,
+        "INTERVAL" => Kind.Interval,
+        "UUID" => Kind.Uuid,
+        "JSON" => Kind.Json,
+        ['D', .., ')'] when ColumnTypes.FindDecimal(name.ToLowerInvariant()) is var (precision, scale) =>
+            Decimal(precision, scale),
+        _ => new(Kind.Other, name),
+    };
+}

@@ -1,0 +1,114 @@
+using System.Text.Json.Nodes;
+using Cairn.Sql.Dialect.Values;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>The state that all parts of the translator share while they translate one statement.</summary>
+internal sealed class Translation
+{
+    /// <summary>Some rules repeat an operand, so nested expressions could otherwise grow exponentially.</summary>
+    private const int MaxLength = 4_000_000;
+
+    /// <summary>An alias is translated again where it is used. No statement has nearly this many nodes.</summary>
+    private const int MaxSteps = 2_000_000;
+
+    private readonly ISyntaxEngine _engine;
+    private readonly Dictionary<string, IReadOnlyList<ResultColumn>?> _described = [];
+    private int _steps;
+
+    public Translation(TranslationJob job, SourceText source, ISyntaxEngine engine)
+    {
+        _engine = engine;
+        Job = job;
+        Source = source;
+        Clock = Clock.Of(Zone.OfSession(job.Dialect.TimeZone));
+        Casts = new Casts(this);
+        Comparisons = new Comparisons(Casts);
+        Arithmetic = new Arithmetic(this);
+        Expressions = new ExpressionTranslator(this);
+        Queries = new QueryTranslator(this);
+    }
+
+    public TranslationJob Job { get; }
+
+    public SourceText Source { get; }
+
+    /// <summary>The session's zone.</summary>
+    public Clock Clock { get; }
+
+    public Casts Casts { get; }
+
+    public Comparisons Comparisons { get; }
+
+    public Arithmetic Arithmetic { get; }
+
+    public ExpressionTranslator Expressions { get; }
+
+    public QueryTranslator Queries { get; }
+
+    public HashSet<string> Warnings { get; } = [];
+
+    /// <summary>The documented differences of the port also follow PostgreSQL.</summary>
+    public bool IsStrict => Job.Dialect.HasPostgresSemantics;
+
+    /// <summary>Reports that the statement depends on a documented difference.</summary>
+    public void WarnOfDifference(string difference) => Warnings.Add(SqlDialect.DescribeDifference(difference));
+
+    public Term Charge(Term term)
+    {
+        if (++_steps > MaxSteps || term.Sql.Length + (term.Unpadded?.Length ?? 0) > MaxLength)
+        {
+            throw TableException.LimitExceeded("The statement's expressions are nested too deeply. Simplify them.");
+        }
+
+        return term;
+    }
+
+    /// <summary>Returns the columns of a query, or null if DuckDB cannot bind it.</summary>
+    public IReadOnlyList<ResultColumn>? Describe(string select)
+    {
+        if (!_described.TryGetValue(select, out IReadOnlyList<ResultColumn>? columns))
+        {
+            columns = _engine.Describe(select);
+            _described[select] = columns;
+        }
+
+        return columns;
+    }
+
+    /// <summary>Asks DuckDB for the columns of a query in which typed NULLs stand for the operands that are not constant.</summary>
+    /// <param name="operands">The operands.</param>
+    /// <param name="write">Writes the query from the SQL of the operands and of the table that holds the NULLs.</param>
+    public IReadOnlyList<ResultColumn>? Probe(IReadOnlyList<Term> operands, Func<IReadOnlyList<string>, string, string> write)
+    {
+        List<string> samples = ["1"];
+        List<string> arguments = [];
+        foreach (Term operand in operands)
+        {
+            if (operand.Kind == Kind.Unknown)
+            {
+                return null;
+            }
+
+            bool isConstant = operand.Literal is not null || operand.Sql.AsSpan().IndexOfAny("\"$#") < 0;
+            arguments.Add(isConstant ? operand.Sql : operand.IsParameter ? "NULL" : $"p{samples.Count}");
+            samples.Add($"CAST(NULL AS {operand.Type.Sql}) AS p{samples.Count}");
+        }
+
+        return Describe(write(arguments, $"(SELECT {SqlText.List(samples)})"));
+    }
+
+    /// <summary>Writes an expression that has no rule in the translator. DuckDB decides its type and its value.</summary>
+    public Term Delegate(IReadOnlyList<Term> operands, Func<IReadOnlyList<string>, string> write)
+    {
+        Term[] plain = [.. operands.Select(Casts.ToEngineValue)];
+        IReadOnlyList<ResultColumn>? columns = Probe(plain, (arguments, table) => $"SELECT {write(arguments)} FROM {table}");
+        return new Term(
+            write([.. plain.Select(operand => operand.Sql)]), columns is [var only] ? SqlType.Parse(only.Type) : SqlType.Unknown);
+    }
+
+    /// <summary>Returns the name that DuckDB gives a result column without an alias.</summary>
+    public string PrintName(JsonNode expression) => _engine.Print(expression);
+}

@@ -1,0 +1,17 @@
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>All that a translation depends on, except for the columns of the tables that the statement reads.</summary>
+/// <param name="Source">A checked SELECT, as the caller wrote it.</param>
+/// <param name="Dialect">The meaning that it has.</param>
+internal sealed record TranslationJob(string Source, SqlDialect Dialect)
+{
+    /// <summary>The parameters have no values. Each one gets a plain cast, from which DuckDB infers its type.</summary>
+    public bool IsDescribing { get; init; }
+
+    public bool HasBackslashInParameters { get; init; }
+
+    /// <summary>The rows go into a view or a file, so every column needs one of DuckDB's own types.</summary>
+    public bool IsStored { get; init; }
+}

@@ -1,0 +1,61 @@
+using System.Text.Json.Nodes;
+using Cairn.Sql.Safety;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Dialect;
+
+/// <summary>Translates a SELECT of the PostgreSQL port into SQL for which DuckDB computes PostgreSQL's values.</summary>
+/// <remarks>
+/// Purpose: the meaning of most expressions depends on their types. The translator walks DuckDB's syntax tree, assigns each
+/// expression its PostgreSQL type, and prints SQL in which every conversion, time zone and order of NULLs is explicit.
+/// An expression that PostgreSQL does not have keeps DuckDB's meaning.
+/// Invariant: the statement has passed the safety check, and the printed SQL must pass it again with no further sources.
+/// </remarks>
+internal static class Translator
+{
+    /// <summary>The worker must have the views of all tables that the statement reads.</summary>
+    public static TranslatedQuery Run(TranslationJob job, ISyntaxEngine engine)
+    {
+        SourceText source = new(job.Source);
+        JsonNode statement = engine.Parse(source.Text);
+
+        // The walk renames the sources in the tree, as it did when it checked the statement.
+        SyntaxWalk walk = new(statement);
+        Translation translation = new(job, source, engine);
+        try
+        {
+            Relation rows = translation.Queries.Translate(statement["node"]!, new Scope(null), needsNames: true);
+            Relation result = rows.Select([.. rows.Columns.Select(column => ToResult(column.Value, translation))]);
+            walk.CheckPrinted(engine.Parse(result.Sql));
+            return new TranslatedQuery(result.Sql, [.. translation.Warnings])
+            {
+                Labels = [.. result.Columns.Select(column => column.Label)],
+                NumericColumns = [.. result.Columns.Index()
+                    .Where(column => column.Item.Value.Kind == Kind.Numeric).Select(column => column.Index)],
+            };
+        }
+        catch (ForeignSyntaxException foreign)
+        {
+            bool expectsMore = translation.IsStrict || translation.Clock != Clock.Utc;
+            string warning = $"The statement uses {foreign.Message}, which only DuckDB has. All of it therefore has "
+                + "DuckDB's meaning and the time zone UTC.";
+            return new TranslatedQuery(null, expectsMore ? [warning] : []);
+        }
+    }
+
+    private static Term ToResult(Term value, Translation translation)
+    {
+        if (value.Kind == Kind.Numeric && translation.Job.IsStored)
+        {
+            translation.Warnings.Add(ResultColumn.RoundingWarning);
+            return translation.Casts.Convert(value, SqlType.Parse(ResultColumn.StoredDecimal));
+        }
+
+        if (!translation.IsStrict || value.IsParameter)
+        {
+            return value;
+        }
+
+        return value.IsNull ? Term.Cast(value.Sql, Kind.Text) : translation.Casts.Convert(value, value.Type.Standard);
+    }
+}

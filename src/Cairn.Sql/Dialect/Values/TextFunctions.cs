@@ -1,0 +1,164 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using static System.Globalization.CultureInfo;
+
+namespace Cairn.Sql.Dialect.Values;
+
+/// <summary>The text functions that DuckDB lacks, or defines differently. Positions count code points from 1.</summary>
+internal static partial class TextFunctions
+{
+    /// <summary>The largest result row of the PostgreSQL port has this many bytes.</summary>
+    private const int MaxWidth = 16 << 20;
+
+    private static readonly HashSet<string> Keywords = [.. """
+        all analyse analyze and any array as asc asymmetric authorization between bigint binary bit boolean both case cast
+        char character check coalesce collate collation column concurrently constraint create cross current_catalog
+        current_date current_role current_schema current_time current_timestamp current_user dec decimal default
+        deferrable desc distinct do else end except exists extract false fetch float for foreign freeze from full grant
+        greatest group grouping having ilike in initially inner inout int integer intersect interval into is isnull join
+        lateral leading least left like limit localtime localtimestamp national natural nchar none normalize not notnull
+        null nullif numeric offset on only or order out outer overlaps overlay placing position precision primary real
+        references returning right row select session_user setof similar smallint some substring symmetric table
+        tablesample then time timestamp to trailing treat trim true union unique user using values varchar variadic
+        verbose when where window with
+        """.Split(' ', '\n')];
+
+    /// <summary>A start before the first character counts toward the length.</summary>
+    public static string Substring(string text, long start, long length)
+    {
+        if (length < 0)
+        {
+            throw TableException.Invalid(SqlCondition.SubstringError, "The length of a substring must not be negative.");
+        }
+
+        return text[FindOffset(text, start - 1)..FindOffset(text, start - 1 + length)];
+    }
+
+    public static string Overlay(string text, string insertion, long start, long? length) =>
+        Substring(text, 1, start - 1) + insertion + text[FindOffset(text, start - 1 + (length ?? Count(insertion)))..];
+
+    public static string Pad(string text, int width, string fill, bool isLeft)
+    {
+        DemandWidth(width);
+        long missing = width - (long)Count(text);
+        if (missing <= 0 || fill.Length == 0)
+        {
+            return text[..FindOffset(text, width)];
+        }
+
+        string padding = string.Concat(Enumerable.Repeat(fill, (int)(missing / Count(fill)) + 1));
+        padding = padding[..FindOffset(padding, missing)];
+        return isLeft ? padding + text : text + padding;
+    }
+
+    public static string SplitPart(string text, string separator, int number)
+    {
+        if (number == 0)
+        {
+            throw TableException.Invalid(SqlCondition.InvalidParameterValue, "The position in split_part must not be zero.");
+        }
+
+        string[] parts = text.Split(separator);
+        return parts.ElementAtOrDefault(number > 0 ? number - 1 : parts.Length + number) ?? "";
+    }
+
+    /// <summary>A null separator splits the text into its characters.</summary>
+    public static IEnumerable<string?> Split(string text, string? separator, string? nullText)
+    {
+        IEnumerable<string> parts = separator is null || text.Length == 0
+            ? text.EnumerateRunes().Select(letter => letter.ToString())
+            : text.Split(separator);
+        return parts.Select(part => part == nullText ? null : part);
+    }
+
+    public static string Capitalize(string text)
+    {
+        StringBuilder result = new();
+        bool isInWord = false;
+        foreach (Rune letter in text.EnumerateRunes())
+        {
+            result.Append((isInWord ? Rune.ToLowerInvariant(letter) : Rune.ToUpperInvariant(letter)).ToString());
+            isInWord = Rune.IsLetterOrDigit(letter);
+        }
+
+        return result.ToString();
+    }
+
+    public static string QuoteName(string name) =>
+        PlainName().IsMatch(name) && !Keywords.Contains(name) ? name : SqlText.Name(name);
+
+    public static string QuoteLiteral(string? text)
+    {
+        if (text is null)
+        {
+            return "NULL";
+        }
+
+        return text.Contains('\\') ? $"E{SqlText.Text(text.Replace(@"\", @"\\"))}" : SqlText.Text(text);
+    }
+
+    public static string Format(string template, IReadOnlyList<string?> values)
+    {
+        int next = 0;
+        return Specifier().Replace(template, specifier =>
+        {
+            string Get(string name) => specifier.Groups[name].Value;
+            if (specifier.Value == "%%")
+            {
+                return "%";
+            }
+
+            if (Get("type") == "*")
+            {
+                throw TableException.NotSupported("Cairn's format cannot take a width from an argument. Use lpad or rpad.");
+            }
+
+            next = Get("position").Length > 0 ? int.Parse(Get("position"), InvariantCulture) : next + 1;
+            if (Get("type") is not ("s" or "I" or "L") || next < 1 || next > values.Count)
+            {
+                throw TableException.Invalid(
+                    SqlCondition.InvalidParameterValue, "Each %s, %I and %L of format needs an argument. Write % as %%.");
+            }
+
+            string text = (Get("type"), values[next - 1]) switch
+            {
+                ("L", var value) => QuoteLiteral(value),
+                ("I", null) => throw TableException.NotSupported("The function format cannot write NULL as a name."),
+                ("I", var name) => QuoteName(name),
+                (_, var value) => value ?? "",
+            };
+            int width = Math.Max(Count(text), int.Parse($"0{Get("width")}", InvariantCulture));
+            return Pad(text, width, " ", isLeft: Get("flag").Length == 0);
+        });
+    }
+
+    private static void DemandWidth(int width)
+    {
+        if (width > MaxWidth)
+        {
+            throw TableException.NotSupported($"Cairn pads a text to at most {MaxWidth} characters.");
+        }
+    }
+
+    private static int Count(string text) => text.Length - text.Count(char.IsLowSurrogate);
+
+    /// <summary>Returns the index after the given number of code points.</summary>
+    private static int FindOffset(string text, long count)
+    {
+        int offset = 0;
+        for (; count > 0 && offset < text.Length; count--)
+        {
+            offset += char.IsHighSurrogate(text[offset]) ? 2 : 1;
+        }
+
+        return offset;
+    }
+
+    [GeneratedRegex(@"^[a-z_][a-z0-9_]*\z")]
+    private static partial Regex PlainName();
+
+    [GeneratedRegex(@"%%|%((?<position>[0-9]{1,9})\$)?(?<flag>-*)(?<width>[0-9]{0,9})(?<type>.?)")]
+    private static partial Regex Specifier();
+}
