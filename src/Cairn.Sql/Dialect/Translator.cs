@@ -27,19 +27,16 @@ internal static class Translator
             Relation rows = translation.Queries.Translate(statement["node"]!, new Scope(null), needsNames: true);
             Relation result = rows.Select([.. rows.Columns.Select(column => ToResult(column.Value, translation))]);
             walk.CheckPrinted(engine.Parse(result.Sql));
-            return new TranslatedQuery(result.Sql, [.. translation.Warnings])
-            {
-                Labels = [.. result.Columns.Select(column => column.Label)],
-                NumericColumns = [.. result.Columns.Index()
-                    .Where(column => column.Item.Value.Kind == Kind.Numeric).Select(column => column.Index)],
-            };
+            IEnumerable<TranslatedColumn> columns =
+                result.Columns.Select(column => new TranslatedColumn(column.Label, column.Value.Kind == Kind.Numeric));
+            return new TranslatedQuery(result.Sql, [.. translation.Warnings], [.. columns]);
         }
         catch (ForeignSyntaxException foreign)
         {
             bool expectsMore = translation.IsStrict || translation.Clock != Clock.Utc;
             string warning = $"The statement uses {foreign.Message}, which only DuckDB has. All of it therefore has "
                 + "DuckDB's meaning and the time zone UTC.";
-            return new TranslatedQuery(null, expectsMore ? [warning] : []);
+            return new TranslatedQuery(null, expectsMore ? [warning] : [], []);
         }
     }
 

@@ -74,7 +74,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             long spareBytes = Math.Max(SmallResultBytes, _space.ReadSpareBytes());
             WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, bound.Statement.Sql)
             {
-                Columns = isPlain && worker.Views.Described is var (sql, columns) && sql == job.Statement.Sql ? columns : null,
+                Columns = isPlain && worker.Views.Described is var (sql, columns) && sql == bound.Statement.Sql ? columns : null,
                 Parameters = bound.Parameters,
                 Format = job.Format,
                 IsSorted = job.Statement.IsSorted,
@@ -89,8 +89,9 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
                 throw _space.Refuse("the result");
             }
 
-            worker.Views.Described = isPlain ? (job.Statement.Sql, output.Columns) : null;
-            return output;
+            worker.Views.Described = isPlain ? (bound.Statement.Sql, output.Columns) : null;
+            WarnOfRepeatedNames(bound);
+            return output with { Columns = bound.Statement.Describe(output.Columns) };
         }, cancellationToken);
 
     public Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
@@ -103,7 +104,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         async (worker, bound, stop) =>
         {
             QueryShape shape = await ReadShapeAsync(worker, bound, stop);
-            return job.Statement.IsExplain ? shape with { Columns = [WorkerSession.PlanColumn] } : shape;
+            return shape with { Columns = job.Statement.IsExplain ? [WorkerSession.PlanColumn] : bound.Statement.Describe(shape.Columns) };
         },
         cancellationToken);
 
@@ -192,6 +193,34 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         return new QueryShape(shape.Columns, shape.ParameterTypes);
     }
 
+    private static void WarnOfRepeatedNames(QueryJob job)
+    {
+        if (job.Statement is { Dialect.HasPostgresSemantics: false, Translated: { } columns }
+            && columns.DistinctBy(column => column.Label, StringComparer.OrdinalIgnoreCase).Count() < columns.Count)
+        {
+            job.Warn(SqlDialect.DescribeDifference("A repeated column name gets a suffix, as in id_1. Give each column its own alias"));
+        }
+    }
+
+    /// <summary>A translation has exact literals already, but the views that it reads may have DuckDB's dialect.</summary>
+    private static async Task<QueryJob> MakeExactAsync(
+        WorkerProcess worker, FileLease files, QueryJob job, CancellationToken stop)
+    {
+        QueryJob translated = await worker.Views.Translations.TranslateAsync(job, stop);
+        if (translated.Statement.Translated is null)
+        {
+            return await new ExactValues(worker, files, job, stop).RepairAsync();
+        }
+
+        if (job.Statement.Views.Count > job.Objects.Count)
+        {
+            QueryJob onlyViews = job with { Statement = job.Statement with { Sql = "SELECT 1" }, Parameters = [] };
+            await new ExactValues(worker, files, onlyViews, stop).RepairAsync();
+        }
+
+        return translated;
+    }
+
     private static async Task<T> OnLocalFilesAsync<T>(Func<Task<T>> work)
     {
         try
@@ -213,11 +242,11 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         using FileLease files = new(_cache, job.Statement.Columns);
         try
         {
-            QueryJob pruned = await FetchAsync(job, files, limit, cancellationToken);
+            QueryJob fetched = await FetchAsync(job, files, limit, cancellationToken);
             return await _readers.RunAsync(limit, Stopwatch.GetElapsedTime(began), async (worker, stop) =>
             {
-                await worker.Views.DefineAsync(pruned, files, stop);
-                QueryJob exact = await new ExactValues(worker, files, pruned, stop).RepairAsync();
+                await worker.Views.DefineAsync(fetched, files, stop);
+                QueryJob exact = await MakeExactAsync(worker, files, fetched, stop);
                 return await work(worker, await ExactNumbers.BindAsync(exact, sample => ReadShapeAsync(worker, sample, stop)), stop);
             }, cancellationToken);
         }

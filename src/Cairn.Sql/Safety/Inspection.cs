@@ -31,6 +31,7 @@ internal static partial class Inspection
         string sql = new string(' ', explain) + SqlTokens.TrimEnd(text[explain..]);
         JsonNode tree = await ParseAsync(sql);
         SyntaxWalk walk = new(tree["statements"]![0]!);
+        string? source = walk.HasChangedTree ? sql : null;
         if (walk.HasChangedTree)
         {
             KeepDoubles(tree);
@@ -41,6 +42,7 @@ internal static partial class Inspection
 
         return new Statement(sql, walk.Tables, walk.Columns, walk.IsRepeatable && explain == 0)
         {
+            Source = source,
             IsExplain = explain > 0,
             Objects = walk.Objects,
             IsSorted = walk.IsSorted,

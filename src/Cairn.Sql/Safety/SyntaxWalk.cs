@@ -118,7 +118,8 @@ internal sealed partial class SyntaxWalk
         _readsAnyColumn |= type is "STAR" or "POSITIONAL_REFERENCE" or "PIVOT" || TextOf(item, "ref_type") == "NATURAL";
         IsRepeatable &= item["sample"] is null && !FunctionRules.IsChanging(function)
             && !(column is [var keyword] && FunctionRules.IsChangingKeyword(keyword));
-        if (FunctionRules.IsRefused(function))
+        bool isOwn = function.StartsWith(FunctionRules.OwnPrefix, StringComparison.OrdinalIgnoreCase);
+        if (FunctionRules.IsRefused(function) || (isOwn && _original is null))
         {
             throw TableException.Invalid($"The function {function} is not available: "
                 + "it accesses the internals of the SQL engine, not your tables.");

@@ -16,4 +16,7 @@ internal enum WorkerAction
 
     /// <summary>Returns the columns and the parameter types of a checked SELECT without running it.</summary>
     Describe,
+
+    /// <summary>Translates a checked SELECT of the PostgreSQL port. The request and the response are JSON texts.</summary>
+    Translate,
 }

@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.Json;
+using Cairn.Sql.Dialect;
 using Cairn.Sql.Parquet;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
@@ -11,6 +13,7 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
 {
     private const string DescribePrefix = "DESCRIBE SELECT * FROM (";
 
+    private readonly SyntaxEngine _syntax = new(connection);
     private long _writtenRows;
 
     public static ResultColumn PlanColumn { get; } = new("plan", "VARCHAR");
@@ -28,6 +31,11 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
             if (request.Action == WorkerAction.Copy)
             {
                 return Copy(request);
+            }
+
+            if (request.Action == WorkerAction.Translate)
+            {
+                return Translate(request.Sql);
             }
 
             // The line break ends a comment at the end of the statement.
@@ -72,6 +80,19 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
                 Condition = failure is OverflowException ? SqlCondition.NumericOutOfRange : SqlCondition.InvalidText,
                 Message = failure.Message,
             };
+        }
+    }
+
+    private WorkerAnswer Translate(string request)
+    {
+        try
+        {
+            TranslationJob job = JsonText.Decode<TranslationJob>(Encoding.UTF8.GetBytes(request), "A request");
+            return new WorkerAnswer { Texts = [JsonText.EncodeText(Translator.Run(job, _syntax))] };
+        }
+        catch (TableException failure)
+        {
+            return new WorkerAnswer { ErrorKind = WorkerAnswer.OwnError, Condition = failure.Condition, Message = failure.Message };
         }
     }
 

@@ -30,6 +30,8 @@ internal sealed class WorkerViews(WorkerProcess worker)
     /// <summary>The last statement without parameters, and its columns. They hold while no view changes.</summary>
     public (string Sql, IReadOnlyList<ResultColumn> Columns)? Described { get; set; }
 
+    public WorkerTranslations Translations { get; } = new(worker);
+
     /// <summary>Defines the views of a statement over its local files, and drops all others.</summary>
     public async Task DefineAsync(QueryJob job, FileLease files, CancellationToken cancellationToken)
     {
@@ -37,17 +39,21 @@ internal sealed class WorkerViews(WorkerProcess worker)
 
         // The views of named queries are always defined again, because the columns of their tables may have changed.
         await DropAllExceptAsync([.. tables.Select(table => table.View)], cancellationToken);
+        Translations.ClearSources();
         foreach ((TableReference table, TableScan scan) in tables.Zip(job.Scans))
         {
             string select = ScanSql.Select(scan, files, await LoadLogAsync(scan, cancellationToken), hasPositions: table.IsTarget);
             await DefineAsync(table.View, DeclaredValues.Show(select, files.ColumnsOf(scan)), cancellationToken);
+            Translations.AddSource(table.View, files.ColumnsOf(scan).Select(column => new[] { column.Name, SqlText.TypeOf(column) }));
         }
 
         foreach (NamedQuery query in queries)
         {
             // DuckDB looks up the unqualified names of a view in the view's own schema first.
             string body = $"{TableName.DefaultNamespace}.{query.View.Replace('.', '/')}";
-            string select = query.IsMaterialized ? await MaterializeAsync(query.Sql, cancellationToken) : query.Sql;
+            string sql = await Translations.TranslateAsync(query, cancellationToken);
+            string select = query.IsMaterialized ? await MaterializeAsync(sql, cancellationToken) : sql;
+            Translations.AddSource(query.View, sql);
             await DefineAsync(body, select, cancellationToken);
             await DefineAsync(query.View, $"FROM {SqlText.QualifiedName(body)}", cancellationToken);
         }

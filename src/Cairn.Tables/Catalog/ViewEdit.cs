@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.Tables.Engine;
 
 namespace Cairn.Tables.Catalog;
 
@@ -34,6 +35,9 @@ internal sealed class ViewEdit(JsonObject root, DateTimeOffset now)
     /// <summary>Returns the query of a version in Cairn's dialect, if it has one.</summary>
     public static string? FindSql(JsonNode version) => (string?)version["representations"]!.AsArray()
         .FirstOrDefault(representation => ViewMetadata.IsOwnDialect((string?)representation!["dialect"]))?["sql"];
+
+    /// <summary>Returns the meaning of that query.</summary>
+    public static SqlDialect FindDialect(JsonNode version) => ViewDialect.Decode((string?)version["summary"]?[ViewDialect.Property]);
 
     public void SetLocation(string location) => root["location"] = location;
 

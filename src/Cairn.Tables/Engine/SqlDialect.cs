@@ -13,5 +13,10 @@ public sealed record SqlDialect
     public bool HasPostgresSemantics { get; init; }
 
     /// <summary>The name of the zone in which times without an offset are read, and dates are computed.</summary>
-    public string TimeZone { get; init; } = "UTC";
+    public string TimeZone { get; init; } = TimeZones.Utc;
+
+    /// <summary>Returns the warning for a statement that depends on a documented difference from PostgreSQL.</summary>
+    /// <param name="difference">One or more sentences, without the last full stop.</param>
+    public static string DescribeDifference(string difference) =>
+        $"{difference}. SET cairn.postgres_semantics = on gives PostgreSQL's meaning.";
 }

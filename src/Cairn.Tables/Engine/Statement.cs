@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Cairn.Tables.Engine;
 
 /// <summary>A SELECT that is safe to run.</summary>
@@ -5,7 +7,8 @@ namespace Cairn.Tables.Engine;
 /// <param name="Tables">Each table once for each moment at which it is read.</param>
 /// <param name="Columns">Every name that could mean a column, in lower case. Null: any column may be read.</param>
 /// <param name="IsRepeatable">The same rows give the same answer: it asks for neither the time nor chance.</param>
-public sealed record Statement(string Sql, IReadOnlyList<TableReference> Tables, IReadOnlyList<string>? Columns, bool IsRepeatable)
+public sealed partial record Statement(
+    string Sql, IReadOnlyList<TableReference> Tables, IReadOnlyList<string>? Columns, bool IsRepeatable)
 {
     /// <summary>The caller wants the plan, and not the rows.</summary>
     public bool IsExplain { get; init; }
@@ -21,4 +24,51 @@ public sealed record Statement(string Sql, IReadOnlyList<TableReference> Tables,
 
     /// <summary>The views that the text reads. Each comes after the views that it depends on.</summary>
     public IReadOnlyList<NamedQuery> Views { get; init; } = [];
+
+    /// <summary>The text as the caller wrote it, if the text to run was printed from a changed syntax tree.</summary>
+    public string? Source { get; init; }
+
+    public SqlDialect Dialect { get; private init; } = SqlDialect.Native;
+
+    /// <summary>The result columns, once the engine has translated the text to run into DuckDB's dialect.</summary>
+    public IReadOnlyList<TranslatedColumn>? Translated { get; init; }
+
+    /// <summary>Gives the statement a dialect. Its conditions for skipping files were read with DuckDB's meaning, in UTC.</summary>
+    public Statement In(SqlDialect dialect)
+    {
+        if (!dialect.IsPostgres)
+        {
+            return this;
+        }
+
+        bool changesConstants = SizedType().IsMatch(Source ?? Sql);
+        bool isLocal = TimeZones.FindOffset(dialect.TimeZone) != TimeSpan.Zero;
+        IReadOnlyList<ColumnCondition> Adapt(IReadOnlyList<ColumnCondition> conditions) =>
+            [.. conditions.Select(condition => condition with { IsLocalTime = isLocal })];
+        bool IsCertain(ColumnCondition condition) => !changesConstants || condition is { CastKind: null, Kind: not "time" };
+        return this with
+        {
+            Dialect = dialect,
+            Tables = [.. Tables.Select(table => table with { Conditions = Adapt([.. table.Conditions.Where(IsCertain)]) })],
+            Objects = [.. Objects.Select(objects => objects with
+            {
+                Filters = [.. objects.Filters.Where(filter => filter.All(IsCertain)).Select(Adapt)],
+            })],
+        };
+    }
+
+    /// <summary>Corrects DuckDB's description of the result of a translated statement.</summary>
+    public IReadOnlyList<ResultColumn> Describe(IReadOnlyList<ResultColumn> columns) =>
+        IsExplain || Translated?.Count != columns.Count ? columns :
+        [
+            .. columns.Zip(Translated, (column, translated) => column with
+            {
+                Type = translated.IsNumeric ? ResultColumn.AnyDecimal : column.Type,
+                Label = Dialect.HasPostgresSemantics ? translated.Label : null,
+            }),
+        ];
+
+    /// <summary>Finds the types whose casts can cut or round a constant in PostgreSQL, but not in DuckDB.</summary>
+    [GeneratedRegex(@"\b(n?char|character|bpchar)\b|\b(varchar|timestamp|timestamptz)\s*[(/-]", RegexOptions.IgnoreCase)]
+    private static partial Regex SizedType();
 }

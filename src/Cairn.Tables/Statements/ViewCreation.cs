@@ -10,10 +10,15 @@ namespace Cairn.Tables.Statements;
 /// <summary>Runs CREATE VIEW. The query must be valid, and its author must be allowed to run it.</summary>
 internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
 {
-    public async Task RunAsync(Command.CreateView create, TableAccess access, CancellationToken cancellationToken)
+    public async Task RunAsync(Command.CreateView create, QueryRequest request, CancellationToken cancellationToken)
     {
         TableName name = create.Name.RequirePlain();
-        ViewMetadata view = await DefineAsync(name, new QueryRequest(create.Query, access), cancellationToken);
+        QueryRequest query = new(create.Query, request.Access)
+        {
+            Dialect = await ChooseDialectAsync(request, cancellationToken),
+            Warn = request.Warn,
+        };
+        ViewMetadata view = await DefineAsync(name, query, cancellationToken);
         if (create.Columns is { } names)
         {
             view = Rename(view, names);
@@ -29,6 +34,24 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
         {
             throw TableNames.Taken(name);
         }
+    }
+
+    /// <summary>During a rolling update, a session with the default settings can still create a view, as it always could.</summary>
+    private async Task<SqlDialect> ChooseDialectAsync(QueryRequest request, CancellationToken cancellationToken)
+    {
+        if (!request.Dialect.IsPostgres
+            || await core.Parts.AllowPostgresTablesAsync("a view with PostgreSQL's meaning", cancellationToken) is not { } obstacle)
+        {
+            return request.Dialect;
+        }
+
+        if (ViewDialect.IsExclusive(request.Dialect))
+        {
+            throw TableException.Invalid(obstacle);
+        }
+
+        request.Warn("The view has DuckDB's meaning, because some nodes are not updated yet. Replace it after the update.");
+        return SqlDialect.Native;
     }
 
     private static ViewMetadata Rename(ViewMetadata view, IReadOnlyList<string> names)
@@ -82,10 +105,11 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
 
         return new ViewMetadata(
             query.Sql,
-            [.. shape.Columns.Select(column => new ColumnDeclaration(column.Name, column.Type))],
+            [.. shape.Columns.Select(column => new ColumnDeclaration(column.Name, column.ToStored(query.Warn).Type))],
             [.. statement.Tables.Where(table => !table.IsListing).Select(table => TableName.Parse(table.Name)).Distinct()])
         {
             Objects = resolved.BucketReads,
+            Meaning = query.Dialect,
         };
     }
 }

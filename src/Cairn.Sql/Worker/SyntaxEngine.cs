@@ -1,0 +1,69 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Cairn.Sql.Dialect;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using DuckDB.NET.Data;
+
+namespace Cairn.Sql.Worker;
+
+/// <summary>Answers the translator's questions with the worker's connection.</summary>
+internal sealed class SyntaxEngine(DuckDBConnection connection) : ISyntaxEngine
+{
+    /// <summary>DuckDB allows 1,000 levels of expressions, and each of them is up to four levels of JSON.</summary>
+    private const int MaxDepth = 4_100;
+
+    private const string Start = "SELECT ";
+
+    private JsonNode? _emptySelect;
+
+    public JsonNode Parse(string select)
+    {
+        JsonNode tree = ParseAll(select);
+        if (tree["statements"]?.AsArray() is not [{ } statement])
+        {
+            throw TableException.NotSupported($"Cairn cannot translate this statement. Simplify it. {tree["error_message"]}");
+        }
+
+        return statement;
+    }
+
+    public string Print(JsonNode expression)
+    {
+        _emptySelect ??= ParseAll($"{Start}1");
+        _emptySelect["statements"]![0]!["node"]!["select_list"] = new JsonArray(expression.DeepClone());
+        string json = _emptySelect.ToJsonString(new JsonSerializerOptions { MaxDepth = MaxDepth });
+        return Read($"SELECT json_deserialize_sql({SqlText.Text(json)})", row => row.GetString(0))[0][Start.Length..];
+    }
+
+    public IReadOnlyList<ResultColumn>? Describe(string select)
+    {
+        try
+        {
+            return Read($"DESCRIBE {select}", row => new ResultColumn(row.GetString(0), row.GetString(1)));
+        }
+        catch (DuckDBException failure)
+            when (EngineErrors.Describe(failure.Message).ErrorKind is not ("FATAL" or "INTERNAL" or "Out of Memory" or "IO"))
+        {
+            return null;
+        }
+    }
+
+    private JsonNode ParseAll(string sql) => JsonNode.Parse(
+        Read($"SELECT json_serialize_sql({SqlText.Text(sql)})::VARCHAR", row => row.GetString(0))[0],
+        documentOptions: new JsonDocumentOptions { MaxDepth = MaxDepth })!;
+
+    private List<T> Read<T>(string sql, Func<DuckDBDataReader, T> convert)
+    {
+        using DuckDBCommand command = connection.CreateCommand();
+        command.CommandText = sql;
+        using DuckDBDataReader rows = command.ExecuteReader();
+        List<T> read = [];
+        while (rows.Read())
+        {
+            read.Add(convert(rows));
+        }
+
+        return read;
+    }
+}
