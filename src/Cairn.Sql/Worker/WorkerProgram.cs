@@ -40,6 +40,7 @@ public static class WorkerProgram
         // DuckDB starts its threads here.
         SessionThread.RunLowered(connection.Open);
         DecimalCasts.Register(connection);
+        FunctionHost.Register(connection);
         WorkerSession session = new(connection, Path.Combine(folder, OutputName));
         // The order matters: after the last two, no statement can change any of the others.
         if (session.Answer(new WorkerRequest(WorkerAction.Run, $"""

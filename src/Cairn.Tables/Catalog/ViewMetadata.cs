@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
@@ -22,7 +23,11 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
 
     public string Dialect { get; private init; } = OwnDialect;
 
-    public static bool IsOwnDialect(string? dialect) => OwnDialect.Equals(dialect, StringComparison.OrdinalIgnoreCase);
+    /// <summary>The dialect and the time zone of the session that created the view.</summary>
+    public SqlDialect Meaning { get; init; } = SqlDialect.Native;
+
+    public static bool IsOwnDialect(string? dialect) =>
+        OwnDialect.Equals(dialect, StringComparison.OrdinalIgnoreCase) || dialect == ViewDialect.Postgres;
 
     public static ViewMetadata Decode(ReadOnlySpan<byte> json, TableName name)
     {
@@ -36,9 +41,9 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
             }
 
             int current = root.GetProperty("current-version-id").GetInt32();
-            JsonElement query = root.GetProperty("versions").EnumerateArray()
-                .First(version => version.GetProperty("version-id").GetInt32() == current)
-                .GetProperty("representations").EnumerateArray()
+            JsonElement version = root.GetProperty("versions").EnumerateArray()
+                .First(each => each.GetProperty("version-id").GetInt32() == current);
+            JsonElement query = version.GetProperty("representations").EnumerateArray()
                 .MaxBy(representation => IsOwnDialect(representation.GetProperty("dialect").GetString()));
             T[] Property<T>(string key) =>
                 JsonText.Decode<T[]>(Encoding.UTF8.GetBytes(root.GetProperty("properties").GetProperty(key).ToString()), what);
@@ -48,6 +53,7 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
                 [.. Property<string>(ReadsProperty).Select(TableName.Parse)])
             {
                 Dialect = query.GetProperty("dialect").ToString(),
+                Meaning = ViewEdit.FindDialect(JsonObject.Create(version)!),
                 Objects = root.GetProperty("properties").TryGetProperty(ObjectsProperty, out _)
                     ? Property<BucketReads>(ObjectsProperty)
                     : [],
@@ -87,6 +93,12 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
             ["default-namespace"] = new JsonArray(TableName.DefaultNamespace),
             ["representations"] = new JsonArray(new JsonObject { ["type"] = "sql", ["sql"] = Sql, ["dialect"] = Dialect }),
         };
+        if (Meaning.IsPostgres)
+        {
+            version["summary"]![ViewDialect.Property] = ViewDialect.Encode(Meaning);
+            version["representations"]![0]!["dialect"] = ViewDialect.IsExclusive(Meaning) ? ViewDialect.Postgres : Dialect;
+        }
+
         edit.SetCurrent(edit.AddVersion(version, schemaId));
         WriteProperties(edit);
         return edit.Finish();

@@ -7,4 +7,7 @@ public sealed record NamedQuery(string View, string Sql)
 {
     /// <summary>Its rows are computed before the statement is planned, so the statement learns nothing else about its sources.</summary>
     public bool IsMaterialized { get; init; }
+
+    /// <summary>The same query as its author wrote it. The engine translates it if it has PostgreSQL's dialect.</summary>
+    public DialectText? Original { get; init; }
 }

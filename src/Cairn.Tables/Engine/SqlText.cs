@@ -24,6 +24,10 @@ public static class SqlText
     /// <summary>The type that a column has in statements, which may differ from the type in its files.</summary>
     public static string TypeOf(Column column) => column.Rules.Type == ColumnRules.Json ? "JSON" : Type(column.Type);
 
+    /// <summary>The name of a column's type in a cast. With PostgreSQL's semantics, the name FLOAT means eight bytes.</summary>
+    public static string CastTypeOf(Column column) =>
+        TypeOf(column) is ['F', 'L', 'O', 'A', 'T', .. var rest] ? $"REAL{rest}" : TypeOf(column);
+
     /// <summary>DuckDB's name of an Iceberg type.</summary>
     public static string Type(string type) => type switch
     {

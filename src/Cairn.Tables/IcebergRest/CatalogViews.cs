@@ -100,7 +100,8 @@ internal sealed class CatalogViews(TableCore core, QueryPlanner planner, Catalog
         ViewMetadata view = new("", declared, []);
         if (ViewEdit.FindSql(edit.Version) is { } sql)
         {
-            view = await DefineAsync(name, sql, cancellationToken);
+            QueryRequest query = new(sql, access) { Dialect = ViewEdit.FindDialect(edit.Version) };
+            view = await DefineAsync(name, query, cancellationToken);
             if (!view.Columns.Select(column => column.Name).SequenceEqual(declared.Select(column => column.Name)))
             {
                 throw TableException.Invalid("The duckdb query must return the columns of the view's schema, with the same names.");
@@ -125,11 +126,11 @@ internal sealed class CatalogViews(TableCore core, QueryPlanner planner, Catalog
         return metadata;
     }
 
-    private async Task<ViewMetadata> DefineAsync(TableName name, string sql, CancellationToken cancellationToken)
+    private async Task<ViewMetadata> DefineAsync(TableName name, QueryRequest query, CancellationToken cancellationToken)
     {
         try
         {
-            return await new ViewCreation(core, planner).DefineAsync(name, new QueryRequest(sql, access), cancellationToken);
+            return await new ViewCreation(core, planner).DefineAsync(name, query, cancellationToken);
         }
         catch (TableException failure) when (failure.Error == TableError.NotFound)
         {

@@ -71,7 +71,9 @@ public static class FileFilter
             ("int" or "long", "number" or "text") when long.TryParse(condition.Value, CultureInfo.InvariantCulture, out long whole) =>
                 (whole, 0),
             ("timestamp" or "timestamptz", "text" or "time") when TimeText.TryParse(condition.Value, out DateTimeOffset time)
-                && time.Offset == TimeSpan.Zero => (TimeText.ToMicroseconds(time), condition.Value.Contains('.') ? 1 : 0),
+                && time.Offset == TimeSpan.Zero => (
+                    TimeText.ToMicroseconds(time),
+                    condition.IsLocalTime ? TimeSpan.MicrosecondsPerDay : condition.Value.Contains('.') ? 1 : 0),
             _ => null,
         };
         return constant is var (value, margin)

@@ -37,6 +37,7 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
 
     public async Task<ResolvedQuery> ResolveAsync(Statement statement, CancellationToken cancellationToken)
     {
+        statement = statement.In(request.Dialect);
         await VisitAsync(statement, cancellationToken);
         List<TableName> reads = [.. _found.Keys];
         foreach (TableReference listing in TableReference.Combine(_listings))
@@ -203,13 +204,17 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
                 $"AT applies only to tables, and {name} is a view. Put the AT clause into the view's query.");
         }
 
-        Statement body = await planner.InspectAsync(view.RequireSql(name), cancellationToken);
+        Statement body = (await planner.InspectAsync(view.RequireSql(name), cancellationToken)).In(view.Meaning);
         _path.Add(name);
         await VisitAsync(body, cancellationToken);
         _path.Remove(name);
 
         // A view keeps its original columns when a table that it reads with * gains more.
         string columns = SqlText.List(view.Columns.Select(column => $"body.{SqlText.Name(column.Name)}"));
-        _views.Add(new NamedQuery(reference.View, $"SELECT {columns} FROM (\n{body.Sql}\n) AS body"));
+        string Select(string sql) => $"SELECT {columns} FROM (\n{sql}\n) AS body";
+        _views.Add(new NamedQuery(reference.View, Select(body.Sql))
+        {
+            Original = view.Meaning.IsPostgres ? new DialectText(Select(body.Source ?? body.Sql), view.Meaning) : null,
+        });
     }
 }

@@ -102,7 +102,7 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
         }
 
         bool isDefault = IsDefault(value);
-        string cast = $"CAST(({(isDefault ? DefaultOf(column) : value)}) AS {SqlText.TypeOf(column)})";
+        string cast = $"CAST(({(isDefault ? DefaultOf(column) : value)}) AS {SqlText.CastTypeOf(column)})";
         if (isDefault || column.Type != "binary" || !_hasAmbiguousText)
         {
             return cast;

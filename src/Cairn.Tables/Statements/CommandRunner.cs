@@ -38,7 +38,7 @@ internal sealed class CommandRunner(
                     await runner.RunAsync(compound, cancellationToken);
                     return null;
                 default:
-                    await DefineAsync(command, request.Access, cancellationToken);
+                    await DefineAsync(command, request, cancellationToken);
                     return null;
             }
         });
@@ -166,13 +166,13 @@ internal sealed class CommandRunner(
         return table is null ? Task.CompletedTask : core.TakeTurnAsync(table, request.LockTimeout, cancellationToken);
     }
 
-    private Task DefineAsync(Command command, TableAccess access, CancellationToken cancellationToken) => command switch
+    private Task DefineAsync(Command command, QueryRequest request, CancellationToken cancellationToken) => command switch
     {
         Command.AlterHistory alter => history.RunAsync(alter, cancellationToken),
         Command.AlterSettings alter => ConfigureAsync(alter, cancellationToken),
         Command.RenameTable rename => RenameAsync(rename, cancellationToken),
         Command.DropTable drop => DropAsync(drop, cancellationToken),
-        Command.CreateView create => new ViewCreation(core, planner).RunAsync(create, access, cancellationToken),
+        Command.CreateView create => new ViewCreation(core, planner).RunAsync(create, request, cancellationToken),
         Command.DropView drop => DropAsync(drop, cancellationToken),
         Command.CreateSchema create => CreateAsync(create, cancellationToken),
         _ => DropAsync((Command.DropSchema)command, cancellationToken),

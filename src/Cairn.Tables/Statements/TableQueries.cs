@@ -108,8 +108,10 @@ public sealed class TableQueries
     public async Task<StatementDescription> DescribeAsync(QueryRequest request, CancellationToken cancellationToken)
     {
         request = await QualifyAsync(request, cancellationToken);
+
+        // The warnings come when the statement runs.
         QueryShape shape = await WithPlanAsync(
-            request,
+            request with { Warn = static _ => { } },
             async job => job is null ? new QueryShape([], []) : await _core.Parts.Engine.DescribeAsync(job, cancellationToken),
             cancellationToken);
         string kind = StatementParser.KindOf(request.Sql);

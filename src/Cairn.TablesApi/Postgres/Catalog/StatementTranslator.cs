@@ -118,7 +118,7 @@ internal sealed partial class StatementTranslator
                 bool isFunction = !isTable && FindFunction(nodes, index) is not null;
                 string term = isTable && node.Word == "user" ? nodes[index++].Text : ReadTerm(nodes, ref index);
                 string after = At(nodes, index).Word;
-                sql.Append(_isCatalogQuery && IsConstant(node) ? TranslatePattern(before, term, after) : term);
+                sql.Append(term);
                 sql.Append(isFunction && (clause, before, after) is ("select", "select" or ",", "" or "," or "from")
                     ? $" AS {SqlText.Name(node.Name)}"
                     : "");
@@ -174,14 +174,6 @@ internal sealed partial class StatementTranslator
 
     private static bool IsText(SqlNode type) => type.Name is "text" or "varchar" or "name";
 
-    /// <summary>In DuckDB, a regular expression must match the whole text, and LIKE has no default escape character.</summary>
-    private static string TranslatePattern(string before, string pattern, string after) => before switch
-    {
-        "~" or "!~" when after != "||" => $"('(?s).*(?:' || {pattern} || ').*')",
-        "like" or "ilike" when after is not ("escape" or "||") => $"{pattern} ESCAPE '\\'",
-        _ => pattern,
-    };
-
     private string? FindFunction(List<SqlNode> nodes, int index)
     {
         if (At(nodes, index - 1).Word is "." or "as" or "into" or "table" or "exists" or "with")
@@ -227,10 +219,9 @@ internal sealed partial class StatementTranslator
             return nodes[index++].ToString();
         }
 
-        bool isCastToBytea = next.Word is "::" or "as" && At(nodes, index + 1).Word is "bytea" or "blob";
         if (node.ParameterNumber is { } number)
         {
-            return ReadParameter(number, isCastToBytea, nodes, ref index);
+            return ReadParameter(number, nodes, ref index);
         }
 
         if (node.Word == "cast" && next.Children is [_, .., { Word: "as" }, { Name: ['r', 'e', 'g', ..] } type] cast
@@ -238,20 +229,6 @@ internal sealed partial class StatementTranslator
         {
             index++;
             return Expand(template, [new(Translate(cast[..^2]))]);
-        }
-
-        if (node.IsString && ByteaLiteral().Match(node.Text) is { Success: true } literal)
-        {
-            if (isCastToBytea)
-            {
-                return $"unhex('{literal.Groups[1]}')";
-            }
-
-            // DuckDB would decode only the first pair of digits if this literal met a binary column.
-            if (next.Text != "::" && literal.Groups[1].Length > 2)
-            {
-                throw new SqlStateException(SqlState.IndeterminateType, @"Write a literal such as '\x4142' with ::bytea or ::text.");
-            }
         }
 
         StringBuilder operand = new(node.Text + Translate(node.Children) + node.Closing);
@@ -268,7 +245,7 @@ internal sealed partial class StatementTranslator
         return operand.ToString();
     }
 
-    private string ReadParameter(int number, bool isCastToBytea, List<SqlNode> nodes, ref int index)
+    private string ReadParameter(int number, List<SqlNode> nodes, ref int index)
     {
         Parameter parameter = _parameters[number - 1];
         if (parameter.Type is null && At(nodes, index).Word is "::" or "as" && At(nodes, index + 2).Text == "[")
@@ -283,9 +260,7 @@ internal sealed partial class StatementTranslator
         }
 
         index += MeasureRedundantCast(parameter.Type, nodes, index);
-        return isCastToBytea && parameter.Type?.Category == 'S'
-            ? Expand(@"if({0} ~ '\\x([0-9a-fA-F][0-9a-fA-F])*', unhex({0}[3:]), {0}::BLOB)", [new(parameter.Sql)])
-            : parameter.Sql;
+        return parameter.Sql;
     }
 
     /// <summary>Returns the number of tokens in a cast to the type that a parameter already has, or 0 if there is no such cast.</summary>
@@ -357,9 +332,6 @@ internal sealed partial class StatementTranslator
             ? sql
             : throw new SqlStateException(SqlState.LimitExceeded, "The statement has too many casts or system functions. Simplify it.");
     }
-
-    [GeneratedRegex(@"^(?:'|[eE]'\\)\\x((?:[0-9a-fA-F]{2})*)'\z")]
-    private static partial Regex ByteaLiteral();
 
     [GeneratedRegex(@"\{([0-9*]|pg_\w+)\}")]
     private static partial Regex Placeholder();

@@ -35,7 +35,7 @@ internal sealed class RowLayout(IReadOnlyList<ResultColumn> columns, FormatCodes
         foreach ((ResultColumn column, PostgresType type, bool isBinary) in columns.Zip(_types, _isBinary))
         {
             // The two zeros say that the table and the column of origin are unknown.
-            body.Text(column.Name == "count_star()" ? "count" : column.Name).Int32(0).Int16(0);
+            body.Text(column.Label ?? (column.Name == "count_star()" ? "count" : column.Name)).Int32(0).Int16(0);
             body.Int32(type.Oid).Int16(type.SizeBytes).Int32(hasModifiers ? PostgresType.ModifierOf(column.Type) : -1);
             body.Int16(isBinary ? 1 : 0);
         }

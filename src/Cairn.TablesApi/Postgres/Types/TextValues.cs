@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Values;
 using static System.Globalization.CultureInfo;
@@ -23,10 +24,17 @@ internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
     public static string FormatBytes(ReadOnlySpan<byte> bytes) => $"\\x{Convert.ToHexStringLower(bytes)}";
 
     /// <summary>Returns the offsets of a zone, or null for UTC. An unknown zone counts as UTC, which shows the same instants.</summary>
-    public static Func<long, int>? FindOffsets(string zoneName) =>
-        zoneName != "UTC" && TimeZoneInfo.TryFindSystemTimeZoneById(zoneName, out TimeZoneInfo? zone)
+    public static Func<long, int>? FindOffsets(string zoneName)
+    {
+        if (TimeZones.FindOffset(zoneName) is { } offset)
+        {
+            return offset == Zero ? null : _ => (int)offset.TotalSeconds;
+        }
+
+        return TimeZoneInfo.TryFindSystemTimeZoneById(zoneName, out TimeZoneInfo? zone)
             ? time => TimeText.FromMicroseconds(time) is { } known ? (int)zone.GetUtcOffset(known).TotalSeconds : 0
             : null;
+    }
 
     public string? Format(JsonElement cell)
     {
