@@ -4,7 +4,9 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Dialect;
 
-/// <summary>Translates one call of an aggregate or a window function. Some become several of DuckDB's aggregates.</summary>
+/// <summary>
+/// Translates one call of an aggregate or a window function. Some become several of DuckDB's aggregates.
+/// </summary>
 /// <param name="translation">The statement's state.</param>
 /// <param name="clauses">The clauses of the call, which each of those aggregates repeats.</param>
 internal sealed class AggregateCalls(Translation translation, CallClauses clauses)
@@ -24,18 +26,22 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
             ("sum", [{ Kind: Kind.Float4 } value]) when translation.IsStrict => Cast(name, Kind.Float4, value),
             ("sum", [{ Type.IsExact: true } or { Kind: Kind.Interval }]) => Sum(arguments[0]),
             ("avg", [{ Type.IsExact: true } value]) => translation.Arithmetic.Compute(Sum(value), "/", Count(value)),
-            ("avg", [{ Kind: Kind.Interval } value]) => OwnCalls.Call("interval/", Kind.Interval, Sum(value), Count(value)),
-            ("var_samp" or "var_pop" or "stddev_samp" or "stddev_pop", [{ Type.IsExact: true } value]) => Spread(name, value),
+            ("avg", [{ Kind: Kind.Interval } value]) =>
+                OwnCalls.Call("interval/", Kind.Interval, Sum(value), Count(value)),
+            ("var_samp" or "var_pop" or "stddev_samp" or "stddev_pop", [{ Type.IsExact: true } value]) =>
+                Spread(name, value),
             ("min" or "max", [{ Kind: Kind.Numeric or Kind.Interval } value]) =>
                 Call($"arg_{name}", value.Type, value, Comparisons.ToKey(value)),
-            ("min" or "max" or "first_value" or "last_value" or "nth_value" or "any_value", [{ Kind: > Kind.Untyped } value, ..])
+            ("min" or "max" or "first_value" or "last_value" or "nth_value" or "any_value",
+                [{ Kind: > Kind.Untyped } value, ..])
                 when arguments.Length == (name == "nth_value" ? 2 : 1) => Call(name, value.Type, arguments),
             ("lag" or "lead", [{ Kind: > Kind.Untyped } value, ..]) => Shift(name, value, arguments),
             ("array_agg", [{ Kind: > Kind.Untyped } value]) when Casts.ToElement(value) is var element =>
                 Call(name, SqlType.ArrayOf(element.Type), element),
             ("string_agg", [var value, var separator]) when arguments.All(TextCalls.IsText) =>
                 Call(name, Kind.Text, Casts.Convert(value, Kind.Text), separator.IsNull ? Term.Of("") : separator),
-            ("corr" or "regr_slope" or "regr_intercept" or "regr_r2", [{ Type.IsNumber: true }, { Type.IsNumber: true }]) => new Term(
+            ("corr" or "regr_slope" or "regr_intercept" or "regr_r2",
+                [{ Type.IsNumber: true }, { Type.IsNumber: true }]) => new Term(
                 $"nullif({Call(name, Kind.Float8, [.. arguments.Select(value => Casts.Convert(value, Kind.Float8))])}, 'NaN')",
                 Kind.Float8),
             _ => null,
@@ -45,12 +51,14 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
     private Term Call(string name, SqlType type, params Term[] arguments) =>
         new(clauses.Write(SqlText.Name(name), arguments.Select(argument => argument.Sql)), type);
 
-    private Term Cast(string name, SqlType type, params Term[] arguments) => Term.Cast(Call(name, type, arguments).Sql, type);
+    private Term Cast(string name, SqlType type, params Term[] arguments) =>
+        Term.Cast(Call(name, type, arguments).Sql, type);
 
     private Term Count(Term value) => Call("count", Kind.Int8, value);
 
     private Term? Shift(string name, Term value, Term[] arguments) => arguments is [_, var distance, var fallback]
-        ? translation.Comparisons.Choose([value, fallback], values => Call(name, value.Type, values[0], distance, values[1]).Sql)
+        ? translation.Comparisons.Choose(
+            [value, fallback], values => Call(name, value.Type, values[0], distance, values[1]).Sql)
         : Call(name, value.Type, arguments);
 
     private Term Sum(Term value)
@@ -58,7 +66,8 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
         SqlType whole = SqlType.Whole(SqlType.MaxPrecision);
         if (value.Kind is not (Kind.Numeric or Kind.Interval))
         {
-            SqlType type = SqlType.Decimal(SqlType.MaxPrecision, value.Type.Scale) with { IsPadded = value.Type.IsPadded };
+            SqlType type =
+                SqlType.Decimal(SqlType.MaxPrecision, value.Type.Scale) with { IsPadded = value.Type.IsPadded };
             return Call("sum", value.Type.IsHeldAsInteger ? whole : type, value);
         }
 
@@ -108,7 +117,8 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
     {
         if (clauses.IsDistinct)
         {
-            throw TableException.NotSupported("Cairn cannot use DISTINCT in this aggregate. Use SELECT DISTINCT in a subquery.");
+            throw TableException.NotSupported(
+                "Cairn cannot use DISTINCT in this aggregate. Use SELECT DISTINCT in a subquery.");
         }
     }
 }

@@ -37,7 +37,8 @@ internal sealed class Arithmetic(Translation translation)
             }
 
             // A double has enough digits that rounding its result to a real gives the correct real.
-            Term result = OwnCalls.CallForDoubles(symbol, Casts.Convert(left, Kind.Float8), Casts.Convert(right, Kind.Float8));
+            Term result =
+                OwnCalls.CallForDoubles(symbol, Casts.Convert(left, Kind.Float8), Casts.Convert(right, Kind.Float8));
             return left.Kind == Kind.Float4 && right.Kind == Kind.Float4 ? Casts.Convert(result, Kind.Float4) : result;
         }
 
@@ -67,10 +68,12 @@ internal sealed class Arithmetic(Translation translation)
             _ => Math.Max(left.WholeDigits, right.WholeDigits) + 1,
         };
 
-        // Sums and wide columns rarely use their whole precision. Their arithmetic stays fast, and fails if it overflows.
+        // Sums and wide columns rarely use their whole precision. Their arithmetic stays fast, and fails if it
+        // overflows.
         bool hasUnknownSize = Math.Max(left.Precision, right.Precision) == SqlType.MaxPrecision;
         return precision <= SqlType.MaxPrecision || (hasUnknownSize && scale <= Comparisons.MaxRoomyScale)
-            ? SqlType.Decimal(Math.Clamp(precision, 1, SqlType.MaxPrecision), scale) with { IsPadded = left.IsPadded || right.IsPadded }
+            ? SqlType.Decimal(Math.Clamp(precision, 1, SqlType.MaxPrecision), scale) with { IsPadded =
+                left.IsPadded || right.IsPadded }
             : null;
     }
 
@@ -88,7 +91,8 @@ internal sealed class Arithmetic(Translation translation)
             return OwnCalls.CallForIntegers(symbol, type, left, right);
         }
 
-        return new Term($"({Casts.Convert(left, type)} {(symbol == "/" ? "//" : symbol)} {Casts.Convert(right, type)})", type);
+        return new Term(
+            $"({Casts.Convert(left, type)} {(symbol == "/" ? "//" : symbol)} {Casts.Convert(right, type)})", type);
     }
 
     private Term OnNumerics(Term left, string symbol, Term right, bool areWhole)
@@ -101,11 +105,13 @@ internal sealed class Arithmetic(Translation translation)
         }
 
         type = areWhole ? SqlType.Whole(type.Precision) : type;
-        bool canUnpad = type.IsPadded && new[] { left, right }.All(value => !value.Type.IsPadded || value.Unpadded is not null);
+        bool canUnpad =
+            type.IsPadded && new[] { left, right }.All(value => !value.Type.IsPadded || value.Unpadded is not null);
         SqlType wide = areWhole ? SqlType.Whole(Math.Max(left.Type.Precision, right.Type.Precision)) : type;
         string sql = symbol switch
         {
-            "%" when areWhole && right.Literal is not (null or "0") => $"{Term.Cast(left.Sql, wide)} % {Term.Cast(right.Sql, wide)}",
+            "%" when areWhole && right.Literal is not (null or "0") =>
+                $"{Term.Cast(left.Sql, wide)} % {Term.Cast(right.Sql, wide)}",
             "%" => Exact().Sql,
             "*" when !areWhole => $"{Term.Cast(left.Sql, SqlType.Decimal(type.Precision, left.Type.Scale))} "
                 + $"* {Term.Cast(right.Sql, SqlType.Decimal(right.Type.Precision, right.Type.Scale))}",

@@ -3,7 +3,9 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Dialect;
 
-/// <summary>Translates the constructors, functions and operators of arrays, and the functions that return sets.</summary>
+/// <summary>
+/// Translates the constructors, functions and operators of arrays, and the functions that return sets.
+/// </summary>
 internal sealed class ArrayCalls(Translation translation)
 {
     private Casts Casts => translation.Casts;
@@ -18,7 +20,8 @@ internal sealed class ArrayCalls(Translation translation)
 
         if (common.Kind == Kind.Array)
         {
-            translation.Warnings.Add("An array of arrays is a list of lists in Cairn, but one array with several dimensions in "
+            translation.Warnings.Add(
+                "An array of arrays is a list of lists in Cairn, but one array with several dimensions in "
                 + "PostgreSQL. Subscripts, unnest and cardinality see only the outer list.");
         }
 
@@ -60,7 +63,9 @@ internal sealed class ArrayCalls(Translation translation)
             case ("||" or "array_prepend", [var element, { Kind: Kind.Array } array]):
                 return Wrap(element, array) is { } first ? Concatenate(first, array) : null;
             case ("array_position" or "array_remove", [{ Kind: Kind.Array } array, var element]):
-                return Wrap(element, array) is { } single ? Search(name, translation.Comparisons.Unify([array, single])) : null;
+                return Wrap(element, array) is { } single
+                    ? Search(name, translation.Comparisons.Unify([array, single]))
+                    : null;
             case ("@>" or "<@" or "&&", [var left, var right]) when IsArray(left) && IsArray(right):
                 Term[] lists = translation.Comparisons.Unify(name == "<@" ? [right, left] : arguments);
                 return Term.Cast(
@@ -85,23 +90,28 @@ internal sealed class ArrayCalls(Translation translation)
         _ => null,
     };
 
-    /// <summary>Returns a call of generate_series for integers and the type of its values, or null for other arguments.</summary>
+    /// <summary>
+    /// Returns a call of generate_series for integers and the type of its values, or null for other arguments.
+    /// </summary>
     public (string Call, SqlType Type)? FindSeries(Term[] arguments)
     {
-        if (arguments.Length is not (2 or 3) || translation.Comparisons.FindCommonType(arguments) is not { IsExact: true } common)
+        if (arguments.Length is not (2 or 3)
+            || translation.Comparisons.FindCommonType(arguments) is not { IsExact: true } common)
         {
             return null;
         }
 
         if (!common.IsHeldAsInteger)
         {
-            throw TableException.NotSupported("Cairn's generate_series has no numeric variant. Multiply a series of integers.");
+            throw TableException.NotSupported(
+                "Cairn's generate_series has no numeric variant. Multiply a series of integers.");
         }
 
         string[] bounds = [.. arguments.Select(argument => Casts.Convert(argument, Kind.Int8).Sql)];
         if (bounds is [_, _, var step] && arguments[2].Number is null or 0)
         {
-            string refusal = SqlFailure.Raise(SqlCondition.InvalidParameterValue, "The step of generate_series must not be zero.");
+            string refusal =
+                SqlFailure.Raise(SqlCondition.InvalidParameterValue, "The step of generate_series must not be zero.");
             bounds[2] = $"CASE WHEN {step} = 0 THEN {refusal} ELSE {step} END";
         }
 
@@ -110,7 +120,8 @@ internal sealed class ArrayCalls(Translation translation)
 
     private static Term Search(string name, Term[] lists) => name == "array_position"
         ? Term.Cast($"list_position({lists[0]}, ({lists[1]})[1])", Kind.Int4)
-        : Term.Cast($"list_filter({lists[0]}, lambda element: element IS DISTINCT FROM ({lists[1]})[1])", lists[0].Type);
+        : Term.Cast(
+            $"list_filter({lists[0]}, lambda element: element IS DISTINCT FROM ({lists[1]})[1])", lists[0].Type);
 
     private Term? Wrap(Term element, Term array) =>
         Construct([element.Kind == Kind.Untyped ? Casts.Convert(element, array.Type.Element!) : element]);

@@ -21,7 +21,8 @@ internal sealed class CallClauses
 
         // In WITHIN GROUP, the sort key is also the argument.
         bool ordersArgument = call.Function() is "quantile_cont" or "quantile_disc" or "mode";
-        OrderedArgument = ordersArgument && keys is [var only] ? ToOrderedArgument(translation, call.Function(), only) : null;
+        OrderedArgument =
+            ordersArgument && keys is [var only] ? ToOrderedArgument(translation, call.Function(), only) : null;
         _inside = WriteOrder(orders, OrderedArgument is null ? keys.Select(Comparisons.ToKey) : [OrderedArgument])
             + (call.Flag("ignore_nulls") ? " IGNORE NULLS" : "");
         _after = (call["filter"] ?? call["filter_expr"]) is { } filter ? $" FILTER (WHERE {Translate(filter)})" : "";
@@ -38,7 +39,8 @@ internal sealed class CallClauses
     /// <summary>Writes ORDER BY. In PostgreSQL, NULL sorts as the largest value.</summary>
     public static string WriteOrder(JsonNode[] orders, IEnumerable<Term> keys)
     {
-        IEnumerable<string> items = orders.Zip(keys, (order, key) => (order.Text("type"), order.Text("null_order")) switch
+        IEnumerable<string> items =
+            orders.Zip(keys, (order, key) => (order.Text("type"), order.Text("null_order")) switch
         {
             ("DESCENDING", "NULLS LAST") => $"{key} DESC NULLS LAST",
             ("DESCENDING", _) => $"{key} DESC NULLS FIRST",
@@ -54,12 +56,15 @@ internal sealed class CallClauses
     /// <summary>Writes a call with the same type of result, which refers to no column.</summary>
     public string WriteSample(string function, IEnumerable<string> arguments)
     {
-        string order = OrderedArgument is { Type.IsForeign: false } value ? $" ORDER BY CAST(NULL AS {value.Type.Sql})" : "";
+        string order =
+            OrderedArgument is { Type.IsForeign: false } value ? $" ORDER BY CAST(NULL AS {value.Type.Sql})" : "";
         return $"{function}({SqlText.List(arguments)}{order}){(_isWindow ? " OVER ()" : "")}";
     }
 
     private static Term ToOrderedArgument(Translation translation, string function, Term value) =>
-        function == "quantile_cont" && value.Type.IsNumber ? translation.Casts.Convert(value, Kind.Float8) : Casts.ToElement(value);
+        function == "quantile_cont" && value.Type.IsNumber
+            ? translation.Casts.Convert(value, Kind.Float8)
+            : Casts.ToElement(value);
 
     private static string WriteWindow(Translation translation, JsonNode call, Func<JsonNode, Term> translate)
     {
@@ -81,12 +86,15 @@ internal sealed class CallClauses
 
             if (unit == "RANGE" && keys is [{ Kind: Kind.Numeric or Kind.Interval }])
             {
-                throw TableException.NotSupported("Cairn cannot use RANGE with a distance on this value. Cast it, or use ROWS.");
+                throw TableException.NotSupported(
+                    "Cairn cannot use RANGE with a distance on this value. Cast it, or use ROWS.");
             }
 
             Term distance = translate(node);
             bool isInterval = unit == "RANGE" && distance.Kind == Kind.Untyped && keys is [{ Type.IsNumber: false }];
-            distance = isInterval ? translation.Casts.Convert(distance, Kind.Interval) : translation.Casts.ToEngineValue(distance);
+            distance = isInterval
+                ? translation.Casts.Convert(distance, Kind.Interval)
+                : translation.Casts.ToEngineValue(distance);
             return $"{distance} {(call.Text(side).Contains("PRECEDING") ? "PRECEDING" : "FOLLOWING")}";
         }
 

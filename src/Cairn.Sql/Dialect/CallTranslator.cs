@@ -9,7 +9,8 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
 {
     private static readonly HashSet<string> LambdaFunctions =
     [
-        "apply", "array_apply", "array_filter", "array_reduce", "array_transform", "filter", "list_apply", "list_filter",
+        "apply", "array_apply", "array_filter", "array_reduce", "array_transform", "filter", "list_apply",
+        "list_filter",
         "list_reduce", "list_transform", "reduce",
     ];
 
@@ -49,7 +50,8 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         }
 
         string name = NameOf(call, translation.Source);
-        JsonNode[] children = [.. call.Items("children"), .. new[] { call["offset_expr"], call["default_expr"] }.OfType<JsonNode>()];
+        JsonNode[] children =
+            [.. call.Items("children"), .. new[] { call["offset_expr"], call["default_expr"] }.OfType<JsonNode>()];
         if (LambdaFunctions.Contains(name) && children is [_, var lambda, ..] && lambda.Text("class") == "LAMBDA")
         {
             return TranslateLambda(name, children);
@@ -91,10 +93,12 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
     private static void RefuseSet(string name, JsonNode call)
     {
         JsonNode list = call.Parent!;
-        bool isValue = list.Parent is JsonObject owner && (owner["select_list"] == list || owner.Text("type") == "ARRAY_EXTRACT");
+        bool isValue =
+            list.Parent is JsonObject owner && (owner["select_list"] == list || owner.Text("type") == "ARRAY_EXTRACT");
         if (name == "regexp_matches" && isValue)
         {
-            throw TableException.NotSupported("In PostgreSQL, regexp_matches returns a set of arrays, which Cairn cannot. "
+            throw TableException.NotSupported(
+                "In PostgreSQL, regexp_matches returns a set of arrays, which Cairn cannot. "
                 + "Use regexp_match for the groups, or regexp_like for a boolean.");
         }
     }
@@ -144,8 +148,10 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         };
 
         // DuckDB's nullif also repeats its first argument.
-        string Write(string sql) => $"CASE WHEN {translation.Comparisons.Compare(value, "=", other)} THEN NULL ELSE {sql} END";
-        return Term.Cast(Write(result.Sql), result.Type) with { Unpadded = result.Unpadded is { } exact ? Write(exact) : null };
+        string Write(string sql) =>
+            $"CASE WHEN {translation.Comparisons.Compare(value, "=", other)} THEN NULL ELSE {sql} END";
+        return Term.Cast(
+            Write(result.Sql), result.Type) with { Unpadded = result.Unpadded is { } exact ? Write(exact) : null };
     }
 
     private Term Delegate(JsonNode call, Term[] arguments, string[] names, CallClauses clauses)
@@ -153,10 +159,12 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         string name = call.Function();
         if (name is "to_char" or "to_date" or "to_number" || (name == "to_timestamp" && arguments.Length == 2))
         {
-            throw TableException.NotSupported($"Cairn does not support {name} with these arguments. Use a cast, strptime or printf.");
+            throw TableException.NotSupported(
+                $"Cairn does not support {name} with these arguments. Use a cast, strptime or printf.");
         }
 
-        if (CalendarFunctions.Contains(name) && translation.Clock != Clock.Utc && arguments.Any(value => value.Kind == Kind.TimestampTz))
+        if (CalendarFunctions.Contains(name) && translation.Clock != Clock.Utc
+            && arguments.Any(value => value.Kind == Kind.TimestampTz))
         {
             translation.Warnings.Add($"The function {name} uses UTC instead of the session's time zone. "
                 + "Cast its argument to timestamp to get the local time.");
@@ -169,17 +177,20 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         Term sample = translation.Delegate(arguments, values => clauses.WriteSample(function, Label(values)));
         return sample with
         {
-            Sql = clauses.Write(function, Label([.. arguments.Select(value => translation.Casts.ToEngineValue(value).Sql)])),
+            Sql = clauses.Write(
+                function, Label([.. arguments.Select(value => translation.Casts.ToEngineValue(value).Sql)])),
         };
     }
 
     private Term TranslateLambda(string name, JsonNode[] children)
     {
         Term list = translation.Expressions.Translate(children[0], scope);
-        Term[] rest = [.. children[2..].Select(child => translation.Casts.ToEngineValue(translation.Expressions.Translate(child, scope)))];
+        Term[] rest = [.. children[2..].Select(
+            child => translation.Casts.ToEngineValue(translation.Expressions.Translate(child, scope)))];
         JsonNode head = children[1]["lhs"]!;
         string[] parameters = [.. (head.Function() == "row" ? head.Items("children") : [head])
-            .Select(parameter => parameter.Texts("column_names") is [var word] ? word : throw new ForeignSyntaxException("a lambda"))];
+            .Select(parameter =>
+                parameter.Texts("column_names") is [var word] ? word : throw new ForeignSyntaxException("a lambda"))];
         bool reduces = name.EndsWith("reduce", StringComparison.Ordinal);
         Scope inner = new(scope);
         inner.Columns.AddRange(parameters.Select((parameter, index) =>

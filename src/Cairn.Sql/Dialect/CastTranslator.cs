@@ -69,7 +69,8 @@ internal sealed class CastTranslator
             return new Term($"TRY_CAST({Casts.ToEngineValue(value)} AS {ReadType(type).Sql})", ReadType(type));
         }
 
-        if (type.Text("id") == "LIST" && type["type_info"]!["child_type"] is { } element && element.Text("id") != "LIST")
+        if (type.Text("id") == "LIST" && type["type_info"]!["child_type"] is { } element
+            && element.Text("id") != "LIST")
         {
             return ConvertArray(value, element);
         }
@@ -82,7 +83,8 @@ internal sealed class CastTranslator
 
     private Term ConvertArray(Term value, JsonNode element)
     {
-        if (value.IsNull || (value.IsParameter && _translation.Job.IsDescribing) || value.Type.IsForeign || value.Kind == Kind.Json)
+        if (value.IsNull || (value.IsParameter && _translation.Job.IsDescribing) || value.Type.IsForeign
+            || value.Kind == Kind.Json)
         {
             return Term.Cast(value.Sql, SqlType.ArrayOf(Casts.ToElement(Convert(Term.Null, element)).Type));
         }
@@ -101,18 +103,22 @@ internal sealed class CastTranslator
             case "FLOAT" when _name == "float" && _sizes.Count == 0:
                 if (!_translation.IsStrict)
                 {
-                    _translation.WarnOfDifference("The type float has four bytes, but eight in PostgreSQL. Write float8");
+                    _translation.WarnOfDifference(
+                        "The type float has four bytes, but eight in PostgreSQL. Write float8");
                 }
 
                 return Casts.Convert(value, _translation.IsStrict ? Kind.Float8 : Kind.Float4);
             case "VARCHAR" when _name is "char" or "character" or "nchar" || (_name == "bpchar" && _sizes.Count > 0):
-                return OwnCalls.Call("rpad", Kind.Char, Casts.Convert(value, Kind.Text), Term.Of(_sizes.FirstOrDefault(1)));
+                return OwnCalls.Call(
+                    "rpad", Kind.Char, Casts.Convert(value, Kind.Text), Term.Of(_sizes.FirstOrDefault(1)));
             case "VARCHAR" when _sizes is [var length]:
                 return Term.Cast($"left({Casts.Convert(value, Kind.Text)}, {length})", Kind.Text);
             case "VARCHAR" or "NAME":
                 return Casts.Convert(value, _name == "bpchar" ? Kind.Char : Kind.Text);
-            case "INTERVAL" when _sizes.Count > 0 || _next is "year" or "month" or "day" or "hour" or "minute" or "second":
-                throw TableException.NotSupported("Cairn cannot cast to an interval with fields or a precision. Use date_trunc.");
+            case "INTERVAL" when _sizes.Count > 0
+                || _next is "year" or "month" or "day" or "hour" or "minute" or "second":
+                throw TableException.NotSupported(
+                    "Cairn cannot cast to an interval with fields or a precision. Use date_trunc.");
             case "TIME" or "TIMESTAMP WITH TIME ZONE" when _sizes is [var precision]:
                 return RoundTime(Casts.Convert(value, SqlType.Parse(id)), precision);
             case ['T', 'I', 'M', 'E', 'S', ..] when _sizes is [var precision and <= MaxTimePrecision]:
@@ -129,7 +135,8 @@ internal sealed class CastTranslator
             int scale = _sizes.ElementAtOrDefault(1);
             return precision is > 0 and <= SqlType.MaxPrecision && scale >= 0 && scale <= precision
                 ? Casts.Convert(value, SqlType.Decimal(precision, scale)) with { Literal = null, Unpadded = null }
-                : OwnCalls.Call("numeric_fit", Kind.Numeric, Casts.Convert(value, Kind.Numeric), Term.Of(precision), Term.Of(scale));
+                : OwnCalls.Call("numeric_fit", Kind.Numeric, Casts.Convert(value, Kind.Numeric), Term.Of(precision),
+                    Term.Of(scale));
         }
 
         if (_translation.IsStrict)
@@ -141,7 +148,8 @@ internal sealed class CastTranslator
         SqlType exact = Casts.ToAnyNumeric(value).Type;
         if (exact.Kind != Kind.Decimal || exact.Scale > released.Scale)
         {
-            _translation.WarnOfDifference("A cast to numeric rounds to three decimals, but keeps all digits in PostgreSQL. "
+            _translation.WarnOfDifference(
+                "A cast to numeric rounds to three decimals, but keeps all digits in PostgreSQL. "
                 + "Write a precision and a scale");
         }
 
@@ -157,7 +165,8 @@ internal sealed class CastTranslator
 
         long unit = (long)Numeric.PowerOfTen(MaxTimePrecision - precision);
         string time = $"(epoch_us({value}) - {(value.Kind == Kind.Time ? 0 : MicrosecondsUntil2000)})";
-        string change = OwnCalls.CallForIntegers("distance_to_multiple", Kind.Int8, new Term(time, Kind.Int8), Term.Of((int)unit)).Sql;
+        string change = OwnCalls.CallForIntegers(
+            "distance_to_multiple", Kind.Int8, new Term(time, Kind.Int8), Term.Of((int)unit)).Sql;
         string sum = $"{value} + to_microseconds(coalesce({change}, 0))";
 
         // A time that rounds up to midnight does not wrap around.
@@ -183,7 +192,8 @@ internal sealed class CastTranslator
             "UNBOUND" when details.Text("name").ToLowerInvariant() is "json" or "jsonb" => "JSON",
             "UNBOUND" when details.Items("user_type_modifiers").Length == 0 && details.Text("schema").Length == 0 =>
                 SqlText.Name(details.Text("name")),
-            var id when type["type_info"] is null && id.All(letter => char.IsAsciiLetterUpper(letter) || letter is ' ' or '_') => id,
+            var id when type["type_info"] is null
+                && id.All(letter => char.IsAsciiLetterUpper(letter) || letter is ' ' or '_') => id,
             _ => throw new ForeignSyntaxException("a type"),
         };
     }

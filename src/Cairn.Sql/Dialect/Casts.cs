@@ -24,7 +24,9 @@ internal sealed class Casts(Translation translation)
             : literal;
     }
 
-    /// <summary>Converts a numeric to a decimal type that the statement did not declare. It fails instead of rounding.</summary>
+    /// <summary>
+    /// Converts a numeric to a decimal type that the statement did not declare. It fails instead of rounding.
+    /// </summary>
     public static Term ToDecimal(Term numeric, SqlType type) =>
         OwnCalls.Call("numeric_to_decimal", type, numeric, Term.Of(type.Precision), Term.Of(type.Scale));
 
@@ -61,7 +63,8 @@ internal sealed class Casts(Translation translation)
             _ when value.Type.IsNumber && type.IsNumber => ConvertNumber(value, type),
             (Kind.TimestampTz, Kind.Date or Kind.Timestamp or Kind.Time) =>
                 Convert(translation.Clock.ToLocal(value), type),
-            (Kind.Date or Kind.Timestamp, Kind.TimestampTz) => translation.Clock.ToInstant(Convert(value, Kind.Timestamp)),
+            (Kind.Date or Kind.Timestamp, Kind.TimestampTz) =>
+                translation.Clock.ToInstant(Convert(value, Kind.Timestamp)),
             (Kind.Timestamp, Kind.Time) => Term.Cast($"CASE WHEN isfinite({value}) THEN {value} END", type),
             (Kind.Time, Kind.Interval) => Term.Cast($"to_microseconds(epoch_us({value}))", type),
             (Kind.Interval, Kind.Time) => Term.Cast($"TIME '00:00:00' + {value}", type),
@@ -98,7 +101,9 @@ internal sealed class Casts(Translation translation)
             : Term.Cast($"list_transform({array}, lambda {element}: {converted})", type);
     }
 
-    /// <summary>Returns the text that a client would receive. It differs from a cast for booleans and padded text.</summary>
+    /// <summary>
+    /// Returns the text that a client would receive. It differs from a cast for booleans and padded text.
+    /// </summary>
     public Term ToOutputText(Term value) => value.Kind switch
     {
         Kind.Bool => Term.Cast($"left(CAST({value} AS VARCHAR), 1)", Kind.Text),
@@ -204,7 +209,9 @@ internal sealed class Casts(Translation translation)
                 { Literal: { } literal } => Term.Of(literal, Kind.Numeric),
                 { Unpadded: { } unpadded } => new Term(unpadded, type),
                 { Type.IsFloat: true } => OwnCalls.Call(
-                    value.Kind == Kind.Float4 ? "float4_to_numeric" : "float8_to_numeric", type, Term.Cast(value.Sql, Kind.Float8)),
+                    value.Kind == Kind.Float4
+                        ? "float4_to_numeric"
+                        : "float8_to_numeric", type, Term.Cast(value.Sql, Kind.Float8)),
 
                 // DuckDB omits the zero before the point if the type has no whole digits.
                 { Type.WholeDigits: 0 } => OwnCalls.Call("read_numeric", type, value),

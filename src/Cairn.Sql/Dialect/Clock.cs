@@ -4,7 +4,9 @@ using Cairn.Tables.Engine;
 namespace Cairn.Sql.Dialect;
 
 /// <summary>Converts between instants and the local time of a zone.</summary>
-/// <remarks>Invariant: the worker stays in UTC. Each expression names its zone, so a view can have another zone than its reader.</remarks>
+/// <remarks>
+/// Invariant: the worker stays in UTC. Each expression names its zone, so a view can have another zone than its reader.
+/// </remarks>
 /// <param name="Name">SQL for the name of a zone that DuckDB knows.</param>
 /// <param name="Offset">SQL for an interval that is added to the time of that zone, or null for none.</param>
 internal sealed record Clock(string Name, string? Offset)
@@ -17,21 +19,25 @@ internal sealed record Clock(string Name, string? Offset)
     public bool IsFixed => Name == UtcName;
 
     public static Clock Of(Zone zone) =>
-        new(SqlText.Text(zone.Name), zone.Offset == TimeSpan.Zero ? null : $"to_seconds({(long)zone.Offset.TotalSeconds})");
+        new(SqlText.Text(zone.Name), zone.Offset == TimeSpan.Zero
+            ? null
+            : $"to_seconds({(long)zone.Offset.TotalSeconds})");
 
     /// <param name="zone">A text or an interval.</param>
     public static Clock Of(Term zone) => zone switch
     {
         { Kind: Kind.Interval } => new(UtcName, zone.Sql),
         { Literal: { } name } => Of(Zone.Parse(name)),
-        _ => new(OwnCalls.Call("zone_name", Kind.Text, zone).Sql, $"to_seconds({OwnCalls.Call("zone_seconds", Kind.Int8, zone)})"),
+        _ => new(OwnCalls.Call("zone_name", Kind.Text, zone)
+            .Sql, $"to_seconds({OwnCalls.Call("zone_seconds", Kind.Int8, zone)})"),
     };
 
     public Term ToLocal(Term instant) =>
         Term.Cast($"timezone({Name}, {instant}){(Offset is null ? "" : $" + {Offset}")}", Kind.Timestamp);
 
     public Term ToInstant(Term local) => Term.Cast(
-        this == Utc ? local.Sql : $"timezone({Name}, {local}{(Offset is null ? "" : $" - {Offset}")})", Kind.TimestampTz);
+        this == Utc
+            ? local.Sql : $"timezone({Name}, {local}{(Offset is null ? "" : $" - {Offset}")})", Kind.TimestampTz);
 
     /// <summary>Returns the seconds east of UTC at an instant.</summary>
     public Term OffsetAt(Term instant) =>

@@ -7,12 +7,20 @@ internal static class ColumnLabels
 {
     public const string None = "?column?";
 
-    public static string Find(Translation translation, JsonNode node) => FindOwn(translation, node) ?? node.Text("class") switch
+    public static string Find(Translation translation, JsonNode node) =>
+        FindOwn(translation, node) ?? node.Text("type") switch
     {
-        "CAST" => new CastTranslator(translation, node).Label,
-        "CASE" => "case",
+        "OPERATOR_CAST" when !IsParameter(node) || translation.Source[translation.Source.Find(node) ?? -1] == "::" =>
+            new CastTranslator(translation, node).Label,
+        "CASE_EXPR" => "case",
+        "ARRAY_EXTRACT" or "ARRAY_SLICE" => Find(translation, node.Items("children")[0]),
         _ => None,
     };
+
+    /// <summary>The port gives a parameter its type with casts and with these functions.</summary>
+    private static bool IsParameter(JsonNode node) => node.Function() is "unhex" or "from_json" or "list_transform"
+        ? node.Items("children") is [var first, ..] && IsParameter(first)
+        : node.Text("class") == "PARAMETER" || (node.Text("class") == "CAST" && IsParameter(node["child"]!));
 
     /// <summary>Returns a name that also applies to a cast of the expression, or null.</summary>
     private static string? FindOwn(Translation translation, JsonNode node) => node.Text("type") switch
@@ -26,9 +34,10 @@ internal static class ColumnLabels
         "GROUPING_FUNCTION" => "grouping",
         "SUBQUERY" when node.Text("subquery_type") == "EXISTS" => "exists",
         "SUBQUERY" when translation.Source[translation.Source.Find(node) ?? -1] == "array" => "array",
-        "SUBQUERY" when node.Text("subquery_type") == "SCALAR" && node["subquery"]!["node"].Items("select_list") is [var item] =>
+        "SUBQUERY" when node.Text("subquery_type") == "SCALAR"
+            && node["subquery"]!["node"].Items("select_list") is [var item] =>
             item.Text("alias") is { Length: > 0 } alias ? translation.Source.Fold(alias) : Find(translation, item),
-        _ when node.Function().Length == 0 || node.Flag("is_operator") => null,
+        _ when node.Function().Length == 0 || node.Flag("is_operator") || IsParameter(node) => null,
         _ => CallTranslator.NameOf(node, translation.Source) switch
         {
             "count_star" => "count",

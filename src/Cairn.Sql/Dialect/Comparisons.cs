@@ -5,7 +5,9 @@ namespace Cairn.Sql.Dialect;
 /// <summary>Finds the common type of several values, and compares them in it.</summary>
 internal sealed class Comparisons(Casts casts)
 {
-    /// <summary>A decimal of the largest precision has an unknown size. Up to this scale, it still has 20 whole digits.</summary>
+    /// <summary>
+    /// A decimal of the largest precision has an unknown size. Up to this scale, it still has 20 whole digits.
+    /// </summary>
     public const int MaxRoomyScale = 18;
 
     /// <summary>Returns a value that sorts and compares as PostgreSQL's does.</summary>
@@ -34,7 +36,8 @@ internal sealed class Comparisons(Casts casts)
         Kind widest = types.Max(type => type.Kind);
         if (widest == Kind.Decimal && types.All(type => type.IsNumber))
         {
-            return FindCommonDecimal([.. values.Where(value => !value.IsNull).Select(value => casts.ToAnyNumeric(value).Type)]);
+            return FindCommonDecimal(
+                [.. values.Where(value => !value.IsNull).Select(value => casts.ToAnyNumeric(value).Type)]);
         }
 
         if (types is [{ IsForeign: false } only])
@@ -48,7 +51,8 @@ internal sealed class Comparisons(Casts casts)
         }
 
         return types.All(type => type.Kind == Kind.Array)
-            && FindCommonType([.. types.Select(type => new Term("", type.Element!))]) is { Kind: not Kind.Numeric } element
+            && FindCommonType(
+                [.. types.Select(type => new Term("", type.Element!))]) is { Kind: not Kind.Numeric } element
                 ? SqlType.ArrayOf(element)
                 : null;
     }
@@ -73,7 +77,8 @@ internal sealed class Comparisons(Casts casts)
         type = type.Kind switch
         {
             Kind.Float4 when values.Count == 2 && typed.Any(value => value.Kind != Kind.Float4) => Kind.Float8,
-            Kind.Decimal when typed.Any(value => casts.ToAnyNumeric(value).Type.WholeDigits > type.WholeDigits) => Kind.Numeric,
+            Kind.Decimal when typed.Any(value => casts.ToAnyNumeric(value).Type.WholeDigits > type.WholeDigits) =>
+                Kind.Numeric,
             _ => type,
         };
         Term Convert(Term value) => value.Type.IsInteger && type.IsInteger ? value : casts.Convert(value, type);
@@ -107,7 +112,9 @@ internal sealed class Comparisons(Casts casts)
         return new Term($"({string.Join(joint, left.Select((_, index) => Field(index, comparison)))})", Kind.Bool);
     }
 
-    /// <summary>Writes an expression that yields one of its operands. Returns null if they have no common type.</summary>
+    /// <summary>
+    /// Writes an expression that yields one of its operands. Returns null if they have no common type.
+    /// </summary>
     /// <param name="operands">The possible results.</param>
     /// <param name="write">Writes the expression over operands that have the common type.</param>
     public Term? Choose(IReadOnlyList<Term> operands, Func<IReadOnlyList<Term>, string> write)
@@ -118,12 +125,14 @@ internal sealed class Comparisons(Casts casts)
         }
 
         string WriteAs(SqlType common) => write([.. operands.Select(operand => casts.Convert(operand, common))]);
-        bool canUnpad = type.IsPadded && operands.All(operand => !operand.Type.IsPadded || operand.Unpadded is not null);
+        bool canUnpad =
+            type.IsPadded && operands.All(operand => !operand.Type.IsPadded || operand.Unpadded is not null);
         return Term.Cast(WriteAs(type), type) with { Unpadded = canUnpad ? WriteAs(Kind.Numeric) : null };
     }
 
     /// <summary>Translates greatest and least.</summary>
-    public Term? ChooseExtreme(string function, IReadOnlyList<Term> operands) => Choose(operands, values => values[0].Kind switch
+    public Term? ChooseExtreme(string function, IReadOnlyList<Term> operands) =>
+        Choose(operands, values => values[0].Kind switch
     {
         Kind.Numeric => OwnCalls.Call($"numeric_{function}", Kind.Numeric, values).Sql,
         Kind.Interval => OwnCalls.Call($"interval_{function}", Kind.Interval, values).Sql,

@@ -53,9 +53,11 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
 
     private Term Read(JsonNode node) => translation.Expressions.Translate(node, scope);
 
-    private Term[] ReadFields(JsonNode node) => CountFields(node) > 0 ? [.. node.Items("children").Select(Read)] : [Read(node)];
+    private Term[] ReadFields(JsonNode node) =>
+        CountFields(node) > 0 ? [.. node.Items("children").Select(Read)] : [Read(node)];
 
-    private string Compare(JsonNode left, string symbol, JsonNode right) => CountFields(left) > 0 && CountFields(left) == CountFields(right)
+    private string Compare(JsonNode left, string symbol, JsonNode right) =>
+        CountFields(left) > 0 && CountFields(left) == CountFields(right)
         ? Comparisons.CompareRows(ReadFields(left), symbol, ReadFields(right)).Sql
         : Comparisons.Compare(Read(left), symbol, Read(right)).Sql;
 
@@ -83,7 +85,8 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
 
         // PostgreSQL finds a common type only for the constants, and compares each other value by itself.
         Term value = Read(children[0]);
-        ILookup<bool, Term> items = children[1..].Select(Read).ToLookup(item => item.Literal is not null || !item.Sql.Contains('"'));
+        ILookup<bool, Term> items =
+            children[1..].Select(Read).ToLookup(item => item.Literal is not null || !item.Sql.Contains('"'));
         Term[] constants = Comparisons.Align([value, .. items[true]]);
         IEnumerable<string> tests = items[false].Select(item => Comparisons.Compare(value, "=", item).Sql);
         string list = $"{constants[0]} IN ({SqlText.List(constants[1..].Select(item => item.Sql))})";
@@ -93,10 +96,12 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
     private Term TranslateSubquery(JsonNode node)
     {
         JsonNode query = node["subquery"]!["node"]!;
-        if (node.Text("subquery_type") == "ANY" && query.Items("select_list") is [var call] && call.Function() == "unnest"
+        if (node.Text("subquery_type") == "ANY" && query.Items("select_list") is [var call]
+            && call.Function() == "unnest"
             && translation.Source.Find(call) is null)
         {
-            return CompareWithArray(Read(node["child"]!), SymbolOf(node.Text("comparison_type")), Read(call.Items("children")[0]));
+            return CompareWithArray(
+                Read(node["child"]!), SymbolOf(node.Text("comparison_type")), Read(call.Items("children")[0]));
         }
 
         Relation rows = translation.Queries.Translate(query, scope, needsNames: false);
@@ -133,16 +138,21 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
         {
             // The elements keep all their digits, because rounding them could make a row match.
             bool isNumeric = value.Kind is Kind.Decimal or Kind.Numeric;
-            array = translation.Casts.Convert(array, SqlType.ArrayOf(isNumeric || value.Kind == Kind.Untyped ? Kind.Text : value.Type.Standard));
-            array = isNumeric ? Casts.MapElements(array, element => translation.Casts.Convert(element, Kind.Numeric)) : array;
+            array = translation.Casts.Convert(
+                array, SqlType.ArrayOf(isNumeric || value.Kind == Kind.Untyped ? Kind.Text : value.Type.Standard));
+            array = isNumeric
+                ? Casts.MapElements(array, element => translation.Casts.Convert(element, Kind.Numeric))
+                : array;
         }
 
         if (array.Type is { Kind: not Kind.Array, IsForeign: false } && array.Kind != Kind.Untyped)
         {
-            throw TableException.Invalid(SqlCondition.WrongObjectType, "ANY and ALL need an array or a subquery on the right side.");
+            throw TableException.Invalid(
+                SqlCondition.WrongObjectType, "ANY and ALL need an array or a subquery on the right side.");
         }
 
-        Relation rows = new($"SELECT unnest({array}) AS \"element\"", [ScopeColumn.Of("element", array.Type.Element ?? SqlType.Unknown)]);
+        Relation rows = new($"SELECT unnest({array}) AS \"element\"",
+            [ScopeColumn.Of("element", array.Type.Element ?? SqlType.Unknown)]);
         Term test = CompareWithRows([value], symbol, rows);
         return new Term($"CASE WHEN {array} IS NOT NULL THEN {test} END", Kind.Bool);
     }

@@ -23,12 +23,14 @@ internal sealed class ExpressionTranslator(Translation translation)
                 new Term($"#{place}", scope.Columns.ElementAtOrDefault(place - 1)?.Value.Type ?? SqlType.Unknown),
             "CAST" => new CastTranslator(translation, node).Translate(Translate(node["child"]!, scope)),
             "FUNCTION" or "WINDOW" => new CallTranslator(translation, scope).Translate(node),
-            "COMPARISON" or "BETWEEN" or "CONJUNCTION" or "SUBQUERY" => new ConditionTranslator(translation, scope).Translate(node),
+            "COMPARISON" or "BETWEEN" or "CONJUNCTION" or "SUBQUERY" =>
+                new ConditionTranslator(translation, scope).Translate(node),
             "OPERATOR" => TranslateOperator(node, scope),
             "CASE" => TranslateCase(node, scope),
             "COLLATE" => Collate(Translate(node["child"]!, scope), node.Text("collation")),
             "LAMBDA" => translation.Delegate(
-                [Translate(node["lhs"]!, scope), Translate(node["expr"]!, scope)], sides => $"json_extract({sides[0]}, {sides[1]})"),
+                [Translate(node["lhs"]!, scope), Translate(node["expr"]!, scope)], sides =>
+                    $"json_extract({sides[0]}, {sides[1]})"),
             "PARAMETER" => throw new ForeignSyntaxException("a named parameter"),
             _ => throw new ForeignSyntaxException("* or COLUMNS in an expression"),
         });
@@ -41,9 +43,12 @@ internal sealed class ExpressionTranslator(Translation translation)
         return condition.Kind == Kind.Untyped ? Casts.Convert(condition, Kind.Bool) : condition;
     }
 
-    private static Term Collate(Term value, string collation) => collation.ToLowerInvariant() is "c" or "posix" or "default"
+    private static Term Collate(Term value, string collation) =>
+        collation.ToLowerInvariant() is "c" or "posix" or "default"
         ? value
-        : new Term($"({value} COLLATE {SqlText.QualifiedName(collation)})", value.Kind == Kind.Untyped ? Kind.Text : value.Type);
+        : new Term($"({value} COLLATE {SqlText.QualifiedName(collation)})", value.Kind == Kind.Untyped
+            ? Kind.Text
+            : value.Type);
 
     private static Int128 ReadUnits(JsonNode value) => value is JsonObject halves
         ? new Int128((ulong)(long)halves["upper"]!, (ulong)halves["lower"]!)
@@ -62,7 +67,8 @@ internal sealed class ExpressionTranslator(Translation translation)
         {
             case "VARCHAR" when value.ToString() is ['b' or 'x', ..] && translation.Source.Find(node) is { } token
                 && translation.Source[token] is ['b' or 'x', '\'', ..]:
-                throw TableException.NotSupported(@"Cairn has no bit strings. Use an integer, or a bytea such as '\x1f'.");
+                throw TableException.NotSupported(
+                    @"Cairn has no bit strings. Use an integer, or a bytea such as '\x1f'.");
             case "VARCHAR":
                 return Term.Of(value.ToString(), Kind.Untyped);
             case "BOOLEAN":
@@ -70,13 +76,16 @@ internal sealed class ExpressionTranslator(Translation translation)
             case "INTEGER":
                 return Term.Of((int)value);
             case "BIGINT":
-                return Term.Cast($"{(long)value}", (long)value == int.MinValue ? Kind.Int4 : Kind.Int8) with { Literal = $"{(long)value}" };
+                return Term.Cast($"{(long)value}", (long)value == int.MinValue
+                    ? Kind.Int4
+                    : Kind.Int8) with { Literal = $"{(long)value}" };
             case "HUGEINT" when ReadUnits(value) == long.MinValue:
                 return Term.Cast($"{long.MinValue}", Kind.Int8) with { Literal = $"{long.MinValue}" };
             case "HUGEINT":
                 return Casts.ReadNumeric(ReadUnits(value).ToString(InvariantCulture));
             case "DECIMAL":
-                return Casts.ReadNumeric(new Numeric(ReadUnits(value), (int)constant["type"]!["type_info"]!["scale"]!).ToString());
+                return Casts.ReadNumeric(
+                    new Numeric(ReadUnits(value), (int)constant["type"]!["type_info"]!["scale"]!).ToString());
             case "DOUBLE" or "UHUGEINT" when translation.Source.Find(node) is { } token:
                 // The tree has only the nearest double. The location is that of a sign, if there is one.
                 while (translation.Source[token] is [not ((>= '0' and <= '9') or '.'), ..])
@@ -84,7 +93,8 @@ internal sealed class ExpressionTranslator(Translation translation)
                     token++;
                 }
 
-                return Casts.ReadNumeric((value.ToString()[0] == '-' ? "-" : "") + translation.Source[token].Replace("_", ""));
+                return Casts.ReadNumeric(
+                    (value.ToString()[0] == '-' ? "-" : "") + translation.Source[token].Replace("_", ""));
             default:
                 throw new ForeignSyntaxException("a literal");
         }
@@ -126,7 +136,8 @@ internal sealed class ExpressionTranslator(Translation translation)
     private Term TranslateOperator(JsonNode node, Scope scope)
     {
         string type = node.Text("type");
-        if (type.StartsWith("COMPARE", StringComparison.Ordinal) || type is "OPERATOR_NOT" or "OPERATOR_IS_NULL" or "OPERATOR_IS_NOT_NULL")
+        if (type.StartsWith("COMPARE", StringComparison.Ordinal)
+            || type is "OPERATOR_NOT" or "OPERATOR_IS_NULL" or "OPERATOR_IS_NOT_NULL")
         {
             return new ConditionTranslator(translation, scope).Translate(node);
         }
@@ -163,15 +174,18 @@ internal sealed class ExpressionTranslator(Translation translation)
         IEnumerable<string> bounds = children[1..].Select((child, index) =>
             child.Text("class") == "CONSTANT" && child["value"]!["type"]!.Text("id") == "LIST"
                 ? ""
-                : (isArray ? new ArrayCalls(translation).Bound(Translate(child, scope), 1 - index) : Translate(child, scope)).Sql);
-        return new Term($"({value})[{string.Join(" : ", bounds)}]", value.Kind == Kind.Untyped ? Kind.Text : value.Type);
+                : (isArray ? new ArrayCalls(translation)
+                    .Bound(Translate(child, scope), 1 - index) : Translate(child, scope)).Sql);
+        return new Term(
+            $"({value})[{string.Join(" : ", bounds)}]", value.Kind == Kind.Untyped ? Kind.Text : value.Type);
     }
 
     private Term TranslateCase(JsonNode node, Scope scope)
     {
         JsonNode[] checks = node.Items("case_checks");
         Term[] conditions = [.. checks.Select(check => TranslateCondition(check["when_expr"]!, scope))];
-        Term[] results = [.. checks.Select(check => check["then_expr"]!).Append(node["else_expr"]!).Select(item => Translate(item, scope))];
+        Term[] results = [.. checks.Select(check => check["then_expr"]!).Append(node["else_expr"]!)
+            .Select(item => Translate(item, scope))];
         string Write(IReadOnlyList<object> values) =>
             $"CASE {string.Concat(conditions.Select((condition, index) => $"WHEN {condition} THEN {values[index]} "))}ELSE {values[^1]} END";
         return translation.Comparisons.Choose(results, Write) ?? new Term(

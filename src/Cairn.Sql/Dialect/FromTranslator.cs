@@ -17,7 +17,8 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
             return "";
         }
 
-        string method = sample.Text("method") switch { "Bernoulli" => "bernoulli", "System" => "system", _ => "reservoir" };
+        string method =
+            sample.Text("method") switch { "Bernoulli" => "bernoulli", "System" => "system", _ => "reservoir" };
         string seed = (long?)sample["seed"] is >= 0 and var given ? $" REPEATABLE ({given})" : "";
         return $" {keyword} {method}({(double)sample["sample_size"]!["value"]!} {(sample.Flag("is_percentage") ? "PERCENT" : "ROWS")}){seed}";
     }
@@ -34,7 +35,8 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
                 return TranslateTable(table);
             case "SUBQUERY":
                 Relation rows = translation.Queries.Translate(table["subquery"]!["node"]!, scope, needsNames: true);
-                string unnamed = $"unnamed_subquery{(table.Text("alias").Length > 0 || ++_unnamedCount == 1 ? "" : _unnamedCount)}";
+                string unnamed =
+                    $"unnamed_subquery{(table.Text("alias").Length > 0 || ++_unnamedCount == 1 ? "" : _unnamedCount)}";
                 return Add(table, $"({rows.Sql})", unnamed, rows.Columns);
             case "EXPRESSION_LIST":
                 return TranslateValues(table);
@@ -58,7 +60,8 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         // Two tables of different schemas can have the same name.
         string qualifier = schema.Length > 0 ? $"{SqlText.Name(schema)}.{SqlText.Name(name)}" : SqlText.Name(name);
         ScopeColumn[] renamed = translation.Queries.Rename(columns, table.Texts("column_name_alias"));
-        ScopeColumn[] qualified = [.. renamed.Select(column => column with { Value = column.Value with { Sql = $"{qualifier}.{column.Value}" } })];
+        ScopeColumn[] qualified = [.. renamed.Select(
+            column => column with { Value = column.Value with { Sql = $"{qualifier}.{column.Value}" } })];
         scope.Tables.Add((schema.Length > 0 ? schema : TableName.DefaultNamespace, name, qualified));
         scope.Columns.AddRange(qualified);
         bool keepsColumns = table.Text("type") == "BASE_TABLE" && table.Texts("column_name_alias").Length == 0;
@@ -84,15 +87,20 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         for (int index = 0; index < rows[0].Length; index++)
         {
             Term[] cells = [.. rows.Select(row => row[index])];
-            SqlType? common = cells.All(cell => cell.IsNull) ? Kind.Untyped : translation.Comparisons.FindCommonType(cells);
+            SqlType? common =
+                cells.All(cell => cell.IsNull) ? Kind.Untyped : translation.Comparisons.FindCommonType(cells);
             foreach (Term[] row in rows)
             {
-                row[index] = common is null ? translation.Casts.ToEngineValue(row[index]) : translation.Casts.Convert(row[index], common);
+                row[index] = common is null
+                    ? translation.Casts.ToEngineValue(row[index])
+                    : translation.Casts.Convert(row[index], common);
             }
 
-            common ??= translation.Delegate([.. cells.DistinctBy(cell => cell.Type)], values => $"coalesce({SqlText.List(values)})").Type;
+            common ??= translation.Delegate(
+                [.. cells.DistinctBy(cell => cell.Type)], values => $"coalesce({SqlText.List(values)})").Type;
             string[] names = [$"col{index}", $"column{index + 1}"];
-            columns.Add(ScopeColumn.Of(names[translation.IsStrict ? 1 : 0], common) with { Synonym = names[translation.IsStrict ? 0 : 1] });
+            columns.Add(ScopeColumn.Of(
+                names[translation.IsStrict ? 1 : 0], common) with { Synonym = names[translation.IsStrict ? 0 : 1] });
         }
 
         string list = SqlText.List(rows.Select(row => $"({SqlText.List(row.Select(cell => cell.Sql))})"));
@@ -131,7 +139,8 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         }
 
         // In PostgreSQL, the alias of the function also names its only column.
-        ScopeColumn value = ScopeColumn.Of(table.Text("alias") is { Length: > 0 } alias ? alias : name, type) with { Synonym = name };
+        ScopeColumn value =
+            ScopeColumn.Of(table.Text("alias") is { Length: > 0 } alias ? alias : name, type) with { Synonym = name };
         string select = $"SELECT {Term.Cast("\"cairn value\"", type)}{(isNumbered ? ", \"cairn number\"" : "")} "
             + $"FROM {rows}{numbering} AS \"cairn rows\"(\"cairn value\"{(isNumbered ? ", \"cairn number\"" : "")})";
         return Add(table, $"({select})", name, isNumbered ? [value, ScopeColumn.Of("ordinality", Kind.Int8)] : [value]);
@@ -180,7 +189,8 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         List<ScopeColumn> right = scope.Columns[middle..];
         static ScopeColumn Take(List<ScopeColumn> side, string name)
         {
-            ScopeColumn column = side.Find(each => ScopeColumn.AreSame(each.Name, name)) ?? throw TableException.Invalid(
+            ScopeColumn column =
+                side.Find(each => ScopeColumn.AreSame(each.Name, name)) ?? throw TableException.Invalid(
                 SqlCondition.UndefinedColumn, $"The column \"{name}\" of USING must exist on both sides of the join.");
             side.Remove(column);
             return column;
@@ -194,7 +204,8 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
             bool needsZone = translation.Clock != Clock.Utc && sides.Count(side => side.Kind == Kind.TimestampTz) == 1;
             if (needsZone || sides.Any(side => side.Kind == Kind.Numeric))
             {
-                throw TableException.NotSupported($"Cairn cannot join with USING on the types of \"{name}\". Use ON instead.");
+                throw TableException.NotSupported(
+                    $"Cairn cannot join with USING on the types of \"{name}\". Use ON instead.");
             }
 
             Term value = kind == "FULL"

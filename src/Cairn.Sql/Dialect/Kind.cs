@@ -1,6 +1,8 @@
 namespace Cairn.Sql.Dialect;
 
-/// <summary>The PostgreSQL type of an expression. Numbers, and also dates, are in the order in which they widen.</summary>
+/// <summary>
+/// The PostgreSQL type of an expression. Numbers, and also dates, are in the order in which they widen.
+/// </summary>
 internal enum Kind
 {
     /// <summary>DuckDB could not bind the expression alone. It usually refuses the whole statement then.</summary>

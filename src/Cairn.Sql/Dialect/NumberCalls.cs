@@ -1,6 +1,8 @@
 namespace Cairn.Sql.Dialect;
 
-/// <summary>Translates the functions on numeric values whose result has a known scale, which keeps it in DuckDB's types.</summary>
+/// <summary>
+/// Translates the functions on numeric values whose result has a known scale, which keeps it in DuckDB's types.
+/// </summary>
 internal static class NumberCalls
 {
     /// <summary>Returns null if the general rule in <see cref="Signatures"/> applies.</summary>
@@ -12,7 +14,8 @@ internal static class NumberCalls
         ("+" or "-" or "*" or "/" or "%", [var left, var right]) => translation.Arithmetic.Translate(left, name, right),
         ("round" or "trunc" or "floor" or "ceil", [{ Kind: Kind.Decimal or Kind.Numeric } value]) =>
             Round(translation, name, value, 0),
-        ("round" or "trunc", [{ Type.IsExact: true } value, { Number: { } scale and >= 0 and <= Comparisons.MaxRoomyScale }]) =>
+        ("round" or "trunc",
+            [{ Type.IsExact: true } value, { Number: { } scale and >= 0 and <= Comparisons.MaxRoomyScale }]) =>
             Round(translation, name, translation.Casts.ToAnyNumeric(value), scale),
         _ => null,
     };
@@ -35,7 +38,9 @@ internal static class NumberCalls
 
         bool isDecimal = value.Kind == Kind.Decimal;
         SqlType type = SqlType.Decimal(
-            isDecimal ? Math.Min(value.Type.WholeDigits + 1 + scale, SqlType.MaxPrecision) : SqlType.MaxPrecision, scale);
+            isDecimal
+                ? Math.Min(value.Type.WholeDigits + 1 + scale, SqlType.MaxPrecision)
+                : SqlType.MaxPrecision, scale);
         if (isDecimal && scale >= value.Type.Scale && value.Type.WholeDigits <= type.WholeDigits)
         {
             return Term.Cast(value.Sql, type);
@@ -46,7 +51,8 @@ internal static class NumberCalls
             return Term.Cast(scale == 0 ? $"{name}({value})" : $"{name}({value}, {scale})", type);
         }
 
-        Term rounded = OwnCalls.Call($"numeric_{name}", Kind.Numeric, translation.Casts.Convert(value, Kind.Numeric), Term.Of(scale));
+        Term rounded = OwnCalls.Call(
+            $"numeric_{name}", Kind.Numeric, translation.Casts.Convert(value, Kind.Numeric), Term.Of(scale));
         return rounded.Literal is { } literal ? Casts.ReadNumeric(literal) : Casts.ToDecimal(rounded, type);
     }
 }

@@ -23,7 +23,9 @@ internal static class OwnCalls
         {
             string? value = OwnFunctions.Find(name)([.. arguments.Select(argument => argument.Literal)]);
             Term constant = value is null ? Term.Null : Term.Of(value);
-            return result.Sql == "VARCHAR" && value is not null ? constant with { Type = result } : Term.Cast(constant.Sql, result);
+            return result.Sql == "VARCHAR" && value is not null
+                ? constant with { Type = result }
+                : Term.Cast(constant.Sql, result);
         }
 
         string sql = Write(TextFunction, name, Kind.Text, arguments);
@@ -36,8 +38,12 @@ internal static class OwnCalls
     public static Term CallForIntegers(string name, SqlType result, params IReadOnlyList<Term> arguments) =>
         Term.Cast(Write(IntegerFunction, name, Kind.Int8, arguments), result);
 
-    /// <summary>Keeps DuckDB from reordering a condition, in which an earlier part may guard a call that can fail.</summary>
-    /// <remarks>A call without a quoted name reads no column. It stays as it is, so that DuckDB computes it only once.</remarks>
+    /// <summary>
+    /// Keeps DuckDB from reordering a condition, in which an earlier part may guard a call that can fail.
+    /// </summary>
+    /// <remarks>
+    /// A call without a quoted name reads no column. It stays as it is, so that DuckDB computes it only once.
+    /// </remarks>
     public static string KeepOrder(string condition)
     {
         if (!condition.Contains(FunctionRules.OwnPrefix, StringComparison.Ordinal))
@@ -79,7 +85,9 @@ internal static class OwnCalls
     private static string Write(string function, string name, SqlType type, IReadOnlyList<Term> arguments)
     {
         IEnumerable<string> values = arguments.Select(argument =>
-            argument.Type.Sql == type.Sql && argument.Kind != Kind.Untyped ? argument.Sql : Term.Cast(argument.Sql, type).Sql);
+            argument.Type.Sql == type.Sql && argument.Kind != Kind.Untyped
+                ? argument.Sql
+                : Term.Cast(argument.Sql, type).Sql);
         return $"{function}('{name}', {string.Join(", ", values)})";
     }
 }

@@ -32,14 +32,17 @@ internal sealed partial class PatternCalls(Translation translation)
             ("~", 2) when !translation.IsStrict => MatchWhole(text, pattern),
             ("~" or "~*" or "!~*", 2) => Term.Cast(
                 $"{(name[0] == '!' ? "NOT " : "")}regexp_matches({text}, {Convert(pattern)}{(name[^1] == '*' ? ", 'i'" : "")})", Kind.Bool),
-            (Similar, 2) => Term.Cast($"regexp_full_match({text}, {OwnCalls.Call("similar", Kind.Text, pattern)})", Kind.Bool),
+            (Similar, 2) =>
+                Term.Cast($"regexp_full_match({text}, {OwnCalls.Call("similar", Kind.Text, pattern)})", Kind.Bool),
             ("substring", 2) => Term.Cast(
                 Extract(text, pattern, OwnCalls.Call("regex_group", Kind.Int4, pattern).Sql, ""), Kind.Text),
-            ("regexp_like", 2 or 3) => Term.Cast($"regexp_matches({text}, {Convert(pattern)}{Flags(texts, 2)})", Kind.Bool),
+            ("regexp_like", 2 or 3) =>
+                Term.Cast($"regexp_matches({text}, {Convert(pattern)}{Flags(texts, 2)})", Kind.Bool),
             ("regexp_match", 2 or 3) => FindGroups(text, pattern, Flags(texts, 2)),
             ("regexp_replace", 3 or 4) => Replace(text, pattern, texts[2], Flags(texts, 3)),
             ("regexp_split_to_array", 2 or 3) => Term.Cast(
-                $"regexp_split_to_array({text}, {ConvertForExtraction(pattern)}{Flags(texts, 2)})", SqlType.ArrayOf(Kind.Text)),
+                $"regexp_split_to_array({text}, {ConvertForExtraction(pattern)}{Flags(texts, 2)})",
+                SqlType.ArrayOf(Kind.Text)),
             _ => null,
         };
     }
@@ -58,7 +61,8 @@ internal sealed partial class PatternCalls(Translation translation)
 
         if (arguments[index].Literal is not { } flags || flags.Any(flag => flag is not ('g' or 'i' or 'c' or 's')))
         {
-            throw TableException.NotSupported("The flags of a regular expression must be a literal of the letters g, i, c and s.");
+            throw TableException.NotSupported(
+                "The flags of a regular expression must be a literal of the letters g, i, c and s.");
         }
 
         return $", {SqlText.Text(flags)}";
@@ -72,7 +76,8 @@ internal sealed partial class PatternCalls(Translation translation)
             : pattern.Sql.AsSpan().ContainsAny('\\', '"') || translation.Job.HasBackslashInParameters;
         if (mayEscape && !translation.IsStrict)
         {
-            translation.WarnOfDifference(@"LIKE has no escape character, but PostgreSQL's is the backslash. Write ESCAPE '\'");
+            translation.WarnOfDifference(
+                @"LIKE has no escape character, but PostgreSQL's is the backslash. Write ESCAPE '\'");
         }
 
         bool escapes = translation.IsStrict && (mayEscape || pattern.Literal is null);
@@ -83,7 +88,8 @@ internal sealed partial class PatternCalls(Translation translation)
     {
         if (pattern.Literal is not { } literal || !Anchored().IsMatch(literal))
         {
-            translation.WarnOfDifference("The operators ~ and !~ compare the whole text, but any part of it in PostgreSQL");
+            translation.WarnOfDifference(
+                "The operators ~ and !~ compare the whole text, but any part of it in PostgreSQL");
         }
 
         return Term.Cast($"regexp_full_match({text}, {pattern})", Kind.Bool);
@@ -93,7 +99,8 @@ internal sealed partial class PatternCalls(Translation translation)
     {
         if (pattern.Literal is { } literal && Patterns.HasCompetingAlternatives(literal))
         {
-            translation.Warnings.Add("If several alternatives of a regular expression match, Cairn takes the first one, "
+            translation.Warnings.Add(
+                "If several alternatives of a regular expression match, Cairn takes the first one, "
                 + "but PostgreSQL takes the longest. Write the longest one first.");
         }
 
@@ -115,14 +122,17 @@ internal sealed partial class PatternCalls(Translation translation)
         IEnumerable<string> groups = Enumerable.Range(Math.Min(count, 1), Math.Max(count, 1))
             .Select(group => Extract(text, pattern, $"{group}", flags));
         return Term.Cast(
-            $"CASE WHEN regexp_matches({text}, {Convert(pattern)}{flags}) THEN [{SqlText.List(groups)}] END", SqlType.ArrayOf(Kind.Text));
+            $"CASE WHEN regexp_matches({text}, {Convert(pattern)}{flags}) THEN [{SqlText.List(groups)}] END",
+            SqlType.ArrayOf(Kind.Text));
     }
 
     private Term Replace(Term text, Term pattern, Term replacement, string flags)
     {
-        if (flags.Contains('g') && replacement.Literal != "" && pattern.Literal is { } literal && Optional().IsMatch(literal))
+        if (flags.Contains('g') && replacement.Literal != "" && pattern.Literal is { } literal
+            && Optional().IsMatch(literal))
         {
-            translation.Warnings.Add("The pattern of regexp_replace can match an empty text. Directly after another match, "
+            translation.Warnings.Add(
+                "The pattern of regexp_replace can match an empty text. Directly after another match, "
                 + "PostgreSQL replaces that text too, but Cairn does not. Use + instead of *.");
         }
 

@@ -22,7 +22,8 @@ internal sealed class QueryTranslator(Translation translation)
             "RECURSIVE_CTE_NODE" => TranslateRecursion(node, scope),
             _ => throw new ForeignSyntaxException("a kind of query"),
         };
-        bool isRecursive = clauses.Any(clause => clause["value"]!["query"]!["node"]!.Text("type") == "RECURSIVE_CTE_NODE");
+        bool isRecursive =
+            clauses.Any(clause => clause["value"]!["query"]!["node"]!.Text("type") == "RECURSIVE_CTE_NODE");
         return clauses.Length == 0
             ? body
             : body with { Sql = $"WITH {(isRecursive ? "RECURSIVE " : "")}{SqlText.List(definitions)} {body.Sql}" };
@@ -34,7 +35,8 @@ internal sealed class QueryTranslator(Translation translation)
         if (aliases.Length > columns.Count)
         {
             throw TableException.Invalid(
-                SqlCondition.InvalidColumnReference, $"An alias names {aliases.Length} columns, but its table has {columns.Count}.");
+                SqlCondition.InvalidColumnReference,
+                $"An alias names {aliases.Length} columns, but its table has {columns.Count}.");
         }
 
         string[] names = [.. aliases.Select(alias => translation.IsStrict ? translation.Source.Fold(alias) : alias)];
@@ -46,7 +48,8 @@ internal sealed class QueryTranslator(Translation translation)
         })];
     }
 
-    private static string WriteNames(IEnumerable<ScopeColumn> columns) => SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
+    private static string WriteNames(IEnumerable<ScopeColumn> columns) =>
+        SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
 
     private string Define(string name, JsonNode clause, Scope scope)
     {
@@ -80,23 +83,27 @@ internal sealed class QueryTranslator(Translation translation)
     {
         if (left.Columns.Count != right.Columns.Count)
         {
-            throw TableException.Invalid(SqlCondition.SyntaxError, $"Both sides of {operation} must have the same number of columns.");
+            throw TableException.Invalid(
+                SqlCondition.SyntaxError, $"Both sides of {operation} must have the same number of columns.");
         }
 
         Term[][] pairs = [.. left.Columns.Zip(right.Columns, (first, second) => new[] { first.Value, second.Value })];
         SqlType?[] types = [.. pairs.Select(pair => translation.Comparisons.FindCommonType(pair))];
         Term Convert(Term value, SqlType? type)
         {
-            Term converted = type is null ? translation.Casts.ToEngineValue(value) : translation.Casts.Convert(value, type);
+            Term converted =
+                type is null ? translation.Casts.ToEngineValue(value) : translation.Casts.Convert(value, type);
             return operation == "UNION ALL" ? converted : Comparisons.Normalize(converted);
         }
 
-        string Write(Relation side) => side.Select([.. side.Columns.Zip(types, (column, type) => Convert(column.Value, type))]).Sql;
+        string Write(Relation side) =>
+            side.Select([.. side.Columns.Zip(types, (column, type) => Convert(column.Value, type))]).Sql;
         SqlType FindType(Term[] pair, SqlType? type) => pair.All(value => value.IsNull) ? Kind.Untyped : type
             ?? translation.Delegate(pair, values => $"coalesce({SqlText.List(values)})").Type;
         return new Relation(
             $"({Write(left)}) {operation} ({Write(right)})",
-            [.. left.Columns.Select((column, index) => column with { Value = new Term(column.Value.Sql, FindType(pairs[index], types[index])) })]);
+            [.. left.Columns.Select((column, index) =>
+                column with { Value = new Term(column.Value.Sql, FindType(pairs[index], types[index])) })]);
     }
 
     private Relation TranslateRecursion(JsonNode node, Scope scope)
@@ -109,7 +116,8 @@ internal sealed class QueryTranslator(Translation translation)
         // The first rows determine the types, but a numeric can gain digits in each step.
         string operation = node.Flag("union_all") ? "UNION ALL" : "UNION";
         Relation left = Translate(node["left"]!, scope, needsNames: true);
-        Relation start = left.Select([.. left.Columns.Select(column => translation.Casts.Convert(column.Value, column.Value.Kind switch
+        Relation start = left.Select(
+            [.. left.Columns.Select(column => translation.Casts.Convert(column.Value, column.Value.Kind switch
         {
             Kind.Decimal => Kind.Numeric,
             Kind.Untyped when !column.Value.IsNull => Kind.Text,
@@ -125,7 +133,8 @@ internal sealed class QueryTranslator(Translation translation)
         Relation step = Translate(node["right"]!, inner, needsNames: false);
         if (isRead && step.Columns.Count == start.Columns.Count)
         {
-            step = step.Select([.. step.Columns.Zip(start.Columns, (value, first) => translation.Casts.Convert(value.Value, first.Value.Type))]);
+            step = step.Select([.. step.Columns.Zip(
+                start.Columns, (value, first) => translation.Casts.Convert(value.Value, first.Value.Type))]);
         }
 
         return Combine(isRead ? start : left, operation, step);

@@ -14,7 +14,8 @@ internal sealed class Scope(Scope? outer)
     public List<(string Schema, string Name, IReadOnlyList<ScopeColumn> Columns)> Tables { get; } = [];
 
     /// <summary>The WITH clauses. A recursive one notes that it is read.</summary>
-    public Dictionary<string, Func<IReadOnlyList<ScopeColumn>>> Queries { get; } = new(StringComparer.OrdinalIgnoreCase);
+    public Dictionary<string, Func<IReadOnlyList<ScopeColumn>>> Queries { get; } =
+        new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The aliases of the select list, which DuckDB allows in all clauses.</summary>
     public Dictionary<string, JsonNode> Aliases { get; } = new(StringComparer.OrdinalIgnoreCase);

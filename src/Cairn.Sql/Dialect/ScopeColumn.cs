@@ -15,5 +15,6 @@ internal sealed record ScopeColumn(string Name, Term Value)
 
     public static ScopeColumn Of(string name, SqlType type) => new(name, new Term(SqlText.Name(name), type));
 
-    public static bool AreSame(string? name, string other) => string.Equals(name, other, StringComparison.OrdinalIgnoreCase);
+    public static bool AreSame(string? name, string other) =>
+        string.Equals(name, other, StringComparison.OrdinalIgnoreCase);
 }

@@ -33,7 +33,8 @@ internal sealed class SelectList(Translation translation, Scope scope, bool need
 
         if (item.Texts("column_names") is [.., var last] names)
         {
-            return [new ScopeColumn(scope.FindAnyColumn(names) is { } column && column.Synonym != last ? column.Name : last, value)];
+            return [new ScopeColumn(
+                scope.FindAnyColumn(names) is { } column && column.Synonym != last ? column.Name : last, value)];
         }
 
         string label = ColumnLabels.Find(translation, item);
@@ -42,7 +43,9 @@ internal sealed class SelectList(Translation translation, Scope scope, bool need
             : [new ScopeColumn(translation.PrintName(item), value) { Synonym = label }];
     }
 
-    /// <summary>DuckDB's unnest turns a struct into one column for each field. Returns null for any other argument.</summary>
+    /// <summary>
+    /// DuckDB's unnest turns a struct into one column for each field. Returns null for any other argument.
+    /// </summary>
     private IEnumerable<ScopeColumn>? ExpandStruct(JsonNode call)
     {
         if (call.Items("children") is not [var argument])
@@ -61,11 +64,13 @@ internal sealed class SelectList(Translation translation, Scope scope, bool need
             return null;
         }
 
-        IReadOnlyList<ResultColumn> fields = translation.Probe([record], (values, table) => $"SELECT unnest({values[0]}) FROM {table}")
+        IReadOnlyList<ResultColumn> fields =
+            translation.Probe([record], (values, table) => $"SELECT unnest({values[0]}) FROM {table}")
             ?? throw new ForeignSyntaxException("unnest of this value");
         return record.Type.Sql is ['S', 'T', 'R', .., ')']
             ? fields.Select(field => new ScopeColumn(
-                field.Name, new Term($"struct_extract({record}, {SqlText.Text(field.Name)})", SqlType.Parse(field.Type))))
+                field.Name,
+                new Term($"struct_extract({record}, {SqlText.Text(field.Name)})", SqlType.Parse(field.Type))))
             : null;
     }
 
@@ -84,9 +89,11 @@ internal sealed class SelectList(Translation translation, Scope scope, bool need
         string[] excluded = star.Texts("exclude_list");
         Dictionary<string, JsonNode> replaced = star.Items("replace_list")
             .ToDictionary(entry => entry.Text("key"), entry => entry["value"]!, StringComparer.OrdinalIgnoreCase);
-        if (excluded.Concat(replaced.Keys).Except(columns.Select(column => column.Name), StringComparer.OrdinalIgnoreCase).Any())
+        if (excluded.Concat(replaced.Keys)
+            .Except(columns.Select(column => column.Name), StringComparer.OrdinalIgnoreCase).Any())
         {
-            throw TableException.Invalid(SqlCondition.UndefinedColumn, "EXCLUDE or REPLACE names a column that does not exist.");
+            throw TableException.Invalid(
+                SqlCondition.UndefinedColumn, "EXCLUDE or REPLACE names a column that does not exist.");
         }
 
         return columns

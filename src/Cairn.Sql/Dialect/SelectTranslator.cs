@@ -30,7 +30,9 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
         {
             string[] keys = [.. modifier.Items("distinct_on_targets").Select(target => FindKey(target, items).Sql)];
             distinct = keys.Length == 0 ? "DISTINCT " : $"DISTINCT ON ({SqlText.List(keys)}) ";
-            items = keys.Length == 0 ? [.. items.Select(item => item with { Value = Comparisons.Normalize(item.Value) })] : items;
+            items = keys.Length == 0
+                ? [.. items.Select(item => item with { Value = Comparisons.Normalize(item.Value) })]
+                : items;
         }
 
         string[] names = Relation.MakeUnique(items.Select(item => translation.IsStrict ? item.Label : item.Name));
@@ -40,7 +42,8 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
             [.. items.Zip(names, (item, name) => item with
             {
                 Name = name,
-                Value = item.Value with { Sql = SqlText.Name(name), Unpadded = null, Literal = FindUntypedLiteral(item.Value) },
+                Value = item.Value with { Sql = SqlText.Name(name), Unpadded = null, Literal =
+                    FindUntypedLiteral(item.Value) },
             })]);
     }
 
@@ -54,7 +57,8 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
 
         ScopeColumn[] items = [.. rows.Columns];
         if (FindModifier("ORDER_MODIFIER").Items("orders")
-            .Any(order => order["expression"]!.Text("class") != "STAR" && FindPosition(order["expression"]!, items) is null))
+            .Any(order =>
+                order["expression"]!.Text("class") != "STAR" && FindPosition(order["expression"]!, items) is null))
         {
             throw new ForeignSyntaxException("an expression in the ORDER BY of a set operation");
         }
@@ -64,7 +68,9 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
 
     private static string? FindUntypedLiteral(Term value) => value.Kind == Kind.Untyped ? value.Literal : null;
 
-    /// <summary>Returns the position of the result column that a number or a name in ORDER BY or GROUP BY refers to.</summary>
+    /// <summary>
+    /// Returns the position of the result column that a number or a name in ORDER BY or GROUP BY refers to.
+    /// </summary>
     private static int? FindPosition(JsonNode key, ScopeColumn[] items)
     {
         if (key.Text("class") == "CONSTANT" && key["value"]!["type"]!.Text("id") == "INTEGER")
@@ -87,17 +93,23 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
             ? Comparisons.ToKey(value)
             : Term.Of(position);
 
-    private JsonNode? FindModifier(string type) => node.Items("modifiers").FirstOrDefault(modifier => modifier.Text("type") == type);
+    private JsonNode? FindModifier(string type) =>
+        node.Items("modifiers").FirstOrDefault(modifier => modifier.Text("type") == type);
 
     private string WriteCondition(string keyword, string clause) =>
-        node[clause] is { } condition ? $" {keyword} {translation.Expressions.TranslateCondition(condition, scope)}" : "";
+        node[clause] is { } condition
+            ? $" {keyword} {translation.Expressions.TranslateCondition(condition, scope)}"
+            : "";
 
     private Term FindKey(JsonNode key, ScopeColumn[] items) => FindPosition(key, items) is { } position
         ? KeyAt(position, items)
         : WriteAsExpression(Comparisons.ToKey(translation.Expressions.Translate(key, scope)));
 
-    /// <summary>DuckDB refuses a plain literal as a key, but the translator may have computed one from an expression.</summary>
-    private static Term WriteAsExpression(Term key) => key.Sql is ['\'' or (>= '0' and <= '9'), ..] ? Term.Cast(key.Sql, key.Type) : key;
+    /// <summary>
+    /// DuckDB refuses a plain literal as a key, but the translator may have computed one from an expression.
+    /// </summary>
+    private static Term WriteAsExpression(Term key) =>
+        key.Sql is ['\'' or (>= '0' and <= '9'), ..] ? Term.Cast(key.Sql, key.Type) : key;
 
     private string WriteGroups(ScopeColumn[] items)
     {
@@ -111,8 +123,12 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
         foreach (JsonNode key in node.Items("group_expressions"))
         {
             // Unlike in ORDER BY, a column of the FROM clause comes before a result column.
-            int? position = key.Texts("column_names") is [_] name && scope.FindColumn(name) is not null ? null : FindPosition(key, items);
-            Term? value = position is null ? translation.Expressions.Translate(key, scope) : items.ElementAtOrDefault(position.Value - 1)?.Value;
+            int? position = key.Texts("column_names") is [_] name && scope.FindColumn(name) is not null
+                ? null
+                : FindPosition(key, items);
+            Term? value = position is null
+                ? translation.Expressions.Translate(key, scope)
+                : items.ElementAtOrDefault(position.Value - 1)?.Value;
             keys.Add(position is null || value is { Kind: Kind.Numeric }
                 ? WriteAsExpression(Comparisons.Normalize(value!)).Sql
                 : $"{position}");
@@ -120,7 +136,8 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
         }
 
         scope.NumericGroups.UnionWith(values.Select(value => value.Sql));
-        string[] sets = [.. node.Items("group_sets").Select(set => SqlText.List(set.AsArray().Select(index => keys[(int)index!])))];
+        string[] sets =
+            [.. node.Items("group_sets").Select(set => SqlText.List(set.AsArray().Select(index => keys[(int)index!])))];
         return sets switch
         {
             [] => "",
@@ -132,7 +149,8 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
     private string WriteOrder(ScopeColumn[] items)
     {
         JsonNode[] orders = FindModifier("ORDER_MODIFIER").Items("orders");
-        return orders is [var all] && all["expression"] is { } star && star.Text("class") == "STAR" && star["expr"] is null
+        return orders is [var all] && all["expression"] is { } star && star.Text("class") == "STAR"
+            && star["expr"] is null
             ? CallClauses.WriteOrder([.. items.Select(_ => all)], items.Select((_, index) => KeyAt(index + 1, items)))
             : CallClauses.WriteOrder(orders, orders.Select(order => FindKey(order["expression"]!, items)));
     }

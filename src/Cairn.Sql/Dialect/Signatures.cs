@@ -4,12 +4,16 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Dialect;
 
-/// <summary>The functions and operators whose translation is a template, and PostgreSQL's choice among their variants.</summary>
+/// <summary>
+/// The functions and operators whose translation is a template, and PostgreSQL's choice among their variants.
+/// </summary>
 /// <remarks>
-/// A line has the form "name(parameter types) result type = template". In a template, {0} is the first argument. The template
-/// "@name" calls one of Cairn's text functions, "#name" a function on doubles, and "$name" one on integers. An omitted template
-/// calls DuckDB's function or operator of the same name. The type "local" is a timestamptz in the session's local time.
-/// Among the variants with the most exact argument types, the first one applies. PostgreSQL's preferred types thus come first.
+/// A line has the form "name(parameter types) result type = template". In a template, {0} is the first argument. The
+/// template "@name" calls one of Cairn's text functions, "#name" a function on doubles, and "$name" one on integers. An
+/// omitted template calls DuckDB's function or operator of the same name. The type "local" is a timestamptz in the
+/// session's local time.
+/// Among the variants with the most exact argument types, the first one applies. PostgreSQL's preferred types thus come
+/// first.
 /// </remarks>
 internal static partial class Signatures
 {
@@ -78,11 +82,13 @@ internal static partial class Signatures
         make_timestamptz(int4, int4, int4, int4, int4, float8) local = make_timestamp({0}, {1}, {2}, {3}, {4}, {5})
         """;
 
-    private static readonly string FiniteDifference = "CASE WHEN CAST(isinf({0}) AS INTEGER) + CAST(isinf({1}) AS INTEGER) > 0 "
+    private static readonly string FiniteDifference =
+        "CASE WHEN CAST(isinf({0}) AS INTEGER) + CAST(isinf({1}) AS INTEGER) > 0 "
         + $"THEN {SqlFailure.Raise(SqlCondition.DatetimeOverflow, "Infinite dates cannot be subtracted.")} ELSE {{0}} - {{1}} END";
 
     private static readonly ILookup<string, Signature> All = $"{Numbers}\n{Texts}\n{Times}"
-        .Split(['\n', ';'], StringSplitOptions.TrimEntries).Select(Signature.Parse).ToLookup(signature => signature.Name);
+        .Split(['\n', ';'], StringSplitOptions.TrimEntries).Select(Signature.Parse)
+            .ToLookup(signature => signature.Name);
 
     /// <summary>Returns null if no variant accepts the arguments.</summary>
     public static Term? Translate(Translation translation, string name, IReadOnlyList<Term> arguments)
@@ -95,7 +101,8 @@ internal static partial class Signatures
             : kinds;
         Signature? chosen = All[name]
             .Where(signature => signature.Kinds.Length == kinds.Length && arguments.Zip(signature.Kinds).All(Accepts))
-            .MaxBy(signature => signature.Kinds.Zip(assumed).All(IsExact) ? int.MaxValue : signature.Kinds.Zip(kinds).Count(IsExact));
+            .MaxBy(signature =>
+                signature.Kinds.Zip(assumed).All(IsExact) ? int.MaxValue : signature.Kinds.Zip(kinds).Count(IsExact));
         if (chosen is null)
         {
             return null;
@@ -116,7 +123,8 @@ internal static partial class Signatures
             : Write(chosen, values, KindOf(chosen.Result));
     }
 
-    private static Kind KindOf(string type) => type is "local" or "utc" ? Kind.TimestampTz : Enum.Parse<Kind>(type, ignoreCase: true);
+    private static Kind KindOf(string type) =>
+        type is "local" or "utc" ? Kind.TimestampTz : Enum.Parse<Kind>(type, ignoreCase: true);
 
     private static bool IsExact((Kind Parameter, Kind Argument) pair) =>
         pair.Parameter == pair.Argument || pair is (Kind.Numeric, Kind.Decimal);
@@ -137,9 +145,12 @@ internal static partial class Signatures
         ['$', .. var function] => OwnCalls.CallForIntegers(function, result, values),
         "" when char.IsLetter(signature.Name[0]) =>
             Term.Cast($"{signature.Name}({SqlText.List(values.Select(value => value.Sql))})", result),
-        "" => Term.Cast(values is [var left, var right] ? $"{left} {signature.Name} {right}" : $"{signature.Name} {values[0]}", result),
+        "" => Term.Cast(values is [var left, var right]
+            ? $"{left} {signature.Name} {right}"
+            : $"{signature.Name} {values[0]}", result),
         var template => Term.Cast(
-            Placeholder().Replace(template == "{finite}" ? FiniteDifference : template, place => values[place.Value[1] - '0'].Sql), result),
+            Placeholder().Replace(template == "{finite}" ? FiniteDifference : template, place =>
+                values[place.Value[1] - '0'].Sql), result),
     };
 
     [GeneratedRegex(@"\{[0-9]\}")]
@@ -154,7 +165,8 @@ internal static partial class Signatures
             string[] halves = line.Split(" = ", 2);
             string[] parts = halves[0].Split('(', ')');
             return new Signature(
-                parts[0], parts[1].Split(", ", StringSplitOptions.RemoveEmptyEntries), parts[2].Trim(), halves.ElementAtOrDefault(1) ?? "");
+                parts[0], parts[1].Split(", ", StringSplitOptions.RemoveEmptyEntries), parts[2].Trim(),
+                halves.ElementAtOrDefault(1) ?? "");
         }
     }
 }

@@ -5,7 +5,9 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Sql.Dialect;
 
-/// <summary>Finds in the text of a statement what DuckDB's syntax tree omits, such as the length in varchar(10).</summary>
+/// <summary>
+/// Finds in the text of a statement what DuckDB's syntax tree omits, such as the length in varchar(10).
+/// </summary>
 internal sealed class SourceText
 {
     private readonly Lazy<(string[] Words, int[] Offsets)> _tokens;
@@ -15,7 +17,8 @@ internal sealed class SourceText
     {
         Text = Ascii.IsValid(sql) ? sql : NormalizeSpaces(sql);
         _tokens = new(Split);
-        _quoted = new(() => [.. _tokens.Value.Words.Where(word => word[0] == '"').Select(word => word[1..^1].Replace("\"\"", "\""))]);
+        _quoted = new(() =>
+            [.. _tokens.Value.Words.Where(word => word[0] == '"').Select(word => word[1..^1].Replace("\"\"", "\""))]);
     }
 
     /// <summary>The text to parse. The locations in its tree count its bytes.</summary>
@@ -24,7 +27,9 @@ internal sealed class SourceText
     /// <summary>A word in lower case, a name with its quotes, or an empty text outside the statement.</summary>
     public string this[int index] => _tokens.Value.Words.ElementAtOrDefault(index) ?? "";
 
-    /// <summary>Returns the index of the token at which a node begins, or null if the parser has generated the node.</summary>
+    /// <summary>
+    /// Returns the index of the token at which a node begins, or null if the parser has generated the node.
+    /// </summary>
     public int? Find(JsonNode node)
     {
         if (node["query_location"] is not JsonValue location || !location.TryGetValue(out int offset))
@@ -39,9 +44,12 @@ internal sealed class SourceText
     /// <summary>Returns a name as PostgreSQL reads it: in lower case, unless the statement has it in quotes.</summary>
     public string Fold(string name) => !name.Any(char.IsAsciiLetterUpper) || _quoted.Value.Contains(name)
         ? name
-        : string.Concat(name.Select(letter => char.IsAsciiLetterUpper(letter) ? char.ToLowerInvariant(letter) : letter));
+        : string.Concat(
+            name.Select(letter => char.IsAsciiLetterUpper(letter) ? char.ToLowerInvariant(letter) : letter));
 
-    /// <summary>Returns the index of the first token of a cast's type, or null if the statement does not name the type.</summary>
+    /// <summary>
+    /// Returns the index of the first token of a cast's type, or null if the statement does not name the type.
+    /// </summary>
     public int? FindType(JsonNode cast)
     {
         if (Find(cast) is not { } start)

@@ -3,7 +3,9 @@ using Cairn.Tables.Schemas;
 namespace Cairn.Sql.Dialect;
 
 /// <summary>The type of an expression in PostgreSQL, and the type in which DuckDB holds its value.</summary>
-/// <remarks>The two can differ in kind. A year is a numeric, but it stays a BIGINT so that DuckDB's functions accept it.</remarks>
+/// <remarks>
+/// The two can differ in kind. A year is a numeric, but it stays a BIGINT so that DuckDB's functions accept it.
+/// </remarks>
 internal sealed record SqlType(Kind Kind, string Sql)
 {
     public const int MaxPrecision = ColumnTypes.MaxPrecision;

@@ -3,7 +3,8 @@ using Cairn.Tables.Engine;
 namespace Cairn.Sql.Dialect;
 
 /// <summary>A translated expression.</summary>
-/// <param name="Sql">DuckDB's SQL, which needs no further parentheses. All names from the statement are in quotes.</param>
+/// <param name="Sql">DuckDB's SQL, which needs no further parentheses. All names from the statement are in
+/// quotes.</param>
 /// <param name="Type">Its type.</param>
 internal sealed record Term(string Sql, SqlType Type)
 {
@@ -16,7 +17,9 @@ internal sealed record Term(string Sql, SqlType Type)
 
     public bool IsParameter { get; init; }
 
-    /// <summary>For a padded decimal, SQL that yields the text of the value with PostgreSQL's number of decimals.</summary>
+    /// <summary>
+    /// For a padded decimal, SQL that yields the text of the value with PostgreSQL's number of decimals.
+    /// </summary>
     public string? Unpadded { get; init; }
 
     public Kind Kind => Type.Kind;
@@ -26,9 +29,12 @@ internal sealed record Term(string Sql, SqlType Type)
 
     public static Term Of(string text, Kind kind = Kind.Text) => new(SqlText.Text(text), kind) { Literal = text };
 
-    public static Term Of(int number) => new(number < 0 ? $"({number})" : $"{number}", Kind.Int4) { Literal = $"{number}" };
+    public static Term Of(int number) =>
+        new(number < 0 ? $"({number})" : $"{number}", Kind.Int4) { Literal = $"{number}" };
 
-    /// <summary>Applies DuckDB's own cast. It also gives the right type to an expression that DuckDB folds to NULL.</summary>
+    /// <summary>
+    /// Applies DuckDB's own cast. It also gives the right type to an expression that DuckDB folds to NULL.
+    /// </summary>
     public static Term Cast(string sql, SqlType type) => new($"CAST({sql} AS {type.Sql})", type);
 
     public override string ToString() => Sql;

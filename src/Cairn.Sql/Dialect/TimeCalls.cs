@@ -30,14 +30,18 @@ internal sealed class TimeCalls(Translation translation)
     {
         ("+", [{ Kind: Kind.TimestampTz } instant, { Kind: Kind.Interval or Kind.Untyped } interval]) =>
             translation.Clock.Add(instant, Casts.Convert(interval, Kind.Interval)),
-        ("+", [{ Kind: Kind.Interval or Kind.Untyped }, { Kind: Kind.TimestampTz }]) => Translate(name, [arguments[1], arguments[0]]),
+        ("+", [{ Kind: Kind.Interval or Kind.Untyped }, { Kind: Kind.TimestampTz }]) =>
+            Translate(name, [arguments[1], arguments[0]]),
         ("-", [{ Kind: Kind.TimestampTz } instant, { Kind: Kind.Interval } interval]) =>
             translation.Clock.Add(instant, new Term($"(- {interval})", Kind.Interval)),
-        ("*", [var factor, { Kind: Kind.Interval } interval]) => Signatures.Translate(translation, name, [interval, factor]),
+        ("*", [var factor, { Kind: Kind.Interval } interval]) =>
+            Signatures.Translate(translation, name, [interval, factor]),
         ("today" or "current_date", []) => TranslateKeyword("current_date"),
         ("date", [var value]) => Casts.Convert(value, Kind.Date),
-        ("age", [{ Type.IsDated: true } time]) => Signatures.Translate(translation, name, [TranslateKeyword("current_date")!, time]),
-        ("timezone", [var zone, { Kind: Kind.Timestamp } local]) => ClockOf(zone).ToInstant(Casts.Convert(local, Kind.Timestamp)),
+        ("age", [{ Type.IsDated: true } time]) =>
+            Signatures.Translate(translation, name, [TranslateKeyword("current_date")!, time]),
+        ("timezone", [var zone, { Kind: Kind.Timestamp } local]) =>
+            ClockOf(zone).ToInstant(Casts.Convert(local, Kind.Timestamp)),
         ("timezone", [var zone, { Kind: Kind.TimestampTz or Kind.Date or Kind.Untyped } instant]) =>
             ClockOf(zone).ToLocal(Casts.Convert(instant, Kind.TimestampTz)),
         ("date_trunc", [var unit, { Kind: Kind.Timestamp } local]) => Truncate(unit, local),
@@ -54,19 +58,24 @@ internal sealed class TimeCalls(Translation translation)
     public Term MakeInterval(Term[] arguments, string[] names)
     {
         IEnumerable<string> parts = arguments.Select((value, index) =>
-            (names[index].Length > 0 ? names[index].ToLowerInvariant() : IntervalFields.ElementAtOrDefault(index)) switch
+            (names[index].Length > 0
+                ? names[index].ToLowerInvariant()
+                : IntervalFields.ElementAtOrDefault(index)) switch
             {
                 "secs" => $"to_microseconds({Casts.Convert(
                     OwnCalls.CallForDoubles("*", Casts.Convert(value, Kind.Float8), Term.Of(1_000_000)), Kind.Int8)})",
                 "mins" => $"to_minutes({Casts.Convert(value, Kind.Int4)})",
                 var field when IntervalFields.Contains(field) => $"to_{field}({Casts.Convert(value, Kind.Int4)})",
                 _ => throw TableException.Invalid(
-                    SqlCondition.UndefinedFunction, $"The arguments of make_interval are {SqlText.List(IntervalFields)}."),
+                    SqlCondition.UndefinedFunction,
+                    $"The arguments of make_interval are {SqlText.List(IntervalFields)}."),
             });
         return Term.Cast(string.Join(" + ", parts.Prepend("INTERVAL '0 days'")), Kind.Interval);
     }
 
-    /// <summary>Returns the list of times that generate_series yields, or null if the arguments are not times.</summary>
+    /// <summary>
+    /// Returns the list of times that generate_series yields, or null if the arguments are not times.
+    /// </summary>
     public Term? ListSeries(Term[] arguments)
     {
         if (arguments is not [var first, var last, { Kind: Kind.Interval or Kind.Untyped } stride]
@@ -79,8 +88,10 @@ internal sealed class TimeCalls(Translation translation)
         Term start = Casts.Convert(first, kind);
         Term end = Casts.Convert(last, kind);
         Term step = Casts.Convert(stride, Kind.Interval);
-        Term Generate(Term from, Term to) => Term.Cast($"generate_series({from}, {to}, {step})", SqlType.ArrayOf(Kind.Timestamp));
-        Term GenerateIn(Clock clock) => Casts.MapElements(Generate(clock.ToLocal(start), clock.ToLocal(end)), clock.ToInstant);
+        Term Generate(Term from, Term to) =>
+            Term.Cast($"generate_series({from}, {to}, {step})", SqlType.ArrayOf(Kind.Timestamp));
+        Term GenerateIn(Clock clock) =>
+            Casts.MapElements(Generate(clock.ToLocal(start), clock.ToLocal(end)), clock.ToInstant);
         if (kind == Kind.Timestamp || translation.Clock.IsFixed)
         {
             return kind == Kind.Timestamp ? Generate(start, end) : GenerateIn(translation.Clock);
@@ -88,7 +99,8 @@ internal sealed class TimeCalls(Translation translation)
 
         string days = Clock.CalendarPart(step);
         string refusal = SqlFailure.Raise(
-            SqlCondition.NotSupported, "In this time zone, the step of generate_series must be whole days or have no days.");
+            SqlCondition.NotSupported,
+            "In this time zone, the step of generate_series must be whole days or have no days.");
         return Term.Cast(
             $"CASE WHEN {days} = INTERVAL '0 days' THEN {GenerateIn(Clock.Utc)} WHEN {days} <> {step} THEN {refusal} "
             + $"ELSE {GenerateIn(translation.Clock)} END",
@@ -122,7 +134,8 @@ internal sealed class TimeCalls(Translation translation)
         }
 
         // A unit below a day keeps the offset, which tells the two occurrences of a repeated hour apart.
-        string kept = $"coalesce(make_timestamptz(epoch_us({instant}) - epoch_us({local}) + epoch_us({start})), {instant})";
+        string kept =
+            $"coalesce(make_timestamptz(epoch_us({instant}) - epoch_us({local}) + epoch_us({start})), {instant})";
         return Term.Cast(
             $"CASE WHEN {DemandPlain(Term.Cast(unit.Sql, Kind.Text), "")} IN ('hour', 'minute', 'second', 'milliseconds', 'microseconds') "
             + $"THEN {kept} ELSE {clock.ToInstant(start)} END",
@@ -156,13 +169,15 @@ internal sealed class TimeCalls(Translation translation)
         Term Offset() => translation.Clock.OffsetAt(value);
         Term whole = name switch
         {
-            "julian" => throw TableException.NotSupported("Cairn cannot extract the Julian date. Subtract two dates instead."),
+            "julian" =>
+                throw TableException.NotSupported("Cairn cannot extract the Julian date. Subtract two dates instead."),
             "timezone" when value.Kind == Kind.TimestampTz => Offset(),
             "timezone_hour" when value.Kind == Kind.TimestampTz => Part($"{Offset()} // 3600"),
             "timezone_minute" when value.Kind == Kind.TimestampTz => Part($"{Offset()} // 60 % 60"),
             "year" or "isoyear" when value.Type.IsDated =>
                 OwnCalls.CallForIntegers("skip_year_zero", Kind.Int8, Part($"date_part('{name}', {local})")),
-            null => Part($"date_part({DemandPlain(unit, "second milliseconds epoch julian timezone timezone_hour")}, {local})"),
+            null => Part(
+                $"date_part({DemandPlain(unit, "second milliseconds epoch julian timezone timezone_hour")}, {local})"),
             _ => Part($"date_part({SqlText.Text(name)}, {local})"),
         };
         bool grows = name is "year" or "isoyear" or "decade" or "century" or "millennium" or "epoch";
@@ -178,7 +193,8 @@ internal sealed class TimeCalls(Translation translation)
             (unit, value.Kind) switch
             {
                 // In the epoch of an interval, a year has 365.25 days.
-                ("epoch", Kind.Interval) => $"epoch_us({value}) + date_part('year', {value}) * {TimeSpan.MicrosecondsPerDay * 21 / 4}",
+                ("epoch", Kind.Interval) =>
+                    $"epoch_us({value}) + date_part('year', {value}) * {TimeSpan.MicrosecondsPerDay * 21 / 4}",
                 ("epoch", _) => RefuseInfinity(new Term($"epoch_us({value})", Kind.Int8), value),
                 _ => $"date_part('microseconds', {value})",
             },
@@ -187,7 +203,8 @@ internal sealed class TimeCalls(Translation translation)
         {
             string step = $"CAST('1e-{scale}' AS DECIMAL({scale + 1},{scale}))";
             int precision = unit == "epoch" ? 19 : 8;
-            return Term.Cast($"CAST({microseconds} AS DECIMAL({precision},0)) * {step}", SqlType.Decimal(precision, scale));
+            return Term.Cast(
+                $"CAST({microseconds} AS DECIMAL({precision},0)) * {step}", SqlType.Decimal(precision, scale));
         }
 
         // PostgreSQL adds the fraction to the whole seconds, which can round differently than one division.
@@ -203,7 +220,8 @@ internal sealed class TimeCalls(Translation translation)
     private static string RefuseInfinity(Term field, Term time)
     {
         string refusal = SqlFailure.Raise(
-            SqlCondition.NotSupported, "Cairn cannot extract this field from an infinite date. Test it with isfinite first.");
+            SqlCondition.NotSupported,
+            "Cairn cannot extract this field from an infinite date. Test it with isfinite first.");
         return time.Type.IsDated ? $"CASE WHEN isinf({time}) THEN {refusal} ELSE {field} END" : field.Sql;
     }
 }

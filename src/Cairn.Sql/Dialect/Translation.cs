@@ -78,10 +78,13 @@ internal sealed class Translation
         return columns;
     }
 
-    /// <summary>Asks DuckDB for the columns of a query in which typed NULLs stand for the operands that are not constant.</summary>
+    /// <summary>
+    /// Asks DuckDB for the columns of a query in which typed NULLs stand for the operands that are not constant.
+    /// </summary>
     /// <param name="operands">The operands.</param>
     /// <param name="write">Writes the query from the SQL of the operands and of the table that holds the NULLs.</param>
-    public IReadOnlyList<ResultColumn>? Probe(IReadOnlyList<Term> operands, Func<IReadOnlyList<string>, string, string> write)
+    public IReadOnlyList<ResultColumn>? Probe(
+        IReadOnlyList<Term> operands, Func<IReadOnlyList<string>, string, string> write)
     {
         List<string> samples = ["1"];
         List<string> arguments = [];
@@ -100,13 +103,18 @@ internal sealed class Translation
         return Describe(write(arguments, $"(SELECT {SqlText.List(samples)})"));
     }
 
-    /// <summary>Writes an expression that has no rule in the translator. DuckDB decides its type and its value.</summary>
+    /// <summary>
+    /// Writes an expression that has no rule in the translator. DuckDB decides its type and its value.
+    /// </summary>
     public Term Delegate(IReadOnlyList<Term> operands, Func<IReadOnlyList<string>, string> write)
     {
         Term[] plain = [.. operands.Select(Casts.ToEngineValue)];
-        IReadOnlyList<ResultColumn>? columns = Probe(plain, (arguments, table) => $"SELECT {write(arguments)} FROM {table}");
+        IReadOnlyList<ResultColumn>? columns =
+            Probe(plain, (arguments, table) => $"SELECT {write(arguments)} FROM {table}");
         return new Term(
-            write([.. plain.Select(operand => operand.Sql)]), columns is [var only] ? SqlType.Parse(only.Type) : SqlType.Unknown);
+            write([.. plain.Select(operand => operand.Sql)]), columns is [var only]
+                ? SqlType.Parse(only.Type)
+                : SqlType.Unknown);
     }
 
     /// <summary>Returns the name that DuckDB gives a result column without an alias.</summary>

@@ -4,12 +4,16 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Dialect;
 
-/// <summary>Translates a SELECT of the PostgreSQL port into SQL for which DuckDB computes PostgreSQL's values.</summary>
+/// <summary>
+/// Translates a SELECT of the PostgreSQL port into SQL for which DuckDB computes PostgreSQL's values.
+/// </summary>
 /// <remarks>
-/// Purpose: the meaning of most expressions depends on their types. The translator walks DuckDB's syntax tree, assigns each
-/// expression its PostgreSQL type, and prints SQL in which every conversion, time zone and order of NULLs is explicit.
+/// Purpose: the meaning of most expressions depends on their types. The translator walks DuckDB's syntax tree, assigns
+/// each expression its PostgreSQL type, and prints SQL in which every conversion, time zone and order of NULLs is
+/// explicit.
 /// An expression that PostgreSQL does not have keeps DuckDB's meaning.
-/// Invariant: the statement has passed the safety check, and the printed SQL must pass it again with no further sources.
+/// Invariant: the statement has passed the safety check, and the printed SQL must pass it again with no further
+/// sources.
 /// </remarks>
 internal static class Translator
 {

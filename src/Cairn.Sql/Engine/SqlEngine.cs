@@ -74,7 +74,9 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             long spareBytes = Math.Max(SmallResultBytes, _space.ReadSpareBytes());
             WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, bound.Statement.Sql)
             {
-                Columns = isPlain && worker.Views.Described is var (sql, columns) && sql == bound.Statement.Sql ? columns : null,
+                Columns = isPlain && worker.Views.Described is var (sql, columns) && sql == bound.Statement.Sql
+                    ? columns
+                    : null,
                 Parameters = bound.Parameters,
                 Format = job.Format,
                 IsSorted = job.Statement.IsSorted,
@@ -104,7 +106,8 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         async (worker, bound, stop) =>
         {
             QueryShape shape = await ReadShapeAsync(worker, bound, stop);
-            return shape with { Columns = job.Statement.IsExplain ? [WorkerSession.PlanColumn] : bound.Statement.Describe(shape.Columns) };
+            return shape with { Columns =
+                job.Statement.IsExplain ? [WorkerSession.PlanColumn] : bound.Statement.Describe(shape.Columns) };
         },
         cancellationToken);
 
@@ -198,7 +201,8 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         if (job.Statement is { Dialect.HasPostgresSemantics: false, Translated: { } columns }
             && columns.DistinctBy(column => column.Label, StringComparer.OrdinalIgnoreCase).Count() < columns.Count)
         {
-            job.Warn(SqlDialect.DescribeDifference("A repeated column name gets a suffix, as in id_1. Give each column its own alias"));
+            job.Warn(SqlDialect.DescribeDifference(
+                "A repeated column name gets a suffix, as in id_1. Give each column its own alias"));
         }
     }
 

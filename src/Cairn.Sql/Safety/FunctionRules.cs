@@ -6,7 +6,9 @@ namespace Cairn.Sql.Safety;
 /// <remarks>A test fails when a new version of DuckDB has other functions, so that somebody looks at them.</remarks>
 internal static class FunctionRules
 {
-    /// <summary>The names of the functions that Cairn adds to DuckDB begin with this. Only generated SQL may call them.</summary>
+    /// <summary>
+    /// The names of the functions that Cairn adds to DuckDB begin with this. Only generated SQL may call them.
+    /// </summary>
     public const string OwnPrefix = "cairn_own_";
 
     /// <summary>All other table functions read files, settings or the catalog, or run SQL from a text.</summary>

@@ -9,7 +9,9 @@ using DuckDB.NET.Native;
 
 namespace Cairn.Sql.Worker;
 
-/// <summary>Lets DuckDB call <see cref="OwnFunctions"/> and <see cref="NumberFunctions"/>, one vector of rows at a time.</summary>
+/// <summary>
+/// Lets DuckDB call <see cref="OwnFunctions"/> and <see cref="NumberFunctions"/>, one vector of rows at a time.
+/// </summary>
 /// <remarks>
 /// Invariants: the first argument of a call is a constant that names the function. DuckDB flattens the other arguments.
 /// Failure: no exception may reach DuckDB's threads, so each one becomes the error of the statement.
@@ -204,7 +206,8 @@ internal static unsafe partial class FunctionHost
     private static partial void duckdb_vector_ensure_validity_writable(nint vector);
 
     [LibraryImport(Library)]
-    private static partial void duckdb_vector_assign_string_element_len(nint vector, long row, byte[] text, long length);
+    private static partial void duckdb_vector_assign_string_element_len(
+        nint vector, long row, byte[] text, long length);
 
     private readonly struct Vector(nint handle)
     {

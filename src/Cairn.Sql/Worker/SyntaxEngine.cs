@@ -22,7 +22,8 @@ internal sealed class SyntaxEngine(DuckDBConnection connection) : ISyntaxEngine
         JsonNode tree = ParseAll(select);
         if (tree["statements"]?.AsArray() is not [{ } statement])
         {
-            throw TableException.NotSupported($"Cairn cannot translate this statement. Simplify it. {tree["error_message"]}");
+            throw TableException.NotSupported(
+                $"Cairn cannot translate this statement. Simplify it. {tree["error_message"]}");
         }
 
         return statement;
@@ -43,7 +44,8 @@ internal sealed class SyntaxEngine(DuckDBConnection connection) : ISyntaxEngine
             return Read($"DESCRIBE {select}", row => new ResultColumn(row.GetString(0), row.GetString(1)));
         }
         catch (DuckDBException failure)
-            when (EngineErrors.Describe(failure.Message).ErrorKind is not ("FATAL" or "INTERNAL" or "Out of Memory" or "IO"))
+            when (EngineErrors.Describe(failure.Message)
+                .ErrorKind is not ("FATAL" or "INTERNAL" or "Out of Memory" or "IO"))
         {
             return null;
         }

@@ -92,7 +92,8 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         }
         catch (TableException failure)
         {
-            return new WorkerAnswer { ErrorKind = WorkerAnswer.OwnError, Condition = failure.Condition, Message = failure.Message };
+            return new WorkerAnswer { ErrorKind = WorkerAnswer.OwnError, Condition = failure.Condition, Message =
+                failure.Message };
         }
     }
 

@@ -9,7 +9,9 @@ using Cairn.Tables.Storage;
 namespace Cairn.Sql.Workers;
 
 /// <summary>Has one worker translate the statements of the PostgreSQL port, and keeps the results.</summary>
-/// <remarks>Invariant: a key has the statement, its dialect and zone, and the columns of all views that the worker has.</remarks>
+/// <remarks>
+/// Invariant: a key has the statement, its dialect and zone, and the columns of all views that the worker has.
+/// </remarks>
 internal sealed class WorkerTranslations(WorkerProcess worker)
 {
     private const long CacheBytes = 2 << 20;

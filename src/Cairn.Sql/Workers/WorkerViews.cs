@@ -44,7 +44,8 @@ internal sealed class WorkerViews(WorkerProcess worker)
         {
             string select = ScanSql.Select(scan, files, await LoadLogAsync(scan, cancellationToken), hasPositions: table.IsTarget);
             await DefineAsync(table.View, DeclaredValues.Show(select, files.ColumnsOf(scan)), cancellationToken);
-            Translations.AddSource(table.View, files.ColumnsOf(scan).Select(column => new[] { column.Name, SqlText.TypeOf(column) }));
+            Translations.AddSource(table.View, files.ColumnsOf(scan)
+                .Select(column => new[] { column.Name, column.Type, column.Rules.Type }));
         }
 
         foreach (NamedQuery query in queries)

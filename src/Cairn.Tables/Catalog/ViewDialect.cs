@@ -8,7 +8,9 @@ internal static class ViewDialect
     /// <summary>The entry in the summary of a view's version. A view without it has DuckDB's meaning.</summary>
     public const string Property = "cairn.dialect";
 
-    /// <summary>The dialect of a representation that DuckDB and older nodes would misread, and therefore must not run.</summary>
+    /// <summary>
+    /// The dialect of a representation that DuckDB and older nodes would misread, and therefore must not run.
+    /// </summary>
     public const string Postgres = "cairn-postgres";
 
     private const string Default = "postgres-port";
@@ -18,7 +20,8 @@ internal static class ViewDialect
     public static bool IsExclusive(SqlDialect dialect) =>
         dialect.HasPostgresSemantics || TimeZones.FindOffset(dialect.TimeZone) != TimeSpan.Zero;
 
-    public static string Encode(SqlDialect dialect) => $"{(dialect.HasPostgresSemantics ? Strict : Default)} {dialect.TimeZone}";
+    public static string Encode(SqlDialect dialect) =>
+        $"{(dialect.HasPostgresSemantics ? Strict : Default)} {dialect.TimeZone}";
 
     public static SqlDialect Decode(string? text) => text?.Split(' ') switch
     {

@@ -37,7 +37,8 @@ internal sealed class ViewEdit(JsonObject root, DateTimeOffset now)
         .FirstOrDefault(representation => ViewMetadata.IsOwnDialect((string?)representation!["dialect"]))?["sql"];
 
     /// <summary>Returns the meaning of that query.</summary>
-    public static SqlDialect FindDialect(JsonNode version) => ViewDialect.Decode((string?)version["summary"]?[ViewDialect.Property]);
+    public static SqlDialect FindDialect(JsonNode version) =>
+        ViewDialect.Decode((string?)version["summary"]?[ViewDialect.Property]);
 
     public void SetLocation(string location) => root["location"] = location;
 

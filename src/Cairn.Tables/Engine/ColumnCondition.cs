@@ -12,7 +12,9 @@ public sealed record ColumnCondition(string Column, string Operator, string Kind
     /// <summary>For a parameter that is cast, the kind of constant that the cast produces.</summary>
     public string? CastKind { get; init; }
 
-    /// <summary>The statement has another time zone than UTC, so a time can mean an instant up to a day earlier or later.</summary>
+    /// <summary>
+    /// The statement has another time zone than UTC, so a time can mean an instant up to a day earlier or later.
+    /// </summary>
     public bool IsLocalTime { get; init; }
 
     public Column? FindColumn(IReadOnlyList<Column> columns) =>

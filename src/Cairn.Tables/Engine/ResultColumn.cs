@@ -4,16 +4,23 @@ namespace Cairn.Tables.Engine;
 
 public sealed record ResultColumn(string Name, string Type)
 {
-    /// <summary>The type of a numeric whose scale depends on its value. In a JSON result, such a value is a string.</summary>
+    /// <summary>
+    /// The type of a numeric whose scale depends on its value. In a JSON result, such a value is a string.
+    /// </summary>
     public const string AnyDecimal = "DECIMAL";
 
-    /// <summary>The type that such a numeric gets in a table, a view, a file or an array. It holds most quotients.</summary>
+    /// <summary>
+    /// The type that such a numeric gets in a table, a view, a file or an array. It holds most quotients.
+    /// </summary>
     public const string StoredDecimal = "DECIMAL(38,20)";
 
-    public const string RoundingWarning = "A numeric result without a fixed scale is stored as numeric(38,20), which rounds "
+    public const string RoundingWarning =
+        "A numeric result without a fixed scale is stored as numeric(38,20), which rounds "
         + "it to 20 decimals. Cast it to choose another precision and scale.";
 
-    /// <summary>The name for a client of the PostgreSQL port, if it can differ. Several columns can have the same label.</summary>
+    /// <summary>
+    /// The name for a client of the PostgreSQL port, if it can differ. Several columns can have the same label.
+    /// </summary>
     [JsonIgnore]
     public string? Label { get; init; }
 

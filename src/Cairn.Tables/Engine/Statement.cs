@@ -33,7 +33,9 @@ public sealed partial record Statement(
     /// <summary>The result columns, once the engine has translated the text to run into DuckDB's dialect.</summary>
     public IReadOnlyList<TranslatedColumn>? Translated { get; init; }
 
-    /// <summary>Gives the statement a dialect. Its conditions for skipping files were read with DuckDB's meaning, in UTC.</summary>
+    /// <summary>
+    /// Gives the statement a dialect. Its conditions for skipping files were read with DuckDB's meaning, in UTC.
+    /// </summary>
     public Statement In(SqlDialect dialect)
     {
         if (!dialect.IsPostgres)
@@ -45,11 +47,13 @@ public sealed partial record Statement(
         bool isLocal = TimeZones.FindOffset(dialect.TimeZone) != TimeSpan.Zero;
         IReadOnlyList<ColumnCondition> Adapt(IReadOnlyList<ColumnCondition> conditions) =>
             [.. conditions.Select(condition => condition with { IsLocalTime = isLocal })];
-        bool IsCertain(ColumnCondition condition) => !changesConstants || condition is { CastKind: null, Kind: not "time" };
+        bool IsCertain(ColumnCondition condition) =>
+            !changesConstants || condition is { CastKind: null, Kind: not "time" };
         return this with
         {
             Dialect = dialect,
-            Tables = [.. Tables.Select(table => table with { Conditions = Adapt([.. table.Conditions.Where(IsCertain)]) })],
+            Tables =
+                [.. Tables.Select(table => table with { Conditions = Adapt([.. table.Conditions.Where(IsCertain)]) })],
             Objects = [.. Objects.Select(objects => objects with
             {
                 Filters = [.. objects.Filters.Where(filter => filter.All(IsCertain)).Select(Adapt)],
@@ -69,6 +73,7 @@ public sealed partial record Statement(
         ];
 
     /// <summary>Finds the types whose casts can cut or round a constant in PostgreSQL, but not in DuckDB.</summary>
-    [GeneratedRegex(@"\b(n?char|character|bpchar)\b|\b(varchar|timestamp|timestamptz)\s*[(/-]", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        @"\b(n?char|character|bpchar)\b|\b(varchar|timestamp|timestamptz)\s*[(/-]", RegexOptions.IgnoreCase)]
     private static partial Regex SizedType();
 }

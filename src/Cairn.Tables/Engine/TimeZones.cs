@@ -5,7 +5,9 @@ using static System.Globalization.CultureInfo;
 namespace Cairn.Tables.Engine;
 
 /// <summary>Reads the time zone of a session as PostgreSQL does.</summary>
-/// <remarks>A number or an interval counts east of Greenwich. A POSIX name such as UTC+3 or +03:00 counts west.</remarks>
+/// <remarks>
+/// A number or an interval counts east of Greenwich. A POSIX name such as UTC+3 or +03:00 counts west.
+/// </remarks>
 public static partial class TimeZones
 {
     public const string Utc = "UTC";
@@ -41,7 +43,8 @@ public static partial class TimeZones
         }
 
         // The file of a zone is found only with the exact spelling.
-        return TimeZoneInfo.TryFindSystemTimeZoneById(value, out TimeZoneInfo? zone) && char.IsAsciiLetterUpper(zone.Id[0])
+        return TimeZoneInfo.TryFindSystemTimeZoneById(value, out TimeZoneInfo? zone)
+            && char.IsAsciiLetterUpper(zone.Id[0])
             ? zone.Id
             : TimeZoneInfo.GetSystemTimeZones().Select(known => known.Id)
                 .FirstOrDefault(name => name.Equals(value, StringComparison.OrdinalIgnoreCase));
@@ -83,7 +86,8 @@ public static partial class TimeZones
         RegexOptions.IgnoreCase)]
     private static partial Regex Interval();
 
-    [GeneratedRegex(@"^(<[-+:0-9A-Za-z]*>|[A-Za-z]{3,})?(?<sign>[-+]?)(?<hours>[0-9]{1,2})(:(?<minutes>[0-5][0-9]))?\z")]
+    [GeneratedRegex(
+        @"^(<[-+:0-9A-Za-z]*>|[A-Za-z]{3,})?(?<sign>[-+]?)(?<hours>[0-9]{1,2})(:(?<minutes>[0-5][0-9]))?\z")]
     private static partial Regex PosixName();
 
     [GeneratedRegex(@"^[A-Za-z][-+\w]*(/[-+\w]+){0,2}\z")]

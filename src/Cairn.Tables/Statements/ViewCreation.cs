@@ -36,11 +36,14 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
         }
     }
 
-    /// <summary>During a rolling update, a session with the default settings can still create a view, as it always could.</summary>
+    /// <summary>
+    /// During a rolling update, a session with the default settings can still create a view, as it always could.
+    /// </summary>
     private async Task<SqlDialect> ChooseDialectAsync(QueryRequest request, CancellationToken cancellationToken)
     {
         if (!request.Dialect.IsPostgres
-            || await core.Parts.AllowPostgresTablesAsync("a view with PostgreSQL's meaning", cancellationToken) is not { } obstacle)
+            || await core.Parts.AllowPostgresTablesAsync(
+                "a view with PostgreSQL's meaning", cancellationToken) is not { } obstacle)
         {
             return request.Dialect;
         }
@@ -50,7 +53,8 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
             throw TableException.Invalid(obstacle);
         }
 
-        request.Warn("The view has DuckDB's meaning, because some nodes are not updated yet. Replace it after the update.");
+        request.Warn(
+            "The view has DuckDB's meaning, because some nodes are not updated yet. Replace it after the update.");
         return SqlDialect.Native;
     }
 

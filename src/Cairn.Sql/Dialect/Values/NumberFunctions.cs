@@ -3,7 +3,9 @@ using static System.Globalization.CultureInfo;
 
 namespace Cairn.Sql.Dialect.Values;
 
-/// <summary>Operations on integers and doubles. They fail where PostgreSQL fails and DuckDB returns NULL or infinity.</summary>
+/// <summary>
+/// Operations on integers and doubles. They fail where PostgreSQL fails and DuckDB returns NULL or infinity.
+/// </summary>
 /// <remarks>Every function takes two arguments. A function of one argument ignores the second.</remarks>
 internal static class NumberFunctions
 {
@@ -61,7 +63,8 @@ internal static class NumberFunctions
     /// <summary>Writes the shortest digits that identify the value, in PostgreSQL's notation.</summary>
     public static string Format(double value, bool isReal)
     {
-        string shortest = isReal ? ((float)value).ToString("R", InvariantCulture) : value.ToString("R", InvariantCulture);
+        string shortest =
+            isReal ? ((float)value).ToString("R", InvariantCulture) : value.ToString("R", InvariantCulture);
         if (!double.IsFinite(value) || value == 0)
         {
             return shortest;
@@ -130,7 +133,8 @@ internal static class NumberFunctions
     {
         if (value <= 0)
         {
-            throw TableException.Invalid(SqlCondition.InvalidLogarithmArgument, "Only a positive number has a logarithm.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidLogarithmArgument, "Only a positive number has a logarithm.");
         }
 
         return value;
@@ -138,7 +142,8 @@ internal static class NumberFunctions
 
     private static double Check(double result, double left, double right, bool mayBeZero)
     {
-        if ((double.IsInfinity(result) && double.IsFinite(left) && double.IsFinite(right)) || (result == 0 && !mayBeZero))
+        if ((double.IsInfinity(result) && double.IsFinite(left) && double.IsFinite(right))
+            || (result == 0 && !mayBeZero))
         {
             throw OutOfRange("its floating-point type");
         }

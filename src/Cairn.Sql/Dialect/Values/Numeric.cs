@@ -54,7 +54,8 @@ internal readonly record struct Numeric(BigInteger Units, int Scale)
             string special = text.Trim().ToLowerInvariant();
             if (special is not ("nan" or "inf" or "+inf" or "-inf" or "infinity" or "+infinity" or "-infinity"))
             {
-                throw TableException.Invalid(SqlCondition.InvalidText, "A text is not a valid value of the type numeric.");
+                throw TableException.Invalid(
+                    SqlCondition.InvalidText, "A text is not a valid value of the type numeric.");
             }
 
             return new Numeric { Special = NumberFunctions.Parse(special) };
@@ -78,7 +79,9 @@ internal readonly record struct Numeric(BigInteger Units, int Scale)
     public static BigInteger DivideRounded(BigInteger dividend, BigInteger divisor)
     {
         BigInteger quotient = BigInteger.DivRem(dividend, divisor, out BigInteger rest);
-        return BigInteger.Abs(rest) * 2 >= BigInteger.Abs(divisor) ? quotient + (dividend.Sign * divisor.Sign) : quotient;
+        return BigInteger.Abs(rest) * 2 >= BigInteger.Abs(divisor)
+            ? quotient + (dividend.Sign * divisor.Sign)
+            : quotient;
     }
 
     public static TableException TooLong() => TableException.NotSupported(
@@ -110,7 +113,8 @@ internal readonly record struct Numeric(BigInteger Units, int Scale)
 
         int weight = Weight - other.Weight - (FirstPlace() <= other.FirstPlace() ? 1 : 0);
         int scale = ChooseScale(weight * PlaceDigits, Math.Max(Scale, other.Scale));
-        return new Numeric(DivideRounded(Units * PowerOfTen(scale + other.Scale), other.Units * PowerOfTen(Scale)), scale);
+        return new Numeric(
+            DivideRounded(Units * PowerOfTen(scale + other.Scale), other.Units * PowerOfTen(Scale)), scale);
     }
 
     public Numeric Remainder(Numeric other)
@@ -125,7 +129,9 @@ internal readonly record struct Numeric(BigInteger Units, int Scale)
         return new Numeric(UnitsAt(scale) % other.UnitsAt(scale), scale);
     }
 
-    /// <summary>Returns the number of decimals of an inexact result whose size is about ten to the given power.</summary>
+    /// <summary>
+    /// Returns the number of decimals of an inexact result whose size is about ten to the given power.
+    /// </summary>
     public static int ChooseScale(int exponent, int operandScale) =>
         Math.Min(Math.Max(SignificantDigits - exponent, operandScale), MaxResultScale);
 

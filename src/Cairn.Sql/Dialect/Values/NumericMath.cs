@@ -122,7 +122,8 @@ internal static class NumericMath
     /// <param name="squares">The sum of their squares.</param>
     public static Numeric? Spread(string function, Numeric count, Numeric sum, Numeric squares)
     {
-        Numeric divisor = count.Multiply(function.EndsWith("samp", StringComparison.Ordinal) ? count.Add(One.Negate()) : count);
+        Numeric divisor =
+            count.Multiply(function.EndsWith("samp", StringComparison.Ordinal) ? count.Add(One.Negate()) : count);
         if (divisor.IsZero)
         {
             return null;
@@ -163,7 +164,8 @@ internal static class NumericMath
         ? value.Add(One.Negate()).Exponent
         : (int)Math.Log10(Math.Abs(EstimateLog10(value) * Math.Log(10)));
 
-    private static BigInteger ToFixed(Numeric value, int bits) => (value.Units << bits) / Numeric.PowerOfTen(value.Scale);
+    private static BigInteger ToFixed(Numeric value, int bits) =>
+        (value.Units << bits) / Numeric.PowerOfTen(value.Scale);
 
     private static Numeric FromFixed(BigInteger value, int bits, int scale) =>
         new(Numeric.DivideRounded(value * Numeric.PowerOfTen(scale), BigInteger.One << bits), scale);

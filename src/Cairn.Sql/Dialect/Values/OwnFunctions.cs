@@ -15,13 +15,17 @@ namespace Cairn.Sql.Dialect.Values;
 /// </remarks>
 internal static class OwnFunctions
 {
-    /// <summary>A sum of numeric values is computed in parts of this many decimals, which a 128-bit integer can add up.</summary>
+    /// <summary>
+    /// A sum of numeric values is computed in parts of this many decimals, which a 128-bit integer can add up.
+    /// </summary>
     public const int PartDigits = 24;
 
     /// <summary>The whole number and the parts of the fraction.</summary>
     public const int SumParts = 3;
 
-    /// <summary>The returned function yields null for a null argument, unless PostgreSQL's function accepts one.</summary>
+    /// <summary>
+    /// The returned function yields null for a null argument, unless PostgreSQL's function accepts one.
+    /// </summary>
     public static Func<string?[], string?> Find(string name)
     {
         if (FindLenient(name) is { } lenient)
@@ -42,11 +46,13 @@ internal static class OwnFunctions
             ? JsonText.EncodeText(TextFunctions.Split(text, values[1], values.ElementAtOrDefault(2)))
             : null,
         "array_to_string" => values => values is [{ } items, { } separator, ..]
-            ? string.Join(separator, ReadArray(items).Select(item => item ?? values.ElementAtOrDefault(2)).OfType<string>())
+            ? string.Join(
+                separator, ReadArray(items).Select(item => item ?? values.ElementAtOrDefault(2)).OfType<string>())
             : null,
         "numeric_greatest" => values => values.OfType<string>().MaxBy(SortKey, StringComparer.Ordinal),
         "numeric_least" => values => values.OfType<string>().MinBy(SortKey, StringComparer.Ordinal),
-        "interval_greatest" => values => values.OfType<string>().MaxBy(text => IntervalMath.Measure(Interval.Parse(text))),
+        "interval_greatest" => values =>
+            values.OfType<string>().MaxBy(text => IntervalMath.Measure(Interval.Parse(text))),
         "interval_least" => values => values.OfType<string>().MinBy(text => IntervalMath.Measure(Interval.Parse(text))),
         _ => null,
     };
@@ -72,7 +78,8 @@ internal static class OwnFunctions
 
     private static Func<string[], object?>? FindForNumerics(string name)
     {
-        static Func<string[], object?> Unary(Func<Numeric, object?> compute) => values => compute(Numeric.Parse(values[0]));
+        static Func<string[], object?> Unary(Func<Numeric, object?> compute) => values =>
+            compute(Numeric.Parse(values[0]));
         static Func<string[], object?> Binary(Func<Numeric, Numeric, Numeric> compute) =>
             values => compute(Numeric.Parse(values[0]), Numeric.Parse(values[1]));
         static Func<string[], object?> Round(MidpointRounding mode) =>
@@ -95,7 +102,8 @@ internal static class OwnFunctions
             "numeric_sqrt" => Unary(value => NumericMath.Sqrt(value)),
             "numeric_negate" => Unary(value => value.Negate()),
             "numeric_abs" => Unary(value => value.IsNegative ? value.Negate() : value),
-            "numeric_sign" => Unary(value => double.IsNaN(value.Special) ? "NaN" : value.IsZero ? 0 : value.IsNegative ? -1 : 1),
+            "numeric_sign" =>
+                Unary(value => double.IsNaN(value.Special) ? "NaN" : value.IsZero ? 0 : value.IsNegative ? -1 : 1),
             "numeric_scale" => Unary(value => value.IsFinite ? value.Scale : null),
             "numeric_trim" => Unary(value => value.Trim()),
             "numeric_key" => values => SortKey(values[0]),
@@ -108,7 +116,8 @@ internal static class OwnFunctions
                 .Select((part, index) => Numeric.Parse(part) with { Scale = index * PartDigits })
                 .Aggregate((sum, part) => sum.Add(part)).Round(Whole(values[0])),
             "numeric_spread" => values =>
-                NumericMath.Spread(values[0], Numeric.Parse(values[1]), Numeric.Parse(values[2]), Numeric.Parse(values[3])),
+                NumericMath.Spread(
+                    values[0], Numeric.Parse(values[1]), Numeric.Parse(values[2]), Numeric.Parse(values[3])),
             _ => null,
         };
     }
@@ -152,7 +161,8 @@ internal static class OwnFunctions
         "quote_literal" => values => TextFunctions.QuoteLiteral(values[0]),
         "chr" => values => ToCharacter(Whole(values[0])),
         "write_base64" => values =>
-            Convert.ToBase64String(Convert.FromHexString(values[0]), Base64FormattingOptions.InsertLineBreaks).Replace("\r", "")
+            Convert.ToBase64String(Convert.FromHexString(values[0]), Base64FormattingOptions.InsertLineBreaks)
+                .Replace("\r", "")
             + (values[0].Length > 0 && values[0].Length % 114 == 0 ? "\n" : ""),
         "regex" => values => Patterns.FromRegex(values[0]),
         "regex_group" => values => Math.Min(1, Patterns.CountGroups(values[0])),
@@ -170,7 +180,8 @@ internal static class OwnFunctions
     /// <summary>Returns DuckDB's text of a list. A text that already has that form stays as it is.</summary>
     private static string ToEngineList(string text)
     {
-        static string Quote(string? item) => item is null ? "NULL" : $"'{item.Replace(@"\", @"\\").Replace("'", @"\'")}'";
+        static string Quote(string? item) =>
+            item is null ? "NULL" : $"'{item.Replace(@"\", @"\\").Replace("'", @"\'")}'";
         bool isEngineList = text.Trim() is ['[', .., ']'];
         return isEngineList ? text : $"[{string.Join(',', ArrayText.Parse(text).Select(Quote))}]";
     }
@@ -179,7 +190,8 @@ internal static class OwnFunctions
     {
         if (!value.IsFinite)
         {
-            throw TableException.NotSupported($"Cairn cannot use the numeric value {value} here. Use double precision.");
+            throw TableException.NotSupported(
+                $"Cairn cannot use the numeric value {value} here. Use double precision.");
         }
 
         return value;
@@ -217,7 +229,9 @@ internal static class OwnFunctions
         return units / Numeric.PowerOfTen(Decimals - (index * PartDigits)) % Numeric.PowerOfTen(PartDigits);
     }
 
-    /// <summary>Also accepts DuckDB's notation, in which each byte has its own \x. PostgreSQL refuses such a text.</summary>
+    /// <summary>
+    /// Also accepts DuckDB's notation, in which each byte has its own \x. PostgreSQL refuses such a text.
+    /// </summary>
     private static string ReadBytes(string text)
     {
         bool isEngineText = text.LastIndexOf(@"\x", StringComparison.Ordinal) > 0 && !text.Contains(@"\\");
@@ -244,7 +258,8 @@ internal static class OwnFunctions
         if (code <= 0 || !Rune.IsValid(code))
         {
             throw TableException.Invalid(
-                code < 0 ? SqlCondition.InvalidParameterValue : SqlCondition.LimitExceeded, $"No character has the code {code}.");
+                code < 0 ? SqlCondition.InvalidParameterValue : SqlCondition.LimitExceeded,
+                $"No character has the code {code}.");
         }
 
         return char.ConvertFromUtf32(code);

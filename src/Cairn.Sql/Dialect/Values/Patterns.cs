@@ -4,12 +4,15 @@ using Cairn.Tables;
 
 namespace Cairn.Sql.Dialect.Values;
 
-/// <summary>Converts PostgreSQL's regular expressions and SIMILAR TO patterns to the syntax of RE2, which DuckDB uses.</summary>
+/// <summary>
+/// Converts PostgreSQL's regular expressions and SIMILAR TO patterns to the syntax of RE2, which DuckDB uses.
+/// </summary>
 internal static partial class Patterns
 {
     private const string Word = @"\pL\p{Nd}_";
 
-    public static string FromRegex(string pattern) => "(?s)" + Element().Replace(pattern, element => element.Value switch
+    public static string FromRegex(string pattern) =>
+        "(?s)" + Element().Replace(pattern, element => element.Value switch
     {
         ['[', ..] => FromBracket(element.Value),
         @"\w" => $"[{Word}]",
@@ -27,7 +30,8 @@ internal static partial class Patterns
     });
 
     /// <summary>The result must match the whole text.</summary>
-    public static string FromSimilar(string pattern) => FromRegex(SimilarElement().Replace(pattern, part => part.Value switch
+    public static string FromSimilar(string pattern) =>
+        FromRegex(SimilarElement().Replace(pattern, part => part.Value switch
     {
         "%" => ".*",
         "_" => ".",
@@ -37,7 +41,8 @@ internal static partial class Patterns
     }));
 
     /// <summary>Converts the replacement text of regexp_replace.</summary>
-    public static string FromReplacement(string replacement) => Escape().Replace(replacement, escape => escape.Value switch
+    public static string FromReplacement(string replacement) =>
+        Escape().Replace(replacement, escape => escape.Value switch
     {
         @"\&" => @"\0",
         @"\\" or [_, >= '1' and <= '9'] => escape.Value,

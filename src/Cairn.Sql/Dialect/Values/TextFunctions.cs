@@ -30,7 +30,8 @@ internal static partial class TextFunctions
     {
         if (length < 0)
         {
-            throw TableException.Invalid(SqlCondition.SubstringError, "The length of a substring must not be negative.");
+            throw TableException.Invalid(
+                SqlCondition.SubstringError, "The length of a substring must not be negative.");
         }
 
         return text[FindOffset(text, start - 1)..FindOffset(text, start - 1 + length)];
@@ -57,7 +58,8 @@ internal static partial class TextFunctions
     {
         if (number == 0)
         {
-            throw TableException.Invalid(SqlCondition.InvalidParameterValue, "The position in split_part must not be zero.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidParameterValue, "The position in split_part must not be zero.");
         }
 
         string[] parts = text.Split(separator);
@@ -112,14 +114,16 @@ internal static partial class TextFunctions
 
             if (Get("type") == "*")
             {
-                throw TableException.NotSupported("Cairn's format cannot take a width from an argument. Use lpad or rpad.");
+                throw TableException.NotSupported(
+                    "Cairn's format cannot take a width from an argument. Use lpad or rpad.");
             }
 
             next = Get("position").Length > 0 ? int.Parse(Get("position"), InvariantCulture) : next + 1;
             if (Get("type") is not ("s" or "I" or "L") || next < 1 || next > values.Count)
             {
                 throw TableException.Invalid(
-                    SqlCondition.InvalidParameterValue, "Each %s, %I and %L of format needs an argument. Write % as %%.");
+                    SqlCondition.InvalidParameterValue,
+                    "Each %s, %I and %L of format needs an argument. Write % as %%.");
             }
 
             string text = (Get("type"), values[next - 1]) switch

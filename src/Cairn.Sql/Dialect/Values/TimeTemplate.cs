@@ -18,9 +18,11 @@ internal static partial class TimeTemplate
             return null;
         }
 
-        if (!DateTime.TryParseExact(timestamp, "yyyy-MM-dd HH:mm:ss.FFFFFF", InvariantCulture, default, out DateTime time))
+        if (!DateTime.TryParseExact(
+            timestamp, "yyyy-MM-dd HH:mm:ss.FFFFFF", InvariantCulture, default, out DateTime time))
         {
-            throw TableException.NotSupported("Cairn's to_char supports only the years 1 to 9999. Cast the value to text.");
+            throw TableException.NotSupported(
+                "Cairn's to_char supports only the years 1 to 9999. Cast the value to text.");
         }
 
         return Field().Replace(template, field => field.Groups["key"].Success
@@ -34,12 +36,15 @@ internal static partial class TimeTemplate
         bool isPadded = !field.Groups["fill"].Success;
         if (FindName(time, key.ToUpperInvariant(), isPadded ? NameWidth : 0) is { } name)
         {
-            return char.IsLower(key[0]) ? name.ToLowerInvariant() : char.IsUpper(key[1]) ? name.ToUpperInvariant() : name;
+            return char.IsLower(key[0]) ? name.ToLowerInvariant() : char.IsUpper(key[1])
+                ? name.ToUpperInvariant()
+                : name;
         }
 
         if (field.Groups["suffix"].Success || FindNumber(time, key.ToUpperInvariant()) is not var (number, width))
         {
-            throw TableException.NotSupported($"Cairn's to_char does not support the pattern {field.Value}. Use strftime.");
+            throw TableException.NotSupported(
+                $"Cairn's to_char does not support the pattern {field.Value}. Use strftime.");
         }
 
         bool keepsZeros = isPadded || key.ToUpperInvariant() is "MS" or "US";

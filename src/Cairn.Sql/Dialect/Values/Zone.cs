@@ -6,7 +6,9 @@ using Cairn.Tables.Values;
 namespace Cairn.Sql.Dialect.Values;
 
 /// <summary>A time zone: either a name whose rules DuckDB knows, or UTC with a fixed offset.</summary>
-/// <remarks>DuckDB never receives an abbreviation, because it gives some another meaning: its BST is in Bangladesh.</remarks>
+/// <remarks>
+/// DuckDB never receives an abbreviation, because it gives some another meaning: its BST is in Bangladesh.
+/// </remarks>
 internal sealed partial record Zone(string Name, TimeSpan Offset)
 {
     public bool IsFixed => Name == TimeZones.Utc;
@@ -16,7 +18,8 @@ internal sealed partial record Zone(string Name, TimeSpan Offset)
     public static Zone Fixed(TimeSpan offset) => new(TimeZones.Utc, offset);
 
     /// <summary>In a session's setting, a name such as CET means the zone of that name, with its summer time.</summary>
-    public static Zone OfSession(string name) => TimeZones.FindOffset(name) is { } offset ? Fixed(offset) : new(name, default);
+    public static Zone OfSession(string name) =>
+        TimeZones.FindOffset(name) is { } offset ? Fixed(offset) : new(name, default);
 
     /// <summary>Reads the zone of AT TIME ZONE. Returns null if the text is none.</summary>
     public static Zone? Find(string name)

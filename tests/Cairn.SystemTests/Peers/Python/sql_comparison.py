@@ -1,12 +1,15 @@
 """Runs one statement on a server, and compares what two servers return, byte for byte.
 
-Only these differences are allowed: the trailing zeros of a numeric, the bits of a NaN, and the type that carries a text.
+Only these differences are allowed: the trailing zeros of a numeric, the bits of a NaN, the type that carries a text, and the
+offset with which an instant is written before zones had whole minutes.
 """
 
 import math
+import re
 import struct
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from decimal import Decimal
 
 import psycopg
@@ -17,6 +20,7 @@ NOT_SUPPORTED = "0A000"
 
 TEXT = 25
 TEXT_ARRAY = 1009
+TIMESTAMPTZ = 1184
 SAME_TYPES = {19: TEXT, 1042: TEXT, 1043: TEXT, 1014: TEXT_ARRAY, 1015: TEXT_ARRAY}
 NUMERIC_TYPES = (1700, 1231)
 FLOAT_LAYOUTS = {700: ">f", 701: ">d"}
@@ -88,6 +92,8 @@ def normalize(connection: Connection, oid: int, value: bytes | None, value_forma
         return None
     if oid in NUMERIC_TYPES:
         return trim(Transformer(connection).get_loader(oid, value_format).load(value))
+    if oid == TIMESTAMPTZ and value_format == Format.TEXT and re.fullmatch(rb"(1[0-8]|19[01]|0[1-9])[-+:. 0-9]+", value):
+        return datetime.fromisoformat(bytes(value).decode())
     if value_format == Format.BINARY and oid in FLOAT_LAYOUTS and math.isnan(struct.unpack(FLOAT_LAYOUTS[oid], value)[0]):
         return "NaN"
     if value_format == Format.BINARY and SAME_TYPES.get(oid, oid) == TEXT_ARRAY:

@@ -134,6 +134,9 @@ class Comparison:
         self.counts["different"] += 1
         parameters = [(parameter.oid, parameter.value) for parameter in statement.parameters]
         print(f"{statement.sql.replace(PARAMETER_MARK, '$')!r} {parameters or ''} in {self.zone}")
+        if len(expected.columns) == len(actual.columns) > 1:
+            pairs = [pair for pair in zip(expected.columns, actual.columns, strict=True) if pair[0] != pair[1]]
+            expected, actual = (Outcome(columns=tuple(pair[side] for pair in pairs)) for side in (0, 1))
         print(f"  PostgreSQL: {expected}\n  Cairn:      {actual}", flush=True)
         return False
 

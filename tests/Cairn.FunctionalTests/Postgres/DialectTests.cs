@@ -1,0 +1,130 @@
+using Cairn.FunctionalTests.Hosting;
+using Npgsql;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Postgres;
+
+/// <summary>
+/// The expected values are those of PostgreSQL 16. The interop suite compares many more with the real server.
+/// </summary>
+public sealed class DialectTests(S3Server server)
+{
+    private const string Strict = "SET cairn.postgres_semantics = on";
+
+    [Fact]
+    public async Task Expressions_have_the_value_or_the_error_of_PostgreSQL_without_the_setting()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync();
+        (string Expression, string Text)[] values =
+        [
+            ("SELECT x IS NULL FROM (VALUES (1), (NULL)) t(x) ORDER BY x DESC LIMIT 1", "true"),
+            ("'abc' SIMILAR TO 'a%'", "true"),
+            ("format('%s %L', 'a', true)", "a 't'"),
+            ("SELECT sum(g) FROM generate_series(1, 3) g", "6"),
+            ("SELECT count(*) FROM (SELECT generate_series(1, 2)) s", "2"),
+            ("'abc'::varchar(2)", "ab"),
+            ("extract(second FROM time '00:00:01.5')", "1.500000"),
+            ("timestamptz '2024-07-02 03:00:00 BST'", "2024-07-02 02:00:00+00"),
+            ("date_trunc('century', timestamp '2024-05-06')", "2001-01-01 00:00:00"),
+            ("SELECT avg(x) FROM (VALUES (1), (2), (2)) t(x)", "1.6666666666666667"),
+            ("substring('abcde', -1, 4) || (ARRAY[1, 2])[-1]::text IS NULL", "true"),
+            ("sqrt(2.0) || ' ' || ln(2.0) || ' ' || 1e15::float8", "1.414213562373095 0.6931471805599453 1e+15"),
+            ("(1, NULL) = (1, NULL) IS NULL", "true"),
+            (@"'{1,NULL}'::int[]::text || '\x41'::bytea::text", @"{1,NULL}\x41"),
+            ("list_transform([1, 2], lambda x: x + 1)[2] || format('{}', 7)", "37"),
+        ];
+        foreach ((string expression, string text) in values)
+        {
+            Assert.Equal((expression, text), (expression, (await db.ReadAsync($"SELECT ({expression})::text"))[0]));
+        }
+
+        await db.RunAsync("SELECT 1.0 / 0").FailsWithAsync("22012");
+        await db.RunAsync("SELECT x % 0 FROM (VALUES (1)) t(x)").FailsWithAsync("22012");
+        await db.RunAsync("SELECT '5.6'::int").FailsWithAsync("22P02");
+        await db.RunAsync("SELECT 2147483647.6::float8::int").FailsWithAsync("22003");
+        await db.RunAsync(@"SELECT 'aa' ~* '(a)\1'").FailsWithAsync("0A000");
+        Assert.Contains(
+            "not available", await db.RunAsync("SELECT cairn_own_text('chr', '65')").FailsWithAsync("42000"));
+    }
+
+    [Fact]
+    public async Task The_documented_differences_stay_with_a_warning_until_the_setting_is_on()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync();
+        List<string> warnings = [];
+        db.Notice += (_, notice) => warnings.Add(notice.Notice.MessageText);
+        (string Expression, string Default, string Strict)[] differences =
+        [
+            ("7 / 2", "3.5", "3"),
+            ("'foobar' ~ 'oo'", "false", "true"),
+            ("1.23456::numeric", "1.235", "1.23456"),
+            ("0.123456789::float", "0.12345679", "0.123456789"),
+            (@"'a_' LIKE 'a\_'", "false", "true"),
+        ];
+        foreach ((string expression, string text, _) in differences)
+        {
+            Assert.Equal([text], await db.ReadAsync($"SELECT ({expression})::text"));
+            Assert.Contains("cairn.postgres_semantics", Assert.Single(warnings));
+            warnings.Clear();
+        }
+
+        await db.ReadAsync("SELECT 1::float8 / 2, 'a' ~ '^a$', 1.5::numeric, 'a' LIKE 'a%'");
+        await db.RunAsync(Strict);
+        foreach ((string expression, _, string text) in differences)
+        {
+            Assert.Equal([text], await db.ReadAsync($"SELECT ({expression})::text"));
+        }
+
+        await using NpgsqlDataReader rows =
+            await db.Command("SELECT 1 AS Id, 2 AS id, count(*), 1 + 1").ExecuteReaderAsync();
+        Assert.Equal(["id", "id", "count", "?column?"], Enumerable.Range(0, rows.FieldCount).Select(rows.GetName));
+        Assert.Empty(warnings);
+    }
+
+    [Fact]
+    public async Task A_time_zone_applies_to_expressions_and_changes_and_skips_no_matching_file()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync(settings: "Timezone=America/New_York");
+        await db.RunAsync("CREATE TABLE t (moment timestamptz)");
+        await db.RunAsync("INSERT INTO t (moment) VALUES ('2024-03-09 22:00')");
+        Assert.Equal(
+            ["2024-03-09", "2024-03-10 22:00:00-04"],
+            await db.ReadAsync(
+                "SELECT moment::date::text, (moment + interval '1 day')::text FROM t WHERE moment < '2024-03-09 23:00'"));
+        await db.RunAsync("SET TIME ZONE INTERVAL '+05:30' HOUR TO MINUTE");
+        Assert.Equal(["2024-03-10 08:30:00+05:30"], await db.ReadAsync("SELECT moment::text FROM t"));
+        Assert.Equal(1, await db.RunAsync("DELETE FROM t WHERE moment > '2024-03-10 08:00'"));
+    }
+
+    [Fact]
+    public async Task A_view_keeps_the_meaning_and_the_time_zone_of_the_session_that_created_it()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection author = await node.ConnectAsync(settings: "Timezone=Asia/Tokyo");
+        await using NpgsqlConnection reader = await node.ConnectAsync();
+        await author.RunAsync(Strict);
+        await author.RunAsync(
+            "CREATE VIEW exact AS SELECT 7 / 2 AS n, timestamptz '2024-01-01 20:00+00'::date::text AS day");
+        await reader.RunAsync("CREATE VIEW released AS SELECT 7 / 2 AS n");
+        Assert.Equal([3, "2024-01-02"], await reader.ReadAsync("SELECT * FROM exact"));
+        Assert.Equal([3.5], await author.ReadAsync("SELECT * FROM released"));
+    }
+
+    [Fact]
+    public async Task A_repeated_statement_follows_the_types_of_a_table_that_was_replaced()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync();
+        await db.RunAsync(Strict);
+        foreach ((string type, string half) in new[] { ("int", "3"), ("float8", "3.5"),
+            ("numeric(2)", "3.5000000000000000") })
+        {
+            await db.RunAsync($"CREATE TABLE t AS SELECT 7::{type} AS n");
+            Assert.Equal([half], await db.ReadAsync("SELECT (n / 2)::text FROM t"));
+            await db.RunAsync("DROP TABLE t");
+        }
+    }
+}
