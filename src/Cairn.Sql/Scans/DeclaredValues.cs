@@ -17,8 +17,8 @@ internal static class DeclaredValues
     {
         string[] casts =
         [
-            .. columns.Where(column => column.Rules.Type == ColumnRules.Json)
-                .Select(column => $"{SqlText.Name(column.Name)}::JSON AS {SqlText.Name(column.Name)}"),
+            .. columns.Where(column => column.Rules.Type is ColumnRules.Json or ColumnRules.SmallInteger)
+                .Select(column => $"{SqlText.Name(column.Name)}::{column.Rules.Type} AS {SqlText.Name(column.Name)}"),
         ];
         return casts.Length == 0 ? select : $"SELECT * REPLACE ({SqlText.List(casts)}) FROM ({select})";
     }

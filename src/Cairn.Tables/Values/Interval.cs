@@ -111,6 +111,7 @@ public readonly partial record struct Interval(int Months, int Days, long Micros
         "year" or "years" or "yr" or "yrs" or "y" => Add(Math.Round(count * 12), "mon"),
         "month" or "months" or "mon" or "mons" =>
             (this with { Months = checked(Months + (int)count) }).Add(count % 1 * DaysPerMonth, "day"),
+        "quarter" or "quarters" => Add(count * 3, "mon"),
         "week" or "weeks" or "w" => Add(count * 7, "day"),
         "day" or "days" or "d" => (this with { Days = checked(Days + (int)count) }).Add(count % 1 * MicrosecondsPerDay, "us"),
         "hour" or "hours" or "hr" or "hrs" or "h" => Add(count * MicrosecondsPerHour, "us"),
