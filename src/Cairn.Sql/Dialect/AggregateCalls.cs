@@ -42,7 +42,7 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
                 Call(name, Kind.Text, Casts.Convert(value, Kind.Text), separator.IsNull ? Term.Of("") : separator),
             ("corr" or "regr_slope" or "regr_intercept" or "regr_r2",
                 [{ Type.IsNumber: true }, { Type.IsNumber: true }]) => new Term(
-                $"nullif({Call(name, Kind.Float8, [.. arguments.Select(value => Casts.Convert(value, Kind.Float8))])}, 'NaN')",
+                $"nullif({Call(name, Kind.Float8, [.. arguments.Select(ToDouble)])}, 'NaN')",
                 Kind.Float8),
             _ => null,
         };
@@ -53,6 +53,8 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
 
     private Term Cast(string name, SqlType type, params Term[] arguments) =>
         Term.Cast(Call(name, type, arguments).Sql, type);
+
+    private Term ToDouble(Term value) => Casts.Convert(value, Kind.Float8);
 
     private Term Count(Term value) => Call("count", Kind.Int8, value);
 

@@ -54,10 +54,12 @@ internal sealed class ArrayCalls(Translation translation)
                 return Term.Cast($"len({array})", Kind.Int4);
             case ("array_length" or "array_upper" or "array_lower", [var array, { Type.IsInteger: true } dimension]):
                 string length = $"nullif(len({array}), 0)";
-                return Term.Cast($"CASE WHEN {dimension} = 1 THEN {(name == "array_lower" ? $"sign({length})" : length)} END", Kind.Int4);
+                string bound = name == "array_lower" ? $"sign({length})" : length;
+                return Term.Cast($"CASE WHEN {dimension} = 1 THEN {bound} END", Kind.Int4);
             case ("||" or "array_cat", [var left, var right]) when IsArray(left) && IsArray(right):
                 return translation.Comparisons.Choose(arguments, sides =>
-                    $"CASE WHEN {sides[0]} IS NOT NULL OR {sides[1]} IS NOT NULL THEN list_concat({sides[0]}, {sides[1]}) END");
+                    $"CASE WHEN {sides[0]} IS NOT NULL OR {sides[1]} IS NOT NULL "
+                    + $"THEN list_concat({sides[0]}, {sides[1]}) END");
             case ("||" or "array_append", [{ Kind: Kind.Array } array, var element]):
                 return Wrap(element, array) is { } last ? Concatenate(array, last) : null;
             case ("||" or "array_prepend", [var element, { Kind: Kind.Array } array]):

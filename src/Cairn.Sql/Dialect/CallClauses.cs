@@ -107,6 +107,7 @@ internal sealed class CallClauses
             _ => "",
         };
         return (partitions.Length == 0 ? "" : $"PARTITION BY {SqlText.List(partitions)}")
-            + $"{WriteOrder(orders, keys.Select(Comparisons.ToKey))} {unit} BETWEEN {WriteBound("start")} AND {WriteBound("end")}{exclusion}";
+            + $"{WriteOrder(orders, keys.Select(Comparisons.ToKey))} {unit} "
+            + $"BETWEEN {WriteBound("start")} AND {WriteBound("end")}{exclusion}";
     }
 }

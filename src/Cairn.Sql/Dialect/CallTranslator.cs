@@ -16,9 +16,9 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
 
     // These functions of DuckDB read the calendar fields of a timestamp.
     private static readonly HashSet<string> CalendarFunctions = [.. """
-        century date_add date_diff date_sub datediff datepart datesub datetrunc day dayname dayofmonth dayofweek dayofyear decade
-        hour isodow isoyear json_array json_object last_day millennium minute month monthname quarter range strftime time_bucket
-        to_json week weekday weekofyear year yearweek
+        century date_add date_diff date_sub datediff datepart datesub datetrunc day dayname dayofmonth dayofweek
+        dayofyear decade hour isodow isoyear json_array json_object last_day millennium minute month monthname quarter
+        range strftime time_bucket to_json week weekday weekofyear year yearweek
         """.Split(' ', '\n')];
 
     /// <summary>Returns the name of the function in PostgreSQL, where DuckDB's parser has replaced it.</summary>

@@ -171,7 +171,8 @@ internal sealed class CastTranslator
 
         // A time that rounds up to midnight does not wrap around.
         return value.Kind == Kind.Time
-            ? Term.Cast($"CASE WHEN {time} + {change} = {TimeSpan.MicrosecondsPerDay} THEN TIME '24:00:00' ELSE {sum} END", Kind.Time)
+            ? Term.Cast($"CASE WHEN {time} + {change} = {TimeSpan.MicrosecondsPerDay} "
+                + $"THEN TIME '24:00:00' ELSE {sum} END", Kind.Time)
             : Term.Cast(sum, value.Type);
     }
 

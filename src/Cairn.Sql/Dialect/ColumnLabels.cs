@@ -44,7 +44,8 @@ internal static class ColumnLabels
             "trim" => "btrim",
             "quantile_cont" => "percentile_cont",
             "quantile_disc" => "percentile_disc",
-            "~" or PatternCalls.Similar or "like_escape" or "not_like_escape" or "ilike_escape" or "not_ilike_escape" => null,
+            "~" or PatternCalls.Similar => null,
+            "like_escape" or "not_like_escape" or "ilike_escape" or "not_ilike_escape" => null,
             var name => name,
         },
     };

@@ -65,7 +65,8 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
     {
         if (CountFields(node["input"]!) > 0)
         {
-            return $"{Compare(node["input"]!, ">=", node["lower"]!)} AND {Compare(node["input"]!, "<=", node["upper"]!)}";
+            return $"{Compare(node["input"]!, ">=", node["lower"]!)} "
+                + $"AND {Compare(node["input"]!, "<=", node["upper"]!)}";
         }
 
         Term value = Read(node["input"]!);

@@ -187,7 +187,8 @@ internal sealed class ExpressionTranslator(Translation translation)
         Term[] results = [.. checks.Select(check => check["then_expr"]!).Append(node["else_expr"]!)
             .Select(item => Translate(item, scope))];
         string Write(IReadOnlyList<object> values) =>
-            $"CASE {string.Concat(conditions.Select((condition, index) => $"WHEN {condition} THEN {values[index]} "))}ELSE {values[^1]} END";
+            $"CASE {string.Concat(conditions.Zip(values, (test, value) => $"WHEN {test} THEN {value} "))}"
+            + $"ELSE {values[^1]} END";
         return translation.Comparisons.Choose(results, Write) ?? new Term(
             Write([.. results.Select(Casts.ToEngineValue)]),
             translation.Delegate(results, values => $"coalesce({SqlText.List(values)})").Type);

@@ -20,7 +20,8 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         string method =
             sample.Text("method") switch { "Bernoulli" => "bernoulli", "System" => "system", _ => "reservoir" };
         string seed = (long?)sample["seed"] is >= 0 and var given ? $" REPEATABLE ({given})" : "";
-        return $" {keyword} {method}({(double)sample["sample_size"]!["value"]!} {(sample.Flag("is_percentage") ? "PERCENT" : "ROWS")}){seed}";
+        return $" {keyword} {method}({(double)sample["sample_size"]!["value"]!} "
+            + $"{(sample.Flag("is_percentage") ? "PERCENT" : "ROWS")}){seed}";
     }
 
     public string Translate(JsonNode table)
@@ -66,7 +67,8 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         scope.Columns.AddRange(qualified);
         bool keepsColumns = table.Text("type") == "BASE_TABLE" && table.Texts("column_name_alias").Length == 0;
         string names = keepsColumns ? "" : $"({SqlText.List(renamed.Select(column => column.Value.Sql))})";
-        return $"{sql}{(keepsName ? "" : $" AS {SqlText.Name(name)}{names}")}{WriteSample("TABLESAMPLE", table["sample"])}";
+        return $"{sql}{(keepsName ? "" : $" AS {SqlText.Name(name)}{names}")}"
+            + $"{WriteSample("TABLESAMPLE", table["sample"])}";
     }
 
     private string TranslateTable(JsonNode table)

@@ -31,7 +31,8 @@ internal sealed partial class PatternCalls(Translation translation)
             ("~~" or "!~~" or "~~*" or "!~~*", 2) => Like(name, text, pattern),
             ("~", 2) when !translation.IsStrict => MatchWhole(text, pattern),
             ("~" or "~*" or "!~*", 2) => Term.Cast(
-                $"{(name[0] == '!' ? "NOT " : "")}regexp_matches({text}, {Convert(pattern)}{(name[^1] == '*' ? ", 'i'" : "")})", Kind.Bool),
+                $"{(name[0] == '!' ? "NOT " : "")}regexp_matches({text}, {Convert(pattern)}"
+                + $"{(name[^1] == '*' ? ", 'i'" : "")})", Kind.Bool),
             (Similar, 2) =>
                 Term.Cast($"regexp_full_match({text}, {OwnCalls.Call("similar", Kind.Text, pattern)})", Kind.Bool),
             ("substring", 2) => Term.Cast(

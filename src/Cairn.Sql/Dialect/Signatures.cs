@@ -20,7 +20,8 @@ internal static partial class Signatures
     private const string Numbers = """
         abs(float8) float8;  abs(float4) float4;  abs(int2) int2;  abs(int4) int4;  abs(int8) int8
         abs(numeric) numeric = @numeric_abs
-        -(float8) float8;  -(float4) float4;  -(int2) int2;  -(int4) int4;  -(int8) int8;  -(numeric) numeric = @numeric_negate
+        -(float8) float8;  -(float4) float4;  -(int2) int2
+        -(int4) int4;  -(int8) int8;  -(numeric) numeric = @numeric_negate
         round(float8) float8 = #rint;  trunc(float8) float8;  floor(float8) float8;  ceil(float8) float8
         round(numeric) numeric = @numeric_round;  round(numeric, int4) numeric = @numeric_round
         trunc(numeric) numeric = @numeric_trunc;  trunc(numeric, int4) numeric = @numeric_trunc
@@ -37,20 +38,25 @@ internal static partial class Signatures
         sin(float8) float8;  cos(float8) float8;  tan(float8) float8;  asin(float8) float8;  acos(float8) float8
         atan(float8) float8;  atan2(float8, float8) float8
         gcd(int4, int4) int4;  gcd(int8, int8) int8;  lcm(int4, int4) int4;  lcm(int8, int8) int8
-        &(int2, int2) int2;  &(int4, int4) int4;  &(int8, int8) int8;  |(int2, int2) int2;  |(int4, int4) int4;  |(int8, int8) int8
+        &(int2, int2) int2;  &(int4, int4) int4;  &(int8, int8) int8
+        |(int2, int2) int2;  |(int4, int4) int4;  |(int8, int8) int8
         ~(int2) int2;  ~(int4) int4;  ~(int8) int8
-        <<(int2, int4) int2 = $shift_left_int2;  <<(int4, int4) int4 = $shift_left_int4;  <<(int8, int4) int8 = $shift_left_int8
-        >>(int2, int4) int2 = $shift_right_int4;  >>(int4, int4) int4 = $shift_right_int4;  >>(int8, int4) int8 = $shift_right_int8
+        <<(int2, int4) int2 = $shift_left_int2;  <<(int4, int4) int4 = $shift_left_int4
+        <<(int8, int4) int8 = $shift_left_int8
+        >>(int2, int4) int2 = $shift_right_int4;  >>(int4, int4) int4 = $shift_right_int4
+        >>(int8, int4) int8 = $shift_right_int8
         """;
 
     // PostgreSQL leaves the sharp s as it is in upper case. U+FFFF, which is not a character, protects it.
     private const string Texts = """
-        length(text) int4;  length(bytea) int4 = octet_length({0});  octet_length(text) int4 = strlen({0});  octet_length(bytea) int4
+        length(text) int4;  length(bytea) int4 = octet_length({0})
+        octet_length(text) int4 = strlen({0});  octet_length(bytea) int4
         bit_length(text) int4;  bit_length(bytea) int4 = 8 * octet_length({0})
         lower(text) text;  upper(text) text = replace(upper(replace({0}, chr(223), chr(65535))), chr(65535), chr(223))
         initcap(text) text = @initcap;  reverse(text) text = @reverse;  ascii(text) int4;  chr(int4) text = @chr
         left(text, int4) text;  right(text, int4) text;  repeat(text, int4) text;  replace(text, text, text) text
-        translate(text, text, text) text;  strpos(text, text) int4;  starts_with(text, text) bool;  md5(text) text;  md5(bytea) text
+        translate(text, text, text) text;  strpos(text, text) int4;  starts_with(text, text) bool
+        md5(text) text;  md5(bytea) text
         btrim(text) text = trim({0}, ' ');  ltrim(text) text = ltrim({0}, ' ');  rtrim(text) text = rtrim({0}, ' ')
         btrim(text, text) text = trim({0}, {1});  ltrim(text, text) text;  rtrim(text, text) text
         substring(text, int4) text = @substring;  substring(text, int4, int4) text = @substring
@@ -77,14 +83,15 @@ internal static partial class Signatures
         to_char(local, text) text = @to_char;  to_char(timestamp, text) text = @to_char
         isfinite(date) bool;  isfinite(timestamp) bool;  isfinite(timestamptz) bool
         now() timestamptz;  statement_timestamp() timestamptz = now();  to_timestamp(float8) timestamptz
-        make_date(int4, int4, int4) date = make_date({0} + CAST({0} < 0 AS INTEGER), {1}, {2} * CAST({0} <> 0 AS INTEGER))
+        make_date(int4, int4, int4) date = make_date({0} + ({0} < 0)::INTEGER, {1}, {2} * ({0} <> 0)::INTEGER)
         make_time(int4, int4, float8) time;  make_timestamp(int4, int4, int4, int4, int4, float8) timestamp
         make_timestamptz(int4, int4, int4, int4, int4, float8) local = make_timestamp({0}, {1}, {2}, {3}, {4}, {5})
         """;
 
     private static readonly string FiniteDifference =
         "CASE WHEN CAST(isinf({0}) AS INTEGER) + CAST(isinf({1}) AS INTEGER) > 0 "
-        + $"THEN {SqlFailure.Raise(SqlCondition.DatetimeOverflow, "Infinite dates cannot be subtracted.")} ELSE {{0}} - {{1}} END";
+        + $"THEN {SqlFailure.Raise(SqlCondition.DatetimeOverflow, "Infinite dates cannot be subtracted.")} "
+        + "ELSE {0} - {1} END";
 
     private static readonly ILookup<string, Signature> All = $"{Numbers}\n{Texts}\n{Times}"
         .Split(['\n', ';'], StringSplitOptions.TrimEntries).Select(Signature.Parse)

@@ -137,7 +137,8 @@ internal sealed class TimeCalls(Translation translation)
         string kept =
             $"coalesce(make_timestamptz(epoch_us({instant}) - epoch_us({local}) + epoch_us({start})), {instant})";
         return Term.Cast(
-            $"CASE WHEN {DemandPlain(Term.Cast(unit.Sql, Kind.Text), "")} IN ('hour', 'minute', 'second', 'milliseconds', 'microseconds') "
+            $"CASE WHEN {DemandPlain(Term.Cast(unit.Sql, Kind.Text), "")} "
+            + "IN ('hour', 'minute', 'second', 'milliseconds', 'microseconds') "
             + $"THEN {kept} ELSE {clock.ToInstant(start)} END",
             Kind.TimestampTz);
     }

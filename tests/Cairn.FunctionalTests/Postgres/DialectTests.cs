@@ -93,7 +93,8 @@ public sealed class DialectTests(S3Server server)
         Assert.Equal(
             ["2024-03-09", "2024-03-10 22:00:00-04"],
             await db.ReadAsync(
-                "SELECT moment::date::text, (moment + interval '1 day')::text FROM t WHERE moment < '2024-03-09 23:00'"));
+                "SELECT moment::date::text, (moment + interval '1 day')::text FROM t "
+                + "WHERE moment < '2024-03-09 23:00'"));
         await db.RunAsync("SET TIME ZONE INTERVAL '+05:30' HOUR TO MINUTE");
         Assert.Equal(["2024-03-10 08:30:00+05:30"], await db.ReadAsync("SELECT moment::text FROM t"));
         Assert.Equal(1, await db.RunAsync("DELETE FROM t WHERE moment > '2024-03-10 08:00'"));

@@ -216,7 +216,8 @@ internal static class OwnFunctions
         if (trimmed.Scale > scale || (!trimmed.IsZero && trimmed.Exponent >= precision - scale))
         {
             throw TableException.NotSupported(
-                $"Cairn computes this value as numeric({precision},{scale}), which cannot hold it. Cast or round it first.");
+                $"Cairn computes this value as numeric({precision},{scale}), which cannot hold it. "
+                + "Cast or round it first.");
         }
 
         return trimmed;

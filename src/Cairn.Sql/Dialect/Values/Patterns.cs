@@ -121,7 +121,8 @@ internal static partial class Patterns
         $"Cairn does not support {element} in a regular expression. Write it without back references and lookaround.");
 
     [GeneratedRegex(
-        @"\[\^?\]?(?>\[:[a-z<>]+:\]|\\.|[^\]])*\]|\\(u[0-9a-fA-F]{4}|x[0-9a-fA-F]+|.)|\(\?([a-z]+\)|<?[=!]|:)|^\*\*\*|.",
+        @"\[\^?\]?(?>\[:[a-z<>]+:\]|\\.|[^\]])*\]|\\(u[0-9a-fA-F]{4}|x[0-9a-fA-F]+|.)"
+        + @"|\(\?([a-z]+\)|<?[=!]|:)|^\*\*\*|.",
         RegexOptions.Singleline)]
     private static partial Regex Element();
 

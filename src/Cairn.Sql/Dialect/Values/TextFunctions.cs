@@ -13,8 +13,8 @@ internal static partial class TextFunctions
     private const int MaxWidth = 16 << 20;
 
     private static readonly HashSet<string> Keywords = [.. """
-        all analyse analyze and any array as asc asymmetric authorization between bigint binary bit boolean both case cast
-        char character check coalesce collate collation column concurrently constraint create cross current_catalog
+        all analyse analyze and any array as asc asymmetric authorization between bigint binary bit boolean both case
+        cast char character check coalesce collate collation column concurrently constraint create cross current_catalog
         current_date current_role current_schema current_time current_timestamp current_user dec decimal default
         deferrable desc distinct do else end except exists extract false fetch float for foreign freeze from full grant
         greatest group grouping having ilike in initially inner inout int integer intersect interval into is isnull join

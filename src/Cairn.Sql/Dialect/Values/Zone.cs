@@ -61,7 +61,8 @@ internal sealed partial record Zone(string Name, TimeSpan Offset)
     }
 
     [GeneratedRegex(
-        @"^([a-z]+(/[-+\w]+){1,2}|[ecmp]st[5-8][ecmp]dt|cuba|egypt|eire|gb|hongkong|iceland|iran|israel|jamaica|japan|nz"
+        @"^([a-z]+(/[-+\w]+){1,2}|[ecmp]st[5-8][ecmp]dt|cuba|egypt|eire|gb|hongkong|iceland|iran|israel|jamaica"
+        + @"|japan|nz"
         + @"|poland|portugal|prc|rok|singapore|turkey|universal)\z",
         RegexOptions.IgnoreCase)]
     private static partial Regex FullName();
