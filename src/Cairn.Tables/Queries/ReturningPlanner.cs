@@ -25,6 +25,7 @@ internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
 
         request.Access.Demand(TableAction.Read, change.Table);
         Statement statement = await planner.InspectAsync($"SELECT {list} FROM {table.From}", cancellationToken);
+        statement = statement.In(request.Dialect);
         string view = TableReference.TargetOf(change.Table).View;
         if (statement is not { Tables: [var only], Objects: [], Inventories: [] } || only.View != view
             || SqlTokens.Split(list).Any(token => token.Value is ['$', >= '0' and <= '9', ..]))
