@@ -39,6 +39,7 @@ internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
         {
             MaxRows = request.Returning?.MaxRows ?? long.MaxValue,
             MaxBytes = request.MaxBytes,
+            Warn = request.Warn,
         };
         return new ReturningJob(query, view, request.Returning);
     }
