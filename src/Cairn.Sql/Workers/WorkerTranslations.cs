@@ -4,7 +4,6 @@ using Cairn.Sql.Dialect;
 using Cairn.Sql.Worker;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Workers;
 

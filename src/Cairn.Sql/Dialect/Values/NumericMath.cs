@@ -1,5 +1,4 @@
 using System.Numerics;
-using Cairn.Tables;
 
 namespace Cairn.Sql.Dialect.Values;
 
