@@ -133,6 +133,12 @@ internal sealed class ExpressionTranslator(Translation translation)
     private Term TakeField(Term record, string field) =>
         translation.Delegate([record], values => $"({values[0]}).{SqlText.Name(field)}");
 
+    private Term TakeElement(Term array, Term index)
+    {
+        Term element = new($"({array})[{new ArrayCalls(translation).Bound(index, 0)}]", array.Type.Element!);
+        return element.Type.IsForeign || element.Kind == Kind.Array ? element : Term.Cast(element.Sql, element.Type);
+    }
+
     private Term TranslateOperator(JsonNode node, Scope scope)
     {
         string type = node.Text("type");
@@ -156,7 +162,7 @@ internal sealed class ExpressionTranslator(Translation translation)
             ("ARRAY_CONSTRUCTOR", _) => new ArrayCalls(translation).Construct(operands)
                 ?? translation.Delegate(operands, values => Call("list_value", values)),
             ("ARRAY_EXTRACT", [{ Kind: Kind.Array } array, { Type.IsNumber: true } or { Kind: Kind.Untyped }]) =>
-                new Term($"({array})[{new ArrayCalls(translation).Bound(operands[1], 0)}]", array.Type.Element!),
+                TakeElement(array, operands[1]),
             ("ARRAY_EXTRACT", _) => translation.Delegate(operands, values => $"({values[0]})[{values[1]}]"),
             ("STRUCT_EXTRACT", [var record, { Literal: { } field }]) => TakeField(record, field),
             ("GROUPING_FUNCTION", _) => Term.Cast(Call("GROUPING", operands), Kind.Int4),

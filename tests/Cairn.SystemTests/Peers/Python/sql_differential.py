@@ -5,6 +5,7 @@ Each case must give the same names, types, values and SQLSTATE on both servers, 
 An operand is a column, a literal, a parameter, or an earlier expression that succeeded on both servers. Only the outermost
 operation of a case can thus fail, which matters because SQL does not define which of two errors a statement reports.
 The test does not check how many trailing zeros a numeric result has, except where the statement converts it to text.
+It also ignores the name of a column that is only a cast of a parameter.
 """
 
 import argparse
@@ -15,7 +16,7 @@ import tempfile
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import psycopg
@@ -109,7 +110,7 @@ class Comparison:
         same = {"T": self.random.choice(types), "T1": self.random.choice(FAMILIES["scalar"])}
         parameters: list[Parameter] = []
 
-        def replace(place: re.Match[str]) -> str:
+        def draw(place: re.Match[str]) -> str:
             name = place[1]
             if name == "column":
                 return f"{same['T']}_2"
@@ -120,7 +121,7 @@ class Comparison:
             parameters.extend(operand.parameters)
             return operand.sql
 
-        return Fragment(re.sub(r"\{([A-Za-z]\w*)\}", replace, form), tuple(parameters))
+        return Fragment(re.sub(r"\{([A-Za-z]\w*)\}", draw, form), tuple(parameters))
 
     def judge(self, statement: Fragment, expected: Outcome, actual: Outcome) -> bool:
         if actual.agrees_with(expected):
@@ -149,6 +150,8 @@ class Comparison:
             return
         for index, (expression, expected) in enumerate(cases):
             own = actual if actual.state else Outcome(columns=actual.columns[index : index + 1])
+            if expression.sql.startswith((f"{PARAMETER_MARK}::", f"CAST({PARAMETER_MARK}")) and own.columns and expected.columns:
+                own = Outcome(columns=(replace(own.columns[0], name=expected.columns[0].name),))
             if self.judge(select([expression], condition), expected, own):
                 yield expression, expected
 
