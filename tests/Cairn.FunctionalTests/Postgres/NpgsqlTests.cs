@@ -49,9 +49,9 @@ public sealed class NpgsqlTests(S3Server server)
         Assert.Equal([1.23456m], await db.ReadAsync("SELECT $1::numeric", Untyped("1.23456")));
         Assert.Equal([new byte[] { 1, 2 }, "{\"a\":1}"], await db.ReadAsync(@"SELECT '\x0102'::bytea, {'a': 1}"));
         Assert.Equal([new DateTime(2024, 1, 2, 3, 0, 0)], await db.ReadAsync("SELECT $1::timestamp", Untyped("2024-01-02 03:00:00+05")));
-        Assert.Equal([2L, 2L], await db.ReadAsync(@"SELECT octet_length(CAST(E'\\x4142' AS bytea)), octet_length($1::bytea)", @"\x4142"));
+        Assert.Equal([2, 2], await db.ReadAsync(@"SELECT octet_length(CAST(E'\\x4142' AS bytea)), octet_length($1::bytea)", @"\x4142"));
         Assert.Equal([new[] { "a\u3000" }, "( a ); "], await db.ReadAsync("SELECT $1::text[], $q1$( a ); $q1$", Untyped("{a\u3000}")));
-        await db.ReadAsync(@"SELECT 'AB'::bytea = '\x4142'").FailsWithAsync("42P18");
+        Assert.Equal([true], await db.ReadAsync(@"SELECT 'AB'::bytea = '\x4142'"));
         await db.RunAsync("CREATE TABLE bytes (b bytea, s text)");
         await db.RunAsync("INSERT INTO bytes VALUES ($1, $2)", @"\x4142", @"\x4142");
         await db.RunAsync("INSERT INTO bytes (b) SELECT lower($1)", @"\x4142").FailsWithAsync("22023");
