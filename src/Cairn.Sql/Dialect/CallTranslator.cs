@@ -120,6 +120,7 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         return (name, arguments) switch
         {
             ("greatest" or "least", [_, ..]) => translation.Comparisons.ChooseExtreme(name, arguments),
+            ("error", [var message]) => Term.Null with { Sql = $"\"error\"({message})" },
             ("nullif", [var value, var other]) => NullIf(value, other),
             _ => NumberCalls.Translate(translation, name, arguments)
                 ?? new TimeCalls(translation).Translate(name, arguments)

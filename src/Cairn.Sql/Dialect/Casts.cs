@@ -41,7 +41,7 @@ internal sealed class Casts(Translation translation)
 
         if (value.IsNull)
         {
-            return Term.Cast("NULL", type);
+            return Term.Cast(value.Sql, type);
         }
 
         if (value.IsParameter && translation.Job.IsDescribing)

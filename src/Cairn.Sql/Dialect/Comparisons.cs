@@ -119,6 +119,11 @@ internal sealed class Comparisons(Casts casts)
     /// <param name="write">Writes the expression over operands that have the common type.</param>
     public Term? Choose(IReadOnlyList<Term> operands, Func<IReadOnlyList<Term>, string> write)
     {
+        if (operands.All(operand => operand.IsNull) && operands.Any(operand => operand != Term.Null))
+        {
+            return Term.Null with { Sql = write(operands) };
+        }
+
         if (FindCommonType(operands) is not { } type)
         {
             return null;

@@ -13,6 +13,7 @@ internal sealed record Term(string Sql, SqlType Type)
     /// <summary>The text of a string or number literal.</summary>
     public string? Literal { get; init; }
 
+    /// <summary>It has neither a type nor a value: it is NULL, or it raises an error.</summary>
     public bool IsNull { get; init; }
 
     public bool IsParameter { get; init; }

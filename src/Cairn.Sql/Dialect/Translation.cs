@@ -96,7 +96,7 @@ internal sealed class Translation
             }
 
             bool isConstant = operand.Literal is not null || operand.Sql.AsSpan().IndexOfAny("\"$#") < 0;
-            arguments.Add(isConstant ? operand.Sql : operand.IsParameter ? "NULL" : $"p{samples.Count}");
+            arguments.Add(isConstant ? operand.Sql : operand.IsParameter || operand.IsNull ? "NULL" : $"p{samples.Count}");
             samples.Add($"CAST(NULL AS {operand.Type.Sql}) AS p{samples.Count}");
         }
 

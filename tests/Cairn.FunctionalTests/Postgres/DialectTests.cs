@@ -32,6 +32,7 @@ public sealed class DialectTests(S3Server server)
             ("sqrt(2.0) || ' ' || ln(2.0) || ' ' || 1e15::float8", "1.414213562373095 0.6931471805599453 1e+15"),
             ("SELECT (d + interval '1 mon') || ' ' || (d + interval '30 days') FROM (VALUES (date '2024-01-01')) t(d)",
                 "2024-02-01 00:00:00 2024-01-31 00:00:00"),
+            ("coalesce('a'::text, CASE WHEN true THEN NULL ELSE error('x') END)", "a"),
             ("(1, NULL) = (1, NULL) IS NULL", "true"),
             (@"'{1,NULL}'::int[]::text || '\x41'::bytea::text", @"{1,NULL}\x41"),
             ("list_transform([1, 2], lambda x: x + 1)[2] || format('{}', 7)", "37"),
