@@ -44,7 +44,8 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         List<NamedQuery> views = [];
         foreach ((int index, NamedQuery view) in job.Statement.Views.Index())
         {
-            views.Add(index < job.Objects.Count || view.IsMaterialized ? view : await RepairAsync(view));
+            bool isExact = index < job.Objects.Count || view.IsMaterialized || view.Original is not null;
+            views.Add(isExact ? view : await RepairAsync(view));
         }
 
         StatementText text = await RepairAsync(job.Statement.Sql, job.Parameters);
