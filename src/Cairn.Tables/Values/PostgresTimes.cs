@@ -69,7 +69,7 @@ public static partial class PostgresTimes
     {
         string trimmed = text.AsSpan().Trim(ExactNumber.Spaces).ToString();
         Match match = TimeOfDay().Match(trimmed) is { Success: true } alone ? alone : DateAndTime().Match(trimmed);
-        return match.Groups["hour"].Success ? (ReadClock(match, text), match.Groups["zone"].Value) : throw Malformed(text);
+        return match.Groups["hour"].Success ? (ReadClock(match, text), ReadZone(match, text)) : throw Malformed(text);
     }
 
     /// <summary>Returns the date and time, and the zone as it was written. The time of day can be 24:00.</summary>
@@ -88,7 +88,7 @@ public static partial class PostgresTimes
             throw OutOfRange(text);
         }
 
-        return (new CivilTime(day.Value, ReadClock(match, text)), match.Groups["zone"].Value);
+        return (new CivilTime(day.Value, ReadClock(match, text)), ReadZone(match, text));
     }
 
     /// <summary>Returns the seconds east of UTC, or null for a name such as Europe/Berlin, whose offset depends on the date.</summary>
@@ -126,6 +126,18 @@ public static partial class PostgresTimes
             $"The value {PostgresInput.Quote(text)} is not supported. Use now() or current_date."),
         _ => null,
     };
+
+    /// <summary>A type without a zone ignores the zone, but any other word after the value is a mistake.</summary>
+    private static string ReadZone(Match match, string text)
+    {
+        string zone = match.Groups["zone"].Value;
+        if (zone.Length > 0)
+        {
+            _ = FindOffset(zone, text);
+        }
+
+        return zone;
+    }
 
     private static long ReadClock(Match match, string text)
     {
