@@ -83,7 +83,7 @@ public sealed class TableTransactionTests
 
         int tables = (await _observer.Definitions.ListAsync(null, TableAccess.Full, default)).Count;
         Assert.Equal(tables, _bucket.Keys(StoreKeys.Roots).Length);
-        Assert.Equal(tables, _bucket.Keys(StoreKeys.Tables).DistinctBy(key => key.Split('/')[1]).Count());
+        Assert.Equal(tables, ListDataFiles().DistinctBy(key => key.Split('/')[1]).Count());
     });
 
     [Fact]
@@ -158,10 +158,10 @@ public sealed class TableTransactionTests
             session.CommitAsync(new("", TableAccess.Full), default));
         Assert.Equal(SqlCondition.LimitExceeded, late.Condition);
         await session.EndAsync();
-        Assert.Equal(2, CountDataFiles());
+        Assert.Equal(2, ListDataFiles().Count());
         await session.DisposeAsync();
         await _observer.DisposeAsync();
-        Assert.Equal(1, CountDataFiles());
+        Assert.Single(ListDataFiles());
     });
 
     [Fact]
@@ -215,8 +215,8 @@ public sealed class TableTransactionTests
         }
     }
 
-    private int CountDataFiles() =>
-        _bucket.Keys(StoreKeys.Tables).Count(key => key.EndsWith(".parquet", StringComparison.Ordinal));
+    private IEnumerable<string> ListDataFiles() =>
+        _bucket.Keys(StoreKeys.Tables).Where(key => key.EndsWith(".parquet", StringComparison.Ordinal));
 
     private TableServiceParts PartsOf(ITableStore store)
     {

@@ -17,7 +17,18 @@ internal sealed class DraftNames(TableEnvironment parts, TableRoots roots, Table
         }
 
         TableState? committed = name.IsTemporary ? null : await shared.FindAsync(name, cancellationToken);
-        return committed is not null && drafts.Find(committed.Id) is null ? committed : null;
+        if (committed is null || drafts.Find(committed.Id) is not null)
+        {
+            return null;
+        }
+
+        if (drafts.Pending.Any(table => table.Draft!.Base?.Name == name))
+        {
+            // The transaction has freed this name, and must not be told that it is taken.
+            throw DraftMerge.Conflict(name, "it was replaced");
+        }
+
+        return committed;
     }
 
     public override async Task<List<TableName>> ListByPrefixAsync(string prefix, CancellationToken cancellationToken)

@@ -17,6 +17,11 @@ internal sealed class DraftRoots(TableEnvironment parts, TableRoots shared, Tabl
         string id, Func<TableState, Task<MetadataEdit?>> change, CancellationToken cancellationToken)
     {
         TableState state = await ReadAsync(id, cancellationToken) ?? throw Removed();
+        if (state is { Draft: null, Dropped: not null })
+        {
+            throw DraftMerge.Conflict(state.Name, "it was dropped or replaced");
+        }
+
         return await change(state) is { } edit ? drafts.Change(state, edit, []) : null;
     }
 
