@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Cairn.Sql.Bulk;
 using Cairn.Tables;
@@ -27,9 +28,15 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
     /// <summary>A character takes at most three bytes, so a statement of this length is within the limit of a row.</summary>
     private const int MaxStatementLength = TableLimits.RowBytes / 4;
 
+    /// <summary>
+    /// Within one batch, a check of the credential covers the rows of this period. Writing them checks it again.
+    /// </summary>
+    private static readonly TimeSpan CallerLife = TimeSpan.FromMilliseconds(50);
+
     private readonly List<string?> _cells = [];
     private (string Sql, PlainInsert? Insert) _parsed = ("", null);
     private (PlainInsert Insert, string Sql)? _series;
+    private (Caller Caller, long AdmittedAt)? _recent;
     private BatchTarget? _target;
     private BulkRows? _rows;
     private int _length;
@@ -40,8 +47,12 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
     public void BeginSeries(Portal portal, string translated) =>
         _series = Parse(portal) is { } insert ? (insert, translated) : null;
 
+    /// <summary>Makes the next row check the credential. Call this at the end of each batch.</summary>
+    public void ForgetCaller() => _recent = null;
+
     /// <returns>The number of rows that were taken, or null if the statement needs the general path.</returns>
-    public async ValueTask<int?> TryAddAsync(Portal portal, Caller caller, CancellationToken cancellationToken)
+    public async ValueTask<int?> TryAddAsync(
+        Portal portal, Func<CancellationToken, Task<Caller>> admit, CancellationToken cancellationToken)
     {
         if (_series is not var (first, sql) || Parse(portal) is not { } insert
             || insert.Head != first.Head || insert.Rows[0].Length != first.Rows[0].Length)
@@ -49,6 +60,13 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
             return null;
         }
 
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_recent is not { } recent || Stopwatch.GetElapsedTime(recent.AdmittedAt) > CallerLife)
+        {
+            _recent = (await admit(cancellationToken), Stopwatch.GetTimestamp());
+        }
+
+        Caller caller = _recent.Value.Caller;
         _target ??= await session.Transaction.Tables.FindBatchTargetAsync(
             session.NewRequest(sql, caller), cancellationToken);
         if (_target is not { } target || !caller.Access.May(TableAction.Write, target.Table)
@@ -71,7 +89,7 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
         _length += length;
         if (_length >= MaxLength || _rows.Count >= TableLimits.BatchRows)
         {
-            await FlushAsync(caller, cancellationToken);
+            await FlushAsync(await admit(cancellationToken), cancellationToken);
             _series = (first, sql);
         }
 
@@ -110,6 +128,7 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
         _rows = null;
         _target = null;
         _series = null;
+        _recent = null;
         _length = 0;
     }
 

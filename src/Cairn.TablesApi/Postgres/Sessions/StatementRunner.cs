@@ -107,6 +107,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
     public async Task EndBatchAsync(CancellationToken cancellationToken)
     {
         TransactionState transaction = session.Transaction;
+        _inserts.ForgetCaller();
         if (transaction.IsFailed || transaction.Tables.IsSplit)
         {
             await FlushAsync(transaction.IsFailed, cancellationToken);
@@ -142,12 +143,12 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         int status = StatusCodes.Status200OK;
         try
         {
-            Caller caller = await AdmitAsync(cancellationToken);
-            if (await _inserts.TryAddAsync(portal, caller, cancellationToken) is { } count)
+            if (await _inserts.TryAddAsync(portal, AdmitAsync, cancellationToken) is { } count)
             {
                 return new StatementResult("insert", count, null);
             }
 
+            Caller caller = await AdmitAsync(cancellationToken);
             await _inserts.FlushAsync(caller, cancellationToken);
             bool isAlone = !portal.Statement.IsQuery && !session.Transaction.IsInBlock
                 && !session.Transaction.Tables.HoldsTables && await session.IsLastAsync(portal, cancellationToken);
