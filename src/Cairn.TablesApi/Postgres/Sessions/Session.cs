@@ -30,6 +30,7 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
     /// <param name="closed">Signals that the client has disconnected.</param>
     public async Task RunAsync(CancellationToken draining, CancellationToken closed)
     {
+        channel.BeginReadingAhead();
         channel.Send(BackendMessage.BackendKeyData, new FieldWriter().Int32(state.ProcessId).Int32(_secret));
         try
         {

@@ -6,12 +6,14 @@ namespace Cairn.TablesApi.Postgres.Wire;
 
 /// <summary>Frames the messages of one connection.</summary>
 /// <remarks>
-/// Invariant: the channel never reads ahead, so bytes that were sent before the TLS handshake cannot pass as encrypted messages.
+/// Invariant: the channel does not read ahead before the sign-in, so bytes that were sent before the TLS handshake cannot
+/// pass as encrypted messages.
 /// See: PostgreSQL's manual, "Frontend/Backend Protocol".
 /// </remarks>
 internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
 {
     private const int FlushBytes = 32 << 10;
+    private const int ReadAheadBytes = 8 << 10;
 
     /// <summary>A client that stalls in the middle of a transfer holds memory and a result file, so it is disconnected.</summary>
     private static readonly TimeSpan TransferTimeout = TimeSpan.FromMinutes(2);
@@ -20,7 +22,8 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
     private Stream _stream = stream;
     private FieldWriter _output = new();
     private int _unreadBytes;
-    private char? _peeked;
+    private byte[] _input = new byte[1];
+    private ReadOnlyMemory<byte> _ahead;
 
     public bool IsEncrypted => _stream is SslStream;
 
@@ -45,28 +48,32 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
         }
     }
 
+    /// <summary>Lets one read of the connection fetch many messages. Call this only after the sign-in.</summary>
+    public void BeginReadingAhead() => _input = new byte[ReadAheadBytes];
+
     /// <summary>Waits for the type of the next message, which the next read returns again.</summary>
-    public async Task<char> PeekTypeAsync(CancellationToken cancellationToken) =>
-        _peeked ??= await ReadTypeAsync(cancellationToken);
-
-    public async Task<char> ReadTypeAsync(CancellationToken cancellationToken)
+    public async ValueTask<char> PeekTypeAsync(CancellationToken cancellationToken)
     {
-        if (_peeked is { } peeked)
-        {
-            _peeked = null;
-            return peeked;
-        }
-
         try
         {
-            await _stream.ReadExactlyAsync(_header.AsMemory(0, 1), cancellationToken);
+            if (_ahead.IsEmpty)
+            {
+                _ahead = _input.AsMemory(0, await _stream.ReadAtLeastAsync(_input, 1, throwOnEndOfStream: true, cancellationToken));
+            }
         }
         catch (Exception failure) when (ClientGoneException.IsCause(failure))
         {
             throw new ClientGoneException(failure);
         }
 
-        return (char)_header[0];
+        return (char)_ahead.Span[0];
+    }
+
+    public async Task<char> ReadTypeAsync(CancellationToken cancellationToken)
+    {
+        char type = await PeekTypeAsync(cancellationToken);
+        _ahead = _ahead[1..];
+        return type;
     }
 
     /// <summary>Reads the length field and returns the size of the body that follows it.</summary>
@@ -162,7 +169,15 @@ internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
         return (error.Routine is null ? fields : fields.Byte('R').Text(error.Routine)).Byte(0);
     }
 
-    private async Task FillAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    private Task FillAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        int count = Math.Min(buffer.Length, _ahead.Length);
+        _ahead[..count].CopyTo(buffer);
+        _ahead = _ahead[count..];
+        return count == buffer.Length ? Task.CompletedTask : ReceiveAsync(buffer[count..], cancellationToken);
+    }
+
+    private async Task ReceiveAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
