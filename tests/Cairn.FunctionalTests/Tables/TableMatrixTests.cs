@@ -124,6 +124,10 @@ public sealed class TableMatrixTests(S3Server server)
         Assert.Equal(reads, FindNames((await QueryAsync("SELECT string_agg(relname, ' ') FROM pg_class")).Text));
         Assert.Equal(reads, await FindAllowedAsync(name => QueryAsync($"SELECT n FROM {name}")));
         Assert.Equal(writes, await FindAllowedAsync(name => QueryAsync($"INSERT INTO {name} (id) VALUES ('b')")));
+        Assert.Equal(writes, await FindAllowedAsync(name => QueryAsync($"BEGIN; DELETE FROM {name}; ROLLBACK")));
+        Assert.Equal(reads, await FindAllowedAsync(name =>
+            QueryAsync($"BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT n FROM {name}")));
+        Assert.Equal(writes == All ? 200 : 403, (await QueryAsync("CREATE TEMP TABLE t (n int)")).Status);
         Assert.Equal(reads, await FindAllowedAsync(name => QueryAsync($"DECLARE c CURSOR WITH HOLD FOR FROM {name}; FETCH c")));
         Assert.Equal(reads, await FindAllowedAsync(name => RunAsync(db => CopyTests.ReadAsync(db, $"COPY {name} TO STDOUT"))));
         Assert.Equal(writes, await FindAllowedAsync(name => RunAsync(async db =>
