@@ -3,7 +3,9 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.SimulationTests;
 
-/// <summary>A store as one node sees it, with a fault after a given number of writes. A negative number means never.</summary>
+/// <summary>
+/// A store as one node sees it, with a fault after a given number of writes. A negative number means never.
+/// </summary>
 internal sealed class FaultyTableStore(ITableStore store, StoreFault fault, int writes) : ITableStore
 {
     private int _count;

@@ -12,7 +12,9 @@ using Xunit;
 namespace Cairn.SimulationTests;
 
 /// <summary>Transactions while the store fails, nodes crash or are older, and other writers compete.</summary>
-/// <remarks>The model of the engine copies the one row of the table t for every INSERT, so only rows are counted.</remarks>
+/// <remarks>
+/// The model of the engine copies the one row of the table t for every INSERT, so only rows are counted.
+/// </remarks>
 [Trait("suite", "gate")]
 public sealed class TableTransactionTests
 {
@@ -135,7 +137,8 @@ public sealed class TableTransactionTests
             for (int count = 0; goesOn(count); count++)
             {
                 Task write = isUpdate
-                    ? node.Changes.UpdateAsync("t", new("a", null, "{\"value\":2}"u8.ToArray()), isPartial: false, default)
+                    ? node.Changes.UpdateAsync(
+                        "t", new("a", null, "{\"value\":2}"u8.ToArray()), isPartial: false, default)
                     : node.Queries.QueryAsync(new($"INSERT INTO {space}.x FROM t", TableAccess.Full), default);
                 await write;
             }
@@ -168,8 +171,10 @@ public sealed class TableTransactionTests
     public void A_session_has_a_limit_of_temporary_tables() => _world.Run(async () =>
     {
         await using TableSession session = _observer.OpenSession();
-        IEnumerable<string> creations = Enumerable.Range(0, 101).Select(number => $"CREATE TEMP TABLE t{number} (n INT)");
-        TableException refusal = await Assert.ThrowsAsync<TableException>(() => RunAsync(session, string.Join(';', creations)));
+        IEnumerable<string> creations =
+            Enumerable.Range(0, 101).Select(number => $"CREATE TEMP TABLE t{number} (n INT)");
+        TableException refusal =
+            await Assert.ThrowsAsync<TableException>(() => RunAsync(session, string.Join(';', creations)));
         Assert.Equal(SqlCondition.LimitExceeded, refusal.Condition);
         Assert.Equal(100, session.TemporaryTables.Count);
     });
@@ -179,7 +184,8 @@ public sealed class TableTransactionTests
     {
         await CreateSourceAsync();
         string space = await CreateTargetAsync();
-        TableService node = new(PartsOf(_bucket) with { AllowPostgresTablesAsync = (_, _) => new("Upgrade all nodes.") });
+        TableService node =
+            new(PartsOf(_bucket) with { AllowPostgresTablesAsync = (_, _) => new("Upgrade all nodes.") });
         await using TableSession session = node.OpenSession();
         await RunAsync(session, Swap.Replace("TABLE x", $"TABLE {space}.x").Replace("INTO x", $"INTO {space}.x"));
         List<string> warnings = [];
@@ -223,7 +229,8 @@ public sealed class TableTransactionTests
         SimProcess root = _world.Root;
         TableOptions options = new()
         {
-            NodeId = "node", BackupInterval = null, BackupRetentionDays = 1, MaintenanceInterval = TimeSpan.FromHours(13),
+            NodeId = "node", BackupInterval = null, BackupRetentionDays = 1,
+            MaintenanceInterval = TimeSpan.FromHours(13),
         };
         return new(store, new ModelEngine(store, root.Entropy), options, root.Time, root.Entropy, root.Work);
     }

@@ -49,7 +49,9 @@ public sealed class TableAccess(string principal, Func<TableAction, string, stri
         }
     }
 
-    /// <summary>Returns the same permissions, which also note each successful demand so that it can be repeated later.</summary>
+    /// <summary>
+    /// Returns the same permissions, which also note each successful demand so that it can be repeated later.
+    /// </summary>
     internal TableAccess Record(HashSet<(TableAction, TableName)> demanded)
     {
         TableAccess copy = (TableAccess)MemberwiseClone();

@@ -160,7 +160,9 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
                 await CompleteSuccessionAsync(state, cancellationToken);
             }
 
-            return state.IsCalled(name) ? Dropping(state).SetProperty(TableProperties.Purged, purges ? "true" : null) : null;
+            return state.IsCalled(name)
+                ? Dropping(state).SetProperty(TableProperties.Purged, purges ? "true" : null)
+                : null;
         }
     }
 
@@ -184,7 +186,9 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
     private Task<TableState?> ReleaseAsync(TableName name, CancellationToken cancellationToken) =>
         ClaimAsync(name, null, cancellationToken);
 
-    /// <summary>Points a free name at a table, or at none. The claimant's next commit must be based on this state.</summary>
+    /// <summary>
+    /// Points a free name at a table, or at none. The claimant's next commit must be based on this state.
+    /// </summary>
     /// <returns>The claimant, or the other table that has the name, or null if a view has it.</returns>
     public virtual async Task<TableState?> ClaimAsync(
         TableName name, TableState? claimant, CancellationToken cancellationToken)
@@ -220,7 +224,8 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
             && await parts.PutPatientlyAsync(name.Key, content, PutCondition.Unchanged(stored?.ETag), cancellationToken) is not null;
     }
 
-    private async Task<TableState?> ReadHolderAsync(TableName name, StoredObject? stored, CancellationToken cancellationToken)
+    private async Task<TableState?> ReadHolderAsync(
+        TableName name, StoredObject? stored, CancellationToken cancellationToken)
     {
         if (IdIn(stored) is not { } id)
         {

@@ -146,7 +146,8 @@ internal class TableRoots(TableEnvironment parts)
         }
     }
 
-    protected static TableException Removed() => new(TableError.NotFound, "The table was removed during the operation.");
+    protected static TableException Removed() =>
+        new(TableError.NotFound, "The table was removed during the operation.");
 
     private async Task<TableState?> FollowAsync(string id, StoredObject? stored, CancellationToken cancellationToken)
     {

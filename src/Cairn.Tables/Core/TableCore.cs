@@ -37,7 +37,9 @@ internal sealed class TableCore
         Events = new TableEvents();
     }
 
-    /// <summary>Creates the view of one session, in which every change of a table goes to the session's drafts.</summary>
+    /// <summary>
+    /// Creates the view of one session, in which every change of a table goes to the session's drafts.
+    /// </summary>
     public TableCore(TableCore shared, TableDrafts drafts)
     {
         Drafts = drafts;
@@ -119,7 +121,8 @@ internal sealed class TableCore
 
     /// <summary>Returns the current files, including those of a draft.</summary>
     public async Task<SnapshotFiles> ReadFilesAsync(TableState state, CancellationToken cancellationToken) =>
-        (await Snapshots.ReadAsync(state.Metadata, state.Metadata.Current, cancellationToken)).With(state.Draft?.Files ?? []);
+        (await Snapshots.ReadAsync(state.Metadata, state.Metadata.Current, cancellationToken))
+            .With(state.Draft?.Files ?? []);
 
     /// <summary>Waits until no other writer of a table is ahead.</summary>
     /// <returns>Null in a session, which keeps the turn until its transaction ends.</returns>
@@ -140,7 +143,8 @@ internal sealed class TableCore
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new TableException(
-                TableError.Stopped, $"Other writers of the table {name} were ahead for longer than lock_timeout. Try again.")
+                TableError.Stopped,
+                $"Other writers of the table {name} were ahead for longer than lock_timeout. Try again.")
             {
                 Condition = SqlCondition.LockNotAvailable,
             };
@@ -176,7 +180,8 @@ internal sealed class TableCore
 
             MetadataEdit edit = Roots.Edit(newest);
             SnapshotFiles before = await ReadFilesAsync(newest, cancellationToken);
-            await new SnapshotWriter(Parts).AddAsync(edit, newest.Metadata, before, FileChange.Of(files), cancellationToken);
+            await new SnapshotWriter(Parts).AddAsync(
+                edit, newest.Metadata, before, FileChange.Of(files), cancellationToken);
             return edit;
         }
     }
@@ -206,7 +211,8 @@ internal sealed class TableCore
             edit.SetProperty(property, value);
         }
 
-        edit.AddPartitionSpec(new JsonObject { ["fields"] = JsonNode.Parse(FixedColumns.AreIn(columns) ? ManifestCodec.DayFields : "[]") });
+        string fields = FixedColumns.AreIn(columns) ? ManifestCodec.DayFields : "[]";
+        edit.AddPartitionSpec(new JsonObject { ["fields"] = JsonNode.Parse(fields) });
         return edit;
     }
 

@@ -36,6 +36,8 @@ internal sealed class SnapshotFiles
     /// <summary>Data files, the oldest first, each with the delete files that apply to it.</summary>
     public IReadOnlyList<ScanFile> Scans { get; }
 
-    /// <summary>Returns the files that a reader would see after a commit of these files, which Cairn has written.</summary>
+    /// <summary>
+    /// Returns the files that a reader would see after a commit of these files, which Cairn has written.
+    /// </summary>
     public SnapshotFiles With(IReadOnlyList<DataFile> added) => added.Count == 0 ? this : new(this, added);
 }

@@ -155,7 +155,9 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
 
         TableState? purged = state.IsPurged ? state : await core.Roots.EditAsync(
             state.Id,
-            newest => IsDue(state) && IsDue(newest) ? core.Roots.Edit(newest).SetProperty(TableProperties.Purged, "true") : null,
+            newest => IsDue(state) && IsDue(newest)
+                ? core.Roots.Edit(newest).SetProperty(TableProperties.Purged, "true")
+                : null,
             cancellationToken);
         if (purged is { IsPurged: true } && await Purge.RunAsync(core.Store, purged, cancellationToken) is > 0 and var deleted)
         {

@@ -48,7 +48,8 @@ public sealed class TableChanges
         await ChangeAsync(name, turn, async state =>
         {
             // A payload is checked before it is merged.
-            new RowBatch(state.Outline.RequireRowApi(), _ids) { IsPartial = isPartial }.Add(row, _core.Time.GetUtcNow());
+            new RowBatch(state.Outline.RequireRowApi(), _ids) { IsPartial = isPartial }
+                .Add(row, _core.Time.GetUtcNow());
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
                 ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this ID. Write a new row instead.");
             RowBatch batch = new(state.Outline, _ids);
@@ -113,7 +114,8 @@ public sealed class TableChanges
     }
 
     private async Task<long> ChangeAsync(
-        TableName name, WriterTurn? turn, Func<TableState, Task<ChangeResult>> write, CancellationToken cancellationToken)
+        TableName name, WriterTurn? turn, Func<TableState, Task<ChangeResult>> write,
+        CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < Tries; attempt++)
         {
@@ -137,7 +139,8 @@ public sealed class TableChanges
         {
             TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
             ChangeResult result = await write(state);
-            bool isDone = result.Files.Count == 0 || await _core.TryAddFilesAsync(state, result.Files, cancellationToken);
+            bool isDone = result.Files.Count == 0
+                || await _core.TryAddFilesAsync(state, result.Files, cancellationToken);
             return isDone ? result.Rows : null;
         }
     }

@@ -85,7 +85,9 @@ public sealed class TableService : IAsyncDisposable
     /// <summary>Creates a writer for the inventory and the journal of one bucket. Its merges end with this service.</summary>
     public InventoryWriter CreateInventoryWriter(string id) => new(_core.Parts, _core.Parts.Engine, Inventories, _background, id);
 
-    /// <summary>Creates the state of a connection that has transactions and temporary tables. It writes nothing yet.</summary>
+    /// <summary>
+    /// Creates the state of a connection that has transactions and temporary tables. It writes nothing yet.
+    /// </summary>
     public TableSession OpenSession()
     {
         TableCore own = new(_core, new TableDrafts(_core, _folder.FoldAllAsync));
@@ -143,7 +145,8 @@ public sealed class TableService : IAsyncDisposable
     {
         QueryPlanner planner = new(core);
         TableChanges changes = new(core, planner, folder, _ids);
-        return new TableQueries(core, planner, new CommandRunner(core, planner, changes, new(core, folder), new(core, folder)));
+        return new TableQueries(
+            core, planner, new CommandRunner(core, planner, changes, new(core, folder), new(core, folder)));
     }
 
     private async Task MaintainAsync(CancellationToken cancellationToken)

@@ -68,7 +68,8 @@ internal sealed class CommandRunner(
     {
         Authorize(insert, request.Access);
         TableView view = await core.Log.ReadAsync(insert.Table, cancellationToken);
-        TargetTable table = new(view.State.RequireManaged(), await core.Log.ReadColumnsAsync(view, cancellationToken), null, []);
+        TargetTable table =
+            new(view.State.RequireManaged(), await core.Log.ReadColumnsAsync(view, cancellationToken), null, []);
         return new InsertTarget(
             insert.Table,
             insert.Columns is { } names ? table.MatchInserted(names, names.Count) : table.Columns,
@@ -142,7 +143,9 @@ internal sealed class CommandRunner(
         }
     }
 
-    /// <summary>Lets a change of a table's definition wait for the other writers, which it would otherwise fail.</summary>
+    /// <summary>
+    /// Lets a change of a table's definition wait for the other writers, which it would otherwise fail.
+    /// </summary>
     private Task JoinTransactionAsync(Command command, QueryRequest request, CancellationToken cancellationToken)
     {
         if (core.Drafts is null)

@@ -2,7 +2,9 @@ using Cairn.Primitives.Clocks;
 
 namespace Cairn.Tables.Storage;
 
-/// <summary>A queue of writers that spans nodes. Each place in it is an empty object whose name sorts by time.</summary>
+/// <summary>
+/// A queue of writers that spans nodes. Each place in it is an empty object whose name sorts by time.
+/// </summary>
 /// <remarks>
 /// Purpose: a writer that keeps losing races takes a ticket, and the others then line up behind it.
 /// Invariant: the queue provides only fairness. Commits stay conditional, so no failure or clock can corrupt a table.
@@ -48,7 +50,8 @@ internal sealed class TicketQueue(TableEnvironment parts, string name) : IAsyncD
             _key = _prefix + parts.NewId();
             await PutAsync(cancellationToken);
             _renewing = RenewAsync();
-            for (int look = 0; parts.Time.GetElapsedTime(began) < maxWait && await IsAnyAheadAsync(cancellationToken); look++)
+            bool HasTime() => parts.Time.GetElapsedTime(began) < maxWait;
+            for (int look = 0; HasTime() && await IsAnyAheadAsync(cancellationToken); look++)
             {
                 hasWaited = true;
                 await parts.BackOffAsync(Math.Min(look, MaxBackoff), cancellationToken);

@@ -3,14 +3,17 @@ using Cairn.Tables.Catalog;
 
 namespace Cairn.Tables.Syntax;
 
-/// <summary>A CREATE TEMPORARY TABLE, as the ordinary CREATE TABLE in the session's own namespace that implements it.</summary>
+/// <summary>
+/// A CREATE TEMPORARY TABLE, as the ordinary CREATE TABLE in the session's own namespace that implements it.
+/// </summary>
 internal sealed record TemporaryDefinition(string Sql, OnCommit OnCommit)
 {
     /// <summary>Returns null for any other statement.</summary>
     public static TemporaryDefinition? Parse(string sql)
     {
         string[] words = [.. SqlTokens.Split(sql).Take(3).Select(word => word.Value.ToLowerInvariant())];
-        if (words is not (["create", "temp" or "temporary", _] or ["create", "global" or "local", "temp" or "temporary"]))
+        if (words is not (["create", "temp" or "temporary", _]
+            or ["create", "global" or "local", "temp" or "temporary"]))
         {
             return null;
         }

@@ -12,7 +12,9 @@ using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Transactions;
 
-/// <summary>The columns that an INSERT ... VALUES fills, for a caller that collects rows before it writes them.</summary>
+/// <summary>
+/// The columns that an INSERT ... VALUES fills, for a caller that collects rows before it writes them.
+/// </summary>
 /// <remarks>
 /// Purpose: a duplicate key must fail its own statement. This class therefore reads the table's greatest keys once, and
 /// then knows of most keys that they are new. It keeps only hashes, because a false alarm merely costs time.
@@ -33,7 +35,8 @@ public sealed class BatchTarget : IDisposable
     /// <summary>If not all keys were read, the first column of the least one that was.</summary>
     private string? _floor;
 
-    private BatchTarget(TableQueries queries, TableName table, IReadOnlyList<Column> columns, int[] key, MemoryLease memory)
+    private BatchTarget(
+        TableQueries queries, TableName table, IReadOnlyList<Column> columns, int[] key, MemoryLease memory)
     {
         _queries = queries;
         _key = key;
@@ -48,7 +51,9 @@ public sealed class BatchTarget : IDisposable
     public IReadOnlyList<Column> Columns { get; }
 
     /// <summary>Returns whether the keys of all rows are certainly new, and remembers them.</summary>
-    /// <param name="cells">The rows one after the other. Integers, dates and UUIDs must have their standard form.</param>
+    /// <param name="cells">
+    /// The rows one after the other. Integers, dates and UUIDs must have their standard form.
+    /// </param>
     /// <param name="access">The caller's permissions.</param>
     /// <param name="cancellationToken">Stops reading the keys.</param>
     public async ValueTask<bool> TryAddKeysAsync(
@@ -94,17 +99,22 @@ public sealed class BatchTarget : IDisposable
         key = key.Contains(-1) ? [] : key;
         bool hasIdRules = columns.Any(column => column.Id == FixedColumns.Id.Id)
             && table.Settings is not { IdMaxLength: 0, IdPattern: "", IdAllowedCharacters: "" };
-        if (hasIdRules || key.Any(place => columns[place].Type is not ("int" or "long" or "string" or "uuid" or "date")))
+        if (hasIdRules
+            || key.Any(place => columns[place].Type is not ("int" or "long" or "string" or "uuid" or "date")))
         {
             return null;
         }
 
-        return core.SessionMemory.TryReserve(MemoryBytes) is { } memory ? new(queries, insert.Table, columns, key, memory) : null;
+        return core.SessionMemory.TryReserve(MemoryBytes) is { } memory
+            ? new(queries, insert.Table, columns, key, memory)
+            : null;
     }
 
     private static int HashOf(IEnumerable<string?> key) => string.Join('\0', key).GetHashCode(StringComparison.Ordinal);
 
-    /// <summary>The engine orders text by its UTF-8 bytes, which agrees with .NET if one of the two texts is ASCII.</summary>
+    /// <summary>
+    /// The engine orders text by its UTF-8 bytes, which agrees with .NET if one of the two texts is ASCII.
+    /// </summary>
     private bool IsAboveFloor(string value) => _floor switch
     {
         null => true,
@@ -118,7 +128,8 @@ public sealed class BatchTarget : IDisposable
         string[] names = [.. _key.Select(place => $"t.{SqlText.Name(Columns[place].Name)}")];
         string sql = $"SELECT [{SqlText.List(names.Select(name => $"{name}::VARCHAR"))}] AS cells "
             + $"FROM {SqlText.Table(Table)} AS t ORDER BY {names[0]} DESC LIMIT {MaxKnownKeys}";
-        using QueryOutput output = await _queries.ExportAsync(new(sql, access), ResultFormat.JsonLines, cancellationToken);
+        using QueryOutput output =
+            await _queries.ExportAsync(new(sql, access), ResultFormat.JsonLines, cancellationToken);
         using StreamReader lines = new(output.Content, leaveOpen: true);
         HashSet<int> hashes = [];
         int count = 0;

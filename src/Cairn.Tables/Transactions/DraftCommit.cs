@@ -6,7 +6,9 @@ using Cairn.Tables.Iceberg;
 
 namespace Cairn.Tables.Transactions;
 
-/// <summary>Makes drafts visible to everybody. Each commit takes effect with one write to the root of a table.</summary>
+/// <summary>
+/// Makes drafts visible to everybody. Each commit takes effect with one write to the root of a table.
+/// </summary>
 /// <remarks>
 /// Steps of a replacement: (1) commit the rows and the name of the new table, which stays staged; (2) commit the old
 /// table, which gives up the name and records its successor; (3) give the name to the new table.
@@ -27,11 +29,13 @@ internal sealed class DraftCommit(TableCore core, Folder folder)
         if (created.Name != changed.Draft!.Base!.Name)
         {
             // The new table may hold a copy of the other one, so it comes first.
-            warn("This transaction is not atomic, because it changes two tables. They are committed one after the other.");
+            warn("This transaction is not atomic, because it changes two tables. "
+                + "They are committed one after the other.");
             return [[created], [changed]];
         }
 
-        if (await core.Parts.AllowPostgresTablesAsync("an atomic replacement of a table", cancellationToken) is { } obstacle)
+        const string Feature = "an atomic replacement of a table";
+        if (await core.Parts.AllowPostgresTablesAsync(Feature, cancellationToken) is { } obstacle)
         {
             warn($"This transaction is not atomic: it removes the old table before it names the new one. {obstacle}");
             return [[changed], [created]];
@@ -61,7 +65,8 @@ internal sealed class DraftCommit(TableCore core, Folder folder)
             await core.Roots.CommitAsync(successor.Id, StageAsync, cancellationToken); // (1)
         }
 
-        if (draft.Dropped is null && (draft.Settings.HasUniqueIds || draft.Metadata.SchemaId != planned.Metadata.SchemaId))
+        if (draft.Dropped is null
+            && (draft.Settings.HasUniqueIds || draft.Metadata.SchemaId != planned.Metadata.SchemaId))
         {
             await FlushAsync(planned.Name, cancellationToken);
         }
@@ -80,7 +85,8 @@ internal sealed class DraftCommit(TableCore core, Folder folder)
             MetadataEdit edit = await DraftMerge.ApplyAsync(core, draft, newest, cancellationToken);
             if (draft.Dropped is null)
             {
-                await AddFilesAsync(edit, draft, await core.ReadFilesAsync(newest, cancellationToken), cancellationToken);
+                await AddFilesAsync(
+                    edit, draft, await core.ReadFilesAsync(newest, cancellationToken), cancellationToken);
             }
 
             if (draft.Dropped is null && draft.Name != planned.Name)
@@ -126,7 +132,9 @@ internal sealed class DraftCommit(TableCore core, Folder folder)
         }
     }
 
-    /// <summary>Rows in the log would otherwise replace newer rows with their IDs, or bring back a dropped column.</summary>
+    /// <summary>
+    /// Rows in the log would otherwise replace newer rows with their IDs, or bring back a dropped column.
+    /// </summary>
     private async Task FlushAsync(TableName name, CancellationToken cancellationToken)
     {
         try

@@ -4,7 +4,9 @@ using Cairn.Tables.Core.Drafts;
 
 namespace Cairn.Tables.Transactions;
 
-/// <summary>Bounds what the transaction and the temporary tables of one session hold, and reserves its memory.</summary>
+/// <summary>
+/// Bounds what the transaction and the temporary tables of one session hold, and reserves its memory.
+/// </summary>
 /// <param name="share">The memory of all sessions of the node.</param>
 internal sealed class SessionLimits(MemoryShare share) : IDisposable
 {
@@ -45,7 +47,8 @@ internal sealed class SessionLimits(MemoryShare share) : IDisposable
         if (drafts.Files.All.Count > MaxFiles || sizeBytes > share.CapacityBytes / 2)
         {
             throw TableException.LimitExceeded("The transaction and the temporary tables of this session hold too many "
-                + "files or savepoints. Commit more often, change more rows with each statement, or drop temporary tables.");
+                + "files or savepoints. Commit more often, change more rows with each statement, "
+                + "or drop temporary tables.");
         }
 
         if (!TryResize(sizeBytes))

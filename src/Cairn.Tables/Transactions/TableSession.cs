@@ -51,7 +51,9 @@ public sealed class TableSession : IAsyncDisposable
     /// <summary>Counts the commits of the current transaction that have or may have taken effect.</summary>
     public long Commits { get; private set; }
 
-    /// <summary>Whether the transaction turned out not to be atomic, so that each statement commits by itself.</summary>
+    /// <summary>
+    /// Whether the transaction turned out not to be atomic, so that each statement commits by itself.
+    /// </summary>
     public bool IsSplit { get; private set; }
 
     /// <summary>Whether a commit would change what other sessions see.</summary>
@@ -64,7 +66,9 @@ public sealed class TableSession : IAsyncDisposable
     public TimeSpan? TimeLeft =>
         _heldSince is { } since ? SessionLimits.MaxDuration - _own.Time.GetElapsedTime(since) : null;
 
-    /// <summary>Whether each table stays as the transaction first sees it. Set this before the first statement.</summary>
+    /// <summary>
+    /// Whether each table stays as the transaction first sees it. Set this before the first statement.
+    /// </summary>
     public bool PinsTables
     {
         get => _drafts.PinsTables;
@@ -119,7 +123,8 @@ public sealed class TableSession : IAsyncDisposable
             await PublishAsync(request, cancellationToken);
         }
 
-        _committed = [.. _drafts.Tables.Where(table => table.Name.IsTemporary).Select(ApplyOnCommit).OfType<TableState>()];
+        _committed =
+            [.. _drafts.Tables.Where(table => table.Name.IsTemporary).Select(ApplyOnCommit).OfType<TableState>()];
         await EndAsync();
     }
 
@@ -168,7 +173,8 @@ public sealed class TableSession : IAsyncDisposable
     {
         if (TimeLeft <= TimeSpan.Zero)
         {
-            throw TableException.LimitExceeded($"A transaction must end within {SessionLimits.MaxDuration.TotalMinutes} "
+            throw TableException.LimitExceeded(
+                $"A transaction must end within {SessionLimits.MaxDuration.TotalMinutes} "
                 + "minutes of its first change or repeatable read. Roll it back, and commit more often.");
         }
     }
@@ -188,7 +194,8 @@ public sealed class TableSession : IAsyncDisposable
         StatementResult? result = null;
         try
         {
-            result = await Queries.ExecuteAsync(request with { Access = request.Access.Record(demanded) }, cancellationToken);
+            result = await Queries.ExecuteAsync(
+                request with { Access = request.Access.Record(demanded) }, cancellationToken);
             if (_drafts.Tables != before)
             {
                 _limits.Reserve(_drafts, _committed.Concat(_savepoints.SelectMany(tables => tables)));
@@ -216,11 +223,14 @@ public sealed class TableSession : IAsyncDisposable
     {
         await PublishAsync(request, cancellationToken);
         IsSplit = true;
-        request.Warn("This transaction is not atomic, because it changes a view, a schema, a tag or more than one table. "
+        request.Warn(
+            "This transaction is not atomic, because it changes a view, a schema, a tag or more than one table. "
             + "Its statements commit one by one, and ROLLBACK cannot undo them.");
     }
 
-    /// <summary>Runs a statement that commits by itself. Only temporary and pinned tables need the drafts for that.</summary>
+    /// <summary>
+    /// Runs a statement that commits by itself. Only temporary and pinned tables need the drafts for that.
+    /// </summary>
     private async Task<StatementResult> RunAloneAsync(QueryRequest request, CancellationToken cancellationToken)
     {
         QueryRequest qualified = await Queries.QualifyAsync(request, cancellationToken);

@@ -86,7 +86,8 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
         bool? isCached = null;
         try
         {
-            Task<StatementResult> running = (request as SessionRequest)?.Session.ExecuteAsync(request, cancellationToken)
+            Task<StatementResult> running =
+                (request as SessionRequest)?.Session.ExecuteAsync(request, cancellationToken)
                 ?? service.Queries.ExecuteAsync(request, cancellationToken);
             StatementResult result = await running;
             isCached = false;

@@ -10,13 +10,16 @@ public sealed class InsertBufferTests(S3Server server)
 {
     private static readonly DateTime Time = new(2024, 3, 31, 2, 30, 3, 456, 789);
 
-    /// <summary>A string is a literal, and anything else a parameter. The first value of each type is an ordinary one.</summary>
+    /// <summary>
+    /// A string is a literal, and anything else a parameter. The first value of each type is an ordinary one.
+    /// </summary>
     private static (string Type, object[] Values)[] Columns =>
     [
         ("smallint", ["7", "-32768", "32768", "'12'", "1.5", 40_000, (short)-5, "NULL", "-0"]),
         ("bigint NOT NULL", [1L, long.MinValue, "9223372036854775808", "'1'::bigint", DBNull.Value, 2.5]),
         ("real", [0.1f, 0.1, 1e300, "0.1", "16777217", "1.00000005960464477539062501", float.NaN, "'1e-50'"]),
-        ("double precision", [0.1 + 0.2, "0.30000000000000004", "1.2E-7", "-0.0", -0.0, 0.1f, 9007199254740993L, "1e999"]),
+        ("double precision",
+            [0.1 + 0.2, "0.30000000000000004", "1.2E-7", "-0.0", -0.0, 0.1f, 9007199254740993L, "1e999"]),
         ("numeric(5,2)", [19.99m, "999.99", "1000", "999.995", "-0.5", 7, 1.005, Text("0.10", NpgsqlDbType.Unknown)]),
         ("varchar(3)", [Text("é😀", NpgsqlDbType.Text), "'a''b'", "'abcd'", "''", "'ab  '", @"'\x4'", "E'\\n'", 12]),
         ("jsonb", [Text("{\"a\": 1}", NpgsqlDbType.Jsonb), "'[1,  2]'", "'{'", "'\"\\ud800\"'", "'1e999'"]),
@@ -26,7 +29,8 @@ public sealed class InsertBufferTests(S3Server server)
         ("date", [DateOnly.FromDateTime(Time), "'2023-02-29'", "'0002-01-01'::date", DateOnly.MaxValue]),
         ("time", [TimeOnly.FromDateTime(Time), "'23:59:59.999999'", "'25:00:00'"]),
         ("timestamp(3)", [Time, "'2024-01-02T03:04:05.9996'::timestamp", "'2024-01-02 03:04:05+05'"]),
-        ("timestamptz", [DateTime.SpecifyKind(Time, DateTimeKind.Utc), Time, "'2024-10-27 02:30:00'", "'2024-01-02 03:04:05-05:30'"]),
+        ("timestamptz",
+            [DateTime.SpecifyKind(Time, DateTimeKind.Utc), Time, "'2024-10-27 02:30:00'", "'2024-01-02 03:04:05-05:30'"]),
     ];
 
     [Fact]
@@ -85,7 +89,8 @@ public sealed class InsertBufferTests(S3Server server)
         Assert.Equal(3, await node.CountFilesAsync("t"));
         foreach (int duplicate in new[] { 500, 3 })
         {
-            PostgresException failure = await Assert.ThrowsAsync<PostgresException>(() => RunBatchAsync([1, 3, 5, duplicate, 7]));
+            PostgresException failure =
+                await Assert.ThrowsAsync<PostgresException>(() => RunBatchAsync([1, 3, 5, duplicate, 7]));
             Assert.Equal(("23505", duplicate), (failure.SqlState, failure.BatchCommand?.Parameters[0].Value));
         }
 

@@ -19,7 +19,8 @@ public sealed class TemporaryTableTests(S3Server server)
         await other.RunAsync("CREATE LOCAL TEMPORARY TABLE IF NOT EXISTS pg_temp.t (n text)");
         Assert.Equal([2, 1], await db.ReadAsync("SELECT a.n, b.n FROM t AS a, \"default\".t AS b"));
         Assert.Equal(["t"], await db.ReadAsync("SELECT tablename FROM pg_tables WHERE schemaname = 'pg_temp'"));
-        await db.RunAsync("BEGIN; UPDATE t SET n = 3; INSERT INTO \"default\".t (n) SELECT n FROM t; DROP TABLE t; ROLLBACK");
+        await db.RunAsync(
+            "BEGIN; UPDATE t SET n = 3; INSERT INTO \"default\".t (n) SELECT n FROM t; DROP TABLE t; ROLLBACK");
         await db.RunAsync("INSERT INTO \"default\".t (n) SELECT n FROM t");
         await db.RunAsync("ALTER TABLE t RENAME TO u");
         Assert.Equal([1, 2], await db.ReadAsync("SELECT n FROM t ORDER BY n"));
@@ -28,7 +29,8 @@ public sealed class TemporaryTableTests(S3Server server)
         await db.RunAsync("CREATE TEMP TABLE other.u (n int)").FailsWithAsync("42P16");
         await db.RunAsync("ALTER TABLE t SET SCHEMA pg_temp").FailsWithAsync("0A000");
         await node.Tables.ExpectAsync(400, "POST /api/v1/query", """{"sql":"CREATE TEMP TABLE u (n int)"}""");
-        await node.Tables.ExpectAsync(400, "POST /api/v1/data/write", "{'table':'pg_temp.u','data':{'payload':{'n':1}}}");
+        await node.Tables.ExpectAsync(
+            400, "POST /api/v1/data/write", "{'table':'pg_temp.u','data':{'payload':{'n':1}}}");
         await db.RunAsync("DISCARD TEMP");
         await db.RunAsync("FROM u").FailsWithAsync("42P01");
     }

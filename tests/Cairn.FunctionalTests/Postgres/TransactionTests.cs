@@ -40,6 +40,11 @@ public sealed class TransactionTests(S3Server server)
         await using NpgsqlConnection db = await node.ConnectAsync();
         await db.RunAsync(Create);
         await db.RunAsync("BEGIN; DELETE FROM t; ALTER TABLE t RENAME TO u; ROLLBACK");
+        await db.RunAsync("BEGIN; DROP TABLE t; CREATE TABLE t (s text)");
+        await CopyTests.WriteAsync(db, "COPY t (s) FROM STDIN", "a\nb\n");
+        Assert.Equal(["b"], await db.ReadAsync("DELETE FROM t WHERE s > 'a' RETURNING s"));
+        await db.RunAsync("ROLLBACK; BEGIN READ ONLY; DELETE FROM t").FailsWithAsync("25006");
+        await db.RunAsync("ROLLBACK");
         await db.RunAsync("DROP TABLE t; CREATE TABLE t (a nonsense)").FailsWithAsync("0A000");
         await db.RunAsync("INSERT INTO t VALUES (3, 0); INSERT INTO t VALUES (3, 0)").FailsWithAsync("23505");
         using (WireClient client = await SignInAsync(node))
@@ -154,14 +159,17 @@ public sealed class TransactionTests(S3Server server)
         await db.RunAsync("CREATE TABLE a (n int); CREATE TABLE b (n int)");
         List<string> warnings = [];
         db.Notice += (_, notice) => warnings.Add(notice.Notice.MessageText);
-        await db.RunAsync("BEGIN; SAVEPOINT s; INSERT INTO a VALUES (1); INSERT INTO b VALUES (2); INSERT INTO b VALUES (3)");
+        await db.RunAsync(
+            "BEGIN; SAVEPOINT s; INSERT INTO a VALUES (1); INSERT INTO b VALUES (2); INSERT INTO b VALUES (3)");
         Assert.Contains("ROLLBACK cannot undo", Assert.Single(warnings));
         Assert.Equal([1, 2, 3], await other.ReadAsync("SELECT n FROM a UNION ALL SELECT n FROM b ORDER BY 1"));
         await db.RunAsync("ROLLBACK TO s").FailsWithAsync("0A000");
         await db.RunAsync("COMMIT").FailsWithAsync("0A000");
         await db.RunAsync("BEGIN; CREATE VIEW v AS SELECT n FROM a; ROLLBACK").FailsWithAsync("0A000");
-        Assert.Contains("not rolled back", await db.RunAsync("DROP TABLE a, b CASCADE; FROM v").FailsWithAsync("42P01"));
-        Assert.Empty(await other.ReadAsync("SELECT table_name FROM information_schema.tables WHERE table_schema = 'default'"));
+        Assert.Contains(
+            "not rolled back", await db.RunAsync("DROP TABLE a, b CASCADE; FROM v").FailsWithAsync("42P01"));
+        Assert.Empty(
+            await other.ReadAsync("SELECT table_name FROM information_schema.tables WHERE table_schema = 'default'"));
     }
 
     [Fact]

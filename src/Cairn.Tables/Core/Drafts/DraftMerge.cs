@@ -63,7 +63,8 @@ internal static class DraftMerge
         }
 
         SerialCounters.KeepGreatest(edit, draft.Metadata, newest.Metadata);
-        if (await RowConflicts.FindAsync(core, planned, draft, draft.Draft.Files, newest, cancellationToken) is { } cause)
+        IReadOnlyList<DataFile> files = draft.Draft.Files;
+        if (await RowConflicts.FindAsync(core, planned, draft, files, newest, cancellationToken) is { } cause)
         {
             throw Lose(cause);
         }

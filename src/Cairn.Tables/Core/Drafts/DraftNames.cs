@@ -3,7 +3,9 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Core.Drafts;
 
-/// <summary>The names as one session sees them. A draft has the name in its metadata, and needs no object for it.</summary>
+/// <summary>
+/// The names as one session sees them. A draft has the name in its metadata, and needs no object for it.
+/// </summary>
 internal sealed class DraftNames(TableEnvironment parts, TableRoots roots, TableNames shared, TableDrafts drafts)
     : TableNames(parts, roots)
 {
@@ -42,7 +44,9 @@ internal sealed class DraftNames(TableEnvironment parts, TableRoots roots, Table
     }
 
     public override Task AllowNamespaceAsync(string space, CancellationToken cancellationToken) =>
-        space == TableName.TemporaryNamespace ? Task.CompletedTask : shared.AllowNamespaceAsync(space, cancellationToken);
+        space == TableName.TemporaryNamespace
+            ? Task.CompletedTask
+            : shared.AllowNamespaceAsync(space, cancellationToken);
 
     public override async Task<TableState?> ClaimAsync(
         TableName name, TableState? claimant, CancellationToken cancellationToken)
@@ -52,6 +56,7 @@ internal sealed class DraftNames(TableEnvironment parts, TableRoots roots, Table
             return null;
         }
 
-        return await FindAsync(name, cancellationToken) ?? (await IsViewAsync(name, cancellationToken) ? null : claimant);
+        return await FindAsync(name, cancellationToken)
+            ?? (await IsViewAsync(name, cancellationToken) ? null : claimant);
     }
 }

@@ -11,7 +11,8 @@ internal sealed class DraftRoots(TableEnvironment parts, TableRoots shared, Tabl
         await drafts.ReadAsync(id, cancellationToken) ?? await shared.ReadAsync(id, cancellationToken);
 
     public override async Task<TableOutline?> ReadOutlineAsync(string id, CancellationToken cancellationToken) =>
-        (await drafts.ReadAsync(id, cancellationToken))?.Outline ?? await shared.ReadOutlineAsync(id, cancellationToken);
+        (await drafts.ReadAsync(id, cancellationToken))?.Outline
+            ?? await shared.ReadOutlineAsync(id, cancellationToken);
 
     public override async Task<TableState?> CommitAsync(
         string id, Func<TableState, Task<MetadataEdit?>> change, CancellationToken cancellationToken)

@@ -2,7 +2,9 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Core.Drafts;
 
-/// <summary>The store as a transaction sees it. No statement can bypass the drafts and write to it by mistake.</summary>
+/// <summary>
+/// The store as a transaction sees it. No statement can bypass the drafts and write to it by mistake.
+/// </summary>
 internal sealed class ReadOnlyStore(ITableStore store) : ITableStore
 {
     public string Bucket => store.Bucket;

@@ -5,7 +5,9 @@ using Cairn.Tables.Iceberg;
 
 namespace Cairn.Tables.Core.Drafts;
 
-/// <summary>Decides whether new files still apply to a table that others have changed since the files were planned.</summary>
+/// <summary>
+/// Decides whether new files still apply to a table that others have changed since the files were planned.
+/// </summary>
 /// <remarks>
 /// Purpose: writers conflict only if they delete the same row or add the same key. A query is needed only if both have
 /// deleted from one file, or if both have added rows to a table with a primary key.
@@ -36,7 +38,8 @@ internal static class RowConflicts
 
         IReadOnlyList<ScanFile> merged = (await core.ReadFilesAsync(newest, cancellationToken)).With(files).Scans;
         HashSet<string> own = [.. files.Select(file => file.Path)];
-        HashSet<string> touched = [.. files.Select(file => file.ReferencedPath).OfType<string>().Where(before.ContainsKey)];
+        HashSet<string> touched =
+            [.. files.Select(file => file.ReferencedPath).OfType<string>().Where(before.ContainsKey)];
         ScanFile[] remaining = [.. merged.Where(scan => touched.Contains(scan.File.Path))];
         if (remaining.Length != touched.Count)
         {

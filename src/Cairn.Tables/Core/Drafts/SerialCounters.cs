@@ -8,9 +8,11 @@ namespace Cairn.Tables.Core.Drafts;
 /// <remarks>Purpose: two open transactions that append to a table must not generate the same key.</remarks>
 internal static class SerialCounters
 {
-    public static bool AreIn(TableState table) => table.Metadata.Columns.Any(column => column.Rules.LastSerial is not null);
+    public static bool AreIn(TableState table) =>
+        table.Metadata.Columns.Any(column => column.Rules.LastSerial is not null);
 
-    public static bool AreEqual(TableMetadata first, TableMetadata second) => ListIn(first).SequenceEqual(ListIn(second));
+    public static bool AreEqual(TableMetadata first, TableMetadata second) =>
+        ListIn(first).SequenceEqual(ListIn(second));
 
     /// <summary>Commits the counters that new files have reached, but not the files.</summary>
     /// <returns>False if another writer has used numbers since the planned state.</returns>

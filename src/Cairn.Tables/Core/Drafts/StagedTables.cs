@@ -14,7 +14,9 @@ namespace Cairn.Tables.Core.Drafts;
 /// </remarks>
 internal sealed class StagedTables(TableEnvironment parts, TableRoots roots)
 {
-    /// <summary>Nodes of earlier releases must be able to parse the name, which rules out that of a temporary table.</summary>
+    /// <summary>
+    /// Nodes of earlier releases must be able to parse the name, which rules out that of a temporary table.
+    /// </summary>
     private const string Placeholder = "uncommitted";
 
     /// <summary>This is also the least time for which a node of an earlier release keeps a dropped table.</summary>

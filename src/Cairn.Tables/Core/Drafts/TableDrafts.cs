@@ -5,7 +5,9 @@ using Cairn.Tables.Iceberg;
 
 namespace Cairn.Tables.Core.Drafts;
 
-/// <summary>The states of tables that only one session sees: its changes, its temporary tables and its pinned tables.</summary>
+/// <summary>
+/// The states of tables that only one session sees: its changes, its temporary tables and its pinned tables.
+/// </summary>
 /// <remarks>
 /// Invariant: apart from temporary tables, there is one changed table, or a new table and a table that has given up its
 /// name. Any other change throws <see cref="NotAtomicException"/>.
@@ -15,7 +17,9 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
 {
     private ImmutableList<TableState> _tables = [];
 
-    /// <summary>The states are immutable, so this list also serves as a savepoint. A pinned state is not a draft.</summary>
+    /// <summary>
+    /// The states are immutable, so this list also serves as a savepoint. A pinned state is not a draft.
+    /// </summary>
     public ImmutableList<TableState> Tables
     {
         get => _tables;
@@ -41,11 +45,15 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
 
     public TableState? Find(TableName name) => _tables.Find(table => table.IsCalled(name));
 
-    /// <summary>Returns the state of a table that the changes of others cannot reach, and which therefore has no log.</summary>
+    /// <summary>
+    /// Returns the state of a table that the changes of others cannot reach, and which therefore has no log.
+    /// </summary>
     public TableState? FindIsolated(string id) =>
         Find(id) is { } table && (PinsTables || table.Draft?.Base is null) ? table : null;
 
-    /// <summary>Returns the session's own state, which includes what others have committed unless it is isolated.</summary>
+    /// <summary>
+    /// Returns the session's own state, which includes what others have committed unless it is isolated.
+    /// </summary>
     /// <exception cref="TableException">Conflict: the draft can no longer be committed.</exception>
     public async Task<TableState?> ReadAsync(string id, CancellationToken cancellationToken)
     {
@@ -62,7 +70,8 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
         }
 
         MetadataEdit edit = await DraftMerge.ApplyAsync(shared, table, newest, cancellationToken);
-        return Put(new TableState(id, newest!.Root, newest.ETag, edit.Preview()) { Draft = draft with { Base = newest } });
+        return Put(
+            new TableState(id, newest!.Root, newest.ETag, edit.Preview()) { Draft = draft with { Base = newest } });
     }
 
     /// <summary>Adds a table. Its root exists from now on, so that maintenance finds its files after a crash.</summary>
@@ -126,7 +135,9 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
         return false;
     }
 
-    /// <summary>Returns a state that has all acknowledged rows in files. The flush is not a part of the transaction.</summary>
+    /// <summary>
+    /// Returns a state that has all acknowledged rows in files. The flush is not a part of the transaction.
+    /// </summary>
     public async Task<TableState> FlushAsync(TableNames names, TableName name, CancellationToken cancellationToken)
     {
         TableState table = await names.ReadAsync(name, cancellationToken);
@@ -145,7 +156,9 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
         return await names.ReadAsync(name, cancellationToken);
     }
 
-    /// <summary>Pins a table before its first read. A later flush deletes the log, so its rows must be in files.</summary>
+    /// <summary>
+    /// Pins a table before its first read. A later flush deletes the log, so its rows must be in files.
+    /// </summary>
     public async Task PinAsync(TableNames names, TableName name, CancellationToken cancellationToken)
     {
         if (PinsTables && await names.FindOutlineAsync(name, cancellationToken) is not null)
@@ -154,7 +167,9 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
         }
     }
 
-    /// <summary>Waits until no other writer of the table is ahead, and stays ahead of them until the transaction ends.</summary>
+    /// <summary>
+    /// Waits until no other writer of the table is ahead, and stays ahead of them until the transaction ends.
+    /// </summary>
     public Task TakeTurnAsync(TableName name, CancellationToken cancellationToken) =>
         name.IsTemporary || Find(name) is { Draft.Base: null }
             ? Task.CompletedTask

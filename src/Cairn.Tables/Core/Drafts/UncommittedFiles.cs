@@ -3,7 +3,9 @@ using Cairn.Tables.Iceberg;
 
 namespace Cairn.Tables.Core.Drafts;
 
-/// <summary>Tracks the files and the staged tables that a session has written, and deletes those that it gives up.</summary>
+/// <summary>
+/// Tracks the files and the staged tables that a session has written, and deletes those that it gives up.
+/// </summary>
 /// <remarks>Invariant: nothing is tracked that a commit names or may still come to name.</remarks>
 internal sealed class UncommittedFiles(TableCore core)
 {
@@ -16,7 +18,9 @@ internal sealed class UncommittedFiles(TableCore core)
 
     public void Add(IEnumerable<DataFile> files) => _files.AddRange(files);
 
-    /// <summary>Stops tracking what a draft names, because its commit has succeeded or has an unknown outcome.</summary>
+    /// <summary>
+    /// Stops tracking what a draft names, because its commit has succeeded or has an unknown outcome.
+    /// </summary>
     public void HandOver(TableState draft)
     {
         HashSet<string> named = [.. NamedBy(draft)];
@@ -25,7 +29,9 @@ internal sealed class UncommittedFiles(TableCore core)
         core.Staged.Forget(draft.Id);
     }
 
-    /// <summary>Deletes everything that none of these tables needs. Maintenance finds what a failure leaves behind.</summary>
+    /// <summary>
+    /// Deletes everything that none of these tables needs. Maintenance finds what a failure leaves behind.
+    /// </summary>
     public async Task DeleteUnusedAsync(IReadOnlyList<TableState> kept)
     {
         HashSet<string> named = [.. kept.SelectMany(NamedBy)];

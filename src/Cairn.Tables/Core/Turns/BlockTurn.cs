@@ -5,11 +5,12 @@ namespace Cairn.Tables.Core.Turns;
 
 /// <summary>Keeps a writer's turn from one statement of a transaction to the next.</summary>
 /// <remarks>
-/// Invariants: a transaction gives up its turn before it waits for another, so there are no deadlocks. It also loses the
-/// turn when it is idle, so a client that waits for its user delays nobody for long.
+/// Invariants: a transaction gives up its turn before it waits for another, so there are no deadlocks. It also loses
+/// the turn when it is idle, so a client that waits for its user delays nobody for long.
 /// Concurrency: the timer runs only between statements, and <see cref="ResumeAsync"/> waits until it has stopped.
 /// </remarks>
-[SuppressMessage("Design", "CA1001", Justification = "ResumeAsync disposes of the source, also before the session ends.")]
+[SuppressMessage(
+    "Design", "CA1001", Justification = "ResumeAsync disposes of the source, also before the session ends.")]
 internal sealed class BlockTurn(TableTurns turns, TimeProvider time)
 {
     /// <summary>A program sends its next statement well within this time.</summary>
@@ -53,7 +54,9 @@ internal sealed class BlockTurn(TableTurns turns, TimeProvider time)
         }
     }
 
-    /// <summary>A transaction that reads before it writes would lose again if it pinned the table before its turn.</summary>
+    /// <summary>
+    /// A transaction that reads before it writes would lose again if it pinned the table before its turn.
+    /// </summary>
     public Task TakeIfLostAsync(TableName table, CancellationToken cancellationToken)
     {
         if (table != Lost)

@@ -4,9 +4,12 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Core.Turns;
 
-/// <summary>Runs the writers that could conflict on a table in the order of their arrival, so that none starves.</summary>
+/// <summary>
+/// Runs the writers that could conflict on a table in the order of their arrival, so that none starves.
+/// </summary>
 /// <remarks>
-/// Purpose: the writers of one node share a lock. Nodes use tickets only while they contend, because each costs two writes.
+/// Purpose: the writers of one node share a lock. Nodes use tickets only while they contend, because each costs two
+/// writes.
 /// Invariant: a turn only avoids conflicts. Every commit still checks for them, so evicting a lock is harmless.
 /// </remarks>
 internal sealed class TableTurns(TableEnvironment parts)
@@ -24,7 +27,8 @@ internal sealed class TableTurns(TableEnvironment parts)
     private readonly LruCache<Tuple<long>> _contended = new(CacheBytes);
 
     /// <summary>Makes this node's next writers of the table take tickets.</summary>
-    public void NoteContention(TableName table) => _contended.Put(table.Key, Tuple.Create(parts.Time.GetTimestamp()), 0);
+    public void NoteContention(TableName table) =>
+        _contended.Put(table.Key, Tuple.Create(parts.Time.GetTimestamp()), 0);
 
     public async Task<WriterTurn> TakeAsync(TableName table, CancellationToken cancellationToken)
     {

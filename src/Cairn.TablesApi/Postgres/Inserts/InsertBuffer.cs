@@ -13,7 +13,9 @@ using Cairn.TablesApi.Postgres.Types;
 
 namespace Cairn.TablesApi.Postgres.Inserts;
 
-/// <summary>Collects the rows of consecutive plain INSERTs into the same columns, and writes them with one statement.</summary>
+/// <summary>
+/// Collects the rows of consecutive plain INSERTs into the same columns, and writes them with one statement.
+/// </summary>
 /// <remarks>
 /// Purpose: the general path needs a worker and a file for each statement, which is too slow for executemany.
 /// Invariants: the first INSERT of a series takes the general path, which checks everything but the values. A row is
@@ -25,7 +27,9 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
     /// <summary>The rows are written when their text has this many characters.</summary>
     private const int MaxLength = 1 << 20;
 
-    /// <summary>A character takes at most three bytes, so a statement of this length is within the limit of a row.</summary>
+    /// <summary>
+    /// A character takes at most three bytes, so a statement of this length is within the limit of a row.
+    /// </summary>
     private const int MaxStatementLength = TableLimits.RowBytes / 4;
 
     /// <summary>
@@ -109,8 +113,10 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
             string names = SqlText.List(_target!.Columns.Select(column => SqlText.Name(column.Name)));
             string values = SqlText.List(_target.Columns.Select(
                 (column, index) => column.Type == "binary" ? $"unhex(c{index + 1})" : $"c{index + 1}"));
-            string sql = $"INSERT INTO {SqlText.Table(_target.Table)} ({names}) SELECT {values} FROM {BulkSource.Table}";
-            QueryRequest request = session.NewRequest(sql, caller) with { Bulk = await _rows.CompleteAsync(cancellationToken) };
+            string sql =
+                $"INSERT INTO {SqlText.Table(_target.Table)} ({names}) SELECT {values} FROM {BulkSource.Table}";
+            QueryRequest request =
+                session.NewRequest(sql, caller) with { Bulk = await _rows.CompleteAsync(cancellationToken) };
             (await calls.Queries.ExecuteAsync(request, cancellationToken)).Dispose();
         }
         finally
@@ -156,7 +162,9 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
         {
             for (int index = 0; index < row.Length; index++)
             {
-                PlainCell cell = row[index].ParameterNumber is { } number ? Bind(row[index], parameters[number - 1]) : row[index];
+                PlainCell cell = row[index].ParameterNumber is { } number
+                    ? Bind(row[index], parameters[number - 1])
+                    : row[index];
                 if (!PlainValues.TryRead(cell, target.Columns[index], out string? text) || length > MaxStatementLength)
                 {
                     return null;

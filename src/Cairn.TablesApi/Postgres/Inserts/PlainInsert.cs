@@ -2,7 +2,9 @@ using Cairn.TablesApi.Postgres.Catalog;
 
 namespace Cairn.TablesApi.Postgres.Inserts;
 
-/// <summary>An INSERT ... VALUES whose values are only parameters and literals, and which has no further clause.</summary>
+/// <summary>
+/// An INSERT ... VALUES whose values are only parameters and literals, and which has no further clause.
+/// </summary>
 /// <param name="Head">The text before VALUES.</param>
 /// <param name="Rows">The rows, which all have the same length.</param>
 internal sealed record PlainInsert(string Head, IReadOnlyList<PlainCell[]> Rows)

@@ -76,7 +76,8 @@ internal static partial class PlainValues
     };
 
     private static bool IsInteger(string text, long max) =>
-        Integer().IsMatch(text) && long.TryParse(text, InvariantCulture, out long value) && value <= max && value >= -max;
+        Integer().IsMatch(text)
+            && long.TryParse(text, InvariantCulture, out long value) && value <= max && value >= -max;
 
     private static bool IsDecimal(string text, int precision, int scale)
     {
@@ -120,7 +121,8 @@ internal static partial class PlainValues
         }
 
         // The general path has its own rules for text that looks like a binary value.
-        return text.Length <= (column.Rules.MaxLength ?? int.MaxValue) && text is not ['\\', 'x', ..] && !text.Contains('\0')
+        return text.Length <= (column.Rules.MaxLength ?? int.MaxValue)
+            && text is not ['\\', 'x', ..] && !text.Contains('\0')
             && (column.Rules.Type != ColumnRules.Json || IsJson(text));
     }
 
@@ -143,13 +145,16 @@ internal static partial class PlainValues
 
     private static bool IsTimestamp(string text, bool allowsOffset)
     {
-        if (text is not [_, _, _, _, _, _, _, _, _, _, ' ' or 'T', .. var time] || !IsDate(text.AsSpan(..^(time.Length + 1))))
+        if (text is not [_, _, _, _, _, _, _, _, _, _, ' ' or 'T', .. var time]
+            || !IsDate(text.AsSpan(..^(time.Length + 1))))
         {
             return false;
         }
 
         int offset = allowsOffset ? time.AsSpan().IndexOfAny("Z+-") : -1;
-        return offset < 0 ? Time().IsMatch(time) : Time().IsMatch(time.AsSpan(..offset)) && Offset().IsMatch(time.AsSpan(offset));
+        return offset < 0
+            ? Time().IsMatch(time)
+            : Time().IsMatch(time.AsSpan(..offset)) && Offset().IsMatch(time.AsSpan(offset));
     }
 
     [GeneratedRegex(@"^(0|-?[1-9][0-9]*)\z")]

@@ -11,10 +11,13 @@ internal static class SessionCommands
 
     /// <param name="sql">The statement.</param>
     /// <param name="session">Its session.</param>
-    /// <param name="flush">Writes the buffered rows, or discards them if the argument says that they are rolled back.</param>
+    /// <param name="flush">
+    /// Writes the buffered rows, or discards them if the argument says that they are rolled back.
+    /// </param>
     /// <param name="commit">Commits the transaction.</param>
     /// <returns>The command tag.</returns>
-    public static async Task<string> RunAsync(string sql, SessionState session, Func<bool, Task> flush, Func<Task> commit)
+    public static async Task<string> RunAsync(
+        string sql, SessionState session, Func<bool, Task> flush, Func<Task> commit)
     {
         List<SqlNode> nodes = SqlNode.Parse(sql);
         string[] words = WordsOf(nodes);
@@ -127,13 +130,15 @@ internal static class SessionCommands
             {
                 ["read", "only", ..] => (2, "transaction_read_only", "on"),
                 ["read", "write", ..] => (2, "transaction_read_only", "off"),
-                ["isolation", "level", "read", "committed" or "uncommitted", ..] or ["isolation", "level", "repeatable", "read", ..]
+                ["isolation", "level", "read", "committed" or "uncommitted", ..]
+                    or ["isolation", "level", "repeatable", "read", ..]
                     => (4, "transaction_isolation", $"{modes[2]} {modes[3]}"),
                 ["not", "deferrable", ..] => (2, null, null),
                 ["," or "deferrable", ..] => (1, null, null),
                 _ => throw new SqlStateException(
                     SqlState.NotSupported,
-                    "The transaction modes are ISOLATION LEVEL {READ COMMITTED | REPEATABLE READ}, READ ONLY and READ WRITE."),
+                    "The transaction modes are ISOLATION LEVEL {READ COMMITTED | REPEATABLE READ}, "
+                    + "READ ONLY and READ WRITE."),
             };
             if (name is not null)
             {

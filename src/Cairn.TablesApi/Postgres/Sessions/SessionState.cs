@@ -7,7 +7,8 @@ namespace Cairn.TablesApi.Postgres.Sessions;
 
 /// <summary>What a session keeps between statements.</summary>
 internal sealed class SessionState(
-    MessageChannel channel, SessionSettings settings, PortMemory memory, int processId, TableSession tables) : IDisposable
+    MessageChannel channel, SessionSettings settings, PortMemory memory, int processId, TableSession tables)
+    : IDisposable
 {
     /// <summary>The JDBC driver caches 256 statements, and psycopg caches 100.</summary>
     public const int MaxStatements = 1_000;
@@ -55,7 +56,9 @@ internal sealed class SessionState(
     }
 
     /// <summary>Returns whether a statement outside a block is the last one before the transaction ends.</summary>
-    /// <remarks>A client that needs the response sends Sync or Flush next, so waiting for that message cannot block it.</remarks>
+    /// <remarks>
+    /// A client that needs the response sends Sync or Flush next, so waiting for that message cannot block it.
+    /// </remarks>
     public async Task<bool> IsLastAsync(Portal portal, CancellationToken cancellationToken)
     {
         if (portal.IsSimple || portal.Bulk is not null)

@@ -126,7 +126,9 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         async () => session.NewRequest("", await client.AdmitAsync(cancellationToken)),
         cancellationToken);
 
-    /// <summary>A transaction that is not atomic keeps every row that it has acknowledged, even in a rollback.</summary>
+    /// <summary>
+    /// A transaction that is not atomic keeps every row that it has acknowledged, even in a rollback.
+    /// </summary>
     private async Task FlushAsync(bool isRollback, CancellationToken cancellationToken)
     {
         if (_inserts.HasRows && (!isRollback || session.Transaction.Tables.IsSplit))

@@ -6,7 +6,9 @@ using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
 
-/// <summary>The transaction of a session: a block from BEGIN, or else the statements up to the next ReadyForQuery.</summary>
+/// <summary>
+/// The transaction of a session: a block from BEGIN, or else the statements up to the next ReadyForQuery.
+/// </summary>
 /// <remarks>
 /// Invariant: wherever PostgreSQL would report that it has undone a change that Cairn has already committed, the client
 /// gets an error that says otherwise.
@@ -82,7 +84,8 @@ internal sealed class TransactionState(SessionSettings settings, TableSession ta
         if (pinsTables != tables.PinsTables && tables.HoldsTables)
         {
             throw TableException.Invalid(
-                SqlCondition.ActiveTransaction, "Set the isolation level before the first statement of the transaction.");
+                SqlCondition.ActiveTransaction,
+                "Set the isolation level before the first statement of the transaction.");
         }
 
         tables.PinsTables = pinsTables;

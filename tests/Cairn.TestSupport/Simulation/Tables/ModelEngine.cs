@@ -69,7 +69,9 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
     private static byte[] Encode(IEnumerable<JsonNode> rows) =>
         Encoding.UTF8.GetBytes(string.Concat(rows.Select(r => r.ToJsonString() + "\n")));
 
-    /// <summary>Answers the checks for conflicts, which count either the rows or the IDs that several rows have.</summary>
+    /// <summary>
+    /// Answers the checks for conflicts, which count either the rows or the IDs that several rows have.
+    /// </summary>
     private async Task<QueryOutput> CountAsync(QueryJob job)
     {
         string[] ids = [.. (await ReadAsync(job.Scans[0])).Select(row => IdOf(row.Values))];
