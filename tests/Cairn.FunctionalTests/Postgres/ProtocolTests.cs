@@ -33,7 +33,7 @@ public sealed class ProtocolTests(S3Server server)
         Assert.Equal("22021 ZI", await client.CallAsync(Message("Q", new byte[] { 0xFF, 0 })));
         Assert.Equal("N C ZI", await client.CallAsync(Query("CREATE TABLE t (n int)")));
         Assert.Equal("1 2 C 34000 ZI", await client.CallAsync(Parse("INSERT INTO t (n) VALUES (1)"), Bind(), Execute(), Execute(), Sync));
-        Assert.Equal("T D C ZI", await client.CallAsync(Query("FROM t")));
+        Assert.Equal("T C ZI", await client.CallAsync(Query("SELECT n FROM t")));
     }
 
     [Fact]
