@@ -1,7 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Queries;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Transactions;
@@ -16,6 +16,7 @@ namespace Cairn.SimulationTests;
 /// The model of the engine copies the one row of the table t for every INSERT, so only rows are counted.
 /// </remarks>
 [Trait("suite", "gate")]
+[SuppressMessage("Design", "CA1001", Justification = "The service exists only in the simulated world.")]
 public sealed class TableTransactionTests
 {
     private const string Append = "INSERT INTO x FROM t";
@@ -158,7 +159,7 @@ public sealed class TableTransactionTests
         await RunAsync(session, "INSERT INTO t FROM t");
         await _world.DelayAsync(TimeSpan.FromHours(27));
         TableException late = await Assert.ThrowsAsync<TableException>(() =>
-            session.CommitAsync(new("", TableAccess.Full), default));
+            session.CommitAsync(new("", TableAccess.Full), CancellationToken.None));
         Assert.Equal(SqlCondition.LimitExceeded, late.Condition);
         await session.EndAsync();
         Assert.Equal(2, ListDataFiles().Count());
