@@ -9,13 +9,17 @@ namespace Cairn.Admin.Calls;
 
 /// <summary>Stores an object for a user whose SQL statement has produced it.</summary>
 /// <remarks>
-/// Invariant: the upload is a PutObject request that passes through the pipeline of the S3 API, and only its signature is
-/// not verified again. Policies, limits, quotas, encryption, locks and the audit log thus apply as to the user's own PUT.
+/// Invariant: the upload is a PutObject request that passes through the pipeline of the S3 API, and only its signature
+/// is not verified again. Policies, limits, quotas, encryption, locks and the audit log thus apply as to the user's own
+/// PUT.
 /// </remarks>
 public sealed class UserUploads(RequestPipeline requests, S3Endpoint s3)
 {
-    /// <summary>Policy conditions and the audit log read these. No other header of the statement may affect the object.</summary>
-    private static readonly string[] KeptHeaders = ["Authorization", "Referer", "User-Agent", "X-Amz-Date", "X-Forwarded-For"];
+    /// <summary>
+    /// Policy conditions and the audit log read these. No other header of the statement may affect the object.
+    /// </summary>
+    private static readonly string[] KeptHeaders =
+        ["Authorization", "Referer", "User-Agent", "X-Amz-Date", "X-Forwarded-For"];
 
     /// <exception cref="S3Exception">The request has failed.</exception>
     internal async Task PutAsync(

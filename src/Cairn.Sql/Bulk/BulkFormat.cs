@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Cairn.Sql.Bulk;
 
-/// <summary>Encodes the metadata of an uncompressed Parquet file that has only text columns, with one page for each chunk.</summary>
+/// <summary>
+/// Encodes the metadata of an uncompressed Parquet file that has only text columns, with one page for each chunk.
+/// </summary>
 /// <remarks>See: parquet.thrift, which defines the numbers of the fields, and Thrift's compact protocol.</remarks>
 internal sealed class BulkFormat(int columnCount)
 {

@@ -6,7 +6,9 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Bulk;
 
-/// <summary>Collects rows of text cells in a temporary file, so that one statement can read any number of them.</summary>
+/// <summary>
+/// Collects rows of text cells in a temporary file, so that one statement can read any number of them.
+/// </summary>
 /// <remarks>
 /// Purpose: the file is Parquet and not CSV, because a cell then needs no escaping and DuckDB has nothing to parse.
 /// Concurrency: one caller at a time. The file is deleted on disposal.
@@ -14,7 +16,9 @@ namespace Cairn.Sql.Bulk;
 /// </remarks>
 public sealed class BulkRows(SqlEngine engine, int columnCount) : IDisposable
 {
-    /// <summary>The most memory that an instance uses for rows of ordinary size. Its buffers grow by doubling.</summary>
+    /// <summary>
+    /// The most memory that an instance uses for rows of ordinary size. Its buffers grow by doubling.
+    /// </summary>
     public const int MemoryBytes = 2 * GroupBytes;
 
     /// <summary>The same limit as for a file that is loaded.</summary>
@@ -70,7 +74,9 @@ public sealed class BulkRows(SqlEngine engine, int columnCount) : IDisposable
         return new BulkSource($"FROM {ScanSql.Read([_file!.Name])}");
     }
 
-    /// <summary>Narrows a completed source to the rows from the index start up to, but not including, the index end.</summary>
+    /// <summary>
+    /// Narrows a completed source to the rows from the index start up to, but not including, the index end.
+    /// </summary>
     public static BulkSource Slice(BulkSource all, long start, long end) =>
         new($"{all.Sql} WHERE file_row_number >= {start} AND file_row_number < {end}");
 
@@ -92,7 +98,7 @@ public sealed class BulkRows(SqlEngine engine, int columnCount) : IDisposable
         if (_file.Position + _groupBytes > MaxFileBytes || _format.FooterBytes > MaxFooterBytes)
         {
             throw TableException.Invalid(
-                $"The rows are too large for one statement after {_file.Position >> 20} MiB. Send them in several parts.");
+                $"The rows exceed the limit of one statement at {_file.Position >> 20} MiB. Send them in parts.");
         }
 
         engine.DemandSpace(_groupBytes);
@@ -120,7 +126,8 @@ public sealed class BulkRows(SqlEngine engine, int columnCount) : IDisposable
         catch (IOException failure)
         {
             throw new TableException(
-                TableError.Unavailable, "This node's cache directory has no space for the rows. Free some space.", failure);
+                TableError.Unavailable, "This node's cache directory has no space for the rows. Free some space.",
+                failure);
         }
     }
 }

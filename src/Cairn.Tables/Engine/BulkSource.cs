@@ -2,7 +2,7 @@ namespace Cairn.Tables.Engine;
 
 /// <summary>Rows that accompany one statement, which reads them as <see cref="Table"/>.</summary>
 /// <remarks>Invariant: the rows come from the caller of that statement, so reading them needs no permission.</remarks>
-/// <param name="Sql">The engine's own SELECT of the rows. It is not checked, so it contains no text of the caller.</param>
+/// <param name="Sql">The engine's own SELECT of the rows. It is not checked, so it has no text of the caller.</param>
 public sealed record BulkSource(string Sql)
 {
     /// <summary>The name hides a table only from the text of a statement that has such rows.</summary>

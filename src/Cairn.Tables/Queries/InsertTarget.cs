@@ -6,5 +6,6 @@ namespace Cairn.Tables.Queries;
 /// <summary>The table of an INSERT whose rows are not known yet.</summary>
 /// <param name="Name">The table.</param>
 /// <param name="Columns">The columns that the statement lists, or else all columns.</param>
-/// <param name="Match">Returns the column of each value, given the number of values in a row, or refuses that number.</param>
-public sealed record InsertTarget(TableName Name, IReadOnlyList<Column> Columns, Func<int, IReadOnlyList<Column>> Match);
+/// <param name="Match">Returns the columns for a row with this number of values, or refuses the number.</param>
+public sealed record InsertTarget(
+    TableName Name, IReadOnlyList<Column> Columns, Func<int, IReadOnlyList<Column>> Match);

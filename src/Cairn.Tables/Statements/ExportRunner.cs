@@ -6,8 +6,12 @@ using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Statements;
 
-/// <summary>Stores the result of a query as one object, with the caller's permissions on the tables and on the bucket.</summary>
-/// <remarks>Failure: the object appears whole or not at all, because it is uploaded after the query has ended.</remarks>
+/// <summary>
+/// Stores the result of a query as one object, with the caller's permissions on the tables and on the bucket.
+/// </summary>
+/// <remarks>
+/// Failure: the object appears whole or not at all, because it is uploaded after the query has ended.
+/// </remarks>
 internal sealed class ExportRunner(TableCore core, QueryPlanner planner)
 {
     /// <summary>The limit of a single PUT in S3.</summary>

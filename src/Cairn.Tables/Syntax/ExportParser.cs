@@ -14,7 +14,7 @@ internal static partial class ExportParser
         if (!reader.TryRead("to") || Address().Match(reader.Peek()) is not { Success: true } address)
         {
             throw TableException.NotSupported(
-                $"Use {reader.Usage}. STDIN and STDOUT work only on the PostgreSQL port, and files of the server never do.");
+                $"Use {reader.Usage}. STDIN and STDOUT work only on the PostgreSQL port.");
         }
 
         reader.ReadWord();
@@ -51,7 +51,8 @@ internal static partial class ExportParser
         };
         if (extension is "gz" or "zst")
         {
-            throw TableException.NotSupported("COPY does not compress objects. Use another extension, or write Parquet.");
+            throw TableException.NotSupported(
+                "COPY does not compress objects. Use another extension, or write Parquet.");
         }
 
         bool IsSupported((string Name, string Value) option, int place) =>

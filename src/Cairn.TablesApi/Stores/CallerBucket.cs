@@ -66,7 +66,8 @@ internal sealed class CallerBucket(UserBucket user) : ICallerBucket
         }
         catch (S3Exception failure)
         {
-            string message = $"The store has not accepted s3://{user.Bucket.Name}/{key} ({failure.Error.Code}): {failure.Message}";
+            string message =
+                $"The store has not accepted s3://{user.Bucket.Name}/{key} ({failure.Error.Code}): {failure.Message}";
             TableError error = failure.Error.Status switch
             {
                 StatusCodes.Status404NotFound => TableError.NotFound,

@@ -11,8 +11,8 @@ public sealed class CopyTests(S3Server server)
 {
     private const string Columns = "b, i, l, f, d, n, s, x, day, t, z, u";
 
-    private const string Declared = "b boolean, i int, l bigint, f real, d double precision, n decimal(20,4), s text, x bytea, "
-        + "day date, t timestamp, z timestamptz, u uuid";
+    private const string Declared = "b boolean, i int, l bigint, f real, d double precision, n decimal(20,4), "
+        + "s text, x bytea, day date, t timestamp, z timestamptz, u uuid";
 
     private static readonly string[] Lines =
     [
@@ -30,7 +30,8 @@ public sealed class CopyTests(S3Server server)
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection db = await node.ConnectAsync();
         string text = string.Concat(Lines.Select(line => line + "\n"));
-        await db.RunAsync($"CREATE TABLE text_rows ({Declared}); CREATE TABLE csv_rows ({Declared}); CREATE TABLE raw_rows ({Declared})");
+        await db.RunAsync($"CREATE TABLE text_rows ({Declared}); CREATE TABLE csv_rows ({Declared})");
+        await db.RunAsync($"CREATE TABLE raw_rows ({Declared})");
         await WriteAsync(db, "COPY text_rows FROM STDIN DELIMITER '|'", text);
         string csv = await ReadAsync(db, $"COPY text_rows ({Columns}) TO STDOUT (FORMAT csv, HEADER)");
         await WriteAsync(db, $"COPY csv_rows ({Columns}) FROM STDIN (FORMAT csv, HEADER match)", csv);
@@ -45,7 +46,8 @@ public sealed class CopyTests(S3Server server)
             await target.WriteAsync(binary.ToArray());
         }
 
-        Assert.Equal(text, await ReadAsync(db, $"COPY (SELECT {Columns} FROM raw_rows ORDER BY i) TO STDOUT (DELIMITER '|')"));
+        Assert.Equal(
+            text, await ReadAsync(db, $"COPY (SELECT {Columns} FROM raw_rows ORDER BY i) TO STDOUT (DELIMITER '|')"));
     }
 
     [Fact]
@@ -62,11 +64,29 @@ public sealed class CopyTests(S3Server server)
         foreach ((string row, string state) in cases)
         {
             string rows = $"id,n,s\na,1,\"two\nlines\"\nb,2,\n{row}\nc,3,\n";
-            string message = await WriteAsync(db, "COPY t (id, n, s) FROM STDIN CSV HEADER", rows).FailsWithAsync(state);
+            string message =
+                await WriteAsync(db, "COPY t (id, n, s) FROM STDIN CSV HEADER", rows).FailsWithAsync(state);
             Assert.StartsWith("COPY t, line 5", message);
         }
 
         Assert.Equal([0L], await db.ReadAsync("SELECT count(*) FROM t"));
+    }
+
+    [Fact]
+    public async Task COPY_joins_the_open_transaction_and_needs_all_declared_columns()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync();
+        await db.RunAsync("SET cairn.postgres_semantics = on; BEGIN; CREATE TABLE t (n int, s varchar(1))");
+        await WriteAsync(db, "COPY t FROM STDIN CSV", "1,a\n");
+        await db.RunAsync("SAVEPOINT filled");
+        string message = await WriteAsync(db, "COPY t FROM STDIN CSV", "2,b\n3,long\n").FailsWithAsync("22001");
+        Assert.Contains("line 2", message);
+        await db.RunAsync("ROLLBACK TO filled; COMMIT; BEGIN");
+        await WriteAsync(db, "COPY t FROM STDIN CSV", "4,c\n");
+        await WriteAsync(db, "COPY t FROM STDIN CSV", "5\n").FailsWithAsync("22P04");
+        await db.RunAsync("ROLLBACK");
+        Assert.Equal("1\ta\n", await ReadAsync(db, "COPY t TO STDOUT"));
     }
 
     [Fact]
@@ -75,7 +95,8 @@ public sealed class CopyTests(S3Server server)
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection db = await node.ConnectAsync();
         await db.RunAsync("CREATE TABLE t (n int, s text)");
-        string rows = string.Concat(Enumerable.Range(0, 3000).Select(n => $"{n},{new string('x', n == 7 ? 1_000_000 : n % 7 * n / 2)}\n"));
+        string rows = string.Concat(
+            Enumerable.Range(0, 3000).Select(n => $"{n},{new string('x', n == 7 ? 1_000_000 : n % 7 * n / 2)}\n"));
         await WriteAsync(db, "COPY t FROM STDIN CSV", rows);
         Assert.True(rows == await ReadAsync(db, "COPY (SELECT n, s FROM t ORDER BY n) TO STDOUT CSV"));
         await WriteAsync(db, "COPY t FROM STDIN CSV", $"1,\"{new string('x', 9 << 20)}").FailsWithAsync("54000");
@@ -95,9 +116,11 @@ public sealed class CopyTests(S3Server server)
         Assert.Equal("G C ZI", await client.CallAsync(simple, Done));
         Assert.Equal("G 57014 ZI", await client.CallAsync(simple, Data("4\n"), Message("f", "reason")));
         Assert.Equal("1 2 G 57014 ZI", await client.CallAsync(extended, Data("4\n"), Message("f", "reason"), Sync));
-        Assert.Equal("G 22P02 ZI", await client.CallAsync(simple, Data($"x\n{new string('1', 200_000)}"), Data("5"), Done));
-        Assert.Equal("N H d d c C ZI", await client.CallAsync(Query("COPY t TO STDOUT")));
-        Assert.Equal("1 2 H d c C ZI", await client.CallAsync(Parse("COPY (FROM t LIMIT 0) TO STDOUT BINARY"), Bind(), Execute(), Sync));
+        Assert.Equal(
+            "G 22P02 ZI", await client.CallAsync(simple, Data($"x\n{new string('1', 200_000)}"), Data("5"), Done));
+        Assert.Equal("H d d c C ZI", await client.CallAsync(Query("COPY t (n) TO STDOUT")));
+        Assert.Equal("1 2 H d c C ZI", await client.CallAsync(
+            Parse("COPY (SELECT n FROM t LIMIT 0) TO STDOUT BINARY"), Bind(), Execute(), Sync));
         Assert.Equal("0A000 ZI", await client.CallAsync(Query("COPY t FROM 'rows.csv'")));
         Assert.Equal("0A000 ZI", await client.CallAsync(Query("COPY t TO PROGRAM 'true'")));
         Assert.Equal("C 25006 ZE", await client.CallAsync(Query("BEGIN READ ONLY; COPY t FROM STDIN")));
@@ -111,14 +134,18 @@ public sealed class CopyTests(S3Server server)
     public async Task A_user_who_may_only_write_can_copy_rows_in_but_learns_no_column()
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
-        using TestUser user = await TestUser.AddWithAsync(
-            server, """{"Effect":"Allow","Action":"s3tables:PutTableData","Resource":"arn:aws:s3tables:::bucket/*/table/default/t"}""");
-        await using NpgsqlConnection root = await node.ConnectAsync(), db = await node.ConnectAsync(user.AccessKey, user.SecretKey);
+        using TestUser user = await TestUser.AddWithAsync(server, """
+            {"Effect":"Allow","Action":"s3tables:PutTableData","Resource":"arn:aws:s3tables:::bucket/*/table/default/t"}
+            """);
+        await using NpgsqlConnection root = await node.ConnectAsync(),
+            db = await node.ConnectAsync(user.AccessKey, user.SecretKey);
         await root.RunAsync("CREATE TABLE t (hidden int)");
         await WriteAsync(db, "COPY t FROM STDIN", "1\n");
-        foreach ((string options, string rows) in new[] { ("", "x\n"), ("", "3000000000\n"), ("(HEADER match)", "other\n") })
+        (string Options, string Rows)[] cases = [("", "x\n"), ("", "3000000000\n"), ("(HEADER match)", "other\n")];
+        foreach ((string options, string rows) in cases)
         {
-            var failure = await Assert.ThrowsAsync<PostgresException>(() => WriteAsync(db, $"COPY t FROM STDIN {options}", rows));
+            var failure =
+                await Assert.ThrowsAsync<PostgresException>(() => WriteAsync(db, $"COPY t FROM STDIN {options}", rows));
             Assert.Contains("line 1", failure.MessageText);
             Assert.DoesNotContain("hidden", failure.MessageText);
         }

@@ -16,7 +16,8 @@ public sealed class CursorTests(S3Server server)
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection db = await node.ConnectAsync();
         await db.RunAsync(
-            "DECLARE c CURSOR WITH HOLD FOR SELECT n::int, repeat('x', n * $1) FROM range(1, 10) AS t(n) ORDER BY n", 9000);
+            "DECLARE c CURSOR WITH HOLD FOR SELECT n::int, repeat('x', n * $1) FROM range(1, 10) AS t(n) ORDER BY n",
+            9000);
         (string Sql, string Rows)[] steps =
         [
             ("FETCH c", "1"), ("FETCH 2 FROM c", "2 3"), ("FETCH 0 IN c", "3"), ("FETCH PRIOR c", "2"),
@@ -45,15 +46,18 @@ public sealed class CursorTests(S3Server server)
         Assert.Equal("C C C C 34000 ZI", await client.CallAsync(Query($"{Both}; COMMIT; FETCH a")));
         Assert.Equal("C C T D C ZI", await client.CallAsync(Query("BEGIN; ROLLBACK; FETCH b")));
         Assert.Equal("42P03 ZI", await client.CallAsync(Query("DECLARE B CURSOR WITH HOLD FOR SELECT 1")));
-        Assert.Equal("1 2 D s D C ZI", await client.CallAsync(Parse("FETCH ALL b"), Bind(), Execute(rows: 1), Execute(), Sync));
+        Assert.Equal(
+            "1 2 D s D C ZI", await client.CallAsync(Parse("FETCH ALL b"), Bind(), Execute(rows: 1), Execute(), Sync));
         Assert.Equal("C 34000 ZI", await client.CallAsync(Query("CLOSE ALL; CLOSE b")));
         Assert.Equal("0A000 ZI", await client.CallAsync(Query("DECLARE d CURSOR WITH HOLD FOR DELETE FROM t")));
 
         // FETCH and MOVE also read a portal, which cannot scroll.
         Assert.Equal("C ZT", await client.CallAsync(Query("BEGIN")));
-        Assert.Equal("1 2 D s ZT", await client.CallAsync(Parse("FROM range(4)"), Bind("p"), Execute("p", rows: 1), Sync));
+        Assert.Equal(
+            "1 2 D s ZT", await client.CallAsync(Parse("FROM range(4)"), Bind("p"), Execute("p", rows: 1), Sync));
         Assert.Equal("C T D C 55000 ZE", await client.CallAsync(Query("MOVE 2 p; FETCH ALL p; MOVE ABSOLUTE 1 p")));
-        IEnumerable<string> many = Enumerable.Range(0, SessionState.MaxPortals + 1).Select(n => $"DECLARE c{n} CURSOR FOR SELECT 1");
+        IEnumerable<string> many =
+            Enumerable.Range(0, SessionState.MaxPortals + 1).Select(n => $"DECLARE c{n} CURSOR FOR SELECT 1");
         Assert.EndsWith("C 54000 ZI", await client.CallAsync(Query($"ROLLBACK; {string.Join(';', many)}")));
     }
 
@@ -65,7 +69,8 @@ public sealed class CursorTests(S3Server server)
         string policy = TestUser.NewName("policy");
         await GrantAsync("t");
         using TestUser user = await TestUser.AddAsync(server, policy);
-        await using NpgsqlConnection owner = await node.ConnectAsync(), db = await node.ConnectAsync(user.AccessKey, user.SecretKey);
+        await using NpgsqlConnection owner = await node.ConnectAsync(),
+            db = await node.ConnectAsync(user.AccessKey, user.SecretKey);
         await owner.RunAsync("CREATE TABLE t AS SELECT range::int AS n FROM range(3)");
         await db.RunAsync("DECLARE c BINARY NO SCROLL CURSOR WITH HOLD FOR SELECT n FROM t ORDER BY n");
         await owner.RunAsync("DELETE FROM t WHERE true");

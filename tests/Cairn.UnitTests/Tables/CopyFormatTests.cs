@@ -24,14 +24,16 @@ public sealed class CopyFormatTests
         for (int round = 0; round < 500; round++)
         {
             int width = random.Next(1, 4);
-            string?[][] rows = [.. Enumerable.Range(0, 4).Select(_ => Enumerable.Range(0, width).Select(_ => NewValue()).ToArray())];
+            string?[][] rows =
+                [.. Enumerable.Range(0, 4).Select(_ => Enumerable.Range(0, width).Select(_ => NewValue()).ToArray())];
             Assert.Equal(rows, Decode(options, Encode(options, rows), random.Next(1, 9)));
         }
 
         // The text format cannot distinguish an empty text from an empty NULL.
         string? NewValue() => random.Next(6) == 0
             ? null
-            : new(random.GetItems<char>("\\.N\"',\t\n\r\bxé1 ", random.Next(options is { IsCsv: false, Null: [] } ? 1 : 0, 5)));
+            : new(random.GetItems<char>(
+                "\\.N\"',\t\n\r\bxé1 ", random.Next(options is { IsCsv: false, Null: [] } ? 1 : 0, 5)));
     }
 
     [Theory]
@@ -57,10 +59,12 @@ public sealed class CopyFormatTests
     }
 
     [Theory]
-    [InlineData(@"COPY s.""t"" (a, b) FROM STDIN WITH (FORMAT csv, NULL E'\\N', HEADER match, FORCE_NULL (a), QUOTE $$|$$)")]
+    [InlineData(
+        @"COPY s.""t"" (a, b) FROM STDIN WITH (FORMAT csv, NULL E'\\N', HEADER match, FORCE_NULL (a), QUOTE $$|$$)")]
     [InlineData("COPY (SELECT 1) TO STDOUT WITH DELIMITER AS ';' CSV HEADER FORCE QUOTE a, b")]
     [InlineData("COPY t (a) TO 's3://bucket/key.csv' WITH (FORMAT csv, HEADER)")]
-    [InlineData("DECLARE c BINARY NO SCROLL CURSOR WITH HOLD FOR SELECT $1; FETCH RELATIVE -1 FROM c; MOVE ALL c; CLOSE c")]
+    [InlineData(
+        "DECLARE c BINARY NO SCROLL CURSOR WITH HOLD FOR SELECT $1; FETCH RELATIVE -1 FROM c; MOVE ALL c; CLOSE c")]
     public void Damaged_statements_are_parsed_or_refused(string sql) => Mutations.Run(
         Encoding.UTF8.GetBytes(sql),
         bytes =>

@@ -21,7 +21,7 @@ internal sealed class BadRowSearch(Func<long, long, Task> check)
             return null;
         }
 
-        // A key can repeat that of any earlier row. All other rules concern one row, so earlier rows need no second check.
+        // A key can repeat that of any earlier row. All other rules concern a single row.
         bool needsEarlierRows = original.Error == TableError.Exists;
         long start = 0, end = rowCount;
         while (end - start > 1)

@@ -51,7 +51,8 @@ internal sealed class BinaryDecoder : CopyDecoder
         if (!input.StartsWith(Header[..flagsOffset]) || extensionBytes < 0
             || (BinaryPrimitives.ReadUInt32BigEndian(input[flagsOffset..]) & CriticalFlags) != 0)
         {
-            throw CopyErrors.BadFormat("The data does not begin with the header of the binary format. Check the option FORMAT.");
+            throw CopyErrors.BadFormat(
+                "The data does not begin with the header of the binary format. Check the option FORMAT.");
         }
 
         _hasHeader = extensionBytes <= input.Length - Header.Length;

@@ -121,7 +121,8 @@ internal sealed class CellReader
         return isMatch;
     }
 
-    private static ReadOnlySpan<byte> WithoutSign(ReadOnlySpan<byte> text) => text.StartsWith((byte)'-') ? text[1..] : text;
+    private static ReadOnlySpan<byte> WithoutSign(ReadOnlySpan<byte> text) =>
+        text.StartsWith((byte)'-') ? text[1..] : text;
 
     private static bool IsFraction(ReadOnlySpan<byte> text) => text.IndexOf((byte)'.') is >= 0 and var point
         ? IsDigits(text[..point]) && IsDigits(text[(point + 1)..])
@@ -138,13 +139,15 @@ internal sealed class CellReader
         return year > 0 && month is >= 1 and <= 12 && day > 0 && day <= DateTime.DaysInMonth(year, month);
     }
 
-    private static int ReadPair(ReadOnlySpan<byte> digits, int start) => (10 * (digits[start] - '0')) + digits[start + 1] - '0';
+    private static int ReadPair(ReadOnlySpan<byte> digits, int start) =>
+        (10 * (digits[start] - '0')) + digits[start + 1] - '0';
 
     private static bool IsPlainTimestamp(ReadOnlySpan<byte> text)
     {
         const int DateLength = 10, SecondsLength = 19;
         ReadOnlySpan<byte> time = " 29:59:59.999999"u8;
-        return text.Length >= SecondsLength && text.Length != SecondsLength + 1 && text.Length <= DateLength + time.Length
+        return text.Length >= SecondsLength && text.Length != SecondsLength + 1
+            && text.Length <= DateLength + time.Length
             && IsPlainDate(text[..DateLength]) && Matches(text[DateLength..], time[..(text.Length - DateLength)])
             && ReadPair(text, DateLength + 1) < 24;
     }
@@ -175,7 +178,8 @@ internal sealed class CellReader
             (Shape.Integer, sizeof(int)) => TryWrite(ReadInt32BigEndian(field), out length),
             (Shape.BigInteger, sizeof(long)) => TryWrite(ReadInt64BigEndian(field), out length),
             (Shape.Double, sizeof(double)) => TryWrite(ReadDoubleBigEndian(field), out length),
-            (Shape.Timestamp or Shape.UtcTimestamp, sizeof(long)) => TryFormatTime(ReadInt64BigEndian(field), out length),
+            (Shape.Timestamp or Shape.UtcTimestamp, sizeof(long)) =>
+                TryFormatTime(ReadInt64BigEndian(field), out length),
             _ => false,
         };
     }
@@ -194,6 +198,7 @@ internal sealed class CellReader
 
         // The round-trip format is the fastest. Its seventh decimal is always 0 here.
         DateTime time = Epoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond);
-        return Utf8.TryWrite(_text, InvariantCulture, $"{time:O}{(_shape == Shape.UtcTimestamp ? "+00" : "")}", out length);
+        return Utf8.TryWrite(
+            _text, InvariantCulture, $"{time:O}{(_shape == Shape.UtcTimestamp ? "+00" : "")}", out length);
     }
 }

@@ -13,7 +13,9 @@ internal abstract class CopyDecoder
     /// <summary>Whether the last call has read a row, and not a marker.</summary>
     public bool HasRow { get; protected set; }
 
-    /// <summary>The number of the line on which the current row begins. In the binary format, it counts the rows.</summary>
+    /// <summary>
+    /// The number of the line on which the current row begins. In the binary format, it counts the rows.
+    /// </summary>
     public long Line { get; protected set; } = 1;
 
     public static CopyDecoder Create(CopyOptions options) => options.Format switch

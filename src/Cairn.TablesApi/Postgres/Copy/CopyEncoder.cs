@@ -9,7 +9,8 @@ namespace Cairn.TablesApi.Postgres.Copy;
 internal sealed class CopyEncoder(CopyOptions options, IReadOnlyList<string> columns)
 {
     private readonly bool[] _isAlwaysQuoted = options.Select(CopyOptions.ForceQuote, columns);
-    private readonly SearchValues<byte> _needsQuotes = SearchValues.Create(options.Delimiter, options.Quote, (byte)'\n', (byte)'\r');
+    private readonly SearchValues<byte> _needsQuotes =
+        SearchValues.Create(options.Delimiter, options.Quote, (byte)'\n', (byte)'\r');
 
     private readonly SearchValues<byte> _needsEscape = options.IsCsv
         ? SearchValues.Create(options.Quote, options.Escape)

@@ -15,8 +15,9 @@ namespace Cairn.TablesApi.Postgres.Copy;
 
 /// <summary>Runs COPY FROM STDIN.</summary>
 /// <remarks>
-/// Purpose: the rows are collected in a temporary file, and one ordinary INSERT reads them from there. COPY therefore has
-/// the permissions, the checks and the transactions of INSERT, and a slow client holds neither a worker nor a table.
+/// Purpose: the rows are collected in a temporary file, and one ordinary INSERT reads them from there. COPY therefore
+/// has the permissions, the checks and the transactions of INSERT, and a slow client holds neither a worker nor a
+/// table.
 /// Failure: nothing is stored before the client has sent all rows.
 /// </remarks>
 internal sealed class CopyInput(
@@ -37,7 +38,7 @@ internal sealed class CopyInput(
         int status = 200;
         try
         {
-            return await LoadAsync(copy, cancellationToken);
+            return await LoadAsync(portal, copy, cancellationToken);
         }
         catch (Exception failure)
         {
@@ -55,16 +56,18 @@ internal sealed class CopyInput(
         $"COPY {table}, line {line}{(column is null ? "" : $", column {column}")}: {failure.Message}",
         failure);
 
-    private async Task<long> LoadAsync(CopyCommand.FromClient copy, CancellationToken cancellationToken)
+    private async Task<long> LoadAsync(Portal outer, CopyCommand.FromClient copy, CancellationToken cancellationToken)
     {
         Caller caller = await runner.AdmitAsync(cancellationToken);
         session.Transaction.DemandWritable();
         InsertTarget target = await session.Transaction.Tables.Queries.DescribeTargetAsync(
             session.NewRequest($"INSERT INTO {copy.Table} {copy.Columns} SELECT NULL", caller), cancellationToken);
-        using MemoryLease memory = await session.Memory.ReserveCopyAsync(BufferBytes + BulkRows.MemoryBytes, cancellationToken);
+        using MemoryLease memory =
+            await session.Memory.ReserveCopyAsync(BufferBytes + BulkRows.MemoryBytes, cancellationToken);
         using CopyStaging staging = new(target, copy.Options, calls.Loads.NewBulkRows);
         CopyDecoder decoder = CopyDecoder.Create(copy.Options);
-        channel.SendCopyResponse(BackendMessage.CopyInResponse, copy.Options.Format == CopyFormat.Binary, target.Columns.Count);
+        channel.SendCopyResponse(
+            BackendMessage.CopyInResponse, copy.Options.Format == CopyFormat.Binary, target.Columns.Count);
         await channel.FlushAsync();
         try
         {
@@ -89,7 +92,12 @@ internal sealed class CopyInput(
         BulkSource staged = await rows.CompleteAsync(cancellationToken);
         try
         {
-            using Portal portal = new(insert, [], FormatCodes.Text) { Bulk = staging.SelectValues(staged) };
+            using Portal portal = new(insert, [], FormatCodes.Text)
+            {
+                Bulk = staging.SelectValues(staged),
+                IsSimple = outer.IsSimple,
+                IsInScript = outer.IsInScript,
+            };
             await runner.RunAsync(portal, cancellationToken);
             return rows.Count;
         }
@@ -122,7 +130,7 @@ internal sealed class CopyInput(
                     Array.Resize(ref buffer, 2 * buffer.Length);
                 }
 
-                // Only a full buffer is decoded, so that tiny messages cannot cause a long row to be scanned many times.
+                // Only a full buffer is decoded, or tiny messages would cause many scans of a long row.
                 end += await messages.FillAsync(buffer.AsMemory(end), timeout.Token);
                 int start = 0;
                 while (decoder.Read(buffer.AsSpan(start..end), messages.IsDone) is > 0 and var sizeBytes)
@@ -150,14 +158,16 @@ internal sealed class CopyInput(
         if (bufferBytes >= Session.MaxMessageBytes)
         {
             throw TableException.LimitExceeded(
-                $"The row exceeds {Session.MaxMessageBytes >> 20} MiB. Check for a missing quote, or store large values as objects.");
+                $"The row exceeds {Session.MaxMessageBytes >> 20} MiB. Check for a missing quote, "
+                + "or store large values as objects.");
         }
 
         return session.Memory.GrowCopy(LongRowCopies * bufferBytes);
     }
 
     private async Task<(long Line, TableException Cause)?> FindLineAsync(
-        QueryRequest insert, CopyStaging staging, BulkSource staged, TableException failure, CancellationToken cancellationToken)
+        QueryRequest insert, CopyStaging staging, BulkSource staged, TableException failure,
+        CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(SearchTimeout);
@@ -179,7 +189,8 @@ internal sealed class CopyInput(
             using JsonDocument row = await JsonDocument.ParseAsync(result.Output!.Content, default, timeout.Token);
             return (row.RootElement.GetProperty("line").GetInt64(), cause);
         }
-        catch (Exception other) when (other is TableException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception other) when (other is TableException or OperationCanceledException
+            && !cancellationToken.IsCancellationRequested)
         {
             // The original error matters more than its line.
             return null;

@@ -4,7 +4,9 @@ using Cairn.TablesApi.Postgres.Wire;
 namespace Cairn.TablesApi.Postgres.Copy;
 
 /// <summary>Reads the CopyData messages of one COPY FROM STDIN as a sequence of bytes, whatever their sizes.</summary>
-/// <remarks>Failure: after an error, the session discards the messages that the client still sends for this COPY.</remarks>
+/// <remarks>
+/// Failure: after an error, the session discards the messages that the client still sends for this COPY.
+/// </remarks>
 internal sealed class CopyMessages(MessageChannel channel)
 {
     /// <summary>PostgreSQL has the same limit. A message is never in memory as a whole.</summary>
@@ -67,7 +69,8 @@ internal sealed class CopyMessages(MessageChannel channel)
         if (type == 'f')
         {
             string reason = (await channel.ReadBodyAsync(CancellationToken.None)).Text();
-            throw new SqlStateException(SqlState.Canceled, $"The client has canceled the COPY, and nothing was stored: {reason}");
+            throw new SqlStateException(
+                SqlState.Canceled, $"The client has canceled the COPY, and nothing was stored: {reason}");
         }
     }
 }

@@ -1,6 +1,8 @@
 namespace Cairn.TablesApi.Postgres.Copy;
 
-/// <summary>The argument of one option, as it was written. An option without an argument has neither property.</summary>
+/// <summary>
+/// The argument of one option, as it was written. An option without an argument has neither property.
+/// </summary>
 internal sealed record CopyOption
 {
     /// <summary>A string, a word or a number.</summary>

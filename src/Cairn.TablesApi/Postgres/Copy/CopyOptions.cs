@@ -25,7 +25,8 @@ internal sealed class CopyOptions
             "binary" => CopyFormat.Binary,
             _ => throw CopyErrors.BadOption("The format of STDIN and STDOUT must be text, csv or binary."),
         };
-        MatchesHeader = isInput && "match".Equals(given.GetValueOrDefault("header")?.Text, StringComparison.OrdinalIgnoreCase);
+        MatchesHeader =
+            isInput && "match".Equals(given.GetValueOrDefault("header")?.Text, StringComparison.OrdinalIgnoreCase);
         HasHeader = MatchesHeader || IsOn("header");
         foreach (string name in given.Keys)
         {
@@ -71,7 +72,7 @@ internal sealed class CopyOptions
             {
                 throw TableException.Invalid(
                     SqlCondition.InvalidColumnReference,
-                    $"{option.ToUpperInvariant()} names the column \"{name}\", which is not copied. Remove it from the list.");
+                    $"{option.ToUpperInvariant()} names the column \"{name}\", which is not copied. Remove it.");
             }
 
             isSelected[index] = true;
@@ -110,7 +111,8 @@ internal sealed class CopyOptions
 
         if (name is ForceQuote or ForceNotNull or ForceNull && isInput == (name == ForceQuote))
         {
-            throw TableException.NotSupported($"The option {shown} does not apply to COPY {(isInput ? "FROM" : "TO")}. Omit it.");
+            throw TableException.NotSupported(
+                $"The option {shown} does not apply to COPY {(isInput ? "FROM" : "TO")}. Omit it.");
         }
 
         if (name is ForceQuote or ForceNotNull or ForceNull && _given[name].Columns is null)
@@ -124,7 +126,8 @@ internal sealed class CopyOptions
         if (Delimiter is (byte)'\r' or (byte)'\n' || Null.AsSpan().ContainsAny("\r\n"u8)
             || (IsCsv && "\r\n"u8.ContainsAny(Quote, Escape)))
         {
-            throw CopyErrors.BadOption("DELIMITER, NULL, QUOTE and ESCAPE cannot contain a line break. Choose other characters.");
+            throw CopyErrors.BadOption(
+                "DELIMITER, NULL, QUOTE and ESCAPE cannot contain a line break. Choose other characters.");
         }
 
         if (IsCsv ? Delimiter == Quote : @"\.abcdefghijklmnopqrstuvwxyz0123456789"u8.Contains(Delimiter))
@@ -134,7 +137,8 @@ internal sealed class CopyOptions
 
         if (Null.Contains(Delimiter) || (IsCsv && Null.Contains(Quote)))
         {
-            throw TableException.NotSupported("The text for NULL cannot contain the delimiter or the quote. Choose another one.");
+            throw TableException.NotSupported(
+                "The text for NULL cannot contain the delimiter or the quote. Choose another one.");
         }
     }
 
@@ -161,6 +165,7 @@ internal sealed class CopyOptions
     {
         null => (byte)fallback,
         [> '\0' and <= '\x7F' and var character] => (byte)character,
-        _ => throw TableException.NotSupported($"The option {name.ToUpperInvariant()} must be a single ASCII character."),
+        _ => throw TableException.NotSupported(
+            $"The option {name.ToUpperInvariant()} must be a single ASCII character."),
     };
 }

@@ -5,8 +5,8 @@ namespace Cairn.TablesApi.Postgres.Copy;
 
 /// <summary>Runs COPY TO STDOUT.</summary>
 /// <remarks>
-/// Invariant: each row is one message, and the header of the binary format shares the first message. PostgreSQL sends the
-/// data in this way, and drivers rely on it.
+/// Invariant: each row is one message, and the header of the binary format shares the first message. PostgreSQL sends
+/// the data in this way, and drivers rely on it.
 /// </remarks>
 internal sealed class CopyOutput(MessageChannel channel, StatementRunner runner)
 {
@@ -14,7 +14,8 @@ internal sealed class CopyOutput(MessageChannel channel, StatementRunner runner)
     public async Task<long> RunAsync(Portal portal, CopyOptions options, CancellationToken cancellationToken)
     {
         bool isBinary = options.Format == CopyFormat.Binary;
-        using Portal query = new(portal.Statement.Query!, portal.Parameters, isBinary ? FormatCodes.Binary : FormatCodes.Text);
+        using Portal query =
+            new(portal.Statement.Query!, portal.Parameters, isBinary ? FormatCodes.Binary : FormatCodes.Text);
         using ResultRows rows = await runner.QueryAsync(query, cancellationToken);
         List<string> names = ReadNames(rows.Layout);
         CopyEncoder encoder = new(options, names);

@@ -12,7 +12,9 @@ internal static class CopyParser
     private const string Usage =
         "COPY table [(columns)] FROM STDIN [(options)], or COPY {table [(columns)] | (query)} TO STDOUT [(options)]";
 
-    /// <summary>Returns null for any other statement, and for a COPY to an object, which every interface can run.</summary>
+    /// <summary>
+    /// Returns null for any other statement, and for a COPY to an object, which every interface can run.
+    /// </summary>
     public static CopyCommand? Parse(List<SqlNode> nodes)
     {
         if (nodes is not [{ Word: "copy" }, ..])
@@ -46,9 +48,13 @@ internal static class CopyParser
         // PostgreSQL accepts both words in both directions.
         reader.Demand(reader.TryRead("stdin") || reader.TryRead("stdout"));
         ReadOptions(reader, options);
-        return isInput
-            ? new CopyCommand.FromClient(table, columns is null ? "" : $"({columns})", new(options, isInput))
-            : new CopyCommand.ToClient(new(options, isInput)) { Query = query ?? $"SELECT {columns ?? "*"} FROM {table}" };
+        if (isInput)
+        {
+            return new CopyCommand.FromClient(table, columns is null ? "" : $"({columns})", new(options, isInput));
+        }
+
+        query ??= $"SELECT {columns ?? "*"} FROM {table}";
+        return new CopyCommand.ToClient(new(options, isInput)) { Query = query };
     }
 
     private static string ReadTable(PortCommandReader reader)
@@ -71,7 +77,8 @@ internal static class CopyParser
         list.ExpectEnd();
         if (names.Distinct().Count() < names.Count)
         {
-            throw TableException.Invalid(SqlCondition.DuplicateColumn, "A column is listed more than once. Remove one of them.");
+            throw TableException.Invalid(
+                SqlCondition.DuplicateColumn, "A column is listed more than once. Remove one of them.");
         }
 
         return text;
@@ -202,9 +209,11 @@ internal static class CopyParser
     /// <summary>A string such as E'\t' has the escapes of the text format, except for three.</summary>
     private static string Unescape(string inner)
     {
-        if (inner.Replace(@"\\", "") is var rest && (rest.Contains(@"\v") || rest.Contains(@"\u", StringComparison.OrdinalIgnoreCase)))
+        if (inner.Replace(@"\\", "") is var rest
+            && (rest.Contains(@"\v") || rest.Contains(@"\u", StringComparison.OrdinalIgnoreCase)))
         {
-            throw TableException.NotSupported(@"The options of COPY support neither \v nor \u. Write the character itself.");
+            throw TableException.NotSupported(
+                @"The options of COPY support neither \v nor \u. Write the character itself.");
         }
 
         byte[] bytes = Encoding.UTF8.GetBytes(inner.Replace("''", "'"));

@@ -15,7 +15,8 @@ internal sealed class CopyRow
     {
         if (Count == _fields.Length)
         {
-            throw CopyErrors.BadFormat($"The row has more than {_fields.Length} fields. Check the format and the delimiter.");
+            throw CopyErrors.BadFormat(
+                $"The row has more than {_fields.Length} fields. Check the format and the delimiter.");
         }
 
         _fields[Count++] = (start, length, kind);

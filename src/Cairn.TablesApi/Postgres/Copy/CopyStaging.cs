@@ -8,7 +8,9 @@ using Cairn.Tables.Schemas;
 
 namespace Cairn.TablesApi.Postgres.Copy;
 
-/// <summary>Matches the rows of one COPY FROM STDIN to the columns of its table, and collects them for one INSERT.</summary>
+/// <summary>
+/// Matches the rows of one COPY FROM STDIN to the columns of its table, and collects them for one INSERT.
+/// </summary>
 /// <remarks>Each staged row has one more cell, the number of its line.</remarks>
 internal sealed class CopyStaging(InsertTarget target, CopyOptions options, Func<int, BulkRows> newRows) : IDisposable
 {
@@ -22,7 +24,9 @@ internal sealed class CopyStaging(InsertTarget target, CopyOptions options, Func
     /// <summary>Null until the first row has arrived.</summary>
     public BulkRows? Rows { get; private set; }
 
-    /// <summary>As in an INSERT, the number of fields in the first row decides whether rows have the added columns.</summary>
+    /// <summary>
+    /// As in an INSERT, the number of fields in the first row decides whether rows have the added columns.
+    /// </summary>
     public IReadOnlyList<Column> Columns { get; private set; } = [];
 
     /// <summary>The column whose field is being converted, if any.</summary>
@@ -47,7 +51,8 @@ internal sealed class CopyStaging(InsertTarget target, CopyOptions options, Func
         for (_field = 0; _field < _cells.Length; _field++)
         {
             FieldKind kind = row.KindOf(_field);
-            if (kind == FieldKind.Null ? !_isNeverNull[_field] : kind == FieldKind.QuotedNull && _isNullInQuotes[_field])
+            if ((kind == FieldKind.Null && !_isNeverNull[_field])
+                || (kind == FieldKind.QuotedNull && _isNullInQuotes[_field]))
             {
                 rows.Add((string?)null);
             }
@@ -74,12 +79,13 @@ internal sealed class CopyStaging(InsertTarget target, CopyOptions options, Func
         return new BulkSource($"SELECT {SqlText.List(values)} FROM ({staged.Sql})");
     }
 
-    public BulkSource SelectLines(BulkSource staged) => new($"SELECT c{_cells.Length + 1}::BIGINT AS line FROM ({staged.Sql})");
+    public BulkSource SelectLines(BulkSource staged) =>
+        new($"SELECT c{_cells.Length + 1}::BIGINT AS line FROM ({staged.Sql})");
 
     public void Dispose() => Rows?.Dispose();
 
     private static TableException WrongCount(int count, int expected) => CopyErrors.BadFormat(
-        $"The row has {count} field(s), but needs {expected}. Check the format, the delimiter and the list of columns.");
+        $"The row has {count} field(s), but needs {expected}. Check the format, the delimiter and the columns.");
 
     private void CheckHeader(CopyRow row, Span<byte> input)
     {
@@ -94,7 +100,7 @@ internal sealed class CopyStaging(InsertTarget target, CopyOptions options, Func
             if (row.KindOf(index) == FieldKind.Null || Encoding.UTF8.GetString(row.Get(index, input)) != column.Name)
             {
                 throw CopyErrors.BadFormat(
-                    $"Field {index + 1} of the header is not \"{column.Name}\". List the columns in the order of the data.");
+                    $"Field {index + 1} of the header is not \"{column.Name}\". List the columns in its order.");
             }
         }
     }
@@ -110,7 +116,8 @@ internal sealed class CopyStaging(InsertTarget target, CopyOptions options, Func
             throw WrongCount(fieldCount, target.Columns.Count);
         }
 
-        if (target.Columns.Except(Columns).Any(column => column.Id != FixedColumns.Id.Id && column != FixedColumns.Timestamp))
+        if (target.Columns.Except(Columns).Any(
+            column => column.Id != FixedColumns.Id.Id && column != FixedColumns.Timestamp))
         {
             // Unlike an INSERT, a COPY must not leave out declared columns.
             throw WrongCount(fieldCount, target.Columns.Count);

@@ -1,6 +1,8 @@
 namespace Cairn.TablesApi.Postgres.Copy;
 
-/// <summary>Decodes CSV as PostgreSQL does: a quote can begin anywhere in a field, and a quoted field is never NULL.</summary>
+/// <summary>
+/// Decodes CSV as PostgreSQL does: a quote can begin anywhere in a field, and a quoted field is never NULL.
+/// </summary>
 internal sealed class CsvDecoder(CopyOptions options) : LineDecoder
 {
     private readonly byte _quote = options.Quote;

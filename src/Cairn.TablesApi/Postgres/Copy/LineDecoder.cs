@@ -3,7 +3,9 @@ using Cairn.Tables;
 
 namespace Cairn.TablesApi.Postgres.Copy;
 
-/// <summary>The rules that the text format and CSV share: line endings, the encoding and the end-of-data marker.</summary>
+/// <summary>
+/// The rules that the text format and CSV share: line endings, the encoding and the end-of-data marker.
+/// </summary>
 internal abstract class LineDecoder : CopyDecoder
 {
     /// <summary>The first line decides how all lines end.</summary>
@@ -52,11 +54,14 @@ internal abstract class LineDecoder : CopyDecoder
     {
         if (!Utf8.IsValid(text))
         {
-            throw TableException.Invalid(SqlCondition.InvalidCharacter, "The text is not valid UTF-8. Convert it to UTF-8.");
+            throw TableException.Invalid(
+                SqlCondition.InvalidCharacter, "The text is not valid UTF-8. Convert it to UTF-8.");
         }
     }
 
-    /// <summary>Returns the offset of the line break that ends the row, or the length of the input if it has none.</summary>
+    /// <summary>
+    /// Returns the offset of the line break that ends the row, or the length of the input if it has none.
+    /// </summary>
     /// <param name="input">The data from the start of the row.</param>
     /// <param name="isLast">Whether the input reaches the end of the data.</param>
     /// <param name="innerBreaks">The number of line feeds that belong to values.</param>

@@ -42,9 +42,11 @@ internal sealed class TextDecoder(CopyOptions options) : LineDecoder
                 return next;
             }
 
-            if (input[next..] is [_, (byte)'.', ..] && input is not ([_, _] or [Backslash, (byte)'.', (byte)'\n' or (byte)'\r', ..]))
+            if (input[next..] is [_, (byte)'.', ..]
+                && input is not ([_, _] or [Backslash, (byte)'.', (byte)'\n' or (byte)'\r', ..]))
             {
-                throw CopyErrors.BadFormat(@"The end-of-data marker \. is not alone on its line. Double the backslash.");
+                throw CopyErrors.BadFormat(
+                    @"The end-of-data marker \. is not alone on its line. Double the backslash.");
             }
 
             innerBreaks += input[next..] is [_, (byte)'\n', ..] ? 1 : 0;
@@ -100,7 +102,8 @@ internal sealed class TextDecoder(CopyOptions options) : LineDecoder
         byte letter = text[next++];
         return (char)letter switch
         {
-            'x' when next < text.Length && DigitOf(text[next]) < 16 => ReadNumber(text, ref next, radix: 16, maxDigits: 2),
+            'x' when next < text.Length && DigitOf(text[next]) < 16 =>
+                ReadNumber(text, ref next, radix: 16, maxDigits: 2),
             'b' => (byte)'\b',
             'f' => (byte)'\f',
             'n' => (byte)'\n',

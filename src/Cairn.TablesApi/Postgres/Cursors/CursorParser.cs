@@ -36,7 +36,8 @@ internal static class CursorParser
 
         bool isHeld = !reader.TryRead("without", "hold") && reader.TryRead("with", "hold");
         reader.Expect("for");
-        return new(name, options.Contains("binary"), !options.Contains("no scroll"), isHeld) { Query = reader.ReadRest() };
+        string query = reader.ReadRest();
+        return new(name, options.Contains("binary"), !options.Contains("no scroll"), isHeld) { Query = query };
     }
 
     private static CursorCommand.Fetch ReadFetch(PortCommandReader reader, bool isMove)
@@ -85,7 +86,8 @@ internal static class CursorParser
     private static long ReadNumber(PortCommandReader reader)
     {
         int sign = !reader.TryRead("+") && reader.TryRead("-") ? -1 : 1;
-        reader.Demand(long.TryParse(reader.Peek().Text, NumberStyles.None, CultureInfo.InvariantCulture, out long number));
+        reader.Demand(
+            long.TryParse(reader.Peek().Text, NumberStyles.None, CultureInfo.InvariantCulture, out long number));
         reader.Read();
         return sign * Math.Min(number, AllRows);
     }

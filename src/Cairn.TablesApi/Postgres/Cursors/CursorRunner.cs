@@ -5,8 +5,8 @@ namespace Cairn.TablesApi.Postgres.Cursors;
 
 /// <summary>Runs DECLARE, FETCH, MOVE and CLOSE, and opens the portals of queries.</summary>
 /// <remarks>
-/// Purpose: as in PostgreSQL, a cursor is a named portal. FETCH therefore also reads a portal that Bind has created, and
-/// both have the same limits. DECLARE computes the whole result, so a cursor never sees later changes.
+/// Purpose: as in PostgreSQL, a cursor is a named portal. FETCH therefore also reads a portal that Bind has created,
+/// and both have the same limits. DECLARE computes the whole result, so a cursor never sees later changes.
 /// </remarks>
 internal sealed class CursorRunner(MessageChannel channel, SessionState session, StatementRunner runner)
 {
@@ -24,7 +24,9 @@ internal sealed class CursorRunner(MessageChannel channel, SessionState session,
         return portal.Rows;
     }
 
-    /// <summary>Opens a portal whose rows are about to be sent, and checks that the caller may still read them.</summary>
+    /// <summary>
+    /// Opens a portal whose rows are about to be sent, and checks that the caller may still read them.
+    /// </summary>
     public async Task<ResultRows> ResumeAsync(Portal portal, CancellationToken cancellationToken)
     {
         bool isResumed = portal.IsExecuted;
@@ -70,7 +72,8 @@ internal sealed class CursorRunner(MessageChannel channel, SessionState session,
             case CursorCommand.Fetch { IsMove: true } move:
                 return $"MOVE {await MoveAsync(move, cancellationToken)}";
             case CursorCommand.Fetch fetch:
-                return await FetchAsync(fetch, portal, maxRows, cancellationToken) is { } count ? $"FETCH {count}" : null;
+                long? count = await FetchAsync(fetch, portal, maxRows, cancellationToken);
+                return count is null ? null : $"FETCH {count}";
             case CursorCommand.Close { Name: { } name }:
                 await runner.RecheckAsync(cancellationToken);
                 session.Portals.Get(name);
@@ -125,7 +128,8 @@ internal sealed class CursorRunner(MessageChannel channel, SessionState session,
         if (!declare.IsHeld && !session.Transaction.IsInBlock && !portal.IsInScript)
         {
             throw new SqlStateException(
-                SqlState.NoTransaction, "A cursor ends with its transaction. Send BEGIN first, or declare it WITH HOLD.");
+                SqlState.NoTransaction,
+                "A cursor ends with its transaction. Send BEGIN first, or declare it WITH HOLD.");
         }
 
         FormatCodes formats = declare.IsBinary ? FormatCodes.Binary : FormatCodes.Text;

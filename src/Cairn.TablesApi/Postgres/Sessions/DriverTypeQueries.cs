@@ -4,8 +4,8 @@ namespace Cairn.TablesApi.Postgres.Sessions;
 
 /// <summary>Replaces the queries with which asyncpg and ADBC look up types.</summary>
 /// <remarks>
-/// Purpose: these queries depend on the types oid[], "char" and regproc, which the engine lacks. The replacements give the
-/// drivers the same information, because Cairn has no domains, ranges or composite types.
+/// Purpose: these queries depend on the types oid[], "char" and regproc, which the engine lacks. The replacements give
+/// the drivers the same information, because Cairn has no domains, ranges or composite types.
 /// </remarks>
 internal static class DriverTypeQueries
 {
@@ -14,7 +14,9 @@ internal static class DriverTypeQueries
     private const string AsyncpgColumns =
         "oid,ns,name,kind,basetype,elemtype,elemdelim,range_subtype,attrtypoids,attrnames,depth";
 
-    /// <summary>The driver decodes bytea as it does "char". It would look up bigint[] with this query again, without end.</summary>
+    /// <summary>
+    /// The driver decodes bytea as it does "char". It would look up bigint[] with this query again, without end.
+    /// </summary>
     private const string Asyncpg = """
         SELECT t.oid, 'pg_catalog' AS ns, t.typname AS name, 'b'::bytea AS kind, NULL::bigint AS basetype,
             t.typelem AS elemtype, ','::bytea AS elemdelim, NULL::bigint AS range_subtype, NULL::text[] AS attrtypoids,

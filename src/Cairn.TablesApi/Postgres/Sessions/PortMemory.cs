@@ -56,7 +56,9 @@ internal sealed class PortMemory(MemoryBudget budget, int maxSessions, long file
     public ValueTask<MemoryLease?> ReserveListingAsync(CancellationToken cancellationToken) =>
         ReserveAsync(_results, ListingBytes, cancellationToken);
 
-    /// <summary>A COPY FROM keeps its buffers while its client sends, so it must not use the memory of other statements.</summary>
+    /// <summary>
+    /// A COPY FROM keeps its buffers while its client sends, so it must not use the memory of other statements.
+    /// </summary>
     public async ValueTask<MemoryLease> ReserveCopyAsync(int sizeBytes, CancellationToken cancellationToken) =>
         await _copies.TryReserveAsync(sizeBytes, MaxWait, cancellationToken) ?? throw Exhausted();
 
@@ -64,7 +66,8 @@ internal sealed class PortMemory(MemoryBudget budget, int maxSessions, long file
     public MemoryLease GrowCopy(int sizeBytes) => _copies.TryReserve(sizeBytes) ?? throw Exhausted();
 
     private static SqlStateException Exhausted() => new(
-        SqlState.InsufficientResources, "Other connections are using the memory of this port. Try again, or add memory.");
+        SqlState.InsufficientResources,
+        "Other connections are using the memory of this port. Try again, or add memory.");
 
     private static async ValueTask<MemoryLease?> ReserveAsync(MemoryShare share, int bytes, CancellationToken cancellationToken)
     {

@@ -46,7 +46,9 @@ internal sealed class Portal(PreparedStatement statement, IReadOnlyList<Paramete
     /// <summary>The result of a query that has run.</summary>
     public ResultRows? Rows { get; set; }
 
-    /// <summary>The number of the current row. It is 0 before the first row, and one more than the last row after it.</summary>
+    /// <summary>
+    /// The number of the current row. It is 0 before the first row, and one more than the last row after it.
+    /// </summary>
     public long Position { get; private set; }
 
     public bool IsOnRow { get; private set; }
@@ -62,7 +64,9 @@ internal sealed class Portal(PreparedStatement statement, IReadOnlyList<Paramete
     /// <summary>The value of <see cref="MessageChannel.Flushes"/> when the query ran.</summary>
     public long RanAtFlush { get; set; }
 
-    /// <summary>Makes a row the current one, and the next that Rows sends. Returns false if there is no such row.</summary>
+    /// <summary>
+    /// Makes a row the current one, and the next that Rows sends. Returns false if there is no such row.
+    /// </summary>
     public async ValueTask<bool> MoveToAsync(long position, CancellationToken cancellationToken)
     {
         if (IsDisposed)

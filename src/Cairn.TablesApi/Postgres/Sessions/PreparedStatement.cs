@@ -31,6 +31,7 @@ internal sealed class PreparedStatement
         int count = Math.Max(declaredOids.Count, SqlNode.Flatten(nodes).Max(node => node.ParameterNumber) ?? 0);
         ParameterTypes = outer?.ParameterTypes
             ?? [.. Enumerable.Range(0, count).Select(index => TypeOf(declaredOids.ElementAtOrDefault(index)))];
+        FindCastTypes([.. SqlNode.Flatten(nodes)]);
         Query = Command?.Query is { } query ? new(query, [], this) : null;
         if (Query is { Kind: not StatementParser.QueryKind })
         {
@@ -41,7 +42,9 @@ internal sealed class PreparedStatement
 
     public string Sql { get; }
 
-    /// <summary>The kind, such as "insert". It is null for a command of the session or the port, and for an empty statement.</summary>
+    /// <summary>
+    /// The kind, such as "insert". It is null for a command of the session or the port, and for an empty statement.
+    /// </summary>
     public string? Kind { get; }
 
     public PortCommand? Command { get; }
@@ -97,6 +100,28 @@ internal sealed class PreparedStatement
             }
 
             ParameterTypes[index] ??= type;
+        }
+    }
+
+    /// <summary>
+    /// In $1::int4::text, PostgreSQL takes the type from the first cast, but the engine from the last.
+    /// </summary>
+    private void FindCastTypes(ReadOnlySpan<SqlNode> nodes)
+    {
+        for (; !nodes.IsEmpty; nodes = nodes[1..])
+        {
+            if (nodes is not [{ ParameterNumber: { } number }, { Text: "::" }, .. var rest])
+            {
+                continue;
+            }
+
+            rest = rest is [{ Word: "pg_catalog" or "\"pg_catalog\"" }, { Text: "." }, ..] ? rest[2..] : rest;
+            if (rest is [var first, { Text: "::" }, ..])
+            {
+                string name = first.Word.Trim('"');
+                ParameterTypes[number - 1] ??= PostgresType.All.FirstOrDefault(
+                    type => type.Name == name || type.SqlName == name);
+            }
         }
     }
 

@@ -26,7 +26,8 @@ internal sealed class QueryProtocol(
         foreach (string text in texts)
         {
             PreparedStatement statement = new(text, []);
-            using Portal portal = new(statement, [], FormatCodes.Text) { IsSimple = true, IsInScript = texts.Count > 1 };
+            using Portal portal =
+                new(statement, [], FormatCodes.Text) { IsSimple = true, IsInScript = texts.Count > 1 };
             DemandValues(statement, 0);
             if (statement.IsQuery || statement.Command is CursorCommand.Fetch { IsMove: false })
             {
@@ -138,7 +139,8 @@ internal sealed class QueryProtocol(
         {
             layout = await _returning.DescribeAsync(statement, FormatCodes.Text, cancellationToken);
         }
-        else if (statement.Command is CursorCommand.Fetch { IsMove: false } fetch && session.Portals.Contains(fetch.Name))
+        else if (statement.Command is CursorCommand.Fetch { IsMove: false } fetch
+            && session.Portals.Contains(fetch.Name))
         {
             layout = await _cursors.DescribeAsync(fetch, FormatCodes.Text, cancellationToken);
         }
@@ -206,7 +208,8 @@ internal sealed class QueryProtocol(
 
         if (portal.IsExecuted && portal.Statement.Command is not CursorCommand.Fetch { IsMove: false })
         {
-            throw new SqlStateException(SqlState.UnknownPortal, "The portal has already run. Bind the statement again.");
+            throw new SqlStateException(
+                SqlState.UnknownPortal, "The portal has already run. Bind the statement again.");
         }
 
         portal.IsExecuted = true;

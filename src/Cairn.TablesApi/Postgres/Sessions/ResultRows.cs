@@ -3,7 +3,9 @@ using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
 
-/// <summary>Reads the rows of a result from its temporary file. Between two rows, it holds only a small buffer.</summary>
+/// <summary>
+/// Reads the rows of a result from its temporary file. Between two rows, it holds only a small buffer.
+/// </summary>
 internal sealed class ResultRows(Stream lines, RowLayout layout, PortMemory memory, MemoryLease? space) : IDisposable
 {
     private const int MaxRowBytes = 16 << 20;
@@ -23,7 +25,9 @@ internal sealed class ResultRows(Stream lines, RowLayout layout, PortMemory memo
     /// <summary>The index of the next row. At the end, it is the number of rows.</summary>
     public long Index { get; private set; }
 
-    /// <summary>Makes a row the next one. If the result has no such row, it moves to the end and returns false.</summary>
+    /// <summary>
+    /// Makes a row the next one. If the result has no such row, it moves to the end and returns false.
+    /// </summary>
     public async ValueTask<bool> SeekAsync(long index, CancellationToken cancellationToken)
     {
         if (index < Index / 2 || index == 0)
