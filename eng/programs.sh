@@ -58,7 +58,8 @@ case ${1:-} in
     ensure_environment psycopg python=3.13 psycopg=3.2.3 sqlalchemy=2.1.4
     ensure_analysts
     # These drivers need older versions of Python than the other tools.
-    ensure_environment adbc python=3.10 adbc-driver-postgresql=0.11.0 psqlodbc=17_00_0002 pyarrow=24.0.0 pyodbc=5.3.0
+    ensure_environment adbc python=3.10 adbc-driver-postgresql=0.11.0 importlib_resources psqlodbc=17_00_0002 \
+      pyarrow=24.0.0 pyodbc=5.3.0
     ensure_environment connectorx python=3.8 connectorx=0.3.3 pandas=2.0.3 pyarrow=17.0.0
     # Superset does not start with later versions of Flask-Limiter, marshmallow and setuptools.
     ensure_environment superset python=3.11 superset=4.1.2 psycopg2 'flask-limiter<3.13' 'marshmallow<4' 'setuptools<81'

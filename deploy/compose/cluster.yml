@@ -13,6 +13,7 @@ x-node: &node
     CAIRN_CLUSTER_SECRET: ${CAIRN_CLUSTER_SECRET:?is missing, see docs/deploy/containers.md}
     CAIRN_MASTER_KEY: ${CAIRN_MASTER_KEY:-}
     CAIRN_TABLES: "on"
+    CAIRN_TABLES_POSTGRES_SEMANTICS: "on"
     # If this is unset, the key is derived from the root password, and "cairn tables key" prints it.
     CAIRN_TABLES_API_KEYS: ${CAIRN_TABLES_API_KEYS:-}
     # The base URL of links to shared objects.

@@ -13,6 +13,7 @@ services:
       CAIRN_MASTER_KEY: ${CAIRN_MASTER_KEY:-}
       # If this is unset, the key is derived from the root password, and "cairn tables key" prints it.
       CAIRN_TABLES_API_KEYS: ${CAIRN_TABLES_API_KEYS:-}
+      CAIRN_TABLES_POSTGRES_SEMANTICS: "on"
       # The base URL of links to shared objects.
       CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-http://localhost:9000}
     ports:

@@ -138,6 +138,8 @@ spec:
               value: $(POD_NAME).cairn-nodes
             - name: CAIRN_TABLES
               value: "on"
+            - name: CAIRN_TABLES_POSTGRES_SEMANTICS
+              value: "on"
           ports:
             - name: s3
               containerPort: 9000

@@ -11,6 +11,7 @@ x-tables: &tables
     CAIRN_TABLES_STORE_ACCESS_KEY_FILE: /run/secrets/cairn-tables-access-key
     CAIRN_TABLES_STORE_SECRET_KEY_FILE: /run/secrets/cairn-tables-secret-key
     CAIRN_TABLES_API_KEYS_FILE: /run/secrets/cairn-tables-api-keys
+    CAIRN_TABLES_POSTGRES_SEMANTICS: "on"
   secrets: [cairn-tables-access-key, cairn-tables-secret-key, cairn-tables-api-keys]
   networks: [nodes]
   volumes: ["tables-cache:/tmp"]

@@ -83,6 +83,10 @@ spec:
               value: $(POD_NAME).{{ .Release.Name }}-nodes
             - name: CAIRN_TABLES
               value: {{ ternary "off" "on" (empty .Values.tables) | quote }}
+            {{- if not (hasKey (include "cairn.environment" . | fromJson) "CAIRN_TABLES_POSTGRES_SEMANTICS") }}
+            - name: CAIRN_TABLES_POSTGRES_SEMANTICS
+              value: "on"
+            {{- end }}
             {{- range $name, $value := include "cairn.environment" . | fromJson }}
             - name: {{ $name }}
               value: {{ quote $value }}
