@@ -96,10 +96,14 @@ def normalize(connection: Connection, oid: int, value: bytes | None, value_forma
         return datetime.fromisoformat(bytes(value).decode())
     if value_format == Format.BINARY and oid in FLOAT_LAYOUTS and math.isnan(struct.unpack(FLOAT_LAYOUTS[oid], value)[0]):
         return "NaN"
-    if value_format == Format.BINARY and SAME_TYPES.get(oid, oid) == TEXT_ARRAY:
-        # The header names the type of the elements.
-        return bytes(value[:8] + value[12:])
+    if value_format == Format.BINARY and is_array(oid):
+        # The header also says whether the array may have nulls, and names the type of the elements.
+        return bytes(value[:4] + value[12:])
     return bytes(value)
+
+
+def is_array(oid: int) -> bool:
+    return oid in {known.array_oid for known in psycopg.postgres.types}
 
 
 def trim(number: Decimal | list[Decimal | None] | None) -> object:
