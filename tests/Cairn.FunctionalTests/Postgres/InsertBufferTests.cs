@@ -38,7 +38,7 @@ public sealed class InsertBufferTests(S3Server server)
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection db = await node.ConnectAsync();
-        await db.RunAsync("SET cairn.postgres_semantics = on");
+        await db.RunAsync("SET cairn.postgres_semantics = on; SET TIME ZONE 'Europe/Berlin'");
         List<string> differences = [];
         foreach ((string type, object[] values) in Columns)
         {
