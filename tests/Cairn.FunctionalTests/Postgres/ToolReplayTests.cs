@@ -195,6 +195,7 @@ public sealed class ToolReplayTests(S3Server server)
                 """));
         Assert.Equal([new short[] { 2 }],
             await db.ReadAsync("SELECT indkey FROM pg_index WHERE indrelid = 'sales.orders'::regclass"));
+        Assert.Equal([1082u], await db.ReadAsync("SELECT oid FROM pg_type WHERE typname = 'date'"));
         Assert.Equal($"{S3Server.AccessKey} default", await ReadAsync(db, "SELECT user, current_schema"));
         await db.RunAsync("CREATE TABLE logins AS SELECT 'ann' AS user");
         Assert.Equal("ann", await ReadAsync(db, "SELECT user FROM logins"));

@@ -2,9 +2,7 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.TablesApi.Postgres.Catalog;
 
-/// <summary>
-/// Gives the results of catalog queries the two types that drivers parse differently from ordinary arrays.
-/// </summary>
+/// <summary>Gives the results of catalog queries those types of PostgreSQL that the engine lacks.</summary>
 internal static class CatalogTypes
 {
     /// <summary>
@@ -14,7 +12,7 @@ internal static class CatalogTypes
 
     public static IReadOnlyList<ResultColumn> Refine(string sql, IReadOnlyList<ResultColumn> columns)
     {
-        if (!columns.Any(column => column.Type is "SMALLINT[]" or "VARCHAR[]"))
+        if (!columns.Any(column => column.Type is "SMALLINT[]" or "VARCHAR[]" || IsOid(column)))
         {
             return columns;
         }
@@ -30,9 +28,14 @@ internal static class CatalogTypes
         {
             "SMALLINT[]" when IsVector(column.Name) => column with { Type = "int2vector" },
             "VARCHAR[]" when nameArrays.Contains(column.Name) => column with { Type = "_name" },
+            _ when IsOid(column) => column with { Type = "oid" },
             _ => column,
         })];
     }
+
+    /// <summary>Drivers for JavaScript return an oid as a number, but a bigint as a string.</summary>
+    private static bool IsOid(ResultColumn column) => column.Type == "BIGINT"
+        && column.Name is "oid" or "typarray" or "typelem" or "typrelid" or "atttypid" or "attrelid";
 
     /// <summary>
     /// Returns the alias of a selected item that collects names, as in array_agg(a.attname) AS names.
