@@ -27,7 +27,9 @@ internal sealed partial class StatementTranslator
     private readonly IReadOnlyList<Parameter> _parameters;
     private readonly List<SystemRelation> _relations = [];
 
-    /// <summary>A query that reads a system catalog has PostgreSQL's meaning, whatever the session's setting says.</summary>
+    /// <summary>
+    /// A query that reads a system catalog has PostgreSQL's meaning, whatever the session's setting says.
+    /// </summary>
     private readonly bool _isCatalogQuery;
 
     /// <summary>The word USER can mean no column of the caller's own tables.</summary>
@@ -48,7 +50,8 @@ internal sealed partial class StatementTranslator
     }
 
     public static IReadOnlySet<string> Clauses { get; } = new HashSet<string>(
-        ["select", "from", "where", "group", "having", "order", "limit", "offset", "union", "except", "intersect", "window", "set"]);
+        ["select", "from", "where", "group", "having", "order", "limit", "offset", "union", "except", "intersect",
+            "window", "set"]);
 
     public string Sql { get; }
 
@@ -69,14 +72,17 @@ internal sealed partial class StatementTranslator
     public static bool IsCatalogQuery(List<SqlNode> statement)
     {
         SqlNode[] all = [.. SqlNode.Flatten(statement).Where(node => node.Text != "(")];
-        return all is [{ Word: "select" or "with" }, ..] && all.Zip(all.Skip(1)).Any(pair => pair.First.Word is "from" or "join"
-            && (pair.Second.Name == "information_schema" || SystemRelations.Find(pair.Second.Name) is not null));
+        return all is [{ Word: "select" or "with" }, ..]
+            && all.Zip(all.Skip(1)).Any(pair => pair.First.Word is "from" or "join"
+                && (pair.Second.Name == "information_schema" || SystemRelations.Find(pair.Second.Name) is not null));
     }
 
     public QueryRequest NewRequest(SessionState session, Caller caller)
     {
         QueryRequest request = session.NewRequest(Sql, caller);
-        return _isCatalogQuery ? request with { Dialect = request.Dialect with { HasPostgresSemantics = true } } : request;
+        return _isCatalogQuery
+            ? request with { Dialect = request.Dialect with { HasPostgresSemantics = true } }
+            : request;
     }
 
     private static SqlNode At(List<SqlNode> nodes, int index) => nodes.ElementAtOrDefault(index) ?? SqlNode.None;
@@ -98,7 +104,8 @@ internal sealed partial class StatementTranslator
                 sql.Append(Select(relation)).Append(hasAlias ? "" : $" AS \"{relation.Name.Split('.')[^1]}\"");
             }
             else if (_isCatalogQuery && node.Text == "=" && At(nodes, index + 1).Word == "any"
-                && At(nodes, index + 2).Children is [{ IsName: true }, { Text: "." }, { Name: "indkey" or "conkey" or "confkey" }] key)
+                && At(nodes, index + 2).Children is [{ IsName: true }, { Text: "." }, var column] key
+                && column.Name is "indkey" or "conkey" or "confkey")
             {
                 // The engine turns ANY into a subquery, which it cannot use in an outer join.
                 sql.Append(" IN ").AppendJoin("", key);
@@ -128,9 +135,12 @@ internal sealed partial class StatementTranslator
         return sql.ToString();
     }
 
-    private static bool IsAlias(SqlNode node) => node.IsName && !Clauses.Contains(node.Word) && !JoinWords.Contains(node.Word);
+    private static bool IsAlias(SqlNode node) =>
+        node.IsName && !Clauses.Contains(node.Word) && !JoinWords.Contains(node.Word);
 
-    /// <summary>PostgreSQL allows any function in FROM. Its alias then names both the table and the only column.</summary>
+    /// <summary>
+    /// PostgreSQL allows any function in FROM. Its alias then names both the table and the only column.
+    /// </summary>
     private string ReadFunctionAsTable(List<SqlNode> nodes, ref int index)
     {
         string alias = nodes[index].Text;
@@ -155,7 +165,8 @@ internal sealed partial class StatementTranslator
         {
             operand = $"{operand}[({Translate(nodes[index++].Children)}) + 1]";
         }
-        else if (_isCatalogQuery && CatalogTypes.IsVector(last.Name) && next.Text == "::" && IsText(At(nodes, index + 1)))
+        else if (_isCatalogQuery && CatalogTypes.IsVector(last.Name) && next.Text == "::"
+            && IsText(At(nodes, index + 1)))
         {
             operand = $"array_to_string({operand}, ' ')";
         }
@@ -169,7 +180,9 @@ internal sealed partial class StatementTranslator
         return ReadCasts(operand, wantsOid, nodes, ref index);
     }
 
-    /// <summary>Clients cast a text to regclass to get an OID, and an OID to get a name. A constant marks an operand as text.</summary>
+    /// <summary>
+    /// Clients cast a text to regclass to get an OID, and an OID to get a name. A constant marks an operand as text.
+    /// </summary>
     private static bool HasConstant(List<SqlNode> operand) => SqlNode.Flatten(operand).Any(IsConstant);
 
     private static bool IsText(SqlNode type) => type.Name is "text" or "varchar" or "name";
@@ -185,7 +198,8 @@ internal sealed partial class StatementTranslator
         SqlNode next = At(nodes, index + 1);
         if (next.Text != "(")
         {
-            return SystemFunctions.Find(node.Word == "user" && _isUserKeyword && next.Text != "." ? "current_user" : node.Word, null);
+            bool isUser = node.Word == "user" && _isUserKeyword && next.Text != ".";
+            return SystemFunctions.Find(isUser ? "current_user" : node.Word, null);
         }
 
         return node.Name == "set_config"
@@ -193,7 +207,8 @@ internal sealed partial class StatementTranslator
             : SystemFunctions.Find(node.Name, SplitArguments(next).Count);
     }
 
-    private static List<List<SqlNode>> SplitArguments(SqlNode call) => call.Children.Count == 0 ? [] : SqlNode.Split(call.Children, ",");
+    private static List<List<SqlNode>> SplitArguments(SqlNode call) =>
+        call.Children.Count == 0 ? [] : SqlNode.Split(call.Children, ",");
 
     private string ReadOperand(List<SqlNode> nodes, ref int index)
     {
@@ -206,7 +221,8 @@ internal sealed partial class StatementTranslator
             if (node.Name.EndsWith("_privilege", StringComparison.Ordinal))
             {
                 AskedNames.UnionWith(
-                    parts.Where(ConstantArguments.IsConstant).Select(part => ConstantArguments.Read(part, _parameters) ?? ""));
+                    parts.Where(ConstantArguments.IsConstant)
+                        .Select(part => ConstantArguments.Read(part, _parameters) ?? ""));
             }
 
             return Expand(function, [.. parts.Select(part => new Lazy<string>(() => Translate(part)))]);

@@ -28,16 +28,19 @@ internal static class SystemFunctions
         "current_schema" => $"list_extract({Path}, 1)",
         "current_catalog" => $"'{CatalogSnapshot.Database}'",
         _ when count is null => null,
-        _ => FindOfSession(name, count.Value) ?? FindOfObjects(name, count.Value) ?? FindOfPrivileges(name, count.Value),
+        _ => FindOfSession(name, count.Value) ?? FindOfObjects(name, count.Value)
+            ?? FindOfPrivileges(name, count.Value),
     };
 
     /// <summary>The result of one of the statement's calls of set_config.</summary>
-    public static string Assignment(int index) => $"coalesce({NoText}, {Lookup("pg_assignments", "number", "setting", $"{index}")})";
+    public static string Assignment(int index) =>
+        $"coalesce({NoText}, {Lookup("pg_assignments", "number", "setting", $"{index}")})";
 
     /// <summary>A regclass is both a name and an OID, so the statement decides which of them a cast gives.</summary>
     public static string? FindCast(string type, bool wantsOid) => (type, wantsOid) switch
     {
-        ("regclass", true) => $"coalesce({RelationOid}, {Fail(SqlCondition.UndefinedTable, "relation", "Check search_path.")})",
+        ("regclass", true) =>
+            $"coalesce({RelationOid}, {Fail(SqlCondition.UndefinedTable, "relation", "Check search_path.")})",
         ("regclass", false) => Lookup("pg_relation_names", Keys, "name", KeyOf(0)),
         ("regtype", true) => TypeOid,
         ("regtype", false) => Lookup("pg_type", "unnest([typname, oid::VARCHAR])", "sqlname", "{0}::VARCHAR"),
@@ -61,14 +64,8 @@ internal static class SystemFunctions
         "pg_advisory_unlock_all" => "''",
         "pg_client_encoding" or "getdatabaseencoding" => "'UTF8'",
         "pg_encoding_to_char" => "if({0} = 6, 'UTF8', '')",
-        "quote_literal" => """
-            (if(contains({0}::VARCHAR, '\'), 'E', '') || '''' || replace(replace({0}::VARCHAR, '\', '\\'), '''', '''''') || '''')
-            """,
-        "quote_ident" => """if(regexp_full_match({0}, '[a-z_][a-z0-9_]*') AND {0} <> 'default', {0}, '"' || replace({0}, '"', '""') || '"')""",
         "parse_ident" => $"list_transform(regexp_extract_all({{0}}, {Identifier}), "
             + """lambda _x: if(starts_with(_x, '"'), replace(substr(_x, 2, length(_x) - 2), '""', '"'), lower(_x)))""",
-        "array_lower" => "if(len({0}) > 0 AND {1} = 1, 1, NULL)",
-        "array_upper" => "nullif(array_length({*}), 0)",
         "json_build_object" => "json_object({*})",
         "information_schema._pg_expandarray" => "unnest(list_transform({0}, lambda _x, _n: struct_pack(x := _x, n := _n)))",
         "pg_size_pretty" => "format_bytes({0}::BIGINT)",
@@ -86,7 +83,8 @@ internal static class SystemFunctions
         "pg_get_constraintdef" => $"coalesce({NoText}, {Lookup("pg_key_definitions", "oid", "constraintdef")})",
         "pg_get_indexdef" when count == 1 => Lookup("pg_key_definitions", "oid", "indexdef"),
         "pg_get_indexdef" => $"coalesce({NoText}, list_extract("
-            + $"{Lookup("pg_key_definitions", "oid", "list_prepend(indexdef, from_json(names, '[\"VARCHAR\"]'))")}, {{1}} + 1))",
+            + Lookup("pg_key_definitions", "oid", "list_prepend(indexdef, from_json(names, '[\"VARCHAR\"]'))")
+            + ", {1} + 1))",
         "to_regclass" => RelationOid,
         "to_regtype" => TypeOid,
         "to_regnamespace" => FindCast("regnamespace", wantsOid: true),
@@ -103,7 +101,8 @@ internal static class SystemFunctions
 
     private static string? FindOfPrivileges(string name, int count) => name switch
     {
-        "has_table_privilege" or "has_any_column_privilege" => Privilege("pg_table_privileges", count, hasUser: count == 3),
+        "has_table_privilege" or "has_any_column_privilege" =>
+            Privilege("pg_table_privileges", count, hasUser: count == 3),
         "has_column_privilege" => Privilege("pg_table_privileges", count, hasUser: count == 4),
         "has_schema_privilege" => Privilege("pg_schema_privileges", count, hasUser: count == 3),
         "has_database_privilege" => Privilege("pg_database_privileges", count, hasUser: count == 3),
@@ -112,7 +111,9 @@ internal static class SystemFunctions
         _ => null,
     };
 
-    /// <summary>The last argument lists privileges, of which any one is enough. The result is NULL for an unknown object.</summary>
+    /// <summary>
+    /// The last argument lists privileges, of which any one is enough. The result is NULL for an unknown object.
+    /// </summary>
     private static string Privilege(string relation, int count, bool hasUser)
     {
         string granted = $"string_split({Lookup(relation, Keys, "granted", KeyOf(hasUser ? 1 : 0))}, ' ')";
@@ -121,7 +122,8 @@ internal static class SystemFunctions
         return hasUser ? ForCaller(test) : test;
     }
 
-    private static string IsCaller(int argument) => $"({{{argument}}}::VARCHAR IN ({User}, '{CatalogSnapshot.UserOid}'))";
+    private static string IsCaller(int argument) =>
+        $"({{{argument}}}::VARCHAR IN ({User}, '{CatalogSnapshot.UserOid}'))";
 
     private static string ForCaller(string test) => $"if({IsCaller(0)}, {test}, "
         + $"{SqlFailure.Raise(SqlCondition.NotSupported, "Cairn reports only your own privileges. Omit the user.")})";
@@ -130,7 +132,8 @@ internal static class SystemFunctions
 
     /// <summary>The expression fails unless its argument is NULL.</summary>
     private static string Fail(SqlCondition condition, string kind, string remedy) =>
-        $"error({SqlText.Text(SqlFailure.Encode(condition, $"There is no {kind} "))} || {{0}}::VARCHAR || '. {remedy}')";
+        $"error({SqlText.Text(SqlFailure.Encode(condition, $"There is no {kind} "))} "
+        + $"|| {{0}}::VARCHAR || '. {remedy}')";
 
     // The columns are renamed so that they cannot hide a column that the argument refers to.
     private static string Lookup(string relation, string key, string value, string argument = "{0}") =>

@@ -51,7 +51,8 @@ internal sealed partial record SettingRule(string Name, string Default, Func<str
         Fixed("max_index_keys", "32"),
         Fixed("role", "none"),
         Switch("row_security", "on"),
-        new("search_path", $"\"{TableName.DefaultNamespace}\"", value => SearchPath.Parse(value, "") is null ? null : value),
+        new("search_path", $"\"{TableName.DefaultNamespace}\"", value =>
+            SearchPath.Parse(value, "") is null ? null : value),
         Fixed("server_encoding", "UTF8") with { IsReported = true },
         Fixed("server_version", CatalogSnapshot.ServerVersion) with { IsReported = true },
         Fixed("server_version_num", "140000"),
@@ -113,12 +114,13 @@ internal sealed partial record SettingRule(string Name, string Default, Func<str
 
     private static SettingRule Switch(string name, string initial) => new(name, initial, ReadSwitch);
 
-    private static SettingRule Duration(string name) => new(name, "0", value => ReadMilliseconds(value.ToLowerInvariant()) switch
-    {
-        null => null,
-        0 => "0",
-        int ms => Units.Where(unit => ms % unit.Ms == 0).Select(unit => $"{ms / unit.Ms}{unit.Name}").First(),
-    });
+    private static SettingRule Duration(string name) =>
+        new(name, "0", value => ReadMilliseconds(value.ToLowerInvariant()) switch
+        {
+            null => null,
+            0 => "0",
+            int ms => Units.Where(unit => ms % unit.Ms == 0).Select(unit => $"{ms / unit.Ms}{unit.Name}").First(),
+        });
 
     [GeneratedRegex(@"^([0-9]{1,10}(?:\.[0-9]{1,6})?) ?([a-z]*)\z")]
     private static partial Regex TimeWithUnit();
