@@ -30,7 +30,8 @@ async function useSchema(options) {
   await transaction.rollback();
   assert.deepEqual((await Order.findAll({ order: [['id', 'DESC']] })).map(order => order.id), [3, 1]);
 
-  const [index] = await db.getQueryInterface().showIndex(Order.getTableName());
+  // The catalog has the name of the table "Orders" in lower case.
+  const [index] = await db.getQueryInterface().showIndex('orders');
   assert.deepEqual([index.primary, index.fields.map(field => field.attribute)], [true, ['id']]);
   await Order.drop();
   await db.close();
