@@ -56,10 +56,12 @@ public sealed class PostgresAccessTests(S3Server server)
         using WireClient owner = await SignInAsync(node), client = await SignInAsync(node, user.AccessKey, user.SecretKey);
         Assert.Equal("N C ZI", await owner.CallAsync(Query("CREATE TABLE t AS SELECT range AS n FROM range(9)")));
         Assert.Equal("C ZT", await client.CallAsync(Query("BEGIN")));
-        Assert.Equal("1 2 D s ZT", await client.CallAsync(Parse("FROM t"), Bind("p"), Execute("p", rows: 1), Sync));
+        Assert.Equal("1 2 D s ZT",
+            await client.CallAsync(Parse("SELECT n FROM t"), Bind("p"), Execute("p", rows: 1), Sync));
         using WireClient described = await SignInAsync(node, user.AccessKey, user.SecretKey);
         Assert.Equal("C ZT", await described.CallAsync(Query("BEGIN")));
-        Assert.Equal("1 2 T ZT", await described.CallAsync(Parse("FROM t"), Bind("p"), Message("D", "Pp"), Sync));
+        Assert.Equal("1 2 T ZT",
+            await described.CallAsync(Parse("SELECT n FROM t"), Bind("p"), Message("D", "Pp"), Sync));
         await GrantAsync("other");
         Assert.Equal("42501 ZE", await described.CallAsync(Execute("p"), Sync));
         Assert.Equal("42501 ZE", await client.CallAsync(Execute("p"), Sync));

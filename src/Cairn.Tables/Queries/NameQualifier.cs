@@ -3,9 +3,9 @@ using System.Text.RegularExpressions;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Queries;
+using Cairn.Tables.Names;
 
-namespace Cairn.Tables.Names;
+namespace Cairn.Tables.Queries;
 
 /// <summary>
 /// Rewrites the table names of one statement to the form namespace.table, by the search path of its session.
