@@ -3,7 +3,6 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
-using Cairn.Tables.Names;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Syntax;
 
