@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using Cairn.Primitives.Memory;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Queries;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Transactions;
@@ -178,6 +180,41 @@ public sealed class TableTransactionTests
             await Assert.ThrowsAsync<TableException>(() => RunAsync(session, string.Join(';', creations)));
         Assert.Equal(SqlCondition.LimitExceeded, refusal.Condition);
         Assert.Equal(100, session.TemporaryTables.Count);
+    });
+
+    [Fact]
+    public void A_DROP_that_fails_after_its_first_table_counts_as_committed() => _world.Run(async () =>
+    {
+        await _observer.Queries.QueryAsync(new("CREATE TABLE a (n INT)", TableAccess.Full), default);
+        await _observer.Queries.QueryAsync(new("CREATE TABLE b (n INT)", TableAccess.Full), default);
+        TableService node = new(PartsOf(new FaultyTableStore(_bucket, default, writes: -1)
+        {
+            BeforeWrite = () => _observer.Queries.QueryAsync(new("DROP TABLE IF EXISTS b", TableAccess.Full), default),
+        }));
+        await using TableSession session = node.OpenSession();
+        await Assert.ThrowsAsync<TableException>(() => RunAsync(session, "DROP TABLE a, b"));
+        Assert.Empty(await _observer.Definitions.ListAsync(null, TableAccess.Full, default));
+        Assert.NotEqual(0, session.Commits);
+    });
+
+    [Fact]
+    public void A_transaction_that_outgrows_its_memory_commits_with_a_warning() => _world.Run(async () =>
+    {
+        MemoryLimit limit = new(MemoryBudget.MinBytesWithTables, MemorySource.Machine);
+        TableService node = new(PartsOf(_bucket) with { Memory = new(limit, hasTables: true, _world.Root.Time) });
+        await using TableSession session = node.OpenSession();
+        string columns = string.Join(',', Enumerable.Range(0, 200).Select(number => $"c{number} INT"));
+        await RunAsync(session, $"CREATE TABLE w ({columns})");
+        List<string> warnings = [];
+        for (int number = 0; number < 100 && !session.IsSplit; number++)
+        {
+            session.AddSavepoint();
+            QueryRequest alter = new($"ALTER TABLE w ADD COLUMN d{number} INT", TableAccess.Full);
+            (await session.ExecuteAsync(alter with { Warn = warnings.Add }, default)).Dispose();
+        }
+
+        Assert.Contains("too many uncommitted files or savepoints", Assert.Single(warnings));
+        Assert.Single(await _observer.Definitions.ListAsync(null, TableAccess.Full, default));
     });
 
     [Fact]

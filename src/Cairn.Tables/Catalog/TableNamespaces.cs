@@ -64,7 +64,11 @@ internal sealed class TableNamespaces(TableEnvironment parts, TableNames names)
 
         if (await HasMembersAsync(name, cancellationToken))
         {
-            throw new TableException(TableError.Conflict, $"The namespace {name} still has tables, views or namespaces. Drop them first.");
+            throw new TableException(
+                TableError.Conflict, $"The namespace {name} still has tables, views or namespaces. Drop them first.")
+            {
+                Condition = SqlCondition.DependentObjects,
+            };
         }
 
         await parts.Store.DeleteAsync(KeyOf(name), cancellationToken);

@@ -20,7 +20,7 @@ internal class TableRoots(TableEnvironment parts)
     private const long StateCacheBytes = 16 << 20;
     private const int CommitTries = 20;
     private const int UnqueuedTries = 3;
-    private const int Turns = 64;
+    private const int LockCacheBytes = 1 << 20;
     private const int LastCommitBytes = 256 << 10;
 
     // Only a node that commits more often than this can starve others, so only such a node looks for their tickets.
@@ -32,7 +32,8 @@ internal class TableRoots(TableEnvironment parts)
     private readonly LruCache<TableState> _states = new(parts.Memory.ScaleCache(StateCacheBytes));
     private readonly LruCache<TableOutline> _outlines = new(parts.Memory.ScaleCache(OutlineCacheBytes));
     private readonly LruCache<Tuple<long>> _lastCommits = new(LastCommitBytes);
-    private readonly AsyncLock[] _turns = [.. Enumerable.Range(0, Turns).Select(_ => new AsyncLock())];
+    private readonly LruCache<AsyncLock> _locks = new(LockCacheBytes);
+    private readonly Lock _gate = new();
 
     /// <summary>The outline that this node saw last, however old it is.</summary>
     public TableOutline? FindCached(string id) => _outlines.Find(id);
@@ -81,7 +82,7 @@ internal class TableRoots(TableEnvironment parts)
     public virtual async Task<TableState?> CommitAsync(
         string id, Func<TableState, Task<MetadataEdit?>> change, CancellationToken cancellationToken)
     {
-        using AsyncLock.Holder turn = await _turns[id.Sum(letter => letter) % Turns].AcquireAsync(cancellationToken);
+        using AsyncLock.Holder turn = await LockOf(id).AcquireAsync(cancellationToken);
         await using TicketQueue queue = new(parts, $"commits/{id}");
         bool isBusy = _lastCommits.Find(id) is { } last && parts.Time.GetElapsedTime(last.Item1) < BusyInterval;
         for (int attempt = 0; attempt < CommitTries; attempt++)
@@ -148,6 +149,17 @@ internal class TableRoots(TableEnvironment parts)
 
     protected static TableException Removed() =>
         new(TableError.NotFound, "The table was removed during the operation.");
+
+    /// <summary>
+    /// Each table has its own lock, because a commit may run a query. Evicting a lock only lets two commits race.
+    /// </summary>
+    private AsyncLock LockOf(string id)
+    {
+        lock (_gate)
+        {
+            return _locks.Find(id) ?? _locks.Put(id, new AsyncLock(), 0);
+        }
+    }
 
     private async Task<TableState?> FollowAsync(string id, StoredObject? stored, CancellationToken cancellationToken)
     {

@@ -65,6 +65,12 @@ internal sealed class TableRegistration(TableCore core, TableAccess access)
 
     private void DemandDropped(TableState owner)
     {
+        if (owner.IsStaged)
+        {
+            // An uncommitted or temporary table only looks dropped, and its name is a placeholder.
+            throw Refuse();
+        }
+
         DemandOwner(owner.Name);
         if (owner.Dropped is null)
         {

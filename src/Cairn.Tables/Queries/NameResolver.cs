@@ -137,7 +137,16 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
             await drafts.PinAsync(core.Names, name, cancellationToken);
         }
 
-        return await core.Log.FindAsync(name, cancellationToken);
+        TableView? table = await core.Log.FindAsync(name, cancellationToken);
+
+        // After a rename, PostgreSQL would hold off other writers, so even a client's own copy is safe there.
+        bool isRenamed = table?.State.Draft?.Base is { } planned && planned.Name != name;
+        if (table is not null && (target is not null || isRenamed))
+        {
+            core.Drafts?.Copied.Add(table);
+        }
+
+        return table;
     }
 
     private async Task<ObjectScan> FindObjectsAsync(ObjectReference reference, CancellationToken cancellationToken)

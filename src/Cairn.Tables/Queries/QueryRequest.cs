@@ -2,6 +2,7 @@ using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Names;
+using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Queries;
 
@@ -41,4 +42,7 @@ public record QueryRequest(string Sql, TableAccess Access)
 
     /// <summary>Without a sink, the rows of a RETURNING clause are discarded.</summary>
     public ReturningSink? Returning { get; init; }
+
+    /// <summary>Receives each drop or rename that has taken effect, even if its statement fails later.</summary>
+    internal Action<Command> OnDefined { get; init; } = static _ => { };
 }

@@ -90,8 +90,10 @@ public sealed class TableService : IAsyncDisposable
     /// </summary>
     public TableSession OpenSession()
     {
-        TableCore own = new(_core, new TableDrafts(_core, _folder.FoldAllAsync));
-        return new TableSession(own, CreateQueries(own, new Folder(own)), Queries, new DraftCommit(_core, _folder));
+        TableDrafts drafts = new(_core, _folder.FoldAllAsync);
+        TableCore own = new(_core, drafts);
+        DraftCommit commit = new(_core, _folder, drafts.Copied);
+        return new TableSession(own, CreateQueries(own, new Folder(own)), Queries, commit);
     }
 
     /// <summary>Starts the background jobs. They write nothing until a table exists.</summary>

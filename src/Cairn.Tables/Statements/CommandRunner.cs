@@ -39,6 +39,7 @@ internal sealed class CommandRunner(
                     return null;
                 default:
                     await DefineAsync(command, request, cancellationToken);
+                    request.OnDefined(command);
                     return null;
             }
         });
@@ -146,11 +147,11 @@ internal sealed class CommandRunner(
     /// <summary>
     /// Lets a change of a table's definition wait for the other writers, which it would otherwise fail.
     /// </summary>
-    private Task JoinTransactionAsync(Command command, QueryRequest request, CancellationToken cancellationToken)
+    private async Task JoinTransactionAsync(Command command, QueryRequest request, CancellationToken cancellationToken)
     {
-        if (core.Drafts is null)
+        if (core.Drafts is not { } drafts)
         {
-            return Task.CompletedTask;
+            return;
         }
 
         if (command is Command.AlterHistory)
@@ -164,16 +165,23 @@ internal sealed class CommandRunner(
             Command.DropTable drop => drop.Name,
             Command.RenameTable rename => rename.Name,
             Command.AlterColumns alter => alter.Name,
+            Command.AlterSettings alter => alter.Name,
             _ => null,
         };
-        return table is null ? Task.CompletedTask : core.TakeTurnAsync(table, request.LockTimeout, cancellationToken);
+        if (table is not null)
+        {
+            await core.TakeTurnAsync(table, request.LockTimeout, cancellationToken);
+
+            // In a repeatable read, a draft has no log. The rows in the log must reach its files first.
+            await drafts.PinAsync(core.Names, table, cancellationToken);
+        }
     }
 
     private Task DefineAsync(Command command, QueryRequest request, CancellationToken cancellationToken) => command switch
     {
         Command.AlterHistory alter => history.RunAsync(alter, cancellationToken),
         Command.AlterSettings alter => ConfigureAsync(alter, cancellationToken),
-        Command.RenameTable rename => RenameAsync(rename, cancellationToken),
+        Command.RenameTable rename => RenameAsync(rename, request, cancellationToken),
         Command.DropTable drop => DropAsync(drop, cancellationToken),
         Command.CreateView create => new ViewCreation(core, planner).RunAsync(create, request, cancellationToken),
         Command.DropView drop => DropAsync(drop, cancellationToken),
@@ -188,11 +196,21 @@ internal sealed class CommandRunner(
         await definitions.ConfigureAsync(table.Name, alter.Apply, cancellationToken);
     }
 
-    private async Task RenameAsync(Command.RenameTable rename, CancellationToken cancellationToken)
+    private async Task RenameAsync(
+        Command.RenameTable rename, QueryRequest request, CancellationToken cancellationToken)
     {
-        if (await ViewRename.TryRunAsync(core, rename.Name, rename.NewName.RequirePlain(), cancellationToken))
+        try
         {
-            return;
+            if (await ViewRename.TryRunAsync(core, rename.Name, rename.NewName.RequirePlain(), cancellationToken))
+            {
+                return;
+            }
+        }
+        catch (TableException failure) when (failure.Error is TableError.Conflict or TableError.Busy)
+        {
+            // The view may already have been written under its new name.
+            request.OnDefined(rename);
+            throw;
         }
 
         TableState table = await core.Names.ReadAsync(rename.Name, cancellationToken);

@@ -64,6 +64,11 @@ public sealed class BatchTarget : IDisposable
             return true;
         }
 
+        if (!access.May(TableAction.Read, Table))
+        {
+            return false;
+        }
+
         _hashes ??= await ReadKeysAsync(access, cancellationToken);
         for (int row = 0; row < cells.Count; row += Columns.Count)
         {
@@ -74,7 +79,7 @@ public sealed class BatchTarget : IDisposable
             }
         }
 
-        return access.May(TableAction.Read, Table);
+        return true;
     }
 
     public void Dispose() => _memory.Dispose();
@@ -105,7 +110,9 @@ public sealed class BatchTarget : IDisposable
             return null;
         }
 
-        return core.SessionMemory.TryReserve(MemoryBytes) is { } memory
+        // A buffer only saves time, so it leaves half of the memory to transactions, which fail without it.
+        MemoryShare share = core.SessionMemory;
+        return share.UsedBytes + MemoryBytes <= share.CapacityBytes / 2 && share.TryReserve(MemoryBytes) is { } memory
             ? new(queries, insert.Table, columns, key, memory)
             : null;
     }

@@ -15,7 +15,7 @@ namespace Cairn.Tables.Transactions;
 /// Failure: nothing is visible before (2). After it, the next lookup of the name performs (3).
 /// See: docs/design/transactions.md.
 /// </remarks>
-internal sealed class DraftCommit(TableCore core, Folder folder)
+internal sealed class DraftCommit(TableCore core, Folder folder, CopiedTables copied)
 {
     /// <summary>Returns the commits that the drafts need, in their order. More than one is not atomic.</summary>
     public async Task<TableState[][]> PlanAsync(
@@ -99,6 +99,12 @@ internal sealed class DraftCommit(TableCore core, Folder folder)
                 await core.Names.CompleteSuccessionAsync(newest, cancellationToken);
                 Successor record = new(successor.Id, planned.Name.ToString());
                 edit.SetProperty(StagedProperties.Successor, JsonText.EncodeText(record));
+            }
+
+            if (draft.Dropped is not null)
+            {
+                // Writers of the log do not wait for this commit, so the check comes as late as possible.
+                await copied.DemandUnchangedAsync(newest, cancellationToken);
             }
 
             return edit;

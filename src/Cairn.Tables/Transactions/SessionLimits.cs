@@ -44,7 +44,7 @@ internal sealed class SessionLimits(MemoryShare share) : IDisposable
         }
 
         long sizeBytes = Measure(drafts, saved);
-        if (drafts.Files.All.Count > MaxFiles || sizeBytes > share.CapacityBytes / 2)
+        if (IsTooLarge(drafts, sizeBytes))
         {
             throw TableException.LimitExceeded("The transaction and the temporary tables of this session hold too many "
                 + "files or savepoints. Commit more often, change more rows with each statement, "
@@ -58,6 +58,10 @@ internal sealed class SessionLimits(MemoryShare share) : IDisposable
         }
     }
 
+    /// <summary>Returns whether the session exceeds its own limit of files or of memory.</summary>
+    public bool IsTooLarge(TableDrafts drafts, IEnumerable<TableState> saved) =>
+        IsTooLarge(drafts, Measure(drafts, saved));
+
     /// <summary>Releases the memory of a transaction that has ended.</summary>
     public void Shrink(TableDrafts drafts) => TryResize(Measure(drafts, []));
 
@@ -69,6 +73,9 @@ internal sealed class SessionLimits(MemoryShare share) : IDisposable
             .SelectMany(table => new[] { table, table.Draft?.Base ?? table })
             .Distinct()
             .Sum(table => table.SizeBytes);
+
+    private bool IsTooLarge(TableDrafts drafts, long sizeBytes) =>
+        drafts.Files.All.Count > MaxFiles || sizeBytes > share.CapacityBytes / 2;
 
     private bool TryResize(long sizeBytes)
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Core.Drafts;
+using Cairn.Tables.Engine;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Statements;
 using Cairn.Tables.Syntax;
@@ -80,6 +81,9 @@ public sealed class TableSession : IAsyncDisposable
         .Select(table => table.Name.Table)
         .ToHashSet();
 
+    /// <summary>The states that a rollback can bring back.</summary>
+    private IEnumerable<TableState> Saved => _committed.Concat(_savepoints.SelectMany(tables => tables));
+
     /// <summary>Runs any statement. If it fails, the transaction is as it was before.</summary>
     public Task<StatementResult> ExecuteAsync(QueryRequest request, CancellationToken cancellationToken) =>
         _drafts.Turn.RunAsync(async () =>
@@ -96,9 +100,9 @@ public sealed class TableSession : IAsyncDisposable
                 {
                     return await RunOnDraftsAsync(request, cancellationToken);
                 }
-                catch (NotAtomicException)
+                catch (NotAtomicException obstacle)
                 {
-                    await SplitAsync(request, cancellationToken);
+                    await SplitAsync(request, obstacle, cancellationToken);
                 }
             }
 
@@ -135,6 +139,7 @@ public sealed class TableSession : IAsyncDisposable
         await _drafts.Turn.ReleaseAsync();
         _drafts.Tables = _committed;
         _drafts.PinsTables = false;
+        _drafts.Copied.Clear();
         _savepoints.Clear();
         _permissions.Clear();
         _heldSince = null;
@@ -151,7 +156,7 @@ public sealed class TableSession : IAsyncDisposable
 
     public void AddSavepoint()
     {
-        _limits.Reserve(_drafts, _committed.Concat(_savepoints.SelectMany(tables => tables)));
+        _limits.Reserve(_drafts, Saved);
         _savepoints.Add(_drafts.Tables);
     }
 
@@ -198,7 +203,13 @@ public sealed class TableSession : IAsyncDisposable
                 request with { Access = request.Access.Record(demanded) }, cancellationToken);
             if (_drafts.Tables != before)
             {
-                _limits.Reserve(_drafts, _committed.Concat(_savepoints.SelectMany(tables => tables)));
+                bool maySplit = !request.CommitsAtOnce && !IsSplit && result.Kind != StatementParser.QueryKind;
+                if (maySplit && _drafts.Pending.Except(before).Any() && _limits.IsTooLarge(_drafts, Saved))
+                {
+                    throw new NotAtomicException("it has too many uncommitted files or savepoints");
+                }
+
+                _limits.Reserve(_drafts, Saved);
                 _permissions.UnionWith(result.Kind == StatementParser.QueryKind ? [] : demanded);
             }
         }
@@ -219,13 +230,12 @@ public sealed class TableSession : IAsyncDisposable
         return result;
     }
 
-    private async Task SplitAsync(QueryRequest request, CancellationToken cancellationToken)
+    private async Task SplitAsync(
+        QueryRequest request, NotAtomicException obstacle, CancellationToken cancellationToken)
     {
         await PublishAsync(request, cancellationToken);
         IsSplit = true;
-        request.Warn(
-            "This transaction is not atomic, because it changes a view, a schema, a tag or more than one table. "
-            + "Its statements commit one by one, and ROLLBACK cannot undo them.");
+        request.Warn($"{obstacle.Message} Its statements commit one by one, and ROLLBACK cannot undo them.");
     }
 
     /// <summary>
@@ -245,11 +255,38 @@ public sealed class TableSession : IAsyncDisposable
         }
         catch (NotAtomicException)
         {
-            // The statement changes something other than a table, and temporary tables have no part in that.
+            qualified = await DropTemporaryPartsAsync(qualified, cancellationToken);
         }
 
         await _drafts.Turn.ReleaseAsync();
         return await RunDirectlyAsync(qualified, cancellationToken);
+    }
+
+    /// <summary>Drops the temporary tables among the names of a DROP, because only the drafts have them.</summary>
+    /// <returns>The rest of the statement.</returns>
+    private async Task<QueryRequest> DropTemporaryPartsAsync(
+        QueryRequest qualified, CancellationToken cancellationToken)
+    {
+        if (StatementParser.Parse(qualified.Sql) is not CompoundCommand.DropList list)
+        {
+            return qualified;
+        }
+
+        ILookup<bool, Command.DropTable> byTemporary =
+            list.Parts.OfType<Command.DropTable>().ToLookup(drop => drop.Name.IsTemporary);
+        if (byTemporary.Count < 2)
+        {
+            return qualified;
+        }
+
+        (await RunOnDraftsAsync(RequestFor(byTemporary[true], ""), cancellationToken)).Dispose();
+        return RequestFor(byTemporary[false], list.Cascades ? " CASCADE" : "");
+
+        QueryRequest RequestFor(IEnumerable<Command.DropTable> drops, string ending)
+        {
+            string names = SqlText.List(drops.Select(drop => SqlText.Table(drop.Name)));
+            return qualified with { Sql = $"DROP TABLE {(drops.First().IfExists ? "IF EXISTS " : "")}{names}{ending}" };
+        }
     }
 
     private async Task<StatementResult> RunAndPublishAsync(QueryRequest request, CancellationToken cancellationToken)
@@ -287,7 +324,8 @@ public sealed class TableSession : IAsyncDisposable
     {
         try
         {
-            StatementResult result = await _direct.ExecuteAsync(request, cancellationToken);
+            StatementResult result =
+                await _direct.ExecuteAsync(request with { OnDefined = NoteCommitted }, cancellationToken);
             Commits += result is { Count: 0, Kind: not "create table" } ? 0 : 1;
             return result;
         }
@@ -297,6 +335,14 @@ public sealed class TableSession : IAsyncDisposable
             Commits++;
             throw;
         }
+    }
+
+    /// <summary>Counts a step that has bypassed the drafts, and unpins its table so that the session sees it.</summary>
+    private void NoteCommitted(Command step)
+    {
+        Commits++;
+        TableName? table = (step as Command.DropTable)?.Name ?? (step as Command.AlterHistory)?.Name;
+        _drafts.Tables = _drafts.Tables.RemoveAll(pinned => pinned.Draft is null && pinned.Name == table);
     }
 
     private async Task PublishAsync(QueryRequest request, CancellationToken cancellationToken)
@@ -317,6 +363,7 @@ public sealed class TableSession : IAsyncDisposable
         }
 
         _permissions.Clear();
+        _drafts.Copied.Clear();
         _heldSince = HoldsTables ? _heldSince : null;
         await _drafts.Turn.ReleaseAsync();
     }

@@ -35,6 +35,20 @@ public sealed class TemporaryTableTests(S3Server server)
         await db.RunAsync("FROM u").FailsWithAsync("42P01");
     }
 
+    [Theory]
+    [InlineData("DROP TABLE IF EXISTS s.tmp, tmp, s.a, s.b CASCADE")]
+    [InlineData("BEGIN; DROP TABLE s.a, tmp, s.b; COMMIT")]
+    public async Task One_DROP_removes_temporary_and_ordinary_tables(string drop)
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync();
+        await db.RunAsync("CREATE SCHEMA s; CREATE TABLE s.a (n int); CREATE TABLE s.b (n int)");
+        await db.RunAsync("CREATE TEMP TABLE tmp (n int)");
+        await db.RunAsync("DROP SCHEMA s").FailsWithAsync("2BP01");
+        await db.RunAsync(drop);
+        Assert.Empty(await db.ReadAsync("SELECT tablename FROM pg_tables WHERE schemaname IN ('s', 'pg_temp')"));
+    }
+
     [Fact]
     public async Task ON_COMMIT_drops_or_empties_a_table()
     {

@@ -152,6 +152,62 @@ public sealed class TransactionTests(S3Server server)
     }
 
     [Fact]
+    public async Task Repeatable_read_sees_the_log_of_a_table_whose_first_use_changes_its_definition()
+    {
+        const string Begin = "BEGIN ISOLATION LEVEL REPEATABLE READ";
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync();
+        await db.RunAsync(Create);
+        await WriteRowAsync(node, 3);
+        await db.RunAsync($"{Begin}; ALTER TABLE t RENAME TO old; CREATE TABLE t AS FROM old; DROP TABLE old; COMMIT");
+        Assert.Equal([3L], await db.ReadAsync("SELECT count(*) FROM t"));
+        await WriteRowAsync(node, 4);
+        await db.RunAsync($"{Begin}; ALTER TABLE t SET (reject_misfits = true); DELETE FROM t; COMMIT");
+        Assert.Empty(await db.ReadAsync(Rows));
+
+        await db.RunAsync("CREATE TABLE u (n int)");
+        await db.RunAsync($"{Begin}; DROP TABLE t, u; CREATE TABLE t (n int); COMMIT");
+    }
+
+    [Fact]
+    public async Task A_table_that_was_copied_is_not_dropped_with_rows_that_the_copy_lacks()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync(), other = await node.ConnectAsync();
+        await db.RunAsync(Create);
+        await RebuildAsync(() => other.RunAsync("INSERT INTO t VALUES (3, 30)")).FailsWithAsync("40001");
+        await RebuildAsync(() => WriteRowAsync(node, 4)).FailsWithAsync("40001");
+        await RebuildAsync(() => Task.CompletedTask);
+        Assert.Equal([4L], await db.ReadAsync("SELECT count(*) FROM t"));
+
+        // As in PostgreSQL, a query alone does not protect a table from the transaction's own DROP.
+        await db.RunAsync("BEGIN; FROM t");
+        await WriteRowAsync(node, 5);
+        await db.RunAsync("DROP TABLE t; COMMIT");
+
+        async Task RebuildAsync(Func<Task> between)
+        {
+            await db.RunAsync("BEGIN; ALTER TABLE t RENAME TO old; CREATE TABLE t AS FROM old");
+            await between();
+            await db.RunAsync("DROP TABLE old; COMMIT");
+        }
+    }
+
+    [Fact]
+    public async Task The_last_statement_of_a_query_is_not_acknowledged_if_the_commit_fails()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection other = await node.ConnectAsync();
+        await other.RunAsync(Create);
+        using WireClient client = await SignInAsync(node);
+        await client.SendAsync(Query("INSERT INTO t VALUES (3, 0); COPY t (id, n) FROM STDIN"));
+        Assert.Equal('C', (await client.ReadAsync()).Type);
+        Assert.Equal('G', (await client.ReadAsync()).Type);
+        await other.RunAsync("INSERT INTO t VALUES (3, 30)");
+        Assert.Equal("40001 ZI", await client.CallAsync(Message("c")));
+    }
+
+    [Fact]
     public async Task A_block_that_cannot_be_atomic_commits_with_a_warning_and_never_claims_a_rollback()
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
@@ -180,4 +236,7 @@ public sealed class TransactionTests(S3Server server)
         Assert.Equal("C C ZT", await client.CallAsync(Query("SET idle_in_transaction_session_timeout = 50; BEGIN")));
         Assert.Equal("25P03 closed", await client.CallAsync());
     }
+
+    private static async Task WriteRowAsync(PostgresNode node, int id) => await node.Tables.CallAsync(
+        "POST /api/v1/data/write", $"{{'table':'t','data':{{'id':'{id}','payload':{{'n':0}}}}}}");
 }

@@ -106,9 +106,7 @@ internal sealed class WireClient(TcpClient socket) : IDisposable
         return Encoding.Latin1.GetString(received.ToArray());
     }
 
-    public void Dispose() => socket.Dispose();
-
-    private async Task<(char Type, byte[] Body)> ReadAsync()
+    public async Task<(char Type, byte[] Body)> ReadAsync()
     {
         using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(90));
         byte[] header = new byte[5];
@@ -117,4 +115,6 @@ internal sealed class WireClient(TcpClient socket) : IDisposable
         await _stream.ReadExactlyAsync(body, timeout.Token);
         return ((char)header[0], body);
     }
+
+    public void Dispose() => socket.Dispose();
 }

@@ -14,6 +14,19 @@ internal static class SerialCounters
     public static bool AreEqual(TableMetadata first, TableMetadata second) =>
         ListIn(first).SequenceEqual(ListIn(second));
 
+    /// <summary>Returns whether both the files and another writer have used numbers since the planned state.</summary>
+    public static bool MayRepeat(TableRoots roots, TableState planned, IReadOnlyList<DataFile> files, TableState newest)
+    {
+        if (AreEqual(planned.Metadata, newest.Metadata))
+        {
+            return false;
+        }
+
+        MetadataEdit edit = roots.Edit(planned);
+        edit.AdvanceSerials(files);
+        return !AreEqual(planned.Metadata, edit.Preview());
+    }
+
     /// <summary>Commits the counters that new files have reached, but not the files.</summary>
     /// <returns>False if another writer has used numbers since the planned state.</returns>
     public static async Task<bool> TryReserveAsync(

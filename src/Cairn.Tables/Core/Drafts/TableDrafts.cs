@@ -31,6 +31,8 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
 
     public UncommittedFiles Files { get; } = new(shared);
 
+    public CopiedTables Copied { get; } = new(shared);
+
     public BlockTurn Turn { get; } = new(shared.Turns, shared.Time);
 
     /// <summary>The drafts that a commit makes visible to other sessions.</summary>
@@ -127,8 +129,14 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
 
         if (PinsTables)
         {
-            // The statement would generate the same values again. The commit finds out whether they are duplicates.
-            return true;
+            // The statement would generate the same values again. The commit finds duplicates only of a whole key.
+            if (planned.Outline.PrimaryKey.Count == 1)
+            {
+                return true;
+            }
+
+            Turn.Lost = changed.Draft.Base.Name;
+            throw DraftMerge.Conflict(planned.Name, "the same SERIAL values were generated");
         }
 
         _tables = before;

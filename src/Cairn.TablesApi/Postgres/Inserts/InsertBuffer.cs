@@ -33,6 +33,12 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
     private const int MaxStatementLength = TableLimits.RowBytes / 4;
 
     /// <summary>
+    /// If reading a table's keys has not saved one statement, this many go without the buffer. The keys of a large
+    /// table would otherwise be read for each row.
+    /// </summary>
+    private const int PausedStatements = 32;
+
+    /// <summary>
     /// Within one batch, a check of the credential covers the rows of this period. Writing them checks it again.
     /// </summary>
     private static readonly TimeSpan CallerLife = TimeSpan.FromMilliseconds(50);
@@ -41,6 +47,7 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
     private (string Sql, PlainInsert? Insert) _parsed = ("", null);
     private (PlainInsert Insert, string Sql)? _series;
     private (Caller Caller, long AdmittedAt)? _recent;
+    private (string Head, int Remaining) _pause = ("", 0);
     private BatchTarget? _target;
     private BulkRows? _rows;
     private int _length;
@@ -64,6 +71,12 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
             return null;
         }
 
+        if (_pause.Remaining > 0 && _pause.Head == insert.Head)
+        {
+            _pause.Remaining--;
+            return null;
+        }
+
         cancellationToken.ThrowIfCancellationRequested();
         if (_recent is not { } recent || Stopwatch.GetElapsedTime(recent.AdmittedAt) > CallerLife)
         {
@@ -74,9 +87,14 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
         _target ??= await session.Transaction.Tables.FindBatchTargetAsync(
             session.NewRequest(sql, caller), cancellationToken);
         if (_target is not { } target || !caller.Access.May(TableAction.Write, target.Table)
-            || ReadCells(insert, portal.Parameters, target) is not { } length
-            || !await target.TryAddKeysAsync(_cells, caller.Access, cancellationToken))
+            || ReadCells(insert, portal.Parameters, target) is not { } length)
         {
+            return null;
+        }
+
+        if (!await target.TryAddKeysAsync(_cells, caller.Access, cancellationToken))
+        {
+            _pause = (insert.Head, HasRows ? 0 : PausedStatements);
             return null;
         }
 

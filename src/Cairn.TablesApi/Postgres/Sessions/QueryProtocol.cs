@@ -23,7 +23,7 @@ internal sealed class QueryProtocol(
         session.Statements.Remove("");
         session.Portals.Remove("");
         List<string> texts = PreparedStatement.Split(sql);
-        foreach (string text in texts)
+        foreach ((int index, string text) in texts.Index())
         {
             PreparedStatement statement = new(text, []);
             using Portal portal =
@@ -34,7 +34,7 @@ internal sealed class QueryProtocol(
                 await DescribeAsync(portal, cancellationToken);
             }
 
-            await ExecuteAsync(portal, maxRows: 0, cancellationToken);
+            await ExecuteAsync(portal, maxRows: 0, endsBatch: index == texts.Count - 1, cancellationToken);
             if (channel.NeedsFlush)
             {
                 await channel.FlushAsync();
@@ -93,7 +93,7 @@ internal sealed class QueryProtocol(
     {
         (string name, int maxRows) = (message.Text(), message.Int32());
         message.End();
-        return ExecuteAsync(session.Portals.Get(name), maxRows, cancellationToken);
+        return ExecuteAsync(session.Portals.Get(name), maxRows, endsBatch: false, cancellationToken);
     }
 
     public void Close(FieldReader message)
@@ -177,7 +177,7 @@ internal sealed class QueryProtocol(
         channel.Send(layout is null ? BackendMessage.NoData : BackendMessage.RowDescription, layout?.Describe(hasModifiers));
     }
 
-    private async Task ExecuteAsync(Portal portal, int maxRows, CancellationToken cancellationToken)
+    private async Task ExecuteAsync(Portal portal, int maxRows, bool endsBatch, CancellationToken cancellationToken)
     {
         if (portal.Statement.Sql.Length == 0)
         {
@@ -185,6 +185,12 @@ internal sealed class QueryProtocol(
         }
         else if (await RunAsync(portal, maxRows, cancellationToken) is { } tag)
         {
+            if (endsBatch)
+            {
+                // Clients take the last command tag as a sign that the implicit transaction has committed.
+                await runner.EndBatchAsync(cancellationToken);
+            }
+
             channel.Send(BackendMessage.CommandComplete, new FieldWriter().Text(tag));
         }
         else

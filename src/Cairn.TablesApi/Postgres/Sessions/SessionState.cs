@@ -61,9 +61,9 @@ internal sealed class SessionState(
     /// </remarks>
     public async Task<bool> IsLastAsync(Portal portal, CancellationToken cancellationToken)
     {
-        if (portal.IsSimple || portal.Bulk is not null)
+        if (portal.IsSimple)
         {
-            return portal is { IsSimple: true, IsInScript: false };
+            return !portal.IsInScript;
         }
 
         return await channel.PeekTypeAsync(cancellationToken) == 'S';
