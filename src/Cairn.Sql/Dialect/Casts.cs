@@ -1,6 +1,6 @@
 using Cairn.Sql.Dialect.Values;
+using Cairn.Sql.Text;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Values;
 
 namespace Cairn.Sql.Dialect;
 

@@ -1,4 +1,5 @@
 using Cairn.Sql.Dialect.Values;
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Dialect;

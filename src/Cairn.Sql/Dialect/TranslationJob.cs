@@ -1,4 +1,4 @@
-using Cairn.Tables.Engine;
+using Cairn.Tables;
 
 namespace Cairn.Sql.Dialect;
 

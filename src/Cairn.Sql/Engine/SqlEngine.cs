@@ -11,7 +11,6 @@ using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
-using Cairn.Tables.Queries;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
+using Cairn.Sql.Text;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Values;
 
 namespace Cairn.Sql.Values;
 

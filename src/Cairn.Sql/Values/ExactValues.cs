@@ -6,7 +6,6 @@ using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Values;
 
 namespace Cairn.Sql.Values;
 

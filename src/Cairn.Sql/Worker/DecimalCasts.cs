@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Values;
 using DuckDB.NET.Data;
 using DuckDB.NET.Native;
 using static System.Globalization.CultureInfo;

@@ -1,5 +1,3 @@
-using Cairn.Tables.Engine;
-
 namespace Cairn.Tables.Catalog;
 
 /// <summary>Stores the meaning that a view's query had in the session that created it.</summary>

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 

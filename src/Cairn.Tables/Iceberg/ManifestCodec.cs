@@ -1,5 +1,5 @@
 using System.Text;
-using Cairn.Tables.Avro;
+using Cairn.Primitives.Avro;
 
 namespace Cairn.Tables.Iceberg;
 

@@ -1,4 +1,4 @@
-using Cairn.Tables.Avro;
+using Cairn.Primitives.Avro;
 
 namespace Cairn.Tables.Iceberg;
 

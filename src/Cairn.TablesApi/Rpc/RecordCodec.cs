@@ -3,7 +3,6 @@ using System.Text.Json;
 using Cairn.Tables;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Values;
 using Cairn.TablesApi.Rest;
 using Cairn.TablesApi.Rpc.Contract;
 using Google.Protobuf.WellKnownTypes;

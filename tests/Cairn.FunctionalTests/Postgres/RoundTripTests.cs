@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Tables;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Values;
+using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Rpc.Contract;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;

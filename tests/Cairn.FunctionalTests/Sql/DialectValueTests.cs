@@ -1,7 +1,6 @@
 using System.Globalization;
 using Cairn.Sql.Dialect.Values;
 using Cairn.Tables;
-using Cairn.Tables.Engine;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Engine;
 using Cairn.Tables.Queries;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Cairn.Sql.Text;
 using Cairn.Tables;
-using Cairn.Tables.Values;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
 using Xunit;

@@ -1,5 +1,5 @@
+using Cairn.Sql.Text;
 using Cairn.Tables;
-using Cairn.Tables.Values;
 using static System.TimeSpan;
 
 namespace Cairn.Sql.Dialect.Values;

@@ -1,6 +1,6 @@
 using System.Numerics;
 using Cairn.Tables;
-using Cairn.Tables.Values;
+using Cairn.Tables.Schemas;
 using static System.Globalization.CultureInfo;
 
 namespace Cairn.Sql.Dialect.Values;

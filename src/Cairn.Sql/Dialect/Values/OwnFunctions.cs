@@ -1,8 +1,8 @@
 using System.Numerics;
 using System.Text;
 using System.Text.Json;
+using Cairn.Sql.Text;
 using Cairn.Tables;
-using Cairn.Tables.Values;
 using static System.Globalization.CultureInfo;
 
 namespace Cairn.Sql.Dialect.Values;

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
+using Cairn.Sql.Text;
 using Cairn.Tables;
-using Cairn.Tables.Engine;
-using Cairn.Tables.Values;
 
 namespace Cairn.Sql.Dialect.Values;
 

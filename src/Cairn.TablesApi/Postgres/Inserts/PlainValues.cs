@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Cairn.Sql.Text;
 using Cairn.Tables;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Values;
 using static System.Globalization.CultureInfo;
 
 namespace Cairn.TablesApi.Postgres.Inserts;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Cairn.Tables;
-using Cairn.Tables.Engine;
 using Cairn.Tables.Names;
 using Cairn.TablesApi.Postgres.Wire;
 

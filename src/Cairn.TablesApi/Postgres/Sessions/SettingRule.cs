@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Cairn.Sql.Text;
+using Cairn.Tables;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Engine;
 using Cairn.Tables.Names;
 using Cairn.TablesApi.Postgres.Catalog;
 
@@ -62,7 +63,7 @@ internal sealed partial record SettingRule(string Name, string Default, Func<str
 
         // A client that asks for less durability still gets all of it.
         Fixed("synchronous_commit", "on", "on|off|local|remote_write|remote_apply"),
-        new("TimeZone", TimeZones.Utc, TimeZones.Find) { IsReported = true },
+        new("TimeZone", TimeZones.Utc, ZoneNames.Find) { IsReported = true },
         Choice("transaction_isolation", "read committed", IsolationLevels),
         Switch("transaction_read_only", "off"),
         Choice("xmloption", "content", "content|document"),

@@ -1,5 +1,6 @@
 using System.Text;
-using Cairn.Tables.Values;
+using Cairn.Sql.Text;
+using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Postgres.Wire;
 using static System.Globalization.CultureInfo;
 

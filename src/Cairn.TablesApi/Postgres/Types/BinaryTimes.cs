@@ -1,6 +1,6 @@
 using System.Globalization;
+using Cairn.Sql.Text;
 using Cairn.Tables;
-using Cairn.Tables.Values;
 using Cairn.TablesApi.Postgres.Wire;
 using static System.TimeSpan;
 

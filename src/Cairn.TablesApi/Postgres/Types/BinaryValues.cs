@@ -1,5 +1,5 @@
+using Cairn.Sql.Text;
 using Cairn.Tables;
-using Cairn.Tables.Values;
 using Cairn.TablesApi.Postgres.Wire;
 using static System.Globalization.CultureInfo;
 

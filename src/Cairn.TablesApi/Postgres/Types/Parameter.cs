@@ -1,6 +1,7 @@
 using System.Text.Json;
+using Cairn.Sql.Text;
 using Cairn.Tables;
-using Cairn.Tables.Values;
+using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Postgres.Wire;
 using static System.Globalization.CultureInfo;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Cairn.Tables.Engine;
+using Cairn.Sql.Text;
+using Cairn.Tables;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Values;
 using static System.Globalization.CultureInfo;
 using static System.TimeSpan;
 

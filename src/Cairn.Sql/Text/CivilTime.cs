@@ -1,7 +1,7 @@
 using static System.Globalization.CultureInfo;
 using static System.TimeSpan;
 
-namespace Cairn.Tables.Values;
+namespace Cairn.Sql.Text;
 
 /// <summary>A date and a time of day in the Gregorian calendar, also outside the years 1 to 9999.</summary>
 /// <param name="Day">Days since 1970.</param>

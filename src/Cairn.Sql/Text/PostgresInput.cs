@@ -3,10 +3,11 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Cairn.Tables;
 using Cairn.Tables.Schemas;
 using static System.Globalization.CultureInfo;
 
-namespace Cairn.Tables.Values;
+namespace Cairn.Sql.Text;
 
 /// <summary>Reads the text of a value as PostgreSQL does, and returns a text that DuckDB converts to the same value.</summary>
 /// <remarks>

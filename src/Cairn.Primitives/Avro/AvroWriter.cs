@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Text;
 
-namespace Cairn.Tables.Avro;
+namespace Cairn.Primitives.Avro;
 
 /// <summary>Avro's binary encoding. The caller writes the fields in the order of its schema.</summary>
-internal sealed class AvroWriter
+public sealed class AvroWriter
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();
 

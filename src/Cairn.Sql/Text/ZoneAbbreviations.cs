@@ -1,4 +1,4 @@
-namespace Cairn.Tables.Values;
+namespace Cairn.Sql.Text;
 
 /// <summary>The common abbreviations of time zones, with the fixed offsets that PostgreSQL gives them by default.</summary>
 public static class ZoneAbbreviations

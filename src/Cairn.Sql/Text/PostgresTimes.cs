@@ -1,8 +1,10 @@
 using System.Text.RegularExpressions;
+using Cairn.Tables;
+using Cairn.Tables.Schemas;
 using static System.Globalization.CultureInfo;
 using static System.TimeSpan;
 
-namespace Cairn.Tables.Values;
+namespace Cairn.Sql.Text;
 
 /// <summary>Reads dates and times by PostgreSQL's rules, with the date style ISO, MDY.</summary>
 /// <remarks>Purpose: DuckDB ignores "BC" and other text after a date, cuts off nanoseconds, and has other zone abbreviations.</remarks>

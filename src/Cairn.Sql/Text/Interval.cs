@@ -1,8 +1,10 @@
 using System.Text.RegularExpressions;
+using Cairn.Tables;
+using Cairn.Tables.Schemas;
 using static System.Globalization.CultureInfo;
 using static System.TimeSpan;
 
-namespace Cairn.Tables.Values;
+namespace Cairn.Sql.Text;
 
 /// <summary>An interval of SQL. Its three fields are independent, because the lengths of months and days vary.</summary>
 public readonly partial record struct Interval(int Months, int Days, long Microseconds)

@@ -1,4 +1,4 @@
-namespace Cairn.Tables.Engine;
+namespace Cairn.Tables;
 
 /// <summary>Decides what the expressions of a statement mean.</summary>
 public sealed record SqlDialect

@@ -2,20 +2,20 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Cairn.Primitives.Codecs;
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Syntax;
-using Cairn.Tables.Values;
 using static System.Globalization.CultureInfo;
 
-namespace Cairn.Tables.Queries;
+namespace Cairn.Sql.Values;
 
 /// <summary>Passes a number parameter as text with a cast wherever DuckDB's driver could change its value.</summary>
 /// <remarks>
 /// Purpose: the driver binds a number as a double, and rounds it if DuckDB infers an integer, as in a comparison with one.
 /// Neither DOUBLE nor DECIMAL suits every statement, because a decimal can overflow and a double has too few digits.
 /// </remarks>
-public static class ExactNumbers
+internal static class ExactNumbers
 {
     // A number of this size is the same as a decimal and as a double, so either type is right for it.
     private const int SafeDigits = 15;

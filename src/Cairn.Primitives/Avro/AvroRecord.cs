@@ -1,7 +1,7 @@
-namespace Cairn.Tables.Avro;
+namespace Cairn.Primitives.Avro;
 
 /// <summary>The fields of a record, by their ids. A field that is missing or of another type reads as null.</summary>
-internal sealed class AvroRecord
+public sealed class AvroRecord
 {
     public Dictionary<int, object?> Fields { get; } = [];
 

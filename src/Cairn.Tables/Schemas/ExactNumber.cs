@@ -1,6 +1,6 @@
 using static System.Globalization.CultureInfo;
 
-namespace Cairn.Tables.Values;
+namespace Cairn.Tables.Schemas;
 
 /// <summary>A decimal number of any size, as it was written.</summary>
 /// <param name="IsNegative">Whether it has a minus sign.</param>
@@ -9,7 +9,7 @@ namespace Cairn.Tables.Values;
 public readonly record struct ExactNumber(bool IsNegative, string Digits, int Scale)
 {
     /// <summary>The characters that may surround a value in SQL. Other Unicode spaces belong to the value.</summary>
-    internal const string Spaces = " \t\n\v\f\r";
+    public const string Spaces = " \t\n\v\f\r";
 
     private const int MaxPrecision = Schemas.ColumnTypes.MaxPrecision;
 

@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
+using Cairn.Tables;
+using Cairn.Tables.Schemas;
 
-namespace Cairn.Tables.Values;
+namespace Cairn.Sql.Text;
 
 /// <summary>PostgreSQL's text format of one-dimensional arrays, such as {1,NULL,"a b"}.</summary>
 public static partial class ArrayText
