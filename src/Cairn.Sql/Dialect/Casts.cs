@@ -176,7 +176,7 @@ internal sealed class Casts(Translation translation)
                 throw ArrayText.UnsupportedShape();
             case Kind.Interval when text.Literal is { } span:
                 return ReadInterval(Interval.Parse(span));
-            case Kind.Decimal or Kind.Array or Kind.Other or Kind.Json:
+            case Kind.Decimal or Kind.Array or Kind.Other:
                 return Term.Cast(text.Sql, type);
             case Kind.Float4 or Kind.Float8 when text.Literal is { } literal:
                 return Term.Cast(SqlText.Text(PostgresInput.Read(type.Standard.Sql, literal)), type);

@@ -11,10 +11,15 @@ namespace Cairn.Sql.Text;
 public static partial class PostgresTimes
 {
     private const string Clock = """
-        (?<hour>[0-9]{1,2}):(?<minute>[0-9]{1,2})(?::(?<second>[0-9]{1,2})(?<fraction>\.[0-9]*)?)?(?:\ *(?<half>[ap]m)\b)?
+        (?<hour>[0-9]{1,2}):(?<minute>[0-9]{1,2})(?::(?<second>[0-9]{1,2})(?<fraction>\.[0-9]*)?)?(?:\ *(?<half>[ap]m)\b(?!-))?
         """;
 
-    private const string Zone = """(?:\ *(?<zone>[-+][0-9]{1,6}(?::[0-9]{1,2}){0,2}|(?!bc\b|ad\b)[a-z][-+a-z0-9_/]*))?""";
+    // Any word with an offset is a POSIX zone, such as UTC+3. PostgreSQL reads even pm-03 in this way.
+    private const string PosixZone = "[a-z]+(?<west>[-+][0-9]{1,2}(?::[0-9]{1,2}){0,2})";
+
+    private const string Zone = $$"""
+        (?:\ *(?<zone>[-+][0-9]{1,6}(?::[0-9]{1,2}){0,2}|(?!bc\b|ad\b)(?:{{PosixZone}}|[a-z][-+a-z0-9_/]*)))?
+        """;
 
     private const string PlainDate = "(?!0000)[0-9]{4}-(?:(?:0[1-9]|1[0-2])-(?:0[1-9]|1[0-9]|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30))";
 
@@ -96,6 +101,11 @@ public static partial class PostgresTimes
     /// <summary>Returns the seconds east of UTC, or null for a name such as Europe/Berlin, whose offset depends on the date.</summary>
     public static int? FindOffset(string zone, string text)
     {
+        if (PosixName().Match(zone) is { Success: true } posix)
+        {
+            return -FindOffset(posix.Groups["west"].Value, text);
+        }
+
         if (zone is not ['+' or '-', .. var digits])
         {
             return zone.Contains('/') ? null : ZoneAbbreviations.FindOffset(zone) ?? throw Malformed(text);
@@ -166,6 +176,9 @@ public static partial class PostgresTimes
 
     [GeneratedRegex(@":[0-9]{2}\.[0-9]{6}0*[1-9]")]
     private static partial Regex Nanoseconds();
+
+    [GeneratedRegex($@"^{PosixZone}\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex PosixName();
 
     [GeneratedRegex($@"^{PlainDate}\z")]
     private static partial Regex UsualDate();

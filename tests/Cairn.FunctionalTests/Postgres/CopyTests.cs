@@ -51,6 +51,30 @@ public sealed class CopyTests(S3Server server)
     }
 
     [Fact]
+    public async Task A_time_without_an_offset_is_read_in_the_zone_of_the_session()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync();
+        await db.RunAsync("CREATE TABLE t (n int, z timestamptz, a timestamptz[])");
+        await db.RunAsync("SET TimeZone = 'Europe/Berlin'");
+        await WriteAsync(db, "COPY t (n, z, a) FROM STDIN DELIMITER '|'", """
+            1|2024-07-01 12:00:00|{"2024-01-01 12:00",NULL}
+            2|2024-07-01 12:00:00+00|{"2024-01-01 12:00 UTC+3"}
+            3|infinity|{"2024-01-01 1:02 pm-03:30"}
+
+            """);
+        await db.RunAsync("SET TimeZone = 'UTC'");
+        Assert.Equal(
+            """
+            2024-07-01 10:00:00+00|{"2024-01-01 11:00:00+00",NULL}
+            2024-07-01 12:00:00+00|{"2024-01-01 15:00:00+00"}
+            infinity|{"2023-12-31 21:32:00+00"}
+
+            """,
+            await ReadAsync(db, "COPY (SELECT z, a FROM t ORDER BY n) TO STDOUT (DELIMITER '|')"));
+    }
+
+    [Fact]
     public async Task A_bad_row_is_named_by_its_line_and_nothing_is_stored()
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);

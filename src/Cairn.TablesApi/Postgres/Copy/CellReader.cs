@@ -68,8 +68,16 @@ internal sealed class CellReader
         UtcTimestamp,
     }
 
-    /// <summary>Returns the SQL that gives a cell the type of the column.</summary>
-    public string Convert(string cell) => _type == PostgresType.Numeric ? cell : Parameter.Convert(_engineType, cell);
+    /// <summary>Returns the SQL that gives a cell the type of the column, or leaves that to the INSERT.</summary>
+    /// <param name="cell">The name of the cell.</param>
+    /// <param name="isUtc">Whether the session has the time zone UTC, in which this SQL runs.</param>
+    public string Convert(string cell, bool isUtc) => _engineType switch
+    {
+        _ when _type == PostgresType.Numeric => cell,
+        "TIMESTAMP WITH TIME ZONE" when !isUtc => cell,
+        "TIMESTAMP WITH TIME ZONE[]" when !isUtc => Parameter.Convert("VARCHAR[]", cell),
+        _ => Parameter.Convert(_engineType, cell),
+    };
 
     public void AddText(ReadOnlySpan<byte> field, BulkRows rows)
     {

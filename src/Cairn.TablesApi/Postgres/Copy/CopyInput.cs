@@ -60,11 +60,12 @@ internal sealed class CopyInput(
     {
         Caller caller = await runner.AdmitAsync(cancellationToken);
         session.Transaction.DemandWritable();
-        InsertTarget target = await session.Transaction.Tables.Queries.DescribeTargetAsync(
-            session.NewRequest($"INSERT INTO {copy.Table} {copy.Columns} SELECT NULL", caller), cancellationToken);
+        QueryRequest probe = session.NewRequest($"INSERT INTO {copy.Table} {copy.Columns} SELECT NULL", caller);
+        InsertTarget target = await session.Transaction.Tables.Queries.DescribeTargetAsync(probe, cancellationToken);
         using MemoryLease memory =
             await session.Memory.ReserveCopyAsync(BufferBytes + BulkRows.MemoryBytes, cancellationToken);
-        using CopyStaging staging = new(target, copy.Options, calls.Loads.NewBulkRows);
+        using CopyStaging staging =
+            new(target, copy.Options, calls.Loads.NewBulkRows) { TimeZone = probe.Dialect.TimeZone };
         CopyDecoder decoder = CopyDecoder.Create(copy.Options);
         channel.SendCopyResponse(
             BackendMessage.CopyInResponse, copy.Options.Format == CopyFormat.Binary, target.Columns.Count);

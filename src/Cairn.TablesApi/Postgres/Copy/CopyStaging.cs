@@ -21,6 +21,9 @@ internal sealed class CopyStaging(InsertTarget target, CopyOptions options, Func
     private bool[] _isNullInQuotes = [];
     private int _field = -1;
 
+    /// <summary>The zone of the times that have no offset.</summary>
+    public required string TimeZone { get; init; }
+
     /// <summary>Null until the first row has arrived.</summary>
     public BulkRows? Rows { get; private set; }
 
@@ -75,7 +78,9 @@ internal sealed class CopyStaging(InsertTarget target, CopyOptions options, Func
     /// <summary>Returns the staged rows with one typed value for each column.</summary>
     public BulkSource SelectValues(BulkSource staged)
     {
-        IEnumerable<string> values = _cells.Select((cell, index) => $"{cell.Convert($"c{index + 1}")} AS v{index + 1}");
+        bool isUtc = TimeZones.FindOffset(TimeZone) == TimeSpan.Zero;
+        IEnumerable<string> values =
+            _cells.Select((cell, index) => $"{cell.Convert($"c{index + 1}", isUtc)} AS v{index + 1}");
         return new BulkSource($"SELECT {SqlText.List(values)} FROM ({staged.Sql})");
     }
 
