@@ -80,10 +80,7 @@ internal sealed class SourceText
         char[] text = [.. sql.Select(letter => char.IsAscii(letter) ? letter : ' ')];
         foreach (Match token in SqlTokens.Split(sql))
         {
-            if (token.ValueSpan is not [(>= '\u2000' and <= '\u200F') or '\u2060' or '\uFEFF'])
-            {
-                token.ValueSpan.CopyTo(text.AsSpan(token.Index));
-            }
+            token.ValueSpan.CopyTo(text.AsSpan(token.Index));
         }
 
         return new string(text);

@@ -224,6 +224,13 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         return translated;
     }
 
+    private static async Task<QueryJob> BindNumbersAsync(WorkerProcess worker, QueryJob job, CancellationToken stop)
+    {
+        QueryJob bound = await ExactNumbers.BindAsync(job, sample => ReadShapeAsync(worker, sample, stop));
+        await new EditCheck(job.Statement.Sql, worker.ReadTextAsync).DemandSafeAsync(bound.Statement.Sql, stop);
+        return bound;
+    }
+
     private static async Task<T> OnLocalFilesAsync<T>(Func<Task<T>> work)
     {
         try
@@ -248,9 +255,10 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             QueryJob fetched = await FetchAsync(job, files, limit, cancellationToken);
             return await _readers.RunAsync(limit, Stopwatch.GetElapsedTime(began), async (worker, stop) =>
             {
+                await worker.TopRows.ApplyAsync(fetched.Statement, stop);
                 await worker.Views.DefineAsync(fetched, files, stop);
                 QueryJob exact = await MakeExactAsync(worker, files, fetched, stop);
-                return await work(worker, await ExactNumbers.BindAsync(exact, sample => ReadShapeAsync(worker, sample, stop)), stop);
+                return await work(worker, await BindNumbersAsync(worker, exact, stop), stop);
             }, cancellationToken);
         }
         catch (Exception failure) when (job.Objects.Count > 0 && ObjectErrors.Translate(failure, job.Objects, files) is { } translated)

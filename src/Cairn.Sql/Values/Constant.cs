@@ -19,23 +19,26 @@ internal sealed partial record Constant(string Text, bool IsText)
     public bool MayChangeImplicitly => MayChangeInCast || (IsText && Number is { Places: > 0 });
 
     /// <summary>Whether even a cast could do more than round the text to its type.</summary>
-    public bool MayChangeInCast => IsText && Text.Length <= MaxLength
+    public bool MayChangeInCast => IsShortText
         && (HasExponent || Number?.WholeDigits > ColumnTypes.MaxPrecision || IsBeforeChrist || HasNanoseconds);
 
     /// <summary>Whether the text is a date with a time after midnight.</summary>
-    public bool HasTimeOfDay => IsText && DateWithTime().IsMatch(Text);
+    public bool HasTimeOfDay => IsShortText && DateWithTime().IsMatch(Text);
+
+    private bool IsShortText => IsText && Text.Length <= MaxLength;
 
     private bool HasExponent => Number is not null && Text.AsSpan().ContainsAny('e', 'E');
 
-    private bool HasNanoseconds => DateWithTime().IsMatch(Text) && PostgresTimes.HasNanoseconds(Text);
+    private bool HasNanoseconds => HasTimeOfDay && PostgresTimes.HasNanoseconds(Text);
 
-    private bool IsBeforeChrist => Era().IsMatch(Text);
+    private bool IsBeforeChrist => IsShortText && Era().IsMatch(Text);
 
     /// <summary>Returns an expression that has exactly the value of the number.</summary>
     public static string CastToDecimal(ExactNumber number) =>
         $"CAST({SqlText.Text(number.Trim().ToString())} AS {ExactNumber.FindType(number.Trim())})";
 
     /// <summary>Returns the SQL that must replace the constant, or null if DuckDB converts it correctly.</summary>
+    /// <remarks>Invariant: the SQL keeps the token, or has a value that Cairn has parsed and written itself.</remarks>
     /// <param name="target">The type to which DuckDB converts it.</param>
     /// <param name="isImplicit">Whether the statement has no cast here. A cast is a request to round.</param>
     /// <param name="warn">Receives a warning if the value changes nevertheless.</param>
@@ -53,7 +56,7 @@ internal sealed partial record Constant(string Text, bool IsText)
 
         if (target.Name == "DATE" && isImplicit && HasTimeOfDay)
         {
-            return $"CAST({SqlText.Text(Text)} AS {(Offset().IsMatch(Text) ? "TIMESTAMP WITH TIME ZONE" : "TIMESTAMP")})";
+            return StatementText.CastToken(Offset().IsMatch(Text) ? "TIMESTAMP WITH TIME ZONE" : "TIMESTAMP");
         }
 
         return IsBeforeChrist && (target.IsTimestamp || target.Name == "DATE") ? SqlText.Text(PostgresInput.Read(target.Name, Text)) : null;

@@ -69,7 +69,7 @@ internal sealed class ConversionRepair(StatementText text, ConversionRisks risks
 
         if (cast.Target.Name == "FLOAT" && isImplicit && cast.IsCompared && risks.IsCompared(operand) && value.Number is { IsFloat: false })
         {
-            Replace(operand, 1, $"CAST({SqlText.Text(value.Text)} AS DOUBLE)");
+            Replace(operand, 1, StatementText.CastToken("DOUBLE"));
         }
         else if (value.FindReplacement(cast.Target, isImplicit, warn) is { } replacement)
         {

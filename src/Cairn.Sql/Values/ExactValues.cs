@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Cairn.Sql.Files;
+using Cairn.Sql.Safety;
 using Cairn.Sql.Worker;
 using Cairn.Sql.Workers;
 using Cairn.Tables;
@@ -14,7 +15,7 @@ namespace Cairn.Sql.Values;
 /// Purpose: DuckDB converts a text to the type of the other operand, so price = '1.234' would find the price 1.23.
 /// Only the binder knows these types. So (1) the words of the statement show whether there is any risk, (2) DuckDB binds it, with the
 /// values in place of the parameters, and returns the plan, and (3) each constant that the plan would change gets an exact type.
-/// Invariant: DuckDB's parser confirms that each changed text names the same tables and functions as the checked one.
+/// Invariant: DuckDB binds or runs a changed text only after it has passed <see cref="EditCheck"/>.
 /// </remarks>
 /// <param name="worker">A worker that has the views of the job.</param>
 /// <param name="files">The files of these views.</param>
@@ -28,10 +29,8 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
     private const string Unchecked =
         "Cairn cannot check whether this statement rounds a text in a comparison. Cast such texts to their type.";
 
-    // The parts of a syntax tree that decide what a statement reads.
-    private const string Names = """
-        "((table|schema|catalog|function)_name":"([^"\\]|\\.)+|key":"[^0-9"][^"]*)"|"type":"(BASE_TABLE|TABLE_FUNCTION|SHOW_REF)"
-        """;
+    // The node holds the plan in memory. A constant with its cast takes about 500 bytes.
+    private const int MaxPlanBytes = 24 << 20;
 
     private static readonly JsonDocumentOptions Reading = new() { MaxDepth = 10_000 };
 
@@ -47,7 +46,8 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
             views.Add(isExact ? view : await RepairAsync(view));
         }
 
-        StatementText text = await RepairAsync(job.Statement.Sql, job.Parameters);
+        EditCheck check = new(job.Statement.Sql, worker.ReadTextAsync);
+        StatementText text = await RepairAsync(job.Statement.Sql, job.Parameters, check);
         QueryJob repaired = job with { Statement = job.Statement with { Views = views } };
         if (_hasOtherViews || !views.SequenceEqual(job.Statement.Views))
         {
@@ -62,8 +62,8 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         // DuckDB names a column without an alias after its expression. The names do not depend on the values of the parameters.
         IReadOnlyList<ResultColumn> columns = await DescribeAsync(job.Statement.Sql, [.. job.Parameters.Select(HideRisk)]);
         (string sql, IReadOnlyList<JsonElement> parameters) = text.Build();
-        await DemandSameNamesAsync(text.Sql, sql);
         sql = $"SELECT * FROM ({sql}\n) AS result({SqlText.List(columns.Select(column => SqlText.Name(column.Name)))})";
+        await check.DemandSafeAsync(sql, stop);
         return repaired with { Statement = repaired.Statement with { Sql = sql }, Parameters = parameters };
     }
 
@@ -73,14 +73,15 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
 
     private async Task<NamedQuery> RepairAsync(NamedQuery view)
     {
-        StatementText text = await RepairAsync(view.Sql, []);
+        EditCheck check = new(view.Sql, worker.ReadTextAsync);
+        StatementText text = await RepairAsync(view.Sql, [], check);
         if (!text.IsChanged)
         {
             return view;
         }
 
         string sql = text.Build().Sql;
-        await DemandSameNamesAsync(text.Sql, sql);
+        await check.DemandSafeAsync(sql, stop);
         try
         {
             await DescribeAsync(sql, []);
@@ -94,7 +95,7 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         }
     }
 
-    private async Task<StatementText> RepairAsync(string sql, IReadOnlyList<JsonElement> parameters)
+    private async Task<StatementText> RepairAsync(string sql, IReadOnlyList<JsonElement> parameters, EditCheck check)
     {
         StatementText text = new(sql, parameters);
         KeepLongNumbers(text);
@@ -107,23 +108,14 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         await HideTextObjectsAsync();
         int margin = MarginBytes
             + job.Statement.Views.Skip(job.Objects.Count).Select(view => Encoding.UTF8.GetByteCount(view.Sql)).Append(0).Max();
-        (string inlined, Dictionary<long, int> tokens) = text.Inline(margin);
-        if (parameters.Any(value => value.ValueKind == JsonValueKind.String))
-        {
-            await DemandSameNamesAsync(text.Sql, inlined);
-        }
-
-        IReadOnlyList<string> json = await worker.ReadTextAsync( // (2)
-            $"SELECT json_serialize_plan({SqlText.Text(inlined)}, skip_null := true, skip_empty := true, skip_default := true)::VARCHAR",
-            stop);
-
-        // A plan has NaN and Infinity as bare words, which are not valid JSON.
-        using JsonDocument plan =
-            JsonDocument.Parse(json[0].Replace(":NaN", ":0").Replace(":Infinity", ":0").Replace(":-Infinity", ":0"), Reading);
+        (string inlined, Dictionary<long, int> tokens, bool isComplete) = text.Inline(margin);
+        await check.DemandSafeAsync(inlined, stop);
+        using JsonDocument plan = await ReadPlanAsync(new string(' ', margin) + inlined); // (2)
         if (plan.RootElement.GetProperty("error").GetBoolean())
         {
             // Usually the statement is invalid, and fails with its own message when it runs.
-            if (plan.RootElement.GetProperty("error_type").GetString() is not ("binder" or "catalog" or "conversion"))
+            string? kind = plan.RootElement.GetProperty("error_type").GetString();
+            if (!isComplete || kind is not ("binder" or "catalog" or "conversion"))
             {
                 job.Warn(Unchecked);
             }
@@ -174,16 +166,22 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         await worker.Views.DefineAsync(job with { Statement = job.Statement with { Views = [.. views] } }, files, stop);
     }
 
-    /// <summary>Fails if DuckDB splits the statement into other tokens than Cairn does, and a change has hit a text.</summary>
-    private async Task DemandSameNamesAsync(string before, string after)
+    private async Task<JsonDocument> ReadPlanAsync(string sql)
     {
-        static string ListNames(string sql) =>
-            $"list_filter(regexp_extract_all(json_serialize_sql({SqlText.Text(sql)})::VARCHAR, {SqlText.Text(Names)}), "
-            + """lambda name: name NOT IN ('"function_name":"error"', '"function_name":"regexp_matches"'))""";
-        if (await worker.ReadTextAsync($"SELECT ({ListNames(before)} = {ListNames(after)})::VARCHAR", stop) is not ["true"])
+        const string Options = "skip_null := true, skip_empty := true, skip_default := true";
+        IReadOnlyList<string> plans = await worker.ReadTextAsync(
+            $"WITH plans AS MATERIALIZED (SELECT json_serialize_plan({SqlText.Text(sql)}, {Options})::VARCHAR AS json) "
+            + $"FROM plans WHERE strlen(json) <= {MaxPlanBytes}",
+            stop);
+        if (plans is not [var json])
         {
-            throw TableException.NotSupported("Cairn cannot keep a constant of this statement exact. Cast the constant to its type.");
+            throw TableException.LimitExceeded(
+                $"The plan of the statement is larger than {MaxPlanBytes >> 20} MiB. Split or simplify the statement.");
         }
+
+        // A plan has NaN and Infinity as bare words, which are not valid JSON.
+        json = json.Replace(":NaN", ":0").Replace(":Infinity", ":0").Replace(":-Infinity", ":0");
+        return JsonDocument.Parse(json, Reading);
     }
 
     private async Task<IReadOnlyList<ResultColumn>> DescribeAsync(string sql, IReadOnlyList<JsonElement> parameters) =>

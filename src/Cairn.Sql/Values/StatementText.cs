@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Cairn.Primitives.Codecs;
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Syntax;
 using static System.Globalization.CultureInfo;
@@ -14,11 +15,21 @@ internal sealed class StatementText
     // The binder needs the value of a text only if it is a format, a pattern or the like.
     private const int MaxBoundLength = 10_000;
 
+    // If the values are too long in total, only those of this length are kept. Ordinary numbers and times are shorter.
+    private const int ShortBoundLength = 100;
+
+    // This bounds the characters of all values that take the place of parameters.
+    private const int MaxInlinedLength = 20 * TableLimits.StatementLength;
+
+    // In a replacement, this stands for the replaced token. No checked statement contains it.
+    private const string OwnToken = "\0";
+
     private readonly string _sql;
     private readonly Match[] _tokens;
     private readonly string[] _texts;
     private readonly string[] _words;
     private readonly IReadOnlyList<JsonElement> _parameters;
+    private readonly Dictionary<int, Constant?> _values = [];
     private readonly Dictionary<int, string> _replacements = [];
 
     public StatementText(string sql, IReadOnlyList<JsonElement> parameters)
@@ -30,9 +41,6 @@ internal sealed class StatementText
         _parameters = parameters;
     }
 
-    /// <summary>The statement without any replacement.</summary>
-    public string Sql => _sql;
-
     public int Count => _tokens.Length;
 
     public bool IsChanged => _replacements.Count > 0;
@@ -43,10 +51,14 @@ internal sealed class StatementText
     /// <summary>The token, or an empty text outside the statement.</summary>
     public string this[int index] => index >= 0 && index < Count ? _texts[index] : "";
 
+    /// <summary>Returns a replacement that keeps the token, and converts its text to the type.</summary>
+    public static string CastToken(string type) => $"CAST(CAST({OwnToken} AS VARCHAR) AS {type})";
+
     /// <summary>Returns the token in lowercase.</summary>
     public string Word(int index) => index >= 0 && index < Count ? _words[index] : "";
 
-    public bool IsName(int index) => this[index] is [var first, ..] and not [.., '\''] && (first is '"' or '_' || char.IsLetter(first));
+    public bool IsName(int index) => this[index] is [var first, ..] and not [.., '\'']
+        && (first is '"' or '_' || char.IsAsciiLetter(first) || !char.IsAscii(first));
 
     /// <summary>Returns the operator without the sign that the tokenizer joins to it, or null if the token is no comparison.</summary>
     public string? FindComparison(int index) =>
@@ -72,9 +84,7 @@ internal sealed class StatementText
     {
         if (FindPlace(index) is { } place)
         {
-            return _parameters.ElementAtOrDefault(place) is { ValueKind: JsonValueKind.String or JsonValueKind.Number } value
-                ? new(value.ToString(), value.ValueKind == JsonValueKind.String)
-                : null;
+            return FindValue(place);
         }
 
         return this[index] switch
@@ -92,9 +102,20 @@ internal sealed class StatementText
     public void Replace(int index, string sql) => _replacements[index] = $" {sql} ";
 
     /// <summary>Returns the statement with the values in place of its parameters, and the token at each offset in bytes.</summary>
-    /// <param name="margin">The number of spaces before the statement.</param>
-    public (string Sql, Dictionary<long, int> Tokens) Inline(int margin)
+    /// <param name="margin">The number of bytes that will precede the statement.</param>
+    /// <returns>IsComplete is false if a value was too long, and another one stands in for it.</returns>
+    public (string Sql, Dictionary<long, int> Tokens, bool IsComplete) Inline(int margin)
     {
+        int[] lengths = [.. Enumerable.Range(0, Count).Select(FindPlace).OfType<int>()
+            .Select(place => FindValue(place)?.Text.Length ?? 0)];
+        long Measure(int bound) => lengths.Where(length => length <= bound).Sum(length => (long)length);
+        int maxLength = Measure(MaxBoundLength) <= MaxInlinedLength ? MaxBoundLength : ShortBoundLength;
+        if (Measure(maxLength) > MaxInlinedLength)
+        {
+            throw TableException.LimitExceeded(
+                $"All uses of the parameters together exceed {MaxInlinedLength} characters. Split the statement.");
+        }
+
         Dictionary<long, int> tokens = [];
         long offset = margin;
         string sql = Print((index, gap) =>
@@ -104,42 +125,59 @@ internal sealed class StatementText
             string text = this[index];
             if (FindPlace(index) is { } place)
             {
-                text = $"({Format(_parameters[place])})";
+                text = $"({Format(place, maxLength)})";
                 tokens[offset + 1] = index;
             }
 
             offset += Encoding.UTF8.GetByteCount(text);
             return text;
         });
-        return (new string(' ', margin) + sql, tokens);
+        return (sql, tokens, lengths.All(length => length <= maxLength));
     }
 
     /// <summary>Returns the changed statement. The parameters are numbered again, because DuckDB refuses one that is not used.</summary>
     public (string Sql, IReadOnlyList<JsonElement> Parameters) Build()
     {
-        if (!IsBound || !_replacements.Keys.Any(index => FindPlace(index) is not null))
-        {
-            return (Print((index, _) => _replacements.GetValueOrDefault(index) ?? this[index]), _parameters);
-        }
-
+        bool renumbers = IsBound && _replacements.Keys.Any(index => FindPlace(index) is not null);
         OrderedDictionary<int, JsonElement> used = [];
         string sql = Print((index, _) =>
         {
-            if (_replacements.ContainsKey(index) || FindPlace(index) is not { } place)
+            string replacement = _replacements.GetValueOrDefault(index, OwnToken);
+            string token = this[index];
+            if (renumbers && FindPlace(index) is { } place && replacement.Contains(OwnToken, StringComparison.Ordinal))
             {
-                return _replacements.GetValueOrDefault(index) ?? this[index];
+                used.TryAdd(place, _parameters[place], out int position);
+                token = $"${position + 1}";
             }
 
-            used.TryAdd(place, _parameters[place], out int position);
-            return $"${position + 1}";
+            return replacement.Replace(OwnToken, token, StringComparison.Ordinal);
         });
-        return (sql, [.. used.Values]);
+        return (sql, renumbers ? [.. used.Values] : _parameters);
     }
 
-    private static string Format(JsonElement value) => value.ValueKind switch
+    /// <summary>Reads each parameter once, because a statement can use a long one many times.</summary>
+    private Constant? FindValue(int place)
     {
-        JsonValueKind.String => SqlText.Text(value.GetString() is { Length: <= MaxBoundLength } text ? text.Replace('\0', ' ') : "?"),
-        _ => value.GetRawText(),
+        if (!_values.TryGetValue(place, out Constant? constant))
+        {
+            JsonElement value = _parameters.ElementAtOrDefault(place);
+            constant = value.ValueKind is JsonValueKind.String or JsonValueKind.Number
+                ? new(value.ToString(), value.ValueKind == JsonValueKind.String)
+                : null;
+            _values[place] = constant;
+        }
+
+        return constant;
+    }
+
+    /// <summary>Returns a literal for the plan. The worker receives an array or an object as a text.</summary>
+    private string Format(int place, int maxLength) => FindValue(place) switch
+    {
+        { IsText: true, Text: var text } => SqlText.Text(text.Length <= maxLength ? text.Replace('\0', ' ') : "?"),
+        { Text: var digits } =>
+            digits.Length <= maxLength && double.IsFinite(double.Parse(digits, InvariantCulture)) ? digits : "NULL",
+        null when _parameters[place].ValueKind is JsonValueKind.Array or JsonValueKind.Object => "'?'",
+        null => _parameters[place].GetRawText(),
     };
 
     /// <summary>Returns the index of the parameter that the token names, or null.</summary>

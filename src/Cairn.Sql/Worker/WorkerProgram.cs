@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Text;
+using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
@@ -52,6 +53,7 @@ public static class WorkerProgram
             CREATE MACRO current_database() AS '{TableName.CatalogName}'; CREATE MACRO current_catalog() AS '{TableName.CatalogName}';
             ATTACH ':memory:' AS {SqlText.Name(TableReference.TargetCatalog)};
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
+            SET allowed_configs = ['{TopRowsSwitch.Setting}'];
             SET enable_external_access = false; SET lock_configuration = true
             """)) is { ErrorKind: not null } failed)
         {

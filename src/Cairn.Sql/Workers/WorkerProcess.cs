@@ -51,11 +51,14 @@ internal sealed class WorkerProcess : IDisposable
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         _process = Process.Start(start)!;
         Views = new WorkerViews(this);
+        TopRows = new TopRowsSwitch(this);
     }
 
     public WorkerLimits Limits { get; }
 
     public WorkerViews Views { get; }
+
+    public TopRowsSwitch TopRows { get; }
 
     public string InputPath => Path.Combine(_folder, WorkerProgram.InputName);
 
