@@ -64,6 +64,13 @@ done
 if ! cat /usr/share/ca-certificates/mozilla/*.crt >"$root/etc/ssl/certs/ca-certificates.crt" 2>/dev/null; then
   echo "The image is made without certificate authorities: the package ca-certificates is not installed here" >&2
 fi
+# Named time zones in SQL and in imports need this database. The link localtime belongs to this machine.
+if [ -d /usr/share/zoneinfo ]; then
+  cp -r /usr/share/zoneinfo "$root/usr/share/"
+  rm -rf "$root"/usr/share/zoneinfo/{localtime,posix,right}
+else
+  echo "The image is made without named time zones: the package tzdata is not installed here" >&2
+fi
 printf '%s\n' 'root:x:0:0::/:/sbin/nologin' 'cairn:x:10001:10001::/var/lib/cairn:/sbin/nologin' >"$root/etc/passwd"
 printf '%s\n' 'root:x:0:' 'cairn:x:10001:' >"$root/etc/group"
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
