@@ -120,10 +120,19 @@ internal sealed class ArrayCalls(Translation translation)
         return ($"generate_series({SqlText.List(bounds)})", common.Kind == Kind.Int2 ? Kind.Int4 : common);
     }
 
-    private static Term Search(string name, Term[] lists) => name == "array_position"
-        ? Term.Cast($"list_position({lists[0]}, ({lists[1]})[1])", Kind.Int4)
-        : Term.Cast(
-            $"list_filter({lists[0]}, lambda element: element IS DISTINCT FROM ({lists[1]})[1])", lists[0].Type);
+    private static Term Search(string name, Term[] lists)
+    {
+        if (name == "array_position")
+        {
+            return Term.Cast($"list_position({lists[0]}, ({lists[1]})[1])", Kind.Int4);
+        }
+
+        // The operands stay outside the lambdas, which allow no subquery and whose parameters would hide columns.
+        const string Filter = "list_filter(struct_extract(cairn_pair, 'items'), "
+            + "lambda cairn_item: cairn_item IS DISTINCT FROM struct_extract(cairn_pair, 'unwanted'))";
+        string pair = $"struct_pack(items := {lists[0]}, unwanted := ({lists[1]})[1])";
+        return Term.Cast($"list_transform([{pair}], lambda cairn_pair: {Filter})[1]", lists[0].Type);
+    }
 
     private Term? Wrap(Term element, Term array) =>
         Construct([element.Kind == Kind.Untyped ? Casts.Convert(element, array.Type.Element!) : element]);

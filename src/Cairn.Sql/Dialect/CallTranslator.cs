@@ -135,7 +135,8 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
     private Term? NullIf(Term value, Term other)
     {
         Casts casts = translation.Casts;
-        if (translation.Comparisons.FindCommonType([value, other]) is not { } common)
+        bool mixesText = Comparisons.MixesText([value.Type, other.Type]);
+        if ((mixesText ? value.Type : translation.Comparisons.FindCommonType([value, other])) is not { } common)
         {
             return null;
         }
@@ -193,7 +194,7 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
             .Select(parameter =>
                 parameter.Texts("column_names") is [var word] ? word : throw new ForeignSyntaxException("a lambda"))];
         bool reduces = name.EndsWith("reduce", StringComparison.Ordinal);
-        Scope inner = new(scope);
+        Scope inner = new(scope) { IsLambda = true };
         inner.Columns.AddRange(parameters.Select((parameter, index) =>
             ScopeColumn.Of(parameter, index < (reduces ? 2 : 1) ? list.Type.Element ?? SqlType.Unknown : Kind.Int8)));
         Term body = translation.Casts.ToEngineValue(translation.Expressions.Translate(children[1]["expr"]!, inner));

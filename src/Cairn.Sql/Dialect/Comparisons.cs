@@ -1,3 +1,4 @@
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Dialect;
@@ -23,6 +24,12 @@ internal sealed class Comparisons(Casts casts)
     /// <summary>Returns the same value in a form that DuckDB can group.</summary>
     public static Term Normalize(Term value) =>
         value.Kind == Kind.Numeric ? OwnCalls.Call("numeric_trim", Kind.Numeric, value) : value;
+
+    /// <summary>
+    /// Whether text meets a number or a date. PostgreSQL refuses such a comparison, and DuckDB would round the text.
+    /// </summary>
+    public static bool MixesText(IReadOnlyList<SqlType> types) =>
+        types.Any(type => type.IsText) && types.Any(type => type.IsNumber || type.IsDated);
 
     /// <summary>Returns the type of a CASE or a UNION of these values, or null if PostgreSQL has none.</summary>
     public SqlType? FindCommonType(IReadOnlyList<Term> values)
@@ -63,6 +70,20 @@ internal sealed class Comparisons(Casts casts)
     /// <summary>Converts the operands of a comparison to one type.</summary>
     public Term[] Unify(IReadOnlyList<Term> values)
     {
+        SqlType[] types = [.. values.Select(value => value.Type)];
+        if (MixesText(types))
+        {
+            SqlType other = types.Where(each => each.IsNumber || each.IsDated).MaxBy(each => each.Kind)!;
+            return Unify([.. values.Select(value => value.Type.IsText ? ReadExactly(value, other) : value)]);
+        }
+
+        if (MixesText([.. types.Select(each => each.Element).OfType<SqlType>()]))
+        {
+            throw TableException.Invalid(
+                SqlCondition.UndefinedFunction,
+                "The elements of an array cannot be compared as text and as numbers or dates at once. Add a cast.");
+        }
+
         if (FindCommonType(values) is not { } type)
         {
             return [.. values.Select(casts.ToEngineValue)];
@@ -168,5 +189,20 @@ internal sealed class Comparisons(Casts casts)
         {
             IsPadded = types.Any(type => type.IsPadded || type.Scale != scale),
         };
+    }
+
+    /// <summary>Reads a text for a comparison with another type, without dropping decimals or a time of day.</summary>
+    private Term ReadExactly(Term text, SqlType other)
+    {
+        if (!other.IsExact)
+        {
+            return casts.Convert(text, other.Kind == Kind.Date ? Kind.Timestamp : other.Kind);
+        }
+
+        // Drivers send keys as text parameters. DuckDB compares a decimal much faster than a numeric.
+        Term number = casts.ToAnyNumeric(text);
+        return other.IsInteger && number.Kind == Kind.Numeric && !text.Sql.Contains('"')
+            ? Casts.ToDecimal(number, SqlType.Decimal(SqlType.MaxPrecision, MaxRoomyScale))
+            : number;
     }
 }

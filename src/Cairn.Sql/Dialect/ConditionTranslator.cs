@@ -152,8 +152,8 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
                 SqlCondition.WrongObjectType, "ANY and ALL need an array or a subquery on the right side.");
         }
 
-        Relation rows = new($"SELECT unnest({array}) AS \"element\"",
-            [ScopeColumn.Of("element", array.Type.Element ?? SqlType.Unknown)]);
+        Relation rows = new($"SELECT unnest({array}) AS \"cairn.element\"",
+            [ScopeColumn.Of("cairn.element", array.Type.Element ?? SqlType.Unknown)]);
         Term test = CompareWithRows([value], symbol, rows);
         return new Term($"CASE WHEN {array} IS NOT NULL THEN {test} END", Kind.Bool);
     }

@@ -54,6 +54,18 @@ internal sealed class ExpressionTranslator(Translation translation)
         ? new Int128((ulong)(long)halves["upper"]!, (ulong)halves["lower"]!)
         : (long)value;
 
+    /// <summary>Names the table too, because DuckDB would prefer an alias of the subquery to the column.</summary>
+    private static Term ReferToOuter(ScopeColumn column, Scope owner)
+    {
+        if (owner.Columns.Count(other => ScopeColumn.AreSame(other.Name, column.Name)) > 1)
+        {
+            throw TableException.Invalid(
+                SqlCondition.AmbiguousColumn, $"The column \"{column.Name}\" is ambiguous. Add the name of its table.");
+        }
+
+        return column.Value;
+    }
+
     private Term TranslateConstant(JsonNode node)
     {
         JsonNode constant = node["value"]!;
@@ -105,13 +117,19 @@ internal sealed class ExpressionTranslator(Translation translation)
         string Join(IEnumerable<string> parts) => string.Join('.', parts.Select(SqlText.Name));
         for (int length = names.Length; length > 0; length--)
         {
-            if (scope.FindAnyColumn(names[..length]) is { } column)
+            if (scope.FindOwner(names[..length]) is not { } owner
+                || (owner.YieldsToAliases && names is [var alias] && scope.Aliases.ContainsKey(alias)))
             {
-                // The remaining names select fields of a struct.
-                Term value = column.Value with { Sql = Join([.. names[..(length - 1)], column.Name]) };
-                SqlType type = names[length..].Aggregate(value, TakeField).Type;
-                return length == names.Length ? value : new Term(Join(names), type);
+                continue;
             }
+
+            ScopeColumn column = owner.FindColumn(names[..length])!;
+            Term value = length == 1 && owner != scope.Select && !owner.IsLambda
+                ? ReferToOuter(column, owner)
+                : column.Value with { Sql = Join([.. names[..(length - 1)], column.Name]) };
+
+            // The remaining names select fields of a struct.
+            return names[length..].Aggregate(value, TakeField);
         }
 
         if (names is not [var word])

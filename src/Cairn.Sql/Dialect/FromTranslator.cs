@@ -35,7 +35,10 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
             case "BASE_TABLE":
                 return TranslateTable(table);
             case "SUBQUERY":
+                // The tree does not show which subquery has the keyword.
+                scope.YieldsToAliases = !translation.HasLateral;
                 Relation rows = translation.Queries.Translate(table["subquery"]!["node"]!, scope, needsNames: true);
+                scope.YieldsToAliases = false;
                 string unnamed =
                     $"unnamed_subquery{(table.Text("alias").Length > 0 || ++_unnamedCount == 1 ? "" : _unnamedCount)}";
                 return Add(table, $"({rows.Sql})", unnamed, rows.Columns);
@@ -204,7 +207,8 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
             ScopeColumn first = Take(left, name);
             Term[] sides = [first.Value, Take(right, name).Value];
             bool needsZone = translation.Clock != Clock.Utc && sides.Count(side => side.Kind == Kind.TimestampTz) == 1;
-            if (needsZone || sides.Any(side => side.Kind == Kind.Numeric))
+            if (needsZone || sides.Any(side => side.Kind == Kind.Numeric)
+                || Comparisons.MixesText([.. sides.Select(side => side.Type.Element ?? side.Type)]))
             {
                 throw TableException.NotSupported(
                     $"Cairn cannot join with USING on the types of \"{name}\". Use ON instead.");

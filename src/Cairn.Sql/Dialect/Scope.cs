@@ -8,6 +8,18 @@ internal sealed class Scope(Scope? outer)
 {
     public Scope? Outer => outer;
 
+    /// <summary>The columns are the parameters of a lambda.</summary>
+    public bool IsLambda { get; init; }
+
+    /// <summary>The scope of the SELECT in which the expression stands.</summary>
+    public Scope Select => IsLambda ? outer!.Select : this;
+
+    /// <summary>
+    /// A subquery in FROM without LATERAL is being translated. Only DuckDB lets it see the columns of this scope, and
+    /// it prefers the subquery's own aliases.
+    /// </summary>
+    public bool YieldsToAliases { get; set; }
+
     /// <summary>The columns of the FROM clause, in the order of *.</summary>
     public List<ScopeColumn> Columns { get; } = [];
 
@@ -38,5 +50,8 @@ internal sealed class Scope(Scope? outer)
             ?? columns.FirstOrDefault(column => ScopeColumn.AreSame(column.Synonym, names[^1]));
     }
 
-    public ScopeColumn? FindAnyColumn(string[] names) => FindColumn(names) ?? outer?.FindAnyColumn(names);
+    /// <summary>Returns the innermost scope that has the column.</summary>
+    public Scope? FindOwner(string[] names) => FindColumn(names) is null ? outer?.FindOwner(names) : this;
+
+    public ScopeColumn? FindAnyColumn(string[] names) => FindOwner(names)?.FindColumn(names);
 }

@@ -23,7 +23,7 @@ internal static class FunctionRules
     private static readonly HashSet<string> Changing = new(StringComparer.OrdinalIgnoreCase)
     {
         "age", "ago", "gen_random_uuid", "get_current_time", "get_current_timestamp", "now", "random",
-        "today", "transaction_timestamp", "txid_current", "uuid", "uuidv4", "uuidv7",
+        "statement_timestamp", "today", "transaction_timestamp", "txid_current", "uuid", "uuidv4", "uuidv7",
     };
 
     public static bool IsRefused(string function) => Refused.Contains(function) || TableName.IsSystemName(function);
@@ -31,7 +31,11 @@ internal static class FunctionRules
     /// <summary>Whether the function gives another value each time.</summary>
     public static bool IsChanging(string function) => Changing.Contains(function) || IsChangingKeyword(function);
 
-    /// <summary>The same for a word without brackets, such as current_date, which the tree shows as a column.</summary>
+    /// <summary>Whether the PostgreSQL port reads this string as a time that depends on the clock.</summary>
+    public static bool IsChangingText(string text) =>
+        text.Trim().ToLowerInvariant() is "now" or "today" or "tomorrow" or "yesterday";
+
+    /// <summary>Whether a word such as current_date, which the tree shows as a column, changes its value.</summary>
     public static bool IsChangingKeyword(string word) =>
         word.StartsWith("current_", StringComparison.OrdinalIgnoreCase) || word.StartsWith("localtime", StringComparison.OrdinalIgnoreCase);
 }

@@ -117,7 +117,8 @@ internal sealed partial class SyntaxWalk
         _rowNames.UnionWith(column.TakeLast(1));
         _readsAnyColumn |= type is "STAR" or "POSITIONAL_REFERENCE" or "PIVOT" || TextOf(item, "ref_type") == "NATURAL";
         IsRepeatable &= item["sample"] is null && !FunctionRules.IsChanging(function)
-            && !(column is [var keyword] && FunctionRules.IsChangingKeyword(keyword));
+            && !(column is [var keyword] && FunctionRules.IsChangingKeyword(keyword))
+            && !(type == "VALUE_CONSTANT" && FunctionRules.IsChangingText(TextOf(item["value"]!, "value")));
         bool isOwn = function.StartsWith(FunctionRules.OwnPrefix, StringComparison.OrdinalIgnoreCase);
         if (FunctionRules.IsRefused(function) || (isOwn && _original is null))
         {

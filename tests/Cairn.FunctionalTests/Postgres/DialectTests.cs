@@ -36,6 +36,18 @@ public sealed class DialectTests(S3Server server)
             ("(1, NULL) = (1, NULL) IS NULL", "true"),
             (@"'{1,NULL}'::int[]::text || '\x41'::bytea::text", @"{1,NULL}\x41"),
             ("list_transform([1, 2], lambda x: x + 1)[2] || format('{}', 7)", "37"),
+            ("1.23 = '1.234'::text OR date '2024-01-01' = '2024-01-01 10:00'::text", "false"),
+            ("SELECT count(*) FROM (VALUES ('5.4'), ('5.0'), ('5')) t(s) WHERE s = 5", "2"),
+            ("SELECT nullif(s, 5) || (5 IN (SELECT s)) FROM (VALUES ('5.4')) t(s)", "5.4false"),
+            ("5 = '5' || '.0' AND NOT 5 = ANY (ARRAY['5.4'])", "true"),
+            ("SELECT array_remove(ARRAY[1, 2, NULL], element) FROM (VALUES (1)) t(element)", "{2,NULL}"),
+            ("array_remove(array_remove(ARRAY[1, 2, NULL], (SELECT 2)), NULL)", "{1}"),
+            ("SELECT a FROM (VALUES (1)) t(k), LATERAL (SELECT array_remove(ARRAY[1, 2], k)) s(a)", "{2}"),
+            ("SELECT 1 = ANY (element) FROM (VALUES (ARRAY[1])) t(element)", "true"),
+            ("SELECT EXISTS (SELECT n AS k FROM (VALUES (1)) u(n) WHERE n = k) FROM (VALUES (2)) t(k)", "false"),
+            ("SELECT (SELECT lower(s) FROM (VALUES ('a')) u(s) WHERE s = lower) IS NULL FROM (VALUES ('b')) t(lower)",
+                "true"),
+            ("SELECT count(*) FROM (VALUES (0)) t(k), (SELECT 1 AS k WHERE k = 1) s", "1"),
         ];
         foreach ((string expression, string text) in values)
         {
@@ -44,6 +56,10 @@ public sealed class DialectTests(S3Server server)
 
         await db.RunAsync("SELECT 1.0 / 0").FailsWithAsync("22012");
         await db.RunAsync("SELECT x % 0 FROM (VALUES (1)) t(x)").FailsWithAsync("22012");
+        await db.RunAsync("SELECT array_position(ARRAY[5], '5.4'::text)").FailsWithAsync("42883");
+        await db.RunAsync("SELECT * FROM (SELECT 5 AS k) a JOIN (SELECT '5.4'::text AS k) b USING (k)")
+            .FailsWithAsync("0A000");
+        await db.RunAsync("SELECT (SELECT k) FROM (SELECT 1 AS k) a, (SELECT 2 AS k) b").FailsWithAsync("42702");
         await db.RunAsync("SELECT '5.6'::int").FailsWithAsync("22P02");
         await db.RunAsync("SELECT 2147483647.6::float8::int").FailsWithAsync("22003");
         await db.RunAsync(@"SELECT 'aa' ~* '(a)\1'").FailsWithAsync("0A000");
@@ -115,6 +131,19 @@ public sealed class DialectTests(S3Server server)
         await reader.RunAsync("CREATE VIEW released AS SELECT 7 / 2 AS n");
         Assert.Equal([3, "2024-01-02"], await reader.ReadAsync("SELECT * FROM exact"));
         Assert.Equal([3.5], await author.ReadAsync("SELECT * FROM released"));
+    }
+
+    [Fact]
+    public async Task A_delete_keeps_rows_that_match_only_a_rounded_text_or_an_inner_alias()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync();
+        await db.RunAsync("CREATE TABLE t AS SELECT 2 AS k, 1.23 AS price");
+        Assert.Equal(0, await db.RunAsync("DELETE FROM t WHERE price = $1", "1.234"));
+        Assert.Equal(0, await db.RunAsync("DELETE FROM t WHERE k = $1", "2.4"));
+        Assert.Equal(
+            0, await db.RunAsync("DELETE FROM t WHERE EXISTS (SELECT n AS k FROM (VALUES (1)) u(n) WHERE n = k)"));
+        Assert.Equal(1, await db.RunAsync("DELETE FROM t WHERE k = $1 AND price = $2", "2", "1.230"));
     }
 
     [Fact]
