@@ -36,6 +36,7 @@ public sealed class DialectTests(S3Server server)
             ("(1, NULL) = (1, NULL) IS NULL", "true"),
             (@"'{1,NULL}'::int[]::text || '\x41'::bytea::text", @"{1,NULL}\x41"),
             ("list_transform([1, 2], lambda x: x + 1)[2] || format('{}', 7)", "37"),
+            ("trim(LEADING 'c' FROM (current_database())) || substring ('abc' FROM pg_backend_pid() * 0 + 3)", "airnc"),
             ("1.23 = '1.234'::text OR date '2024-01-01' = '2024-01-01 10:00'::text", "false"),
             ("SELECT count(*) FROM (VALUES ('5.4'), ('5.0'), ('5')) t(s) WHERE s = 5", "2"),
             ("SELECT nullif(s, 5) || (5 IN (SELECT s)) FROM (VALUES ('5.4')) t(s)", "5.4false"),
@@ -131,6 +132,8 @@ public sealed class DialectTests(S3Server server)
         await reader.RunAsync("CREATE VIEW released AS SELECT 7 / 2 AS n");
         Assert.Equal([3, "2024-01-02"], await reader.ReadAsync("SELECT * FROM exact"));
         Assert.Equal([3.5], await author.ReadAsync("SELECT * FROM released"));
+        await reader.RunAsync("CREATE VIEW clock AS SELECT 'now'::timestamptz::text AS moment");
+        Assert.NotEqual(await node.Tables.QueryAsync("FROM clock"), await node.Tables.QueryAsync("FROM clock"));
     }
 
     [Fact]

@@ -20,6 +20,9 @@ internal sealed partial class StatementTranslator
     /// <summary>Nested text is counted once for each level, so this is a multiple of what the engine accepts.</summary>
     private const int MaxGeneratedLength = 5 * TableLimits.StatementLength;
 
+    /// <summary>Stands for the clause inside a call such as trim(x FROM y), where FROM introduces no table.</summary>
+    private const string Operands = "operands";
+
     private static readonly HashSet<string> JoinWords = ["join", "left", "right", "full", "inner", "cross", "natural", "on", "using"];
 
     private static readonly HashSet<string> Arithmetic = ["+", "-", "*", "/", "%"];
@@ -95,7 +98,8 @@ internal sealed partial class StatementTranslator
         for (int index = 0; index < nodes.Count;)
         {
             (SqlNode node, string before) = (nodes[index], At(nodes, index - 1).Word);
-            clause = Clauses.Contains(node.Word) && before is not ("." or "as" or "distinct") ? node.Word : clause;
+            bool beginsClause = Clauses.Contains(node.Word) && before is not ("." or "as" or "distinct");
+            clause = beginsClause && clause != Operands ? node.Word : clause;
             bool isTable = clause == "from" && before is "from" or "join" or "," or "";
             sql.Append(node.Space);
             if (isTable && At(nodes, index + 1).Text != "." && SystemRelations.Find(node.Name) is { } relation)
@@ -245,6 +249,11 @@ internal sealed partial class StatementTranslator
         {
             index++;
             return Expand(template, [new(Translate(cast[..^2]))]);
+        }
+
+        if (node.Word is "extract" or "overlay" or "substring" or "trim" && next.Text == "(")
+        {
+            return $"{node.Text}({Translate(nodes[index++].Children, Operands)})";
         }
 
         StringBuilder operand = new(node.Text + Translate(node.Children) + node.Closing);
