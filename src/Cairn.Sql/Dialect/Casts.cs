@@ -13,8 +13,6 @@ internal sealed class Casts(Translation translation)
     // A described parameter needs a type of DuckDB. The port then chooses the precision from the value.
     private const string ParameterDecimal = "DECIMAL(38,18)";
 
-    private readonly Dictionary<Int128, Interval> _intervals = [];
-
     /// <summary>Returns a numeric literal in the narrowest type that holds it.</summary>
     public static Term ReadNumeric(string text)
     {
@@ -175,7 +173,7 @@ internal sealed class Casts(Translation translation)
             case Kind.Array when text.Literal is ['{', ..]:
                 throw ArrayText.UnsupportedShape();
             case Kind.Interval when text.Literal is { } span:
-                return ReadInterval(Interval.Parse(span));
+                return Term.Cast(SqlText.Text(Interval.Parse(span).ToEngineText()), type);
             case Kind.Decimal or Kind.Array or Kind.Other:
                 return Term.Cast(text.Sql, type);
             case Kind.Float4 or Kind.Float8 when text.Literal is { } literal:
@@ -183,20 +181,6 @@ internal sealed class Casts(Translation translation)
             default:
                 return OwnCalls.Call("read", type, text, Term.Of(type.Standard.Sql));
         }
-    }
-
-    /// <summary>
-    /// DuckDB takes constants such as 1 month and 30 days for the same, and then computes only one of two expressions
-    /// that differ in nothing else. A volatile call keeps it from seeing the second one as a constant.
-    /// </summary>
-    private Term ReadInterval(Interval value)
-    {
-        Int128 length = IntervalMath.Measure(value);
-        string text = SqlText.Text(value.ToEngineText());
-        bool isAlone = _intervals.TryAdd(length, value) || _intervals[length] == value;
-        return Term.Cast(
-            isAlone ? text : $"{OwnCalls.TextFunction}{OwnCalls.OrderedSuffix}('read', {text}, 'VARCHAR')",
-            Kind.Interval);
     }
 
     private Term? FindMoment(string? word)

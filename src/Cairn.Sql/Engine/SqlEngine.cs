@@ -255,7 +255,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             QueryJob fetched = await FetchAsync(job, files, limit, cancellationToken);
             return await _readers.RunAsync(limit, Stopwatch.GetElapsedTime(began), async (worker, stop) =>
             {
-                await worker.TopRows.ApplyAsync(fetched.Statement, stop);
+                await worker.Optimizers.ApplyAsync(fetched, stop);
                 await worker.Views.DefineAsync(fetched, files, stop);
                 QueryJob exact = await MakeExactAsync(worker, files, fetched, stop);
                 return await work(worker, await BindNumbersAsync(worker, exact, stop), stop);

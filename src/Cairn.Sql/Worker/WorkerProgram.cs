@@ -53,7 +53,7 @@ public static class WorkerProgram
             CREATE MACRO current_database() AS '{TableName.CatalogName}'; CREATE MACRO current_catalog() AS '{TableName.CatalogName}';
             ATTACH ':memory:' AS {SqlText.Name(TableReference.TargetCatalog)};
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
-            SET allowed_configs = ['{TopRowsSwitch.Setting}'];
+            SET allowed_configs = ['{OptimizerSwitch.Setting}'];
             SET enable_external_access = false; SET lock_configuration = true
             """)) is { ErrorKind: not null } failed)
         {

@@ -51,14 +51,14 @@ internal sealed class WorkerProcess : IDisposable
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         _process = Process.Start(start)!;
         Views = new WorkerViews(this);
-        TopRows = new TopRowsSwitch(this);
+        Optimizers = new OptimizerSwitch(this);
     }
 
     public WorkerLimits Limits { get; }
 
     public WorkerViews Views { get; }
 
-    public TopRowsSwitch TopRows { get; }
+    public OptimizerSwitch Optimizers { get; }
 
     public string InputPath => Path.Combine(_folder, WorkerProgram.InputName);
 

@@ -150,6 +150,28 @@ public sealed class DialectTests(S3Server server)
     }
 
     [Fact]
+    public async Task Equal_constants_with_different_effects_stay_apart_in_every_interface()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync();
+        const string Rows = "FROM (VALUES (date '2024-01-01', 1::float8), (date '2024-06-01', 2)) t(d, x)";
+        const string Month = "d + interval '1 month'";
+        string[] queries =
+        [
+            $"SELECT concat({Month}, '/', d + interval '30 days') LIKE '%02-01%01-31%' AS ok {Rows} LIMIT 1",
+            $"SELECT min({Month}) > min(d + INTERVAL 720 HOUR) AS ok {Rows}",
+            $"SELECT min({Month}) OVER () > min(d + 30 * interval '1 day') OVER () AS ok {Rows} LIMIT 1",
+            $"SELECT count(*) = 1 AS ok {Rows} WHERE {Month} > '2024-01-31 12:00' AND d + to_days(30) < '2024-02-01'",
+            $"SELECT concat(x * '0'::float8, '/', x * '-0'::float8) LIKE '0%/-0%' AS ok {Rows} LIMIT 1",
+        ];
+        foreach (string query in queries)
+        {
+            Assert.Equal((query, true), (query, (bool)(await db.ReadAsync(query))[0]));
+            Assert.Contains("true", await node.Tables.QueryAsync(query.Replace("'", @"\u0027")));
+        }
+    }
+
+    [Fact]
     public async Task A_repeated_statement_follows_the_types_of_a_table_that_was_replaced()
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
