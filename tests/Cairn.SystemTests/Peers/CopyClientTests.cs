@@ -1,5 +1,3 @@
-using Xunit;
-
 namespace Cairn.SystemTests.Peers;
 
 [Trait("suite", "interop")]
