@@ -62,6 +62,8 @@ internal static class EngineErrors
         ("Syntax", "Invalid escape string|Like pattern must not end", SqlCondition.InvalidEscapeSequence),
     ];
 
+    private const string EarlyAlias = "^Column (\".*\") referenced that exists in the SELECT clause";
+
     /// <summary>The longest part of a message that is examined. A message can quote a value of any size.</summary>
     private const int MaxExaminedLength = 1_000;
 
@@ -74,6 +76,13 @@ internal static class EngineErrors
         if (kind == "Invalid Input" && SqlFailure.Decode(text) is { } raised)
         {
             return new WorkerAnswer { ErrorKind = WorkerAnswer.OwnError, Message = raised.Message, Condition = raised.Condition };
+        }
+
+        // DuckDB also says this of a missing column that is selected under its own name, as in "b AS b".
+        Match early = Regex.Match(text[..Math.Min(text.Length, MaxExaminedLength)], EarlyAlias);
+        if (kind == "Binder" && early.Success)
+        {
+            text = $"Referenced column {early.Groups[1].Value} not found in the FROM clause or among the earlier aliases.";
         }
 
         return new WorkerAnswer

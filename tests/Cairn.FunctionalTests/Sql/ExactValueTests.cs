@@ -130,6 +130,7 @@ public sealed class ExactValueTests(SqlTables tables) : IClassFixture<SqlTables>
     /// <summary>DuckDB has no code for most of these errors, so this test notices when the beginning of a message changes.</summary>
     [Theory]
     [InlineData(SqlCondition.UndefinedColumn, "SELECT z", "SELECT g.z FROM goods g", "FROM goods a JOIN goods b USING (z)")]
+    [InlineData(SqlCondition.UndefinedColumn, "SELECT z AS z FROM goods", "SELECT z + 1 AS z FROM goods")]
     [InlineData(SqlCondition.UndefinedTable, "SELECT z.k FROM goods")]
     [InlineData(SqlCondition.AmbiguousColumn, "SELECT k FROM goods a, goods b")]
     [InlineData(SqlCondition.DuplicateAlias, "SELECT a.k FROM goods a, goods a")]
