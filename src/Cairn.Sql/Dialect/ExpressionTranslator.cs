@@ -210,11 +210,42 @@ internal sealed class ExpressionTranslator(Translation translation)
         Term[] conditions = [.. checks.Select(check => TranslateCondition(check["when_expr"]!, scope))];
         Term[] results = [.. checks.Select(check => check["then_expr"]!).Append(node["else_expr"]!)
             .Select(item => Translate(item, scope))];
+
+        // PostgreSQL removes a branch that a constant condition excludes, so a number in it cannot be out of range.
+        bool isDecided = false;
+        for (int index = 0; index < results.Length; index++)
+        {
+            bool? constant = index < checks.Length ? FindTruth(checks[index]["when_expr"]!, scope) : null;
+            if ((isDecided || constant == false) && results[index] is { Literal: not null, Type.IsNumber: true })
+            {
+                results[index] = Term.Cast("NULL", results[index].Type);
+            }
+
+            isDecided |= constant == true;
+        }
+
         string Write(IReadOnlyList<object> values) =>
             $"CASE {string.Concat(conditions.Zip(values, (test, value) => $"WHEN {test} THEN {value} "))}"
             + $"ELSE {values[^1]} END";
         return translation.Comparisons.Choose(results, Write) ?? new Term(
             Write([.. results.Select(Casts.ToEngineValue)]),
             translation.Delegate(results, values => $"coalesce({SqlText.List(values)})").Type);
+    }
+
+    /// <summary>Returns whether a valid condition holds if it is a literal, and null otherwise.</summary>
+    private bool? FindTruth(JsonNode condition, Scope scope)
+    {
+        if (condition.Text("class") != "CAST" || condition["child"]!.Text("class") != "CONSTANT")
+        {
+            return null;
+        }
+
+        Term value = Translate(condition["child"]!, scope);
+        return value.IsNull ? false : value.Literal?.Trim().ToLowerInvariant() switch
+        {
+            "t" or "true" => true,
+            "f" or "false" => false,
+            _ => null,
+        };
     }
 }

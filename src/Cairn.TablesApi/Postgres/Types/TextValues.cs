@@ -31,9 +31,7 @@ internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
             return offset == Zero ? null : _ => (int)offset.TotalSeconds;
         }
 
-        return TimeZoneInfo.TryFindSystemTimeZoneById(zoneName, out TimeZoneInfo? zone)
-            ? time => TimeText.FromMicroseconds(time) is { } known ? (int)zone.GetUtcOffset(known).TotalSeconds : 0
-            : null;
+        return ZoneHistory.Find(zoneName) is { } zone ? zone.GetOffset : null;
     }
 
     public string? Format(JsonElement cell)

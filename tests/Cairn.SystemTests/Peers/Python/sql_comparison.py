@@ -5,11 +5,9 @@ offset with which an instant is written before zones had whole minutes.
 """
 
 import math
-import re
 import struct
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import datetime
 from decimal import Decimal
 
 import psycopg
@@ -20,7 +18,6 @@ NOT_SUPPORTED = "0A000"
 
 TEXT = 25
 TEXT_ARRAY = 1009
-TIMESTAMPTZ = 1184
 SAME_TYPES = {19: TEXT, 1042: TEXT, 1043: TEXT, 1014: TEXT_ARRAY, 1015: TEXT_ARRAY}
 NUMERIC_TYPES = (1700, 1231)
 FLOAT_LAYOUTS = {700: ">f", 701: ">d"}
@@ -92,8 +89,6 @@ def normalize(connection: Connection, oid: int, value: bytes | None, value_forma
         return None
     if oid in NUMERIC_TYPES:
         return trim(Transformer(connection).get_loader(oid, value_format).load(value))
-    if oid == TIMESTAMPTZ and value_format == Format.TEXT and re.fullmatch(rb"(1[0-8]|19[01]|0[1-9])[-+:. 0-9]+", value):
-        return datetime.fromisoformat(bytes(value).decode())
     if value_format == Format.BINARY and oid in FLOAT_LAYOUTS and math.isnan(struct.unpack(FLOAT_LAYOUTS[oid], value)[0]):
         return "NaN"
     if value_format == Format.BINARY and is_array(oid):
