@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Text;
-using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
@@ -16,6 +15,9 @@ public static class WorkerProgram
 
     /// <summary>Holds logs and rows on their way to files. No namespace can begin with an underscore.</summary>
     internal const string OwnSchema = "_cairn";
+
+    /// <summary>The only setting that can change after a worker has started. No caller can run SET.</summary>
+    internal const string OptimizerSetting = "disabled_optimizers";
 
     internal const string InputName = "input.json";
     internal const string OutputName = "output";
@@ -53,7 +55,7 @@ public static class WorkerProgram
             CREATE MACRO current_database() AS '{TableName.CatalogName}'; CREATE MACRO current_catalog() AS '{TableName.CatalogName}';
             ATTACH ':memory:' AS {SqlText.Name(TableReference.TargetCatalog)};
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
-            SET allowed_configs = ['{OptimizerSwitch.Setting}'];
+            SET allowed_configs = ['{OptimizerSetting}'];
             SET enable_external_access = false; SET lock_configuration = true
             """)) is { ErrorKind: not null } failed)
         {

@@ -1,3 +1,4 @@
+using Cairn.Sql.Worker;
 using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Workers;
@@ -11,9 +12,6 @@ namespace Cairn.Sql.Workers;
 /// </remarks>
 internal sealed class OptimizerSwitch(WorkerProcess worker)
 {
-    /// <summary>The only setting that can change after a worker has started. No caller can run SET.</summary>
-    public const string Setting = "disabled_optimizers";
-
     // Null while the state of the worker is unknown.
     private string? _disabled = "";
 
@@ -30,7 +28,7 @@ internal sealed class OptimizerSwitch(WorkerProcess worker)
         if (_disabled != disabled)
         {
             _disabled = null;
-            await worker.RunAsync($"SET {Setting} = '{disabled}'", cancellationToken);
+            await worker.RunAsync($"SET {WorkerProgram.OptimizerSetting} = '{disabled}'", cancellationToken);
             _disabled = disabled;
         }
     }
