@@ -79,10 +79,15 @@ internal static partial class Inspection
         {
             tree = JsonNode.Parse(json, documentOptions: new() { MaxDepth = MaxDepth })!;
         }
+        catch (JsonException) when (json.Contains("Infinity", StringComparison.Ordinal))
+        {
+            // DuckDB reads such a literal as infinity, which is not valid JSON.
+            throw TableException.Invalid(
+                SqlCondition.NumericOutOfRange, "A number in the statement is too large for any type. Use a smaller one.");
+        }
         catch (JsonException)
         {
-            throw TableException.LimitExceeded(
-                "The statement is nested too deeply or contains a number that is too large. Simplify it.");
+            throw TableException.LimitExceeded("The statement is nested too deeply. Simplify it.");
         }
 
         if ((string?)tree["error_type"] == "parser")

@@ -24,6 +24,7 @@ public sealed class DialectTests(S3Server server)
             ("SELECT sum(g) FROM generate_series(1, 3) g", "6"),
             ("SELECT count(*) FROM (SELECT generate_series(1, 2)) s", "2"),
             ("'abc'::varchar(2)", "ab"),
+            ("'-2.90587988210316e+17'::float8", "-2.9058798821031603e+17"),
             ("CASE WHEN true THEN 1::real ELSE 1e40 END", "1"),
             ("extract(second FROM time '00:00:01.5')", "1.500000"),
             ("timestamptz '2024-07-02 03:00:00 BST'", "2024-07-02 02:00:00+00"),

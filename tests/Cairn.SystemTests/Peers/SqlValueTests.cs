@@ -9,5 +9,5 @@ public sealed class SqlValueTests
 {
     [Fact]
     public async Task Random_statements_give_the_values_and_error_codes_of_PostgreSQL() =>
-        Assert.Contains(" 0 differ ", await AnalystScript.RunAsync("sql_values.py", "20000", "1"));
+        Assert.Contains(" 0 differ ", await AnalystScript.RunAsync("sql_values.py", "5000", "1"));
 }

@@ -1,3 +1,4 @@
+using Cairn.Sql.Text;
 using Cairn.Tables;
 using static System.Globalization.CultureInfo;
 
@@ -63,8 +64,7 @@ internal static class NumberFunctions
     /// <summary>Writes the shortest digits that identify the value, in PostgreSQL's notation.</summary>
     public static string Format(double value, bool isReal)
     {
-        string shortest =
-            isReal ? ((float)value).ToString("R", InvariantCulture) : value.ToString("R", InvariantCulture);
+        string shortest = FloatText.FindShortest(value, isReal);
         if (!double.IsFinite(value) || value == 0)
         {
             return shortest;

@@ -56,14 +56,15 @@ internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
     private static string TextOf(PostgresType type, JsonElement cell) =>
         cell.ValueKind == JsonValueKind.String && type.EngineName != "JSON" ? cell.GetString()! : cell.GetRawText();
 
-    private static string FormatFloat(double value, string shortest, double maxPlain)
+    private static string FormatFloat(double value, string shortest, bool isReal)
     {
+        double maxPlain = isReal ? MaxPlainSingle : MaxPlainDouble;
         if (!double.IsFinite(value) || value == 0 || (Math.Abs(value) >= MinPlain && Math.Abs(value) < maxPlain))
         {
             return shortest;
         }
 
-        ExactNumber number = ExactNumber.Parse(shortest)!.Value.Trim();
+        ExactNumber number = ExactNumber.Parse(FloatText.FindShortest(value, isReal))!.Value.Trim();
         int exponent = number.Digits.Length - number.Scale - 1;
         return string.Create(InvariantCulture, $"{number with { Scale = number.Digits.Length - 1 }}e{exponent:+00;-00}");
     }
@@ -101,9 +102,9 @@ internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
         "bool" => text[..1],
         "int2vector" => text[1..^1].Replace(" ", "").Replace(',', ' '),
         "float8" when double.Parse(text, InvariantCulture) is var value =>
-            FormatFloat(value, value.ToString(InvariantCulture), MaxPlainDouble),
+            FormatFloat(value, value.ToString(InvariantCulture), isReal: false),
         "float4" when float.Parse(text, InvariantCulture) is var value =>
-            FormatFloat(Math.Abs(value) == (float)MinPlain ? MinPlain : value, value.ToString(InvariantCulture), MaxPlainSingle),
+            FormatFloat(Math.Abs(value) == (float)MinPlain ? MinPlain : value, value.ToString(InvariantCulture), isReal: true),
         "date" or "timestamp" or "timestamptz" when text is not ("infinity" or "-infinity") => FormatTime(type, text),
         "interval" => Interval.Parse(text).ToPostgresText(),
         _ => text,
