@@ -45,8 +45,8 @@ internal sealed class BucketGates(StoreEngine engine)
     }
 
     private static bool HasQuorum(Partition partition, bool[] done) =>
-        partition.Drives.Count(replica => replica.Members.All(member =>
-            member.Drive.Index < done.Length && done[member.Drive.Index])) >= partition.WriteQuorum;
+        partition.Quorums.CanWrite(partition.Find(replica => replica.Members.All(member =>
+            member.Drive.Index < done.Length && done[member.Drive.Index])));
 
     private async Task<DriveFault[]> TellAsync(BucketGate gate) => await Task.WhenAll(
         engine.Drives.Select(drive => drive.SetBucketGateAsync(gate).AsTask()));

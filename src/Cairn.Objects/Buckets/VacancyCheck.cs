@@ -65,16 +65,8 @@ internal sealed class VacancyCheck(StoreEngine engine)
         return ObjectError.None;
     }
 
-    private static bool HasQuorum(Partition partition, ListReply?[] replies)
-    {
-        int heard = 0;
-        foreach (Replica replica in partition.Drives)
-        {
-            heard += replica.Members.All(member => replies[member.Drive.Index] is { IsVoting: true }) ? 1 : 0;
-        }
-
-        return heard >= partition.ReadQuorum;
-    }
+    private static bool HasQuorum(Partition partition, ListReply?[] replies) => partition.Quorums.CanRead(
+        partition.Find(replica => replica.Members.All(member => replies[member.Drive.Index] is { IsVoting: true })));
 
     /// <summary>The first name that not all drives have told about; null at the end.</summary>
     private static byte[]? NextName(ListReply?[] replies, byte[] from)

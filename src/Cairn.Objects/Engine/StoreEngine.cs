@@ -188,7 +188,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <param name="arrived">The drives that are new in that layout.</param>
     /// <returns>The former placement, and the drives that have left. The caller must dispose those drives.</returns>
     /// <exception cref="ArgumentException">
-    /// The layout has fewer drives or another width than the current one, or a new drive was not provided.
+    /// The layout has fewer drives or a smaller width than the current one, or a new drive was not provided.
     /// </exception>
     public (StorePlacement Former, IReadOnlyList<IDrive> Left) TakeLayout(
         StoreLayout next, IReadOnlyList<IDrive> arrived)
@@ -199,7 +199,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         lock (_gate)
         {
             former = _placement;
-            if (next.Drives.Count < former.Drives.Count || next.Width != former.Layout.Width)
+            if (next.Drives.Count < former.Drives.Count || next.Width < former.Layout.Width)
             {
                 throw new ArgumentException("The layout was not derived from this store's layout.", nameof(next));
             }

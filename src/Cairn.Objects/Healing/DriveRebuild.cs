@@ -80,7 +80,7 @@ internal sealed class DriveRebuild
             && await ChangeNoteCopy.TryBringAsync(_engine, sources, target, cancellationToken)
             && _engine.Partitions.All(partition =>
             partition.PositionOf(target) < 0
-            || partition.Drives.Count(replica => sources.Contains(replica.Members[0].Drive)) >= partition.ReadQuorum);
+            || partition.Quorums.CanRead(partition.Find(replica => sources.Contains(replica.Members[0].Drive))));
     }
 
     /// <returns>Why the walk is not complete; null: it is. The other drives are worth a walk in any case.</returns>

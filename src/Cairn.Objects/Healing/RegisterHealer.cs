@@ -5,6 +5,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Healing;
@@ -141,6 +142,12 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
         Partition partition, Proposal chosen, bool isNoted, DriveHandle target, CancellationToken cancellationToken)
     {
         int position = partition.PositionOf(target);
+        IEnumerable<ErasureCode> codes = engine.PiecesOf(chosen.Key, chosen.Body, chosen.Data).Select(piece => piece.Code);
+        if (!partition.HoldersOf(codes).Contains(position))
+        {
+            return new HealOutcome(HealVerdict.Nothing);
+        }
+
         DriveReplica drive = partition.MemberAt(position, target);
         for (int attempt = 0; attempt < 2; attempt++)
         {
@@ -389,7 +396,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
         int position = partition.PositionOf(target);
         bool isArriving = partition.IsArriving(position, target);
         partition = isArriving ? partition.AsLeaving : partition;
-        ReadRound round = new(partition, key, slot, withInline: false, partition.ReadQuorum, engine);
+        ReadRound round = new(partition, key, slot, withInline: false, engine);
         // Those that are set aside have their say where the others are too few without the target.
         PositionSet own = isArriving ? default : PositionSet.Of(position);
         PositionSet first = partition.Reachable() - own;
@@ -420,18 +427,19 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
     {
         Partition partition = engine.PartitionOf(key);
         HashSet<VersionId> slots = [];
-        int votes = 0;
-        foreach (Replica replica in partition.Drives)
+        PositionSet votes = default;
+        foreach (int position in partition.All)
         {
+            Replica replica = partition.Drives[position];
             foreach (DriveReplica other in replica.Members.Where(member => member.Drive != target))
             {
                 // What arrives at a position does not know all of it yet.
                 bool isVote = await ListSlotsAsync(other, key, slots) && other == replica.Members[0];
-                votes += isVote ? 1 : 0;
+                votes = isVote ? votes.With(position) : votes;
             }
         }
 
-        return votes >= partition.ReadQuorum || partition.Width == 1 ? [.. slots.OrderBy(slot => slot.Birth)] : null;
+        return partition.Quorums.CanRead(votes) || partition.Width == 1 ? [.. slots.OrderBy(slot => slot.Birth)] : null;
     }
 
     /// <returns>Whether the drive told all it should know.</returns>

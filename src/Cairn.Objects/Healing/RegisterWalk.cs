@@ -140,7 +140,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
             await Task.WhenAll(drives.Select(drive => BucketGateCopy.ListAsync(drive).AsTask()));
         HashSet<DriveHandle> heard = [.. drives.Where((_, number) => told[number].IsOk)];
         return engine.Partitions.Any(partition =>
-            partition.Drives.Count(replica => heard.Contains(replica.Members[0].Drive)) >= partition.ReadQuorum)
+            partition.Quorums.CanRead(partition.Find(replica => heard.Contains(replica.Members[0].Drive))))
             ? told.Where(gates => gates.IsOk).SelectMany(gates => gates.Value.Values)
                 .Where(gate => gate.IsClosed).Select(gate => gate.Bucket)
             : throw new HealInterruptedException("too few drives reported which buckets were removed");

@@ -19,4 +19,7 @@ public sealed record LayoutChange
 
     /// <summary>New zones of nodes.</summary>
     public IReadOnlyDictionary<string, string> Zones { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The erasure codes that the store is to have. Null keeps the present ones.</summary>
+    public CodeChoice? Code { get; init; }
 }

@@ -16,13 +16,14 @@ public static class LayoutCodec
 {
     private const int FirstVersion = 1;
     private const int VersionWithProgress = 2;
-    private const int FormatVersion = 3;
+    private const int VersionWithRequirement = 3;
+    private const int FormatVersion = 4;
 
     public static byte[] Encode(StoreLayout layout)
     {
         ArgumentNullException.ThrowIfNull(layout);
         ArrayBufferWriter<byte> buffer = new();
-        int version = layout.LeastVersion > 0 ? FormatVersion : NeedsProgress(layout) ? VersionWithProgress : FirstVersion;
+        int version = VersionOf(layout);
         using (Utf8JsonWriter json = new(buffer, new JsonWriterOptions { Indented = true }))
         {
             json.WriteStartObject();
@@ -70,6 +71,11 @@ public static class LayoutCodec
             {
                 json.WriteNumber("leastVersion", layout.LeastVersion);
                 json.WriteBoolean("hasBegun", layout.Progress.HasBegun);
+            }
+
+            if (version > VersionWithRequirement)
+            {
+                CodeChangeCodec.Write(json, layout.Progress);
             }
 
             json.WriteEndObject();
@@ -121,6 +127,21 @@ public static class LayoutCodec
         {
             throw new InvalidDataException("The layout on this drive is damaged: " + damage.Message, damage);
         }
+    }
+
+    private static int VersionOf(StoreLayout layout)
+    {
+        if (layout.Progress.CodeEpoch > 0)
+        {
+            return FormatVersion;
+        }
+
+        if (layout.LeastVersion > 0)
+        {
+            return VersionWithRequirement;
+        }
+
+        return NeedsProgress(layout) ? VersionWithProgress : FirstVersion;
     }
 
     private static bool NeedsProgress(StoreLayout layout) =>
@@ -177,6 +198,11 @@ public static class LayoutCodec
     {
         json.WriteNumber("floor", progress.Floor);
         json.WriteBoolean("isStopped", progress.IsStopped);
+        if (progress.IsCodeFixed)
+        {
+            json.WriteBoolean("isCodeFixed", true);
+        }
+
         json.WriteBase64String("target", EncodeTable(progress.Target.Span));
         json.WriteStartArray("joint");
         foreach ((int index, JointPosition joint) in progress.Joints)
@@ -209,6 +235,9 @@ public static class LayoutCodec
         HasBegun = version == VersionWithProgress || root.GetProperty("hasBegun").GetBoolean(),
         Floor = root.GetProperty("floor").GetInt64(),
         IsStopped = root.GetProperty("isStopped").GetBoolean(),
+        IsCodeFixed = root.TryGetProperty("isCodeFixed", out JsonElement isFixed) && isFixed.GetBoolean(),
+        CodeEpoch = version > VersionWithRequirement ? root.GetProperty("codeEpoch").GetInt64() : 0,
+        CodeChange = version > VersionWithRequirement ? CodeChangeCodec.Read(root) : null,
         Target = DecodeTable(root.GetProperty("target").GetBytesFromBase64()),
         Joints = root.GetProperty("joint").EnumerateArray().ToImmutableSortedDictionary(
             row => row[0].GetInt32(), row => new JointPosition(row[1].GetInt32(), row[2].GetInt64())),

@@ -27,11 +27,23 @@ internal sealed record LayoutProgress
     /// <summary>No new moves are begun until somebody resumes.</summary>
     public bool IsStopped { get; init; }
 
+    /// <summary>The change of the erasure code that is in progress, or null.</summary>
+    public CodeChange? CodeChange { get; init; }
+
+    /// <summary>The epoch in which the last change of the erasure code began, or 0 if the code has never changed.</summary>
+    public long CodeEpoch { get; init; }
+
+    /// <summary>An administrator has chosen the erasure code, so it does not follow the size of the store.</summary>
+    public bool IsCodeFixed { get; init; }
+
     public bool Equals(LayoutProgress? other) =>
         other is not null
         && HasBegun == other.HasBegun
         && Floor == other.Floor
         && IsStopped == other.IsStopped
+        && CodeChange == other.CodeChange
+        && CodeEpoch == other.CodeEpoch
+        && IsCodeFixed == other.IsCodeFixed
         && Joints.SequenceEqual(other.Joints)
         && Leftovers.SequenceEqual(other.Leftovers)
         && Target.Span.SequenceEqual(other.Target.Span);

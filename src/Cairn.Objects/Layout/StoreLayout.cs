@@ -67,9 +67,14 @@ public sealed class StoreLayout
     /// </summary>
     internal long CallEpoch => Progress.HasBegun ? Epoch : 0;
 
+    /// <summary>Partitions are moving, or the erasure code is changing.</summary>
+    public bool IsChanging => IsMoving || CodeChange is not null;
+
     /// <summary>Partitions are on their way, or have yet to leave their former drives.</summary>
-    public bool IsChanging =>
-        !Progress.Target.IsEmpty || Progress.Joints.Count > 0 || Progress.Leftovers.Count > 0;
+    public bool IsMoving => !Progress.Target.IsEmpty || Progress.Joints.Count > 0 || Progress.Leftovers.Count > 0;
+
+    /// <summary>The change of the erasure code that is in progress, or null.</summary>
+    public CodeChange? CodeChange => Progress.CodeChange;
 
     /// <summary>An administrator has stopped the change: no more moves are begun.</summary>
     public bool IsStopped => Progress.IsStopped;
@@ -129,11 +134,38 @@ public sealed class StoreLayout
     /// <summary>Parity shards of an object of the class REDUCED_REDUNDANCY.</summary>
     public int ReducedParity => ReducedRedundancy.ParityShards;
 
-    internal ErasureCode Standard { get; }
+    /// <summary>The code of the class STANDARD. While the code is changing, this is the new one.</summary>
+    public ErasureCode Standard { get; }
 
-    internal ErasureCode ReducedRedundancy { get; }
+    /// <summary>The code of the class REDUCED_REDUNDANCY. While the code is changing, this is the new one.</summary>
+    public ErasureCode ReducedRedundancy { get; }
+
+    /// <summary>The rules that every quorum must satisfy, the older one first. Only the joint stage has two.</summary>
+    internal IReadOnlyList<QuorumRule> QuorumRules => CodeChange switch
+    {
+        null => [QuorumRule.Of(Standard)],
+        { Stage: CodeChangeStage.Joint } => [QuorumRule.Of(CodeChange.OldStandard), QuorumRule.Of(Standard)],
+        _ => [QuorumRule.Of(CodeChange.OldStandard)],
+    };
+
+    /// <summary>The number of drives that must hold new data before it is acknowledged: the write quorum of its code.</summary>
+    internal int LeastHolders =>
+        CodeChange is { Stage: CodeChangeStage.Announced } ? WidthTable.WriteQuorumFor(CodeChange.OldStandard) : WriteQuorum;
+
+    /// <summary>Returns the code with which new data of a storage class is written, or null for an unknown class.</summary>
+    internal ErasureCode? FindWriteCode(string storageClass)
+    {
+        CodeChange? announced = CodeChange is { Stage: CodeChangeStage.Announced } ? CodeChange : null;
+        return storageClass switch
+        {
+            StorageClasses.Standard => announced?.OldStandard ?? Standard,
+            StorageClasses.ReducedRedundancy => announced?.OldReduced ?? ReducedRedundancy,
+            _ => null,
+        };
+    }
 
     /// <summary>W: accepts that make a value chosen, where its data does not ask for more.</summary>
+    /// <remarks>While the code is changing, QuorumRules apply instead.</remarks>
     internal int WriteQuorum => WidthTable.WriteQuorumFor(Standard);
 
     /// <summary>R: answers that are sure to include a drive of every write quorum.</summary>
@@ -209,6 +241,18 @@ public sealed class StoreLayout
     internal StoreLayout Next(IReadOnlyList<LayoutDrive> drives, ushort[] table, LayoutProgress progress) =>
         new(this, drives, table, progress with { HasBegun = true });
 
+    /// <summary>The layout of the next epoch, with other codes and a table of their width.</summary>
+    internal StoreLayout WithCode(
+        IReadOnlyList<LayoutDrive> drives, CodeChoice code, ushort[] table, LayoutProgress progress, byte leastVersion) =>
+        new(Epoch + 1, drives, code.Width, code.StandardParity, code.ReducedParity, table)
+        {
+            LeastVersion = Math.Max(LeastVersion, leastVersion),
+            IsNew = IsNew,
+            Voters = Voters,
+            Progress = progress,
+            Former = Former,
+        };
+
     /// <summary>The same with other voters, to whom a majority of the present ones has to agree as well.</summary>
     internal StoreLayout ElectVoters(IEnumerable<string> voters) =>
         new(this, Drives, _table, Progress) { Voters = [.. voters.Order(StringComparer.Ordinal)], FormerVoters = Voters };
@@ -272,6 +316,13 @@ public sealed class StoreLayout
         foreach (Leftover left in Progress.Leftovers)
         {
             isSound &= left.Drive < Drives.Count && left.Partition is >= 0 and < PartitionCount && left.Since <= Epoch;
+        }
+
+        if (CodeChange is { } change)
+        {
+            isSound &= Enum.IsDefined(change.Stage) && change.Since <= Epoch
+                && change.OldStandard is { DataShards: > 0 } old && old.Total <= Width
+                && change.OldReduced.DataShards > 0 && change.OldReduced.Total == old.Total;
         }
 
         if (!isSound)

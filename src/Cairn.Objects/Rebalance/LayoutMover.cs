@@ -220,13 +220,13 @@ internal sealed class LayoutMover
         foreach ((int index, JointPosition joint) in layout.Progress.Joints)
         {
             Partition partition = placement.Partitions[index / layout.Width];
-            int shut = partition.Drives.Count(replica => replica.Members.All(member =>
+            PositionSet shut = partition.Find(replica => replica.Members.All(member =>
                 floors.GetValueOrDefault(layout.Drives[member.Drive.Index].Node) >= joint.Since));
 
             // In force on so many that what is left cannot decide anything in the name of an older epoch. And on the new drive:
             // it may have had the partition before, and somebody who slept since then may still drop it there.
             if (isOwnShare(joint.Arriving)
-                && shut >= partition.WriteQuorum
+                && partition.Quorums.CanWrite(shut)
                 && floors.GetValueOrDefault(layout.Drives[joint.Arriving].Node) >= joint.Since
                 && PartitionFill.ArrivingOf(partition).State == DriveState.Online)
             {

@@ -67,8 +67,10 @@ internal sealed class PartitionFill(StoreEngine engine, MovePace pace, MoveProgr
 
     private static bool IsSeen(Partition partition, HashSet<DriveHandle> walked) =>
         walked.Contains(LeavingOf(partition))
-            || partition.Drives.Count(replica => !replica.IsJoint && walked.Contains(replica.Members[0].Drive))
-                >= partition.ReadQuorum;
+            || IsReadQuorumOfOthers(partition, walked);
+
+    private static bool IsReadQuorumOfOthers(Partition partition, IReadOnlyCollection<DriveHandle> drives) =>
+        partition.Quorums.CanRead(partition.Find(replica => !replica.IsJoint && drives.Contains(replica.Members[0].Drive)));
 
     // A bucket was closed on a write quorum of each partition, perhaps with a drive that now leaves, and stays closed for
     // ever once it is removed. Where that drive does not tell, a read quorum of the others has met every such order.
@@ -83,7 +85,7 @@ internal sealed class PartitionFill(StoreEngine engine, MovePace pace, MoveProgr
                 .Where(drive => drive.State == DriveState.Online)];
             bool isCopied = (move.Key.Leaving.State == DriveState.Online
                     && await TryBringAsync([move.Key.Leaving], move.Key.Arriving, cancellationToken))
-                || (others.Length >= move.First().ReadQuorum && await TryBringAsync(others, move.Key.Arriving, cancellationToken));
+                || (IsReadQuorumOfOthers(move.First(), others) && await TryBringAsync(others, move.Key.Arriving, cancellationToken));
             if (!isCopied)
             {
                 failed.UnionWith(move.Select(partition => partition.Index));

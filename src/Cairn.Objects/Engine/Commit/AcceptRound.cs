@@ -24,7 +24,6 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         _commits = commits;
         Proposal = proposal;
         Began = engine.Environment.Time.GetTimestamp();
-        Need = partition.WriteQuorumFor(proposal.DataShards);
     }
 
     public Proposal Proposal { get; }
@@ -44,9 +43,6 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     /// when those drives would complete the quorum.
     /// </summary>
     public bool CanRestoreShards { get; init; }
-
-    /// <summary>The number of votes that the proposal needs to be chosen.</summary>
-    public int Need { get; }
 
     /// <summary>The drives that hold the proposal, whether or not they vote.</summary>
     public PositionSet Accepted { get; private set; }
@@ -77,7 +73,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
             ? highest
             : Ballot.Zero;
 
-    public bool IsChosen => Votes.Count >= Need;
+    public bool IsChosen => IsEnough(Votes);
 
     /// <summary>No drive holds the proposal and none ever will, so the attempt left nothing behind.</summary>
     public bool IsWithoutTrace => Without == Partition.All;
@@ -98,7 +94,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     public void Start()
     {
         PositionSet preferred = Proposal.Positions & Partition.Writable();
-        Ask(preferred.Count >= Need ? preferred : Proposal.Positions & Partition.WritableAtAll());
+        Ask(IsEnough(preferred) ? preferred : Proposal.Positions & Partition.WritableAtAll());
     }
 
     protected override DriveStep Step => DriveStep.WriteRecord;
@@ -144,11 +140,11 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     // Ask the quarantined drives before letting the write fail.
     protected override PositionSet NextToAsk() =>
-        Votes.Count + Outstanding.Count < Need ? Proposal.Positions & Partition.WritableAtAll() : default;
+        IsEnough(Votes | Outstanding) ? default : Proposal.Positions & Partition.WritableAtAll();
 
     // Keep waiting, up to the deadline, as long as the proposal can still be chosen.
     protected override bool AssessLate(TimeSpan age) =>
-        Votes.Count + Outstanding.Count < Need || (CanRestoreShards && Votes.Count + LackingShards.Count >= Need);
+        !IsEnough(Votes | Outstanding) || (CanRestoreShards && IsEnough(Votes | LackingShards));
 
     protected override void OnFinished() => CommitIfChosen();
 
@@ -158,6 +154,8 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         TellLate(position, reply);
 
     protected override void OnAnswer(int position, DriveResult<AcceptReply> reply) => TellLate(position, reply);
+
+    private bool IsEnough(PositionSet votes) => Partition.Quorums.CanWrite(votes, Proposal.LeastHolders);
 
     private bool IsSurelyNotTaken(int position) => Replies[position].Fault switch
     {

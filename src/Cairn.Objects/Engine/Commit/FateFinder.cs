@@ -137,7 +137,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         // higher ballot and then removed: that drive would have dropped it. If there is a winner, it records the
         // ballots under which no other value was chosen. That says nothing about the same value under another ballot.
         bool isExcluded = winner is null ? views.Excludes(proposal) : RulesOut(winner.Entry, proposal);
-        if (!isExcluded && (views.Partition.All - without).Count >= attempt.Need)
+        if (!isExcluded && MayHaveChosen(attempt, views.Partition.All - without))
         {
             return (ProposalFate.Unknown, default);
         }
@@ -211,7 +211,10 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
     private static bool IsChosenByNobody(AcceptRound attempt, PositionSet without, ValueGroup winner) =>
         !attempt.Proposal.Slot.IsNull
         && winner.Ballot == attempt.Proposal.Ballot
-        && (attempt.Partition.All - attempt.Without - without).Count < attempt.Need;
+        && !MayHaveChosen(attempt, attempt.Partition.All - attempt.Without - without);
+
+    private static bool MayHaveChosen(AcceptRound attempt, PositionSet holders) =>
+        attempt.Partition.Quorums.MayHaveChosen(holders, attempt.Proposal.DataShards);
 
     // Returns, for each drive that refused the proposal, a lower bound on the ballots that it has accepted since. The
     // bound is normally just above the promise that caused the refusal. However, the coordinator that holds that

@@ -76,12 +76,12 @@ internal sealed class PrepareRound(
 
     // Ask the quarantined drives before giving up on the quorum.
     protected override PositionSet NextToAsk() =>
-        CountPromises() + Outstanding.Count < Partition.ReadQuorum ? Partition.ReachableAtAll() : default;
+        Partition.Quorums.CanRead(FindPromises() | Outstanding) ? default : Partition.ReachableAtAll();
 
     protected override bool AssessLate(TimeSpan age)
     {
-        int promises = CountPromises();
-        return promises >= Partition.ReadQuorum || promises + Outstanding.Count < Partition.ReadQuorum;
+        PositionSet promises = FindPromises();
+        return Partition.Quorums.CanRead(promises) || !Partition.Quorums.CanRead(promises | Outstanding);
     }
 
     protected override void OnAnswer(int position, DriveResult<PrepareReply> reply)
@@ -109,12 +109,15 @@ internal sealed class PrepareRound(
         }
     }
 
-    private int CountPromises()
+    private PositionSet FindPromises()
     {
-        int promises = 0;
+        PositionSet promises = default;
         foreach (int position in Answered)
         {
-            promises += Replies[position] is { IsOk: true, Value: { IsPromised: true, View.IsVoting: true } } ? 1 : 0;
+            if (Replies[position] is { IsOk: true, Value: { IsPromised: true, View.IsVoting: true } })
+            {
+                promises = promises.With(position);
+            }
         }
 
         return promises;

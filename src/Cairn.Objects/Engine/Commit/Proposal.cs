@@ -48,6 +48,13 @@ internal sealed record Proposal
     /// <summary>The highest number of data shards (k) of any piece, or 0 if the value has no data.</summary>
     public int DataShards { get; init; }
 
+    /// <summary>The number of accepts that the proposer waits for, beside a write quorum. It is at least DataShards.</summary>
+    public int LeastHolders
+    {
+        get => Math.Max(field, DataShards);
+        init;
+    }
+
     /// <summary>The shards that are sent with the accept, by position.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>>? InlineShards { get; init; }
 
@@ -67,6 +74,7 @@ internal sealed record Proposal
         VersionId slot = draft.Slot ?? new VersionId(ballot);
         StagedData? staged = draft.Staged;
         int dataShards = Math.Max(draft.DataShards, staged?.Piece.Code.DataShards ?? 0);
+        PositionSet encoded = PositionSet.First(staged?.Piece.Code.Total ?? 0);
         Ballot birth = !slot.IsNull ? slot.Birth : keptBirth ?? ballot;
         return new Proposal
         {
@@ -80,9 +88,12 @@ internal sealed record Proposal
             Data = staged is null ? draft.Data : [staged.Piece.Id, .. draft.Data],
             DataShards = dataShards,
             InlineShards = staged?.InlineShards,
-            InlinePositions = staged?.InlineShards is null ? default : new PositionSet(uint.MaxValue),
+            LeastHolders = staged?.LeastHolders ?? 0,
+            InlinePositions = staged?.InlineShards is null ? default : encoded,
+
+            // The partition may have gained positions since the data was staged. Their shards are computed on demand.
             Positions = staged is { InlineShards: null }
-                ? new PositionSet(staged.SealedPositions)
+                ? new PositionSet(staged.SealedPositions | ~encoded.Bits)
                 : new PositionSet(uint.MaxValue),
         };
     }

@@ -7,21 +7,22 @@ namespace Cairn.Objects.Engine.Commit;
 
 /// <summary>Asks as many drives as a read needs, and asks others if one fails, does not vote, or is late.</summary>
 internal sealed class ReadRound(
-    Partition partition, RegisterKey key, VersionId? slot, bool withInline, int votes, StoreEngine engine)
+    Partition partition, RegisterKey key, VersionId? slot, bool withInline, StoreEngine engine)
     : DriveRound<RegisterView>(partition, engine)
 {
     private readonly StoreEngine _engine = engine;
     private PositionSet _others;
     private PositionSet _late;
 
-    /// <summary>The round waits for its votes up to the deadline, not just for the straggler delay.</summary>
-    public bool IsPatient { get; init; } = true;
+    // If this is set, the round waits for so many votes, and only for the straggler delay. Otherwise it waits for a read
+    // quorum, up to the deadline.
+    private int? Wanted { get; init; }
 
     /// <summary>Enough voting drives have responded.</summary>
     public bool HasVotes { get; private set; }
 
     /// <summary>Creates a round for the same read that waits only for the straggler delay.</summary>
-    public ReadRound Again(int wanted) => new(Partition, key, slot, withInline, wanted, _engine) { IsPatient = false };
+    public ReadRound Again(int wanted) => new(Partition, key, slot, withInline, _engine) { Wanted = wanted };
 
     /// <param name="first">The drives to ask at once.</param>
     /// <param name="others">The drives that may be asked as substitutes.</param>
@@ -52,7 +53,7 @@ internal sealed class ReadRound(
                 Partition.Drives[position].Timing.NoteLate();
             }
 
-            int missing = votes - CountVotes();
+            int missing = CountMissing(FindVotes());
             foreach (int position in _others - Asked)
             {
                 more = more.Count < missing ? more.With(position) : more;
@@ -69,23 +70,25 @@ internal sealed class ReadRound(
 
     protected override bool Assess()
     {
-        HasVotes = CountVotes() >= votes;
+        HasVotes = CountMissing(FindVotes()) <= 0;
         return HasVotes;
     }
 
-    protected override PositionSet NextToAsk() => Outstanding.Count + CountVotes() < votes ? _others : default;
+    protected override PositionSet NextToAsk() => CountMissing(FindVotes() | Outstanding) > 0 ? _others : default;
 
-    protected override bool AssessLate(TimeSpan age) => !IsPatient;
+    protected override bool AssessLate(TimeSpan age) => Wanted is not null;
 
-    private int CountVotes()
+    private int CountMissing(PositionSet votes) => Wanted - votes.Count ?? Partition.Quorums.CountMissingToRead(votes);
+
+    private PositionSet FindVotes()
     {
-        int count = 0;
+        PositionSet votes = default;
         foreach (int position in Answered)
         {
-            count += IsVote(Replies[position]) ? 1 : 0;
+            votes = IsVote(Replies[position]) ? votes.With(position) : votes;
         }
 
-        return count;
+        return votes;
     }
 
     private static bool IsVote(DriveResult<RegisterView> reply) => reply is { IsOk: true, Value.IsVoting: true };

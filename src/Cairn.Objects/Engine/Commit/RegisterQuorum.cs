@@ -311,16 +311,8 @@ internal sealed class RegisterQuorum
     /// Whether enough drives are available, including quarantined ones. This is checked before any drive is called, so
     /// that a rejected write leaves nothing behind.
     /// </summary>
-    private static bool CanBeChosen(Partition partition, Proposal proposal)
-    {
-        int votes = 0;
-        foreach (int position in proposal.Positions & partition.WritableAtAll())
-        {
-            votes += partition.Drives[position].IsAcceptor ? 1 : 0;
-        }
-
-        return votes >= partition.WriteQuorumFor(proposal.DataShards);
-    }
+    private static bool CanBeChosen(Partition partition, Proposal proposal) => partition.Quorums.CanWrite(
+        partition.Acceptors(proposal.Positions & partition.WritableAtAll()), proposal.LeastHolders);
 
     /// <summary>
     /// Returns why a dead proposal failed, or None if the write may be retried under a higher ballot.

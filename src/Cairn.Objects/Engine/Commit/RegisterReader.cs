@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
@@ -30,7 +31,7 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         // (1)
         Partition partition = engine.PartitionOf(key);
         (PositionSet first, PositionSet others) = Choose(partition, withInline);
-        ReadRound round = new(partition, key, slot, withInline, partition.ReadQuorum, engine);
+        ReadRound round = new(partition, key, slot, withInline, engine);
         round.Start(first, others);
         if (!round.IsDecided)
         {
@@ -60,9 +61,11 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         if (!judgement.IsCertain)
         {
             // (3)
-            int missing = Math.Max(1, partition.WriteQuorum - views.Voting.Count);
-            ReadRound rest = round.Again(missing);
-            rest.Start(partition.Reachable() - views.Heard, default);
+            // While the code changes, the first drives to respond may be those that the quorum does not lack.
+            PositionSet unheard = partition.Reachable() - views.Heard;
+            int missing = partition.Layout.CodeChange is null ? partition.Quorums.CountMissingToWrite(views.Voting) : unheard.Count;
+            ReadRound rest = round.Again(Math.Max(1, missing));
+            rest.Start(unheard, default);
             await rest.WaitAsync(cancellationToken);
             AddTo(views, rest);
             judgement = await RegisterSettler.JudgeAsync(views, slot);
@@ -113,13 +116,10 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
     /// A call to another node costs more than computing a small data shard from a local parity shard. Several calls to
     /// one node cost less than the same number of calls to different nodes.
     /// </remarks>
-    private (PositionSet First, PositionSet Others) Choose(Partition partition, bool withInline)
+    private static (PositionSet First, PositionSet Others) Choose(Partition partition, bool withInline)
     {
         PositionSet all = partition.ReachableAtAll();
         PositionSet reachable = partition.Preferred(all);
-        int wanted = withInline
-            ? Math.Max(partition.ReadQuorum, engine.Layout.Standard.DataShards)
-            : partition.ReadQuorum;
         PositionSet prompt = default;
         foreach (int position in reachable)
         {
@@ -127,9 +127,25 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
             prompt = isPrompt ? prompt.With(position) : prompt;
         }
 
-        PositionSet first = partition.NearestOf(prompt, wanted);
-        first |= partition.NearestOf(reachable - first, wanted - first.Count);
+        PositionSet first = default;
+        for (int index = 0; index < partition.Quorums.Rules.Count; index++)
+        {
+            QuorumRule rule = partition.Quorums.Rules[index];
+            AddNearest(PositionSet.First(rule.Width), rule.Read);
+        }
+
+        if (withInline)
+        {
+            AddNearest(partition.All, partition.Layout.Standard.DataShards);
+        }
+
         return (first, all - first);
+
+        void AddNearest(PositionSet among, int wanted)
+        {
+            first |= partition.NearestOf((prompt & among) - first, wanted - (first & among).Count);
+            first |= partition.NearestOf((reachable & among) - first, wanted - (first & among).Count);
+        }
     }
 
     private async ValueTask WaitHedgedAsync(ReadRound round, CancellationToken cancellationToken)

@@ -46,7 +46,7 @@ internal sealed class ReplicaViews(
     /// <summary>The drives that were asked again after all others had responded.</summary>
     public PositionSet AskedAgain { get; init; }
 
-    public bool HasQuorum => Voting.Count >= partition.ReadQuorum;
+    public bool HasQuorum => partition.Quorums.CanRead(Voting);
 
     public void Add(int position, RegisterView view)
     {
@@ -131,13 +131,13 @@ internal sealed class ReplicaViews(
     /// </summary>
     public bool HasQuorumSince(Ballot ballot)
     {
-        int drives = 0;
+        PositionSet drives = default;
         foreach (int position in Voting)
         {
-            drives += IsPromised || _views[position]!.Promised >= ballot ? 1 : 0;
+            drives = IsPromised || _views[position]!.Promised >= ballot ? drives.With(position) : drives;
         }
 
-        return drives >= partition.ReadQuorum;
+        return partition.Quorums.CanRead(drives);
     }
 
     /// <summary>
@@ -157,14 +157,17 @@ internal sealed class ReplicaViews(
             return true;
         }
 
-        int backing = 0;
+        PositionSet backing = default;
         foreach (int position in Voting)
         {
             RegisterView view = _views[position]!;
-            backing += !view.MayHaveForgotten(value.Entry.Slot, value.Ballot) || IsShownDeeper(position, value) ? 1 : 0;
+            if (!view.MayHaveForgotten(value.Entry.Slot, value.Ballot) || IsShownDeeper(position, value))
+            {
+                backing = backing.With(position);
+            }
         }
 
-        return backing >= partition.ReadQuorum;
+        return partition.Quorums.CanRead(backing);
     }
 
     /// <summary>The highest birth of any entry in any slot, whether or not the entry is chosen.</summary>
@@ -236,7 +239,7 @@ internal sealed class ReplicaViews(
 
     public SlotVerdict Judge(VersionId slot)
     {
-        int unheard = partition.Width - Voting.Count;
+        PositionSet unheard = partition.All - Voting;
         bool hasLeftovers = false;
         List<ValueGroup> groups = GroupsOf(slot);
         foreach (ValueGroup group in groups)
@@ -247,8 +250,7 @@ internal sealed class ReplicaViews(
             }
 
             int dataShards = DataShardsOf(group.Entry);
-            int need = partition.WriteQuorumFor(dataShards);
-            if (group.VotersAtBallot.Count >= need)
+            if (partition.Quorums.CanWrite(group.VotersAtBallot, dataShards))
             {
                 return new SlotVerdict(SlotCertainty.Certain, group, hasLeftovers, group.Entry);
             }
@@ -258,7 +260,9 @@ internal sealed class ReplicaViews(
                 return new SlotVerdict(SlotCertainty.Certain, group, hasLeftovers, committed);
             }
 
-            if (!IsPromised || (!IsExcluded(group.Entry) && PossibleVotersOf(group, groups).Count + unheard >= need))
+            if (!IsPromised
+                || (!IsExcluded(group.Entry)
+                    && partition.Quorums.MayHaveChosen(PossibleVotersOf(group, groups) | unheard, dataShards)))
             {
                 return new SlotVerdict(
                     HoldersOfData(group).Count >= dataShards ? SlotCertainty.MaybeChosen : SlotCertainty.TooThin,
@@ -354,16 +358,18 @@ internal sealed class ReplicaViews(
             return winner.Entry.IsRemoved ? winner.Entry.AloneSince ?? winner.Ballot.Next : winner.Ballot.Next;
         }
 
+        // An added position knows nothing of the removals that were collected before it joined the partition.
+        PositionSet witnesses = Voting & partition.Quorums.Established;
         Ballot? lowest = null;
-        foreach (int position in Voting)
+        foreach (int position in witnesses)
         {
             Ballot floor = _views[position]!.Floor;
             lowest = lowest < floor ? lowest : floor;
         }
 
-        foreach ((_, bool isVoting, _, RegisterEntry entry) in _held)
+        foreach ((int position, _, _, RegisterEntry entry) in _held)
         {
-            lowest = isVoting && entry.Slot == slot && entry.Ballot < lowest ? entry.Ballot : lowest;
+            lowest = witnesses.Contains(position) && entry.Slot == slot && entry.Ballot < lowest ? entry.Ballot : lowest;
         }
 
         return lowest;

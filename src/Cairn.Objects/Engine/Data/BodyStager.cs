@@ -41,7 +41,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
         }
 
         await using BatchPipeline batches = new(
-            engine.Environment.Work, body, partition.Width, index => new StripeBatch(_id, index, code, _cipher));
+            engine.Environment.Work, body, code.Total, index => new StripeBatch(_id, index, code, _cipher));
         StripeBatch first = batches.Filling;
         bool isEnd = await FillAsync(first, cancellationToken);
         if (!isEnd || !IsInline(first.Length))
@@ -112,7 +112,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
             throw new BufferCorruptedException("after it was received");
         }
 
-        ReadOnlyMemory<byte>[] shards = new ReadOnlyMemory<byte>[partition.Width];
+        ReadOnlyMemory<byte>[] shards = new ReadOnlyMemory<byte>[code.Total];
         for (int index = 0; index < shards.Length; index++)
         {
             shards[index] = coded.AsMemory(index * shardLength, shardLength);
@@ -132,13 +132,15 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
     /// <param name="cancellationToken">Cancellation leaves nothing on the drives.</param>
     private async ValueTask<ObjectResult<StagedData>> StreamAsync(BatchPipeline batches, bool isEnd, CancellationToken cancellationToken)
     {
-        await using ShardSetWriter writer = new(engine, partition, _id, partition.WriteQuorumFor(code.DataShards));
+        int leastHolders = Math.Max(partition.Layout.LeastHolders, code.DataShards);
+        await using ShardSetWriter writer = new(engine, partition, _id, leastHolders);
         long hint = body.Length is { } length ? new StripeGeometry(StoredSizeOf(length), code.DataShards).ShardLength : 0;
-        PositionSet preferred = partition.Writable();
+        PositionSet encoded = PositionSet.First(code.Total);
+        PositionSet preferred = partition.Writable() & encoded;
         await writer.OpenAsync(preferred, hint);
         if (!writer.IsEnough)
         {
-            await writer.OpenAsync(partition.WritableAtAll() - preferred, hint);
+            await writer.OpenAsync((partition.WritableAtAll() & encoded) - preferred, hint);
         }
 
         long size = 0;

@@ -36,21 +36,21 @@ internal sealed class DataStore(StoreEngine engine)
     public async ValueTask<ObjectResult<StagedData>> StageAsync(
         RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, bool mayInline, CancellationToken cancellationToken)
     {
-        if (CodeOf(storageClass) is not { } code)
+        Partition partition = _engine.PartitionOf(key);
+        if (partition.Layout.FindWriteCode(storageClass) is not { } code)
         {
             return ObjectError.InvalidStorageClass;
         }
 
         // The number of data shards does not raise the quorum here. Whatever the storage class, adding parity leaves no
         // more data shards than there are writable drives.
-        Partition partition = _engine.PartitionOf(key);
-        int writable = partition.Writable().Count;
-        if (writable < partition.WriteQuorum)
+        PositionSet writable = partition.Writable() & PositionSet.First(code.Total);
+        if (!partition.Quorums.CanWrite(writable))
         {
             return ObjectError.WriteQuorumLost;
         }
 
-        using BodyStager stager = new(_engine, partition, WithParityFor(code, partition.Width - writable), seal, body)
+        using BodyStager stager = new(_engine, partition, WithParityFor(code, code.Total - writable.Count), seal, body)
         {
             MayInline = mayInline,
         };
@@ -91,11 +91,4 @@ internal sealed class DataStore(StoreEngine engine)
         byte dataShards = (byte)Math.Max(1, code.DataShards - missing);
         return new ErasureCode(dataShards, (byte)(code.Total - dataShards));
     }
-
-    private ErasureCode? CodeOf(string storageClass) => storageClass switch
-    {
-        StorageClasses.Standard => _engine.Layout.Standard,
-        StorageClasses.ReducedRedundancy => _engine.Layout.ReducedRedundancy,
-        _ => null,
-    };
 }

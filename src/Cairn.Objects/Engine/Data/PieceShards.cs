@@ -44,7 +44,8 @@ internal sealed class PieceShards : IAsyncDisposable
 
     public DataPiece Piece { get; }
 
-    public ErasureCode Code => Piece.Code;
+    /// <summary>The piece's code, with a parity shard for each position that the partition has gained since.</summary>
+    public ErasureCode Code => Piece.Code.ExtendTo(_partition.Width);
 
     public StripeGeometry Geometry { get; }
 
@@ -69,12 +70,25 @@ internal sealed class PieceShards : IAsyncDisposable
     public async ValueTask<StripeRun?> ReadAsync(
         long offset, int length, PositionSet wanted, CancellationToken cancellationToken)
     {
+        // Added positions rarely have shards of an older piece, so they are asked last.
+        StripeRun? run = await ReadAsync(offset, length, wanted, Piece.Code.Total, cancellationToken);
+        if (run is null && Code.Total > Piece.Code.Total)
+        {
+            return await ReadAsync(offset, length, wanted, Code.Total, cancellationToken);
+        }
+
+        return run;
+    }
+
+    private async ValueTask<StripeRun?> ReadAsync(
+        long offset, int length, PositionSet wanted, int sources, CancellationToken cancellationToken)
+    {
         StripeRun run = new(offset, length, Code.Total) { IsChecked = IsChecked };
         bool isServed = false;
         try
         {
             ShardReadRound round = new(
-                _partition, _engine, this, run, wanted, PositionSet.First(Code.Total) - _failed - Excluded);
+                _partition, _engine, this, run, wanted, PositionSet.First(sources) - _failed - Excluded);
             round.Start();
             if (!round.IsDecided)
             {

@@ -10,7 +10,7 @@ namespace Cairn.Objects.Engine.Data;
 internal sealed class ShardCallRound(
     Partition partition,
     StoreEngine engine,
-    int enough,
+    int leastHolders,
     Func<int, ValueTask<DriveFault>> call,
     Action<int, DriveFault>? onLate = null) : DriveRound<bool>(partition, engine)
 {
@@ -51,10 +51,12 @@ internal sealed class ShardCallRound(
     protected override bool AssessLate(TimeSpan age)
     {
         // A drive that is being rebuilt cannot take the place of a slow drive in the quorum.
-        bool isRestNeeded = Partition.Acceptors(Succeeded).Count < enough && !Partition.Acceptors(Outstanding).IsEmpty;
-        _isClosed = Succeeded.Count >= enough && !isRestNeeded && (age >= _patience || IsRestAside());
+        bool isRestNeeded = !IsEnough(Partition.Acceptors(Succeeded)) && !Partition.Acceptors(Outstanding).IsEmpty;
+        _isClosed = IsEnough(Succeeded) && !isRestNeeded && (age >= _patience || IsRestAside());
         return _isClosed;
     }
+
+    private bool IsEnough(PositionSet holders) => Partition.Quorums.CanWrite(holders, leastHolders);
 
     // Do not wait for a quarantined drive, because the next write skips it anyway.
     private bool IsRestAside()

@@ -28,6 +28,12 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         Partition partition, Proposal value, PositionSet targets, CancellationToken cancellationToken)
     {
         IReadOnlyList<DataPiece> pieces = engine.PiecesOf(value.Key, value.Body, value.Data);
+        targets &= partition.HoldersOf(pieces.Select(piece => piece.Code));
+        if (targets.IsEmpty)
+        {
+            return new RestoredShards(default, null);
+        }
+
         if (pieces.Count == 1 && IsInline(pieces[0]))
         {
             return await RestoreInlineAsync(partition, pieces[0], targets, cancellationToken);
@@ -110,7 +116,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         using StripeRun? run = await shards.ReadAsync(0, length, targets, cancellationToken);
         if (run is null)
         {
-            return new RestoredShards(default, null) { IsLost = (shards.Damaged | shards.Excluded).Count > piece.Code.ParityShards };
+            return new RestoredShards(default, null) { IsLost = (shards.Damaged | shards.Excluded).Count > shards.Code.ParityShards };
         }
 
         ReadOnlyMemory<byte>[] inline = new ReadOnlyMemory<byte>[partition.Width];

@@ -15,7 +15,7 @@ namespace Cairn.Objects.Engine.Data;
 /// Failure: disposing without sealing leaves nothing behind on the drives that respond.
 /// </remarks>
 internal sealed class ShardSetWriter(
-    StoreEngine engine, Partition partition, DataId data, int enough) : IAsyncDisposable
+    StoreEngine engine, Partition partition, DataId data, int leastHolders) : IAsyncDisposable
 {
     private readonly IShardWriter?[] _writers = new IShardWriter?[partition.Width];
     private bool _isSealed;
@@ -23,14 +23,14 @@ internal sealed class ShardSetWriter(
     /// <summary>The drives that have received all bytes so far.</summary>
     public PositionSet Live { get; private set; }
 
-    public bool IsEnough => Live.Count >= enough;
+    public bool IsEnough => partition.Quorums.CanWrite(Live, leastHolders);
 
     public bool IsFull { get; private set; }
 
     /// <summary>Creates the shards. Call this again with other drives if too few succeeded.</summary>
     public async ValueTask OpenAsync(PositionSet positions, long sizeHint)
     {
-        ShardCallRound round = new(partition, engine, enough, position => CreateAsync(position, sizeHint), DisposeLate);
+        ShardCallRound round = new(partition, engine, leastHolders, position => CreateAsync(position, sizeHint), DisposeLate);
         round.Start(positions);
         await round.WaitAsync(CancellationToken.None);
         Live |= round.Succeeded;
@@ -43,7 +43,7 @@ internal sealed class ShardSetWriter(
     /// </summary>
     public async ValueTask WriteAsync(StripeBatch batch)
     {
-        ShardCallRound round = new(partition, engine, enough, position => WriteAsync(position, batch), DisposeLate);
+        ShardCallRound round = new(partition, engine, leastHolders, position => WriteAsync(position, batch), DisposeLate);
         round.Start(Live);
         await round.WaitAsync(CancellationToken.None);
         Drop(round);
@@ -54,7 +54,7 @@ internal sealed class ShardSetWriter(
     /// <exception cref="BufferCorruptedException">A drive has received different bytes.</exception>
     public async ValueTask SealAsync(ShardChecksum[] checksums)
     {
-        ShardCallRound round = new(partition, engine, enough, position => SealAsync(position, checksums[position]), DropLate);
+        ShardCallRound round = new(partition, engine, leastHolders, position => SealAsync(position, checksums[position]), DropLate);
         round.Start(Live);
         await round.WaitAsync(CancellationToken.None);
         Drop(round);

@@ -16,12 +16,15 @@ internal sealed class StagedData
     public required BodyDigest Digest { get; init; }
 
     /// <summary>
-    /// For small data, one shard for each position of the partition, to be sent inside the accept. Otherwise null.
+    /// For small data, its shards by position, to be sent inside the accept. Otherwise null.
     /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>>? InlineShards { get; init; }
 
     /// <summary>The partition as it was when the data was staged. The layout may have changed since.</summary>
     public required Partition Partition { get; init; }
+
+    /// <summary>The number of drives that must accept the data before it is acknowledged.</summary>
+    public int LeastHolders => Math.Max(Partition.Layout.LeastHolders, Piece.Code.DataShards);
 
     /// <summary>For large data, bit i is set if the drive at position i holds its shard durably.</summary>
     public uint SealedPositions { get; init; }

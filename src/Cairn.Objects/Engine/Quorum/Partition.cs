@@ -16,12 +16,13 @@ internal sealed class Partition
     /// <param name="index">The number of the partition.</param>
     /// <param name="layout">The layout that assigns drives to the partition.</param>
     /// <param name="drives">The layout's drives by number, bound to its epoch.</param>
-    public Partition(int index, StoreLayout layout, IReadOnlyList<DriveReplica> drives)
+    /// <param name="quorums">The layout's quorums.</param>
+    public Partition(int index, StoreLayout layout, IReadOnlyList<DriveReplica> drives, Quorums quorums)
     {
         Index = index;
         Epoch = layout.CallEpoch;
-        WriteQuorum = layout.WriteQuorum;
-        ReadQuorum = layout.ReadQuorum;
+        Layout = layout;
+        Quorums = quorums;
         ReadOnlySpan<ushort> chosen = layout.DrivesOf(index);
         Drives = new Replica[chosen.Length];
         for (int position = 0; position < chosen.Length; position++)
@@ -38,8 +39,8 @@ internal sealed class Partition
         Index = joint.Index;
         Epoch = joint.Epoch;
         HasFormerDrive = joint.HasFormerDrive;
-        WriteQuorum = joint.WriteQuorum;
-        ReadQuorum = joint.ReadQuorum;
+        Layout = joint.Layout;
+        Quorums = joint.Quorums;
         Drives = [.. joint.Drives.Select(replica => replica.Members[0])];
     }
 
@@ -56,11 +57,9 @@ internal sealed class Partition
     /// <summary>The number of positions (n).</summary>
     public int Width => Drives.Length;
 
-    /// <summary>The write quorum (W). A value with more data shards needs more: see WriteQuorumFor.</summary>
-    public int WriteQuorum { get; }
+    public StoreLayout Layout { get; }
 
-    /// <summary>The read quorum (R).</summary>
-    public int ReadQuorum { get; }
+    public Quorums Quorums { get; }
 
     public PositionSet All => PositionSet.First(Width);
 
@@ -118,11 +117,12 @@ internal sealed class Partition
         return chosen;
     }
 
-    /// <summary>
-    /// Returns how many accepts choose a value with this many data shards. It is never fewer than are needed to restore
-    /// its data.
-    /// </summary>
-    public int WriteQuorumFor(int dataShards) => Math.Max(WriteQuorum, dataShards);
+    /// <summary>Returns the positions that are to hold a value whose pieces have these codes.</summary>
+    /// <remarks>
+    /// Positions that no quorum counts yet do without data of the old code, because that data is about to be re-encoded.
+    /// </remarks>
+    public PositionSet HoldersOf(IEnumerable<ErasureCode> codes) =>
+        Quorums.Counted != All && codes.Any(code => code.Total < Width) ? Quorums.Counted : All;
 
     private static DriveReplica? MemberOf(Replica replica, DriveHandle drive)
     {
@@ -146,7 +146,7 @@ internal sealed class Partition
             preferred = Drives[position].IsAside ? preferred.Without(position) : preferred;
         }
 
-        return preferred == usable || Acceptors(preferred).Count >= WriteQuorum ? preferred : usable;
+        return preferred == usable || Quorums.CanWrite(Acceptors(preferred)) ? preferred : usable;
     }
 
     /// <summary>Leaves out the drives whose accepts do not count toward a quorum yet, because they are being rebuilt.</summary>
@@ -161,7 +161,8 @@ internal sealed class Partition
         return acceptors;
     }
 
-    private PositionSet Find(Func<Replica, bool> isUsable)
+    /// <summary>Returns the positions that meet a condition.</summary>
+    public PositionSet Find(Func<Replica, bool> isUsable)
     {
         PositionSet usable = default;
         for (int position = 0; position < Drives.Length; position++)

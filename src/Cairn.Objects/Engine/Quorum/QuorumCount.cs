@@ -30,7 +30,10 @@ internal static class QuorumCount
     public static QuorumStatus Of(StorePlacement placement, DriveView[] drives)
     {
         StoreLayout layout = placement.Layout;
-        int readQuorum = Math.Max(layout.ReadQuorum, layout.Standard.DataShards);
+        ErasureCode established = layout.CodeChange?.OldStandard ?? layout.Standard;
+        QuorumRule rule = layout.QuorumRules[^1];
+        int dataShards = layout.FindWriteCode(StorageClasses.Standard)!.Value.DataShards;
+        int leastHolders = layout.LeastHolders;
         bool[] isVoting = [.. drives.Select(drive => drive.Votes)];
         bool[] isFull = [.. drives.Select(drive => drive.IsFull)];
         bool[] hasRoom = [.. drives.Select(drive => drive is { Responds: true, IsFull: false })];
@@ -43,49 +46,51 @@ internal static class QuorumCount
         int fewest = layout.Width;
         foreach (Partition partition in placement.Partitions)
         {
-            int voting = Count(partition, isVoting);
-            int taking = Count(partition, hasRoom);
-            bool isReadable = voting >= readQuorum;
-            fewest = Math.Min(fewest, voting);
-            unreadable += isReadable ? 0 : 1;
-            if (isReadable && taking >= layout.WriteQuorum)
+            PositionSet voting = Find(partition, isVoting);
+            PositionSet taking = Find(partition, hasRoom);
+            int spareReaders = CountSpareReaders(partition, voting);
+            int spareWriters = CountSpareWriters(partition, taking);
+            fewest = Math.Min(fewest, voting.Count);
+            unreadable += spareReaders >= 0 ? 0 : 1;
+            if (spareReaders >= 0 && spareWriters >= 0)
             {
                 // A partition whose quorum is all of its drives is not reported as at risk: the store was created that
                 // way.
-                atRisk += (taking == layout.WriteQuorum && layout.WriteQuorum < layout.Width)
-                    || (voting == readQuorum && readQuorum < layout.Width) ? 1 : 0;
+                atRisk += (spareWriters == 0 && CountSpareWriters(partition, partition.All) > 0)
+                    || (spareReaders == 0 && CountSpareReaders(partition, partition.All) > 0) ? 1 : 0;
             }
             else
             {
                 unwritable++;
-                withoutRoom += Count(partition, isThereOrFull) >= layout.WriteQuorum
-                    && Count(partition, isVotingOrFull) >= readQuorum ? 1 : 0;
+                withoutRoom += CountSpareWriters(partition, Find(partition, isThereOrFull)) >= 0
+                    && CountSpareReaders(partition, Find(partition, isVotingOrFull)) >= 0 ? 1 : 0;
             }
         }
 
+        int readQuorum = Math.Max(rule.Read, dataShards);
         int[] present = [.. Enumerable.Range(0, drives.Length).Where(index => layout.Drives[index].Duty != LayoutDuty.Left)];
-        return new QuorumStatus(readQuorum, layout.WriteQuorum, placement.Partitions.Count, unreadable, unwritable)
+        return new QuorumStatus(readQuorum, Math.Max(rule.Write, leastHolders), placement.Partitions.Count, unreadable, unwritable)
         {
             WithoutRoom = withoutRoom,
             AtRisk = atRisk,
-            ParityShards = layout.StandardParity,
+            ParityShards = Math.Min(established.ParityShards, layout.StandardParity),
             FewestDrives = fewest,
             Drives = present.Length,
             AbsentDrives = present.Count(index => !isThereOrFull[index]),
             FullDrives = present.Count(index => isFull[index]),
         };
+
+        // Data of both codes must be readable while the code is changing.
+        int CountSpareReaders(Partition partition, PositionSet voting) => Math.Min(
+            -partition.Quorums.CountMissingToRead(voting),
+            Math.Min(voting.Count - dataShards, (voting & partition.Quorums.Established).Count - established.DataShards));
+
+        int CountSpareWriters(Partition partition, PositionSet taking) =>
+            Math.Min(-partition.Quorums.CountMissingToWrite(taking), taking.Count - leastHolders);
     }
 
-    private static int Count(Partition partition, bool[] isCounted)
-    {
-        int count = 0;
-        foreach (Replica replica in partition.Drives)
-        {
-            count += replica.Members.All(member => isCounted[member.Drive.Index]) ? 1 : 0;
-        }
-
-        return count;
-    }
+    private static PositionSet Find(Partition partition, bool[] isCounted) =>
+        partition.Find(replica => replica.Members.All(member => isCounted[member.Drive.Index]));
 
     private static bool IsThere(DriveHandle drive) =>
         drive.State is DriveState.Online or DriveState.Recovering && drive.Timing is { IsDoubted: false, IsSilent: false };

@@ -21,11 +21,12 @@ internal sealed class StorePlacement
         Layout = layout;
         Drives = drives;
         DriveReplica[] replicas = [.. drives.Select(drive => new DriveReplica(drive, layout.CallEpoch))];
+        Quorums quorums = new(layout.QuorumRules);
         HashSet<int> left = [.. layout.Progress.Leftovers.Select(leftover => leftover.Partition)];
         _partitions =
         [
             .. Enumerable.Range(0, StoreLayout.PartitionCount).Select(
-                index => new Partition(index, layout, replicas) { HasFormerDrive = left.Contains(index) }),
+                index => new Partition(index, layout, replicas, quorums) { HasFormerDrive = left.Contains(index) }),
         ];
         _groups = new Lazy<DriveGroups>(() => new DriveGroups(_partitions, drives.Count));
     }

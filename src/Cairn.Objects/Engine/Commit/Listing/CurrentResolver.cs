@@ -63,14 +63,8 @@ internal sealed class CurrentResolver(IRecordPieces records)
     private static bool IsKnownToQuorum(RegisterMerge merge, Ballot removal)
     {
         Partition partition = merge.Placement.PartitionOf(merge.Key);
-        int positions = 0;
-        foreach (Replica replica in partition.Drives)
-        {
-            positions += replica.Members.All(member => merge.Holders.Any(stream =>
-                stream.Drive == member.Drive && HighestOf(stream.Current!.Entries) >= removal)) ? 1 : 0;
-        }
-
-        return positions >= partition.ReadQuorum;
+        return partition.Quorums.CanRead(partition.Find(replica => replica.Members.All(member => merge.Holders.Any(stream =>
+            stream.Drive == member.Drive && HighestOf(stream.Current!.Entries) >= removal))));
     }
 
     private static Ballot HighestOf(IReadOnlyList<RegisterEntry> entries)

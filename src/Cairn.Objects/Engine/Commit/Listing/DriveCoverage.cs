@@ -5,7 +5,7 @@ namespace Cairn.Objects.Engine.Commit.Listing;
 /// Invariants: when the coverage is complete, at least a read quorum of each partition takes part. Every value that was
 /// chosen before these positions responded is therefore on at least one of them.
 /// </remarks>
-internal sealed class DriveCoverage(DriveGroups groups, int readQuorum)
+internal sealed class DriveCoverage(DriveGroups groups)
 {
     private readonly int[] _heard = new int[groups.Count];
     private readonly HashSet<int> _drives = [];
@@ -18,7 +18,7 @@ internal sealed class DriveCoverage(DriveGroups groups, int readQuorum)
     {
         foreach (int group in groups.Of(drive))
         {
-            if (_heard[group] < readQuorum)
+            if (_heard[group] < groups.ReadQuorumOf(group))
             {
                 return true;
             }
@@ -26,7 +26,7 @@ internal sealed class DriveCoverage(DriveGroups groups, int readQuorum)
 
         foreach ((int group, _) in groups.JointOf(drive))
         {
-            if (_heard[group] < readQuorum)
+            if (_heard[group] < groups.ReadQuorumOf(group))
             {
                 return true;
             }
@@ -69,7 +69,7 @@ internal sealed class DriveCoverage(DriveGroups groups, int readQuorum)
         }
     }
 
-    private void Hear(int group) => _lacking -= ++_heard[group] == readQuorum ? 1 : 0;
+    private void Hear(int group) => _lacking -= ++_heard[group] == groups.ReadQuorumOf(group) ? 1 : 0;
 
-    private void Miss(int group) => _lacking += _heard[group]-- == readQuorum ? 1 : 0;
+    private void Miss(int group) => _lacking += _heard[group]-- == groups.ReadQuorumOf(group) ? 1 : 0;
 }

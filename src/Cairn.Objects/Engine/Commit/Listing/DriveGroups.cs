@@ -1,4 +1,5 @@
 using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
@@ -7,10 +8,11 @@ namespace Cairn.Objects.Engine.Commit.Listing;
 /// Purpose: partitions on the same drives need the same drives in a listing, so they form one group. If the number of
 /// drives equals the partition width, there is a single group, however many partitions there are.
 /// A joint position takes part in a listing only if both of its drives do, so each of them is recorded with its
-/// partner.
+/// partner. A partition with two quorum rules belongs to one group for each rule.
 /// </remarks>
 internal sealed class DriveGroups
 {
+    private readonly List<int> _readQuorums = [];
     private readonly int[][] _groupsOf;
     private readonly (int Group, int Partner)[][] _jointGroupsOf;
 
@@ -19,16 +21,19 @@ internal sealed class DriveGroups
         HashSet<string> known = new(StringComparer.Ordinal);
         List<int>[] groupsOf = [.. Enumerable.Range(0, driveCount).Select(_ => new List<int>())];
         List<(int, int)>[] jointGroupsOf = [.. Enumerable.Range(0, driveCount).Select(_ => new List<(int, int)>())];
-        foreach (Partition partition in partitions)
+        foreach ((Partition partition, QuorumRule rule) in partitions.SelectMany(
+            partition => partition.Quorums.Rules, (partition, rule) => (partition, rule)))
         {
-            int[][] positions = [.. partition.Drives.Select(replica =>
+            int[][] positions = [.. partition.Drives.Take(rule.Width).Select(replica =>
                 (int[])[.. replica.Members.Select(member => member.Drive.Index)])];
-            if (!known.Add(string.Join(',', positions.Select(members => string.Join('+', members)).Order(StringComparer.Ordinal))))
+            string drives = string.Join(',', positions.Select(members => string.Join('+', members)).Order(StringComparer.Ordinal));
+            if (!known.Add($"{rule.Read} of {drives}"))
             {
                 continue;
             }
 
             int group = known.Count - 1;
+            _readQuorums.Add(rule.Read);
             foreach (int[] members in positions)
             {
                 if (members.Length == 1)
@@ -50,6 +55,9 @@ internal sealed class DriveGroups
     }
 
     public int Count { get; }
+
+    /// <summary>The number of positions of a group that a listing needs.</summary>
+    public int ReadQuorumOf(int group) => _readQuorums[group];
 
     /// <summary>The number of drives that hold partitions.</summary>
     public int Drives { get; }

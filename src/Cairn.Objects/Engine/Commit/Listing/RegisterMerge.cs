@@ -19,7 +19,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
 {
     private readonly DriveGroups _groups = placement.Groups;
     private readonly DriveHandle[] _preferred = DrivePreference.Order(placement.Drives, request);
-    private readonly DriveCoverage _coverage = new(placement.Groups, placement.Layout.ReadQuorum);
+    private readonly DriveCoverage _coverage = new(placement.Groups);
     private readonly List<DriveStream> _streams = [];
     private readonly HashSet<int> _used = [];
     private readonly List<DriveStream> _at = [];
@@ -51,13 +51,8 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     public bool IsBacked(VersionId slot, Ballot ballot)
     {
         Partition partition = placement.PartitionOf(Key);
-        int backing = 0;
-        foreach (Replica replica in partition.Drives)
-        {
-            backing += replica.Members.All(member => IsBackedBy(member.Drive, slot, ballot)) ? 1 : 0;
-        }
-
-        return backing >= partition.ReadQuorum;
+        return partition.Quorums.CanRead(
+            partition.Find(replica => replica.Members.All(member => IsBackedBy(member.Drive, slot, ballot))));
     }
 
     public bool IsStarved => !_coverage.IsComplete || _streams.Exists(static stream => stream.IsStarved);

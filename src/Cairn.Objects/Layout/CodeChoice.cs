@@ -1,0 +1,7 @@
+namespace Cairn.Objects.Layout;
+
+/// <summary>The erasure codes of a store.</summary>
+/// <param name="Width">The number of drives in a partition.</param>
+/// <param name="StandardParity">The parity shards of the class STANDARD.</param>
+/// <param name="ReducedParity">The parity shards of the class REDUCED_REDUNDANCY.</param>
+public readonly record struct CodeChoice(int Width, int StandardParity, int ReducedParity);
