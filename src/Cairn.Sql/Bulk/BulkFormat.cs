@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using static Cairn.Sql.Parquet.ThriftWriter;
 
 namespace Cairn.Sql.Bulk;
 
@@ -9,13 +10,6 @@ namespace Cairn.Sql.Bulk;
 /// <remarks>See: parquet.thrift, which defines the numbers of the fields, and Thrift's compact protocol.</remarks>
 internal sealed class BulkFormat(int columnCount)
 {
-    // Thrift's types.
-    private const int Int32 = 5;
-    private const int Int64 = 6;
-    private const int Binary = 8;
-    private const int List = 9;
-    private const int Struct = 12;
-
     // Parquet's enumerations.
     private const int ByteArray = 6;
     private const int Optional = 1;
@@ -35,65 +29,71 @@ internal sealed class BulkFormat(int columnCount)
     /// <summary>Returns everything that precedes the values of a page.</summary>
     public static byte[] EncodePageStart(BulkColumn column, int rowCount)
     {
-        List<byte> levels = [];
-        AddUnsigned(levels, ((ulong)column.Levels.Length << 1) | 1);
-        levels.AddRange(column.Levels);
-        int sizeBytes = sizeof(int) + levels.Count + column.Values.Length;
-        List<byte> page = [];
-        AddFields(page, (1, Int32, DataPage), (2, Int32, sizeBytes), (3, Int32, sizeBytes));
-        AddField(page, 5, Struct);
-        AddFields(page, (1, Int32, rowCount), (2, Int32, Plain), (3, Int32, RunLength), (4, Int32, RunLength));
-        return [.. page, 0, 0, .. EncodeLength(levels.Count), .. levels];
+        using MemoryStream levels = new();
+        WriteUnsigned(levels, ((ulong)column.Levels.Length << 1) | 1);
+        levels.Write(column.Levels);
+        long sizeBytes = sizeof(int) + levels.Length + column.Values.Length;
+        using MemoryStream page = new();
+        WriteFields(page, I32, (1, DataPage), (2, sizeBytes), (3, sizeBytes));
+        BeginField(page, 5, Struct);
+        WriteFields(page, I32, (1, rowCount), (2, Plain), (3, RunLength), (4, RunLength));
+        EndStruct(page);
+        EndStruct(page);
+        page.Write(EncodeLength((int)levels.Length));
+        levels.WriteTo(page);
+        return page.ToArray();
     }
 
     /// <param name="offsets">The start of each column's page, and the end of the last.</param>
     /// <param name="rowCount">The number of rows in the group.</param>
     public void AddGroup(long[] offsets, int rowCount)
     {
-        AddList(_groups, 1, Struct, columnCount);
+        using MemoryStream group = new();
+        BeginList(group, 1, Struct, columnCount);
         for (int index = 0; index < columnCount; index++)
         {
             long sizeBytes = offsets[index + 1] - offsets[index];
-            AddFields(_groups, (2, Int64, offsets[index]));
-            AddField(_groups, 3, Struct);
-            AddFields(_groups, (1, Int32, ByteArray));
-            AddList(_groups, 2, Int32, 1);
-            _groups.Add(Plain);
-            AddList(_groups, 3, Binary, 1);
-            AddText(_groups, NameOf(index));
-            AddFields(_groups, (4, Int32, Uncompressed), (5, Int64, rowCount), (6, Int64, sizeBytes));
-            AddFields(_groups, (7, Int64, sizeBytes), (9, Int64, offsets[index]));
-            _groups.AddRange([0, 0]);
+            WriteField(group, 2, I64, offsets[index]);
+            BeginField(group, 3, Struct);
+            WriteField(group, 1, I32, ByteArray);
+            BeginList(group, 2, I32, 1);
+            WriteSigned(group, Plain);
+            BeginList(group, 3, Binary, 1);
+            WriteBinary(group, NameOf(index));
+            WriteField(group, 4, I32, Uncompressed);
+            WriteFields(group, I64, (5, rowCount), (6, sizeBytes), (7, sizeBytes), (9, offsets[index]));
+            EndStruct(group);
+            EndStruct(group);
         }
 
-        AddFields(_groups, (2, Int64, offsets[^1] - offsets[0]), (3, Int64, rowCount));
-        _groups.Add(0);
+        WriteFields(group, I64, (2, offsets[^1] - offsets[0]), (3, rowCount));
+        EndStruct(group);
+        _groups.AddRange(group.ToArray());
         _groupCount++;
     }
 
     public byte[] EncodeFooter(long rowCount)
     {
-        List<byte> footer = [];
-        AddFields(footer, (1, Int32, 1));
-        AddList(footer, 2, Struct, 1 + columnCount);
-        AddField(footer, 4, Binary);
-        AddText(footer, "rows");
-        AddFields(footer, (5, Int32, columnCount));
-        footer.Add(0);
+        using MemoryStream footer = new();
+        WriteField(footer, 1, I32, 1);
+        BeginList(footer, 2, Struct, 1 + columnCount);
+        WriteField(footer, 4, "rows"u8);
+        WriteField(footer, 5, I32, columnCount);
+        EndStruct(footer);
         for (int index = 0; index < columnCount; index++)
         {
-            AddFields(footer, (1, Int32, ByteArray), (3, Int32, Optional), (6, Int32, Utf8));
-            AddField(footer, 4, Binary);
-            AddText(footer, NameOf(index));
-            footer.Add(0);
+            WriteFields(footer, I32, (1, ByteArray), (3, Optional), (6, Utf8));
+            WriteField(footer, 4, NameOf(index));
+            EndStruct(footer);
         }
 
-        AddFields(footer, (3, Int64, rowCount));
-        AddList(footer, 4, Struct, _groupCount);
-        return [.. footer, .. _groups, 0, .. EncodeLength(footer.Count + _groups.Count + 1), .. Magic.Span];
+        WriteField(footer, 3, I64, rowCount);
+        BeginList(footer, 4, Struct, _groupCount);
+        int sizeBytes = (int)footer.Length + _groups.Count + 1;
+        return [.. footer.ToArray(), .. _groups, 0, .. EncodeLength(sizeBytes), .. Magic.Span];
     }
 
-    private static string NameOf(int index) => $"c{index + 1}";
+    private static byte[] NameOf(int index) => Encoding.ASCII.GetBytes($"c{index + 1}");
 
     private static byte[] EncodeLength(int sizeBytes)
     {
@@ -102,39 +102,11 @@ internal sealed class BulkFormat(int columnCount)
         return bytes;
     }
 
-    /// <summary>Adds integer fields. None is negative, so the zigzag encoding only doubles them.</summary>
-    private static void AddFields(List<byte> output, params ReadOnlySpan<(int Id, int Type, long Value)> fields)
+    private static void WriteFields(Stream output, byte type, params ReadOnlySpan<(int Id, long Value)> fields)
     {
-        foreach ((int id, int type, long value) in fields)
+        foreach ((int id, long value) in fields)
         {
-            AddField(output, id, type);
-            AddUnsigned(output, (ulong)value << 1);
+            WriteField(output, id, type, value);
         }
-    }
-
-    /// <summary>Uses the long form of the header, which does not depend on the preceding field.</summary>
-    private static void AddField(List<byte> output, int id, int type) => output.AddRange((byte)type, (byte)(id << 1));
-
-    private static void AddList(List<byte> output, int id, int itemType, int count)
-    {
-        AddField(output, id, List);
-        output.Add((byte)(0xF0 | itemType));
-        AddUnsigned(output, (ulong)count);
-    }
-
-    private static void AddText(List<byte> output, string text)
-    {
-        AddUnsigned(output, (ulong)text.Length);
-        output.AddRange(Encoding.ASCII.GetBytes(text));
-    }
-
-    private static void AddUnsigned(List<byte> output, ulong value)
-    {
-        for (; value >= 0x80; value >>= 7)
-        {
-            output.Add((byte)(value | 0x80));
-        }
-
-        output.Add((byte)value);
     }
 }

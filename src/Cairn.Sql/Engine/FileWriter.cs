@@ -121,7 +121,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string select = rows.SelectWritten($"({ScanSql.Select(rows, files, log, hasPositions: false)})");
         if (target.Partition is not null)
         {
-            await WriteFileAsync($"FROM {select}", rows.Columns, null, null, cancellationToken);
+            string names = SqlText.List(rows.Columns.Select(column => SqlText.Name(column.Name)));
+            await WriteFileAsync($"SELECT {names} FROM {select}", rows.Columns, null, null, cancellationToken);
             return select;
         }
 
@@ -270,12 +271,17 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             Type = "struct",
             Fields = columns.Select(column => new { column.Id, column.Name, Required = column.IsRequired, Type = column.TypeAsJson() }),
         });
-        string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
+        string options = $"COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
             + $"STRING_DICTIONARY_PAGE_SIZE_LIMIT {Math.Min(DictionaryBytes, (int)(AllDictionaryBytes * scale) / columns.Count)}, "
             + $"KV_METADATA {{'iceberg.schema': {SqlText.Text(schema)}}}";
         Column? id = columns.FirstOrDefault(column => column is { Name: "id", Type: "string" or "int" or "long" or "uuid" });
-        WorkerRequest copy = new(WorkerAction.Copy, $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})");
-        await worker.CallAsync(copy with { FilteredIdType = _hasAscendingIds ? null : id?.Type }, cancellationToken);
+        WorkerRequest request = new(WorkerAction.WriteParquet, select)
+        {
+            Columns = [.. columns.Select(column => new ResultColumn(column.Name, SqlText.Type(column.Type)))],
+            ParquetOptions = options,
+            FilteredIdType = _hasAscendingIds ? null : id?.Type,
+        };
+        await worker.CallAsync(request, cancellationToken);
         await using FileStream local = File.OpenRead(worker.OutputPath);
         if (local.Length > MaxFileBytes)
         {

@@ -17,8 +17,12 @@ internal sealed class ReturnedRows(ChangeJob job, string path) : IDisposable
     public async Task SaveAsync(WorkerProcess worker, string rows, CancellationToken cancellationToken)
     {
         string cells = SqlText.List(job.Columns.Select((column, index) => $"{SqlText.Name(column.Name)} AS c{index}"));
-        string copy = $"COPY (SELECT {cells} FROM {rows}) TO {SqlText.Text(worker.OutputPath)} (FORMAT parquet)";
-        await worker.CallAsync(new(WorkerAction.Copy, copy), cancellationToken);
+        WorkerRequest request = new(WorkerAction.WriteParquet, $"SELECT {cells} FROM {rows}")
+        {
+            Columns = [.. job.Columns.Select((column, index) => new ResultColumn($"c{index}", SqlText.Type(column.Type)))],
+            ParquetOptions = "COMPRESSION snappy",
+        };
+        await worker.CallAsync(request, cancellationToken);
         File.Move(worker.OutputPath, path, overwrite: true);
     }
 

@@ -110,6 +110,10 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
     public static ILookup<string, ThriftStruct> ChunksOf(ThriftStruct fields) =>
         fields.GetList<ThriftStruct>(4).SelectMany(ChunksIn).ToLookup(NameOf);
 
+    /// <summary>The descriptions of the parts of a row group, one for each primitive field.</summary>
+    public static IEnumerable<ThriftStruct> ChunksIn(ThriftStruct group) =>
+        group.GetList<ThriftStruct>(1).Select(chunk => chunk.FindStruct(3)).OfType<ThriftStruct>();
+
     /// <summary>The first decimal in a file that has more digits than DuckDB reads correctly; null if there is none.</summary>
     public static string? FindWideDecimal(ThriftStruct fields) => fields.GetList<ThriftStruct>(2)
         .Where(element => (element.FindNumber(8) ?? element.FindStruct(10)?.FindStruct(5)?.FindNumber(2)) > ColumnTypes.MaxPrecision)
@@ -124,9 +128,6 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
     /// <summary>Spark writes INT96 by default, although its times have only microseconds.</summary>
     private static bool IsFromSpark(ThriftStruct fields) =>
         fields.GetList<ThriftStruct>(5).Any(pair => pair.FindBytes(1).AsSpan().StartsWith("org.apache.spark."u8));
-
-    private static IEnumerable<ThriftStruct> ChunksIn(ThriftStruct group) =>
-        group.GetList<ThriftStruct>(1).Select(chunk => chunk.FindStruct(3)).OfType<ThriftStruct>();
 
     private static string DescribeLogicalType(object? part) => part is ThriftStruct type
         ? $"({string.Join(',', type.Fields.Select(field => $"{field.Key}:{DescribeLogicalType(field.Value)}"))})"

@@ -10,7 +10,7 @@ internal sealed class ThriftReader(byte[] input)
 
     public ThriftStruct ReadStruct(int depth = 0)
     {
-        ThriftStruct read = new();
+        ThriftStruct read = new() { StartOffset = _position };
         for (int id = 0, head; (head = Take(1)[0]) != 0;)
         {
             id = head >> 4 == 0 ? (int)ReadSigned() : id + (head >> 4);

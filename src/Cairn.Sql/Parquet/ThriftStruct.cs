@@ -5,6 +5,9 @@ internal sealed class ThriftStruct
 {
     public Dictionary<int, object> Fields { get; } = [];
 
+    /// <summary>The position in the input of its first byte.</summary>
+    public int StartOffset { get; init; }
+
     /// <summary>The position in the input of the byte that ends the struct.</summary>
     public int StopOffset { get; set; }
 

@@ -1,4 +1,5 @@
 using Cairn.Sql.Scans;
+using Cairn.Sql.Text;
 using Cairn.Tables;
 using Cairn.Tables.Schemas;
 

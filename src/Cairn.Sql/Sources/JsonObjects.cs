@@ -1,3 +1,4 @@
+using Cairn.Sql.Text;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 

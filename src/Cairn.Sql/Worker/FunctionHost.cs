@@ -90,8 +90,12 @@ internal static unsafe partial class FunctionHost
     });
 
     [UnmanagedCallersOnly]
-    private static void CallForDoubles(nint call, nint chunk, nint output) =>
-        Guard(call, chunk, (name, rowCount) => Apply(NumberFunctions.FindForDoubles(name), chunk, output, rowCount));
+    private static void CallForDoubles(nint call, nint chunk, nint output) => Guard(call, chunk, (name, rowCount) =>
+    {
+        Func<double, double, double> function =
+            name == ParquetCopy.NoteFunction ? ParquetCopy.NoteZero : NumberFunctions.FindForDoubles(name);
+        Apply(function, chunk, output, rowCount);
+    });
 
     [UnmanagedCallersOnly]
     private static void CallForIntegers(nint call, nint chunk, nint output) =>

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Cairn.Primitives;
 using Cairn.Sql.Parquet;
 using Cairn.Tables.Engine;
@@ -87,18 +86,14 @@ internal static class IdFilters
 
     private static void WriteFooter(FileStream file, byte[] footer, List<(ThriftStruct Chunk, ByteRange Filter)> filters)
     {
-        (long start, int copied) = (file.Position, 0);
+        FooterEditor editor = new(file, footer);
         foreach ((ThriftStruct chunk, ByteRange filter) in filters)
         {
-            file.Write(footer.AsSpan(copied..chunk.StopOffset));
-            ThriftWriter.WriteField(file, FilterOffset, ThriftWriter.Int64, filter.Offset);
-            ThriftWriter.WriteField(file, FilterLength, ThriftWriter.Int32, filter.Length);
-            copied = chunk.StopOffset;
+            editor.Remove(chunk.StopOffset, chunk.StopOffset);
+            ThriftWriter.WriteField(file, FilterOffset, ThriftWriter.I64, filter.Offset);
+            ThriftWriter.WriteField(file, FilterLength, ThriftWriter.I32, filter.Length);
         }
 
-        file.Write(footer.AsSpan(copied..^ParquetFooter.TrailerBytes));
-        Span<byte> trailer = footer.AsSpan(^ParquetFooter.TrailerBytes..);
-        BinaryPrimitives.WriteInt32LittleEndian(trailer, (int)(file.Position - start));
-        file.Write(trailer);
+        editor.Finish();
     }
 }

@@ -5,8 +5,11 @@ internal enum WorkerAction
     /// <summary>Runs statements of ours. The answer has the texts of the first column.</summary>
     Run,
 
-    /// <summary>Runs one statement of ours that writes a file or a table.</summary>
+    /// <summary>Runs one statement of ours that writes a table.</summary>
     Copy,
+
+    /// <summary>Writes the rows of a SELECT of ours to the output file, as Parquet. The request has its columns.</summary>
+    WriteParquet,
 
     /// <summary>Runs a checked SELECT and writes its result to the output file.</summary>
     Query,

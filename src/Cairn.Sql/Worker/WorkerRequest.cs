@@ -16,7 +16,10 @@ internal sealed record WorkerRequest(WorkerAction Action, string Sql)
 
     public ResultFormat Format { get; init; }
 
-    /// <summary>For a copy whose column id gets bloom filters, the Iceberg type of that column.</summary>
+    /// <summary>DuckDB's options for a Parquet file.</summary>
+    public string? ParquetOptions { get; init; }
+
+    /// <summary>For a file whose column id gets bloom filters, the Iceberg type of that column.</summary>
     public string? FilteredIdType { get; init; }
 
     public bool IsSorted { get; init; }

@@ -28,7 +28,7 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
                 return new WorkerAnswer { Texts = Read(request.Sql, request, row => row.IsDBNull(0) ? "" : $"{row.GetValue(0)}") };
             }
 
-            if (request.Action == WorkerAction.Copy)
+            if (request.Action is WorkerAction.Copy or WorkerAction.WriteParquet)
             {
                 return Copy(request);
             }
@@ -114,7 +114,11 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
 
     private WorkerAnswer Copy(WorkerRequest request)
     {
-        if (PendingStatement.Run(connection, request.Sql) is { } message)
+        string? Run(string sql) => PendingStatement.Run(connection, sql);
+        string? message = request.Action == WorkerAction.WriteParquet
+            ? new ParquetCopy(outputPath, Run).Write(request.Sql, request.Columns!, request.ParquetOptions!)
+            : Run(request.Sql);
+        if (message is not null)
         {
             return EngineErrors.Describe(message) with { Position = null };
         }
@@ -180,8 +184,12 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
     {
         if (request.Format == ResultFormat.Parquet)
         {
-            select = ResultWriter.SelectForParquet(select, columns);
-            Read($"COPY ({select}) TO {SqlText.Text(outputPath)} (FORMAT parquet, COMPRESSION zstd)", request, _ => 0);
+            ParquetCopy copy = new(outputPath, sql =>
+            {
+                Read(sql, request, _ => 0);
+                return null;
+            });
+            copy.Write(ResultWriter.SelectForParquet(select, columns), columns, "COMPRESSION zstd");
             using FileStream written = File.OpenRead(outputPath);
             _writtenRows = ParquetFooter.CountRows(ParquetFooter.ReadFields(written.SafeFileHandle, written.Length));
             return false;

@@ -1,7 +1,7 @@
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 
-namespace Cairn.Sql.Sources;
+namespace Cairn.Sql.Text;
 
 /// <summary>A type as DuckDB describes it, divided into its parts.</summary>
 /// <param name="Name">STRUCT, LIST or MAP, or the complete name of any other type.</param>

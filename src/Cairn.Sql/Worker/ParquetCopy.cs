@@ -1,0 +1,126 @@
+using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
+using Cairn.Sql.Dialect;
+using Cairn.Sql.Parquet;
+using Cairn.Sql.Text;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Worker;
+
+/// <summary>Writes the rows of a query to a Parquet file, and keeps apart the values that only compare as equal.</summary>
+/// <remarks>
+/// Purpose: DuckDB gives 0 and -0 one entry in a dictionary, and likewise 1 month and 30 days. Dictionaries can be
+/// turned off only for a whole file, which would enlarge its other columns. All NaNs count as one value.
+/// Steps: (1) write the file, and note the columns that have a negative zero; (2) if such a column has a dictionary,
+/// write the file again with the bits of its numbers as integers; (3) restore their type in the footer.
+/// Invariant: the query may give other rows each time, so every attempt watches the remaining columns. Each attempt
+/// but the last adds a column to those that are written as bits, which bounds the attempts.
+/// Concurrency: a process writes one file at a time. DuckDB notes zeros on any of its threads.
+/// </remarks>
+/// <param name="path">The file to write.</param>
+/// <param name="run">Runs a statement, and returns DuckDB's message if it has failed.</param>
+internal sealed partial class ParquetCopy(string path, Func<string, string?> run)
+{
+    /// <summary>The name under which SQL calls <see cref="NoteZero"/>.</summary>
+    public const string NoteFunction = "note_zero";
+
+    private static readonly ConcurrentDictionary<int, bool> Noted = new();
+
+    public static double NoteZero(double zero, double column)
+    {
+        Noted.TryAdd((int)column, true);
+        return zero;
+    }
+
+    /// <returns>DuckDB's message if the query has failed; otherwise null.</returns>
+    public string? Write(string select, IReadOnlyList<ResultColumn> columns, string options)
+    {
+        string Copy(string rows) => $"COPY ({rows}) TO {SqlText.Text(path)} (FORMAT parquet, {options}";
+        if (FindTypes(columns) is not { } types)
+        {
+            return run($"{Copy(select)}, DICTIONARY_SIZE_LIMIT 0)");
+        }
+
+        if (!types.Any(type => type.Leaves.Any(IsFloat)))
+        {
+            return run($"{Copy(select)})");
+        }
+
+        HashSet<int> asBits = [];
+        do
+        {
+            Noted.Clear();
+            string cells = SqlText.List(types.Select((type, index) =>
+                $"{SelectCell(type, index, asBits.Contains(index))} AS {SqlText.Name(columns[index].Name)}"));
+            if (run($"{Copy($"SELECT {cells} FROM ({select})")})") is { } failure) // (1), (2)
+            {
+                return failure;
+            }
+        }
+        while (AddDoubtful(types, asBits));
+
+        if (asBits.Count > 0)
+        {
+            FloatBits.Relabel( // (3)
+                path,
+                [.. types.SelectMany((type, index) => type.Leaves.Select(leaf => IsFloat(leaf) && asBits.Contains(index)))]);
+        }
+
+        return null;
+    }
+
+    private static bool IsFloat(string type) => type is "FLOAT" or "DOUBLE";
+
+    /// <summary>Returns null if the file must have no dictionaries. No type of a table's column requires that.</summary>
+    private static TypeTree[]? FindTypes(IReadOnlyList<ResultColumn> columns)
+    {
+        static bool IsOpaque(TypeTree type) => type.IsScalar
+            ? OpaqueType().IsMatch(type.Name)
+            : type.Members.Any(member => member.Name.Length == 0 || IsOpaque(member.Type));
+
+        try
+        {
+            TypeTree[] types = [.. columns.Select(column => TypeTree.Parse(column.Type))];
+            return types.Any(IsOpaque) ? null : types;
+        }
+        catch (TableException)
+        {
+            // A type is nested too deeply to be examined.
+            return null;
+        }
+    }
+
+    private static string SelectCell(TypeTree type, int index, bool isBits)
+    {
+        TypeTree bits = type.ReplaceLeaves(leaf => leaf switch { "FLOAT" => "INTEGER", "DOUBLE" => "BIGINT", _ => leaf });
+        return type.ConvertTo($"#{index + 1}", bits, (value, floating, integer) => isBits
+            ? $"{value}::BIT::{integer}"
+            : $"CASE WHEN {value} = 0 AND signbit({value}) "
+                + $"THEN {OwnCalls.DoubleFunction}('{NoteFunction}', {value}, {index})::{floating} ELSE {value} END");
+    }
+
+    /// <summary>Adds the noted columns whose numbers are in a dictionary, and returns whether there are any.</summary>
+    private bool AddDoubtful(TypeTree[] types, HashSet<int> asBits)
+    {
+        if (Noted.IsEmpty)
+        {
+            return false;
+        }
+
+        const int DictionaryOffset = 11;
+        using FileStream file = File.OpenRead(path);
+        int[] owners = [.. types.SelectMany((type, index) => type.Leaves.Select(leaf => IsFloat(leaf) ? index : -1))];
+        int before = asBits.Count;
+        asBits.UnionWith(
+            from rows in ParquetFooter.ReadFields(file.SafeFileHandle, file.Length).GetList<ThriftStruct>(4)
+            from chunk in ParquetFooter.ChunksIn(rows).Index()
+            where Noted.ContainsKey(owners[chunk.Index]) && chunk.Item.FindNumber(DictionaryOffset) is not null
+            select owners[chunk.Index]);
+        return asBits.Count > before;
+    }
+
+    /// <summary>No integer type has the size of an interval, and the other types hide their parts.</summary>
+    [GeneratedRegex(@"^(INTERVAL|VARIANT)$|^UNION\(|\]$")]
+    private static partial Regex OpaqueType();
+}
