@@ -221,6 +221,10 @@ run_step() {
 }
 
 ensure_dotnet
+# The tests of time zones read the system's zone files, which a minimal image lacks.
+if [ ! -e /usr/share/zoneinfo/Europe/Berlin ]; then
+  ensure_packages tzdata
+fi
 mkdir -p "$results"
 
 # The compiler, the tests and their nodes are short-lived, so the runtime optimizes only their hottest methods, and without profiles.

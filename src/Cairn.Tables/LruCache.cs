@@ -43,6 +43,15 @@ public sealed class LruCache<TValue>(long capacityBytes)
         return value;
     }
 
+    /// <summary>Callers that ask for the same key together receive the same value.</summary>
+    public TValue GetOrAdd(string key, Func<TValue> create, long sizeBytes = 0)
+    {
+        lock (_gate)
+        {
+            return Find(key) ?? Put(key, create(), sizeBytes);
+        }
+    }
+
     public void Remove(string key)
     {
         lock (_gate)

@@ -17,6 +17,9 @@ public static class TableLimits
     /// <summary>Rows times columns that a worker writes in one job. Its memory goes by cells, however empty they are.</summary>
     public const long JobCells = (long)BatchRows * Columns;
 
+    /// <summary>A node may keep a loaded file, or the rows of a COPY, in its cache directory.</summary>
+    public const long LoadBytes = 8L << 30;
+
     /// <summary>Each day is a file of its own.</summary>
     public const int JobDays = 2 * BatchRows;
 

@@ -21,9 +21,6 @@ public sealed class BulkRows(SqlEngine engine, int columnCount) : IDisposable
     /// </summary>
     public const int MemoryBytes = 2 * GroupBytes;
 
-    /// <summary>The same limit as for a file that is loaded.</summary>
-    public const long MaxFileBytes = 8L << 30;
-
     private const int GroupBytes = 2 << 20;
 
     /// <summary>The footer stays in memory. Only rows with more than 30 columns can reach this limit first.</summary>
@@ -95,7 +92,7 @@ public sealed class BulkRows(SqlEngine engine, int columnCount) : IDisposable
             return;
         }
 
-        if (_file.Position + _groupBytes > MaxFileBytes || _format.FooterBytes > MaxFooterBytes)
+        if (_file.Position + _groupBytes > TableLimits.LoadBytes || _format.FooterBytes > MaxFooterBytes)
         {
             throw TableException.Invalid(
                 $"The rows exceed the limit of one statement at {_file.Position >> 20} MiB. Send them in parts.");

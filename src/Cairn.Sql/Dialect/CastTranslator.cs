@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Cairn.Sql.Dialect.Values;
+using Cairn.Sql.Text;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using static System.Globalization.CultureInfo;
@@ -10,9 +11,6 @@ namespace Cairn.Sql.Dialect;
 internal sealed class CastTranslator
 {
     private const int MaxTimePrecision = 6;
-
-    // PostgreSQL rounds a timestamp away from the start of the year 2000, when it is exactly between two results.
-    private const long MicrosecondsUntil2000 = 946_684_800_000_000;
 
     private readonly Translation _translation;
     private readonly JsonNode _cast;
@@ -164,7 +162,7 @@ internal sealed class CastTranslator
         }
 
         long unit = (long)Numeric.PowerOfTen(MaxTimePrecision - precision);
-        string time = $"(epoch_us({value}) - {(value.Kind == Kind.Time ? 0 : MicrosecondsUntil2000)})";
+        string time = $"(epoch_us({value}) - {(value.Kind == Kind.Time ? 0 : PostgresTimes.EpochMicroseconds)})";
         string change = OwnCalls.CallForIntegers(
             "distance_to_multiple", Kind.Int8, new Term(time, Kind.Int8), Term.Of((int)unit)).Sql;
         string sum = $"{value} + to_microseconds(coalesce({change}, 0))";

@@ -3,6 +3,7 @@ using System.Text;
 using Cairn.Sql.Files;
 using Cairn.Sql.Parquet;
 using Cairn.Sql.Scans;
+using Cairn.Sql.Text;
 using Cairn.Sql.Worker;
 using Cairn.Sql.Workers;
 using Cairn.Tables;
@@ -99,6 +100,12 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             throw;
         }
     }
+
+    /// <summary>DuckDB restores a sorted column from its sort key, which has no negative zero. Other columns are copied.</summary>
+    private static string WriteSortKey(string name, IReadOnlyList<Column> columns) =>
+        columns.Any(column => column.Name == name && TypeTree.Parse(SqlText.Type(column.Type)).HasFloats)
+            ? $"row({SqlText.Name(name)})"
+            : SqlText.Name(name);
 
     /// <summary>An exact table has no timestamp by which its rows could be split into days.</summary>
     private void ChoosePartition(IReadOnlyList<Column> columns) =>
@@ -224,15 +231,15 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string rows, IReadOnlyList<Column> columns, int? onlyDay, bool isSorted, CancellationToken cancellationToken)
     {
         string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
+        string[] keys = [.. target.SortBy.Select(name => WriteSortKey(name, columns))];
         if (_partition is not null)
         {
-            string sort =
-                target.SortBy.Count == 0 ? "" : $"ORDER BY {SqlText.List(target.SortBy.Select(SqlText.Name))}";
+            string sort = keys.Length == 0 ? "" : $"ORDER BY {SqlText.List(keys)}";
             await WriteFileAsync($"SELECT {names} FROM {rows} {sort}", columns, null, null, cancellationToken);
             return;
         }
 
-        string order = isSorted ? "" : $"ORDER BY {SqlText.List(target.SortBy.Append(FixedColumns.Timestamp.Name).Select(SqlText.Name))}";
+        string order = isSorted ? "" : $"ORDER BY {SqlText.List(keys.Append(SqlText.Name(FixedColumns.Timestamp.Name)))}";
         int[] days = onlyDay is { } known ? [known] : await ReadDaysAsync(rows, cancellationToken);
         foreach (int day in days)
         {

@@ -145,10 +145,10 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
 
     public Task<ParquetUpload> DescribeParquetAsync(string path, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
-        List<RowSpan> pieces = UploadFooter.ReadPieces(path, WriterBytes);
+        (List<RowSpan> pieces, int[] cutColumns) = UploadFooter.Read(path, WriterBytes);
         WorkerRequest request = new(WorkerAction.Describe, $"SELECT * FROM {ScanSql.Read([path])}");
         WorkerAnswer shape = await _writers.RunAsync(WriteTimeout, (worker, stop) => worker.CallAsync(request, stop), cancellationToken);
-        return new ParquetUpload(path, shape.Columns, pieces) { CutColumns = UploadFooter.ListCutColumns(path) };
+        return new ParquetUpload(path, shape.Columns, pieces) { CutColumns = cutColumns };
     });
 
     public Task<QueryOutput> ReadParquetAsync(ParquetUpload file, long rows, CancellationToken cancellationToken)

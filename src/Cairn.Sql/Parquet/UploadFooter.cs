@@ -16,18 +16,9 @@ internal static class UploadFooter
     private const int MaxPieces = 100_000;
 
     /// <summary>Joins small row groups and splits large ones, for a worker with this much memory.</summary>
+    /// <returns>The pieces, and the positions of the columns whose nanoseconds DuckDB drops while it reads them.</returns>
     /// <exception cref="TableException">Invalid: the file cannot be loaded.</exception>
-    public static List<RowSpan> ReadPieces(string path, long memoryBytes) =>
-        Read(path, (fields, _) => Divide(fields, memoryBytes));
-
-    /// <summary>Returns the positions of the columns whose nanoseconds DuckDB drops while it reads them.</summary>
-    public static int[] ListCutColumns(string path) => Read<int[]>(path, (fields, sizeBytes) =>
-    [
-        .. ParquetFooter.From(fields, sizeBytes).Columns.Index()
-            .Where(column => column.Item.LosesNanoseconds).Select(column => column.Index),
-    ]);
-
-    private static T Read<T>(string path, Func<ThriftStruct, long, T> interpret)
+    public static (List<RowSpan> Pieces, int[] CutColumns) Read(string path, long memoryBytes)
     {
         using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite);
         try
@@ -40,7 +31,9 @@ internal static class UploadFooter
                     + "Export it as a narrower decimal or as text.");
             }
 
-            return interpret(fields, RandomAccess.GetLength(file));
+            List<RowSpan> pieces = Divide(fields, memoryBytes);
+            IReadOnlyList<ParquetColumn> columns = ParquetFooter.From(fields, RandomAccess.GetLength(file)).Columns;
+            return (pieces, [.. Enumerable.Range(0, columns.Count).Where(index => columns[index].LosesNanoseconds)]);
         }
         catch (InvalidDataException failure)
         {

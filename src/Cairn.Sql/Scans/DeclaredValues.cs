@@ -1,3 +1,4 @@
+using Cairn.Sql.Text;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
@@ -9,9 +10,6 @@ namespace Cairn.Sql.Scans;
 /// </summary>
 internal static class DeclaredValues
 {
-    // PostgreSQL rounds a timestamp away from its own epoch, the year 2000.
-    private const long PostgresEpochMicroseconds = 946_684_800_000_000;
-
     /// <summary>Gives the columns of a table's rows the types that statements see.</summary>
     public static string Show(string select, IReadOnlyList<Column> columns)
     {
@@ -66,8 +64,8 @@ internal static class DeclaredValues
                 return $"CASE WHEN {time} = {TimeSpan.MicrosecondsPerDay} THEN TIME '24:00:00' "
                     + $"ELSE TIME '00:00:00' + to_microseconds({time}) END";
             case { SecondDigits: { } digits }:
-                string rounded = Round($"(epoch_us({value}) - {PostgresEpochMicroseconds})", digits);
-                string stamp = $"make_{column.Type}({rounded} + {PostgresEpochMicroseconds})";
+                string rounded = Round($"(epoch_us({value}) - {PostgresTimes.EpochMicroseconds})", digits);
+                string stamp = $"make_{column.Type}({rounded} + {PostgresTimes.EpochMicroseconds})";
                 return $"CASE WHEN isfinite({value}) THEN {stamp} ELSE {value} END";
             default:
                 return value;

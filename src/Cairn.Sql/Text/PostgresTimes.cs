@@ -10,6 +10,9 @@ namespace Cairn.Sql.Text;
 /// <remarks>Purpose: DuckDB ignores "BC" and other text after a date, cuts off nanoseconds, and has other zone abbreviations.</remarks>
 public static partial class PostgresTimes
 {
+    /// <summary>PostgreSQL's epoch is the year 2000. It rounds a timestamp away from that time.</summary>
+    public const long EpochMicroseconds = 946_684_800_000_000;
+
     private const string Clock = """
         (?<hour>[0-9]{1,2}):(?<minute>[0-9]{1,2})(?::(?<second>[0-9]{1,2})(?<fraction>\.[0-9]*)?)?(?:\ *(?<half>[ap]m)\b(?!-))?
         """;

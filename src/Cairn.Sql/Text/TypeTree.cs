@@ -20,6 +20,10 @@ internal sealed record TypeTree(string Name, IReadOnlyList<(string Name, TypeTre
     /// <summary>The types that have no members.</summary>
     public IEnumerable<string> Leaves => IsScalar ? [Name] : Members.SelectMany(member => member.Type.Leaves);
 
+    public bool HasFloats => Leaves.Any(IsFloat);
+
+    public static bool IsFloat(string name) => name is "FLOAT" or "DOUBLE";
+
     public static TypeTree Scalar(string name) => new(name, []);
 
     /// <exception cref="TableException">Invalid: the type is nested too deeply.</exception>

@@ -42,7 +42,7 @@ internal sealed partial class ParquetCopy(string path, Func<string, string?> run
             return run($"{Copy(select)}, DICTIONARY_SIZE_LIMIT 0)");
         }
 
-        if (!types.Any(type => type.Leaves.Any(IsFloat)))
+        if (!types.Any(type => type.HasFloats))
         {
             return run($"{Copy(select)})");
         }
@@ -62,15 +62,15 @@ internal sealed partial class ParquetCopy(string path, Func<string, string?> run
 
         if (asBits.Count > 0)
         {
-            FloatBits.Relabel( // (3)
-                path,
-                [.. types.SelectMany((type, index) => type.Leaves.Select(leaf => IsFloat(leaf) && asBits.Contains(index)))]);
+            FloatBits.Relabel(path, [.. ListOwners(types).Select(asBits.Contains)]); // (3)
         }
 
         return null;
     }
 
-    private static bool IsFloat(string type) => type is "FLOAT" or "DOUBLE";
+    /// <summary>For each primitive field of the file, the index of its column if it is a float, and otherwise -1.</summary>
+    private static int[] ListOwners(TypeTree[] types) =>
+        [.. types.SelectMany((type, index) => type.Leaves.Select(leaf => TypeTree.IsFloat(leaf) ? index : -1))];
 
     /// <summary>Returns null if the file must have no dictionaries. No type of a table's column requires that.</summary>
     private static TypeTree[]? FindTypes(IReadOnlyList<ResultColumn> columns)
@@ -110,7 +110,7 @@ internal sealed partial class ParquetCopy(string path, Func<string, string?> run
 
         const int DictionaryOffset = 11;
         using FileStream file = File.OpenRead(path);
-        int[] owners = [.. types.SelectMany((type, index) => type.Leaves.Select(leaf => IsFloat(leaf) ? index : -1))];
+        int[] owners = ListOwners(types);
         int before = asBits.Count;
         asBits.UnionWith(
             from rows in ParquetFooter.ReadFields(file.SafeFileHandle, file.Length).GetList<ThriftStruct>(4)

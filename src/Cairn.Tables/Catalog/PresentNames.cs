@@ -28,7 +28,7 @@ public sealed class PresentNames(TableEnvironment parts)
         }
 
         // A lasting instance would cache the whole metadata of each table a second time.
-        TableState? state = await new TableRoots(parts).ReadAsync(id, cancellationToken);
+        TableState? state = await new TableRoots(parts).FollowAsync(id, root, cancellationToken);
         return state is null ? null : _known.Put(id, new Known(state.ETag, state.Name), EntryBytes).Name;
     }
 

@@ -40,7 +40,7 @@ public sealed partial record TableName
             ? Parse(text)
             : null;
 
-    public static TableName Of(string space, string table) => new(CheckNamespace(space), CheckName(table, "table"));
+    public static TableName Of(string space, string table) => new(CheckNamespace(space), CheckTable(table));
 
     /// <summary>Whether SQL uses the name for something of its own.</summary>
     public static bool IsSystemName(string name) => SystemName().IsMatch(name);
@@ -68,36 +68,51 @@ public sealed partial record TableName
             return TemporaryNamespace;
         }
 
-        if (space.Length > MaxNamespaceLength)
+        if (FindProblem(space) is { } problem)
         {
-            throw TableException.Invalid(
-                SqlCondition.NameTooLong,
-                $"A namespace can have at most {MaxNamespaceLength} characters in all its levels.");
+            throw problem;
         }
 
-        string[] levels = [.. space.Split('.').Select(level => CheckName(level, "namespace"))];
-        return IsReserved(levels[0])
-            ? throw TableException.Invalid(
-                SqlCondition.ReservedName,
-                $"The name '{levels[0]}' is reserved in SQL. Choose another namespace.")
-            : string.Join('.', levels);
+        return space.ToLowerInvariant();
     }
 
     internal static bool IsValidName(string name) => ValidName().IsMatch(name) && !IsSystemName(name);
 
-    internal static bool IsValidNamespace(string space) => space.Length <= MaxNamespaceLength
-        && space.Split('.').All(IsValidName)
-        && !IsReserved(space.Split('.')[0].ToLowerInvariant());
+    /// <summary>Whether tables can be stored in such a namespace, which excludes the temporary one.</summary>
+    internal static bool IsValidNamespace(string space) => FindProblem(space) is null;
+
+    private static TableException? FindProblem(string space)
+    {
+        if (space.Length > MaxNamespaceLength)
+        {
+            return TableException.Invalid(
+                SqlCondition.NameTooLong,
+                $"A namespace can have at most {MaxNamespaceLength} characters in all its levels.");
+        }
+
+        string[] levels = space.Split('.');
+        string first = levels[0].ToLowerInvariant();
+        if (Array.Find(levels, level => !IsValidName(level)) is { } invalid)
+        {
+            return NotValid(invalid, "namespace");
+        }
+
+        return IsReserved(first)
+            ? TableException.Invalid(
+                SqlCondition.ReservedName, $"The name '{first}' is reserved in SQL. Choose another namespace.")
+            : null;
+    }
 
     private static bool IsReserved(string level) =>
         level is "main" or "temp" or "system" or "memory" or "information_schema" or "_cairn";
 
-    private static string CheckName(string name, string kind) => IsValidName(name)
-        ? name.ToLowerInvariant()
-        : throw TableException.Invalid(
-            SqlCondition.InvalidName,
-            $"'{(name.Length > 80 ? name[..80] : name)}' is not a valid {kind} name. Use up to 64 "
-            + "letters, digits, underscores or hyphens, and do not begin with a hyphen, duckdb_, sqlite_, pragma_ or pg_.");
+    private static string CheckTable(string name) =>
+        IsValidName(name) ? name.ToLowerInvariant() : throw NotValid(name, "table");
+
+    private static TableException NotValid(string name, string kind) => TableException.Invalid(
+        SqlCondition.InvalidName,
+        $"'{(name.Length > 80 ? name[..80] : name)}' is not a valid {kind} name. Use up to 64 "
+        + "letters, digits, underscores or hyphens, and do not begin with a hyphen, duckdb_, sqlite_, pragma_ or pg_.");
 
     [GeneratedRegex(@"^[a-zA-Z0-9_][a-zA-Z0-9_-]{0,63}\z")]
     private static partial Regex ValidName();

@@ -32,8 +32,9 @@ internal class TableRoots(TableEnvironment parts)
     private readonly LruCache<TableState> _states = new(parts.Memory.ScaleCache(StateCacheBytes));
     private readonly LruCache<TableOutline> _outlines = new(parts.Memory.ScaleCache(OutlineCacheBytes));
     private readonly LruCache<Tuple<long>> _lastCommits = new(LastCommitBytes);
+
+    // Each table has its own lock, because a commit may run a query. Evicting a lock only lets two commits race.
     private readonly LruCache<AsyncLock> _locks = new(LockCacheBytes);
-    private readonly Lock _gate = new();
 
     /// <summary>The outline that this node saw last, however old it is.</summary>
     public TableOutline? FindCached(string id) => _outlines.Find(id);
@@ -65,6 +66,33 @@ internal class TableRoots(TableEnvironment parts)
         }
     }
 
+    /// <summary>Reads the state that a root names, which the caller has already read.</summary>
+    public async Task<TableState?> FollowAsync(string id, StoredObject? stored, CancellationToken cancellationToken)
+    {
+        for (string? missing = null; stored is not null; stored = await parts.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken))
+        {
+            if (_states.Find(id) is { } known && known.ETag == stored.ETag)
+            {
+                return known;
+            }
+
+            TableRoot root = TableRoot.Decode(stored.Content, StoreKeys.Roots + id);
+            if (await ReadStateAsync(id, root, stored.ETag, cancellationToken) is { } state)
+            {
+                return Remember(state);
+            }
+
+            // Later commits may have removed the file; then the root names another one by now.
+            missing = missing != root.Metadata
+                ? root.Metadata
+                : throw new TableException(TableError.Damaged, $"The metadata file {missing} is missing. Restore it from a copy.");
+        }
+
+        _states.Remove(id);
+        _outlines.Remove(id);
+        return null;
+    }
+
     public MetadataEdit Begin(string id) =>
         new(id, AddressOf(StoreKeys.FolderOf(id).TrimEnd('/')), parts.Time.GetUtcNow());
 
@@ -82,7 +110,7 @@ internal class TableRoots(TableEnvironment parts)
     public virtual async Task<TableState?> CommitAsync(
         string id, Func<TableState, Task<MetadataEdit?>> change, CancellationToken cancellationToken)
     {
-        using AsyncLock.Holder turn = await LockOf(id).AcquireAsync(cancellationToken);
+        using AsyncLock.Holder turn = await _locks.GetOrAdd(id, () => new()).AcquireAsync(cancellationToken);
         await using TicketQueue queue = new(parts, $"commits/{id}");
         bool isBusy = _lastCommits.Find(id) is { } last && parts.Time.GetElapsedTime(last.Item1) < BusyInterval;
         for (int attempt = 0; attempt < CommitTries; attempt++)
@@ -149,43 +177,6 @@ internal class TableRoots(TableEnvironment parts)
 
     protected static TableException Removed() =>
         new(TableError.NotFound, "The table was removed during the operation.");
-
-    /// <summary>
-    /// Each table has its own lock, because a commit may run a query. Evicting a lock only lets two commits race.
-    /// </summary>
-    private AsyncLock LockOf(string id)
-    {
-        lock (_gate)
-        {
-            return _locks.Find(id) ?? _locks.Put(id, new AsyncLock(), 0);
-        }
-    }
-
-    private async Task<TableState?> FollowAsync(string id, StoredObject? stored, CancellationToken cancellationToken)
-    {
-        for (string? missing = null; stored is not null; stored = await parts.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken))
-        {
-            if (_states.Find(id) is { } known && known.ETag == stored.ETag)
-            {
-                return known;
-            }
-
-            TableRoot root = TableRoot.Decode(stored.Content, StoreKeys.Roots + id);
-            if (await ReadStateAsync(id, root, stored.ETag, cancellationToken) is { } state)
-            {
-                return Remember(state);
-            }
-
-            // Later commits may have removed the file; then the root names another one by now.
-            missing = missing != root.Metadata
-                ? root.Metadata
-                : throw new TableException(TableError.Damaged, $"The metadata file {missing} is missing. Restore it from a copy.");
-        }
-
-        _states.Remove(id);
-        _outlines.Remove(id);
-        return null;
-    }
 
     private async Task<TableState?> SettleAsync(string id, TableRoot ours, CancellationToken cancellationToken)
     {

@@ -173,7 +173,7 @@ internal sealed class TableCore
         {
             // CREATE TABLE AS fills its table in the dropped state.
             if (newest.Dropped != planned.Dropped
-                || SerialCounters.MayRepeat(Roots, planned, files, newest)
+                || SerialCounters.MayRepeat(planned, files, newest)
                 || await RowConflicts.FindAsync(this, planned, planned, files, newest, cancellationToken) is not null)
             {
                 return null;

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Iceberg;
@@ -47,4 +48,8 @@ public sealed record DataFile(string Path, long Rows, long SizeBytes)
 
     internal TableException UnknownPartition() =>
         TableException.Invalid($"The partition of the file {Path} does not match its spec. Compact the table with another engine.");
+
+    /// <summary>Reads the upper bound of an integer column, which has four or eight bytes in little-endian order.</summary>
+    public long? FindGreatestInteger(int columnId) =>
+        UpperBounds.TryGetValue(columnId, out byte[]? bound) ? (long)new BigInteger(bound) : null;
 }

@@ -1,4 +1,3 @@
-using System.Numerics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -101,9 +100,7 @@ internal sealed class MetadataEdit
     {
         foreach ((int id, ColumnRules own) in rules.Where(pair => pair.Value.LastSerial is not null).ToArray())
         {
-            // A bound is a little-endian integer of four or eight bytes.
-            IEnumerable<long?> greatest = files.Where(file => file.UpperBounds.ContainsKey(id))
-                .Select(file => (long?)new BigInteger(file.UpperBounds[id]));
+            IEnumerable<long?> greatest = files.Select(file => file.FindGreatestInteger(id));
             rules[id] = own with { LastSerial = greatest.Append(own.LastSerial).Max() };
         }
     });

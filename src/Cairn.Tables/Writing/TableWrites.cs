@@ -173,11 +173,5 @@ public sealed class TableWrites
         }
     }
 
-    private Lane LaneOf(string tableId)
-    {
-        lock (_gate)
-        {
-            return _lanes.Find(tableId) ?? _lanes.Put(tableId, new Lane(_core, tableId, _turns), LaneBytes);
-        }
-    }
+    private Lane LaneOf(string tableId) => _lanes.GetOrAdd(tableId, () => new(_core, tableId, _turns), LaneBytes);
 }

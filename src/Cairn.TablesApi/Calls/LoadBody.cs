@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cairn.Tables;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.TablesApi.Calls;
@@ -6,8 +7,6 @@ namespace Cairn.TablesApi.Calls;
 /// <summary>The body of a load. It counts its bytes, and bounds its size and its time.</summary>
 internal sealed class LoadBody(HttpRequest request) : Stream
 {
-    private const long MaxBytes = 8L << 30;
-
     // The first files of a load are written long before its commit. After three days maintenance would delete them as orphans.
     private static readonly TimeSpan MaxTime = TimeSpan.FromDays(1);
 
@@ -26,10 +25,11 @@ internal sealed class LoadBody(HttpRequest request) : Stream
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (Math.Max(request.ContentLength ?? 0, _count) > MaxBytes)
+        if (Math.Max(request.ContentLength ?? 0, _count) > TableLimits.LoadBytes)
         {
             throw new BadHttpRequestException(
-                $"The file is larger than {MaxBytes >> 30} GiB. Split it.", StatusCodes.Status413PayloadTooLarge);
+                $"The file is larger than {TableLimits.LoadBytes >> 30} GiB. Split it.",
+                StatusCodes.Status413PayloadTooLarge);
         }
 
         int count = await request.Body.ReadAsync(buffer, cancellationToken);

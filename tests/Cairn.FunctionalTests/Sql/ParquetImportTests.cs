@@ -78,7 +78,7 @@ public sealed class ParquetImportTests(SqlTables tables) : IClassFixture<SqlTabl
             await tables.ExportParquetAsync("SELECT unnest(['a', 'b', 'a', '', NULL, NULL, 'b']) id, unnest(range(7)) n");
         ParquetUpload upload = await tables.Engine.DescribeParquetAsync(file.Name, default) with
         {
-            Pieces = UploadFooter.ReadPieces(file.Name, memoryBytes: 1_500),
+            Pieces = UploadFooter.Read(file.Name, memoryBytes: 1_500).Pieces,
         };
         Assert.Equal([new(0, 2), new(3, 6)], upload.Pieces);
         Assert.Equal(7, (await tables.Service.Loads.TryCopyAsync(_table, [], upload, default))?.Rows);

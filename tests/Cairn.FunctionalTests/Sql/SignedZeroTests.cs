@@ -1,4 +1,5 @@
-using Cairn.Import.Parquet;
+using Cairn.Import;
+using Cairn.Import.Files;
 using Cairn.Sql.Parquet;
 using Cairn.Tables.Engine;
 using Xunit;
@@ -67,7 +68,8 @@ public sealed class SignedZeroTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         await using FileStream file = await tables.ExportParquetAsync($"SELECT n, z FROM {Zeros} WHERE z = 0");
         ParquetUpload upload = await tables.Engine.DescribeParquetAsync(file.Name, default);
-        Assert.NotNull(await new ParquetImport(upload, new(), []).TryCopyAsync(tables.Service.Loads, _table, default));
+        ParquetImport import = new(upload, ImportOptions.Parse(_ => null), []);
+        Assert.NotNull(await import.TryCopyAsync(tables.Service.Loads, _table, default));
         Assert.Equal("24,12", await tables.ReadAsync($"SELECT count(*), count_if(signbit(z)) FROM {_table}"));
     }
 

@@ -114,8 +114,11 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     public async ValueTask<ChangeKind> FindNoteAsync(Proposal proposal)
     {
         ChangeKind change = KindOf(proposal.Key, proposal.IsRemoved, proposal.IsAmendment, proposal.Body);
-        return change != ChangeKind.None && await IsFollowed() ? change : ChangeKind.None;
+        return await MustNoteAsync(change) ? change : ChangeKind.None;
     }
+
+    private ValueTask<bool> MustNoteAsync(ChangeKind change) =>
+        change == ChangeKind.None ? ValueTask.FromResult(false) : IsFollowed();
 
     private DriveId[] Tell(Partition partition, PositionSet missing)
     {
@@ -158,7 +161,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     {
         try
         {
-            if (change != ChangeKind.None && await IsFollowed())
+            if (await MustNoteAsync(change))
             {
                 request = request with { Noted = change };
             }

@@ -1,4 +1,3 @@
-using Cairn.Sql.Text;
 using Cairn.Tables;
 using static System.Globalization.CultureInfo;
 
@@ -60,27 +59,6 @@ internal static class NumberFunctions
         [.., 'n' or 'N'] => double.NaN,
         _ => double.Parse(text, InvariantCulture),
     };
-
-    /// <summary>Writes the shortest digits that identify the value, in PostgreSQL's notation.</summary>
-    public static string Format(double value, bool isReal)
-    {
-        string shortest = FloatText.FindShortest(value, isReal);
-        if (!double.IsFinite(value) || value == 0)
-        {
-            return shortest;
-        }
-
-        Numeric number = Numeric.Parse(shortest);
-        int exponent = number.Exponent;
-        if (exponent >= -4 && exponent < (isReal ? 6 : 15))
-        {
-            return number.ToString();
-        }
-
-        string digits = number.Digits.TrimEnd('0');
-        string mantissa = digits.Length > 1 ? digits.Insert(1, ".") : digits;
-        return $"{(value < 0 ? "-" : "")}{mantissa}e{(exponent < 0 ? '-' : '+')}{Math.Abs(exponent):00}";
-    }
 
     private static long Divide(long left, long right)
     {

@@ -15,17 +15,9 @@ internal static class SerialCounters
         ListIn(first).SequenceEqual(ListIn(second));
 
     /// <summary>Returns whether both the files and another writer have used numbers since the planned state.</summary>
-    public static bool MayRepeat(TableRoots roots, TableState planned, IReadOnlyList<DataFile> files, TableState newest)
-    {
-        if (AreEqual(planned.Metadata, newest.Metadata))
-        {
-            return false;
-        }
-
-        MetadataEdit edit = roots.Edit(planned);
-        edit.AdvanceSerials(files);
-        return !AreEqual(planned.Metadata, edit.Preview());
-    }
+    public static bool MayRepeat(TableState planned, IReadOnlyList<DataFile> files, TableState newest) =>
+        !AreEqual(planned.Metadata, newest.Metadata)
+        && ListIn(planned.Metadata).Any(counter => files.Any(file => file.FindGreatestInteger(counter.Id) > counter.Last));
 
     /// <summary>Commits the counters that new files have reached, but not the files.</summary>
     /// <returns>False if another writer has used numbers since the planned state.</returns>

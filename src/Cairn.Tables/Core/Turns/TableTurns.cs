@@ -22,7 +22,6 @@ internal sealed class TableTurns(TableEnvironment parts)
     /// <summary>A client repeats a failed transaction well within this time.</summary>
     private static readonly TimeSpan ContentionLife = TimeSpan.FromSeconds(30);
 
-    private readonly Lock _gate = new();
     private readonly LruCache<AsyncLock> _locks = new(CacheBytes);
     private readonly LruCache<Tuple<long>> _contended = new(CacheBytes);
 
@@ -61,12 +60,7 @@ internal sealed class TableTurns(TableEnvironment parts)
 
     private async Task<AsyncLock.Holder?> LockAsync(TableName table, CancellationToken cancellationToken)
     {
-        AsyncLock local;
-        lock (_gate)
-        {
-            local = _locks.Find(table.Key) ?? _locks.Put(table.Key, new AsyncLock(), 0);
-        }
-
+        AsyncLock local = _locks.GetOrAdd(table.Key, () => new());
         using CancellationTokenSource timeout = new(MaxWait, parts.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try

@@ -12,11 +12,6 @@ namespace Cairn.TablesApi.Postgres.Types;
 /// <param name="offsetAt">Returns the seconds east of UTC at a time in microseconds since 1970. Null means UTC.</param>
 internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
 {
-    // PostgreSQL writes a float with an exponent outside these ranges.
-    private const double MinPlain = 1e-4;
-    private const double MaxPlainDouble = 1e15;
-    private const double MaxPlainSingle = 1e6;
-
     private readonly int? _scale = ColumnTypes.FindDecimal(engineType.TrimEnd('[', ']').ToLowerInvariant())?.Scale;
 
     public PostgresType Type { get; } = PostgresType.Of(engineType);
@@ -56,19 +51,6 @@ internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
     private static string TextOf(PostgresType type, JsonElement cell) =>
         cell.ValueKind == JsonValueKind.String && type.EngineName != "JSON" ? cell.GetString()! : cell.GetRawText();
 
-    private static string FormatFloat(double value, string shortest, bool isReal)
-    {
-        double maxPlain = isReal ? MaxPlainSingle : MaxPlainDouble;
-        if (!double.IsFinite(value) || value == 0 || (Math.Abs(value) >= MinPlain && Math.Abs(value) < maxPlain))
-        {
-            return shortest;
-        }
-
-        ExactNumber number = ExactNumber.Parse(FloatText.FindShortest(value, isReal))!.Value.Trim();
-        int exponent = number.Digits.Length - number.Scale - 1;
-        return string.Create(InvariantCulture, $"{number with { Scale = number.Digits.Length - 1 }}e{exponent:+00;-00}");
-    }
-
     /// <summary>DuckDB writes a byte that is not printable as \x and two digits.</summary>
     private static string FormatEscapedBytes(string text)
     {
@@ -101,10 +83,8 @@ internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
     {
         "bool" => text[..1],
         "int2vector" => text[1..^1].Replace(" ", "").Replace(',', ' '),
-        "float8" when double.Parse(text, InvariantCulture) is var value =>
-            FormatFloat(value, value.ToString(InvariantCulture), isReal: false),
-        "float4" when float.Parse(text, InvariantCulture) is var value =>
-            FormatFloat(Math.Abs(value) == (float)MinPlain ? MinPlain : value, value.ToString(InvariantCulture), isReal: true),
+        "float8" => FloatText.Format(double.Parse(text, InvariantCulture), isReal: false),
+        "float4" => FloatText.Format(float.Parse(text, InvariantCulture), isReal: true),
         "date" or "timestamp" or "timestamptz" when text is not ("infinity" or "-infinity") => FormatTime(type, text),
         "interval" => Interval.Parse(text).ToPostgresText(),
         _ => text,
