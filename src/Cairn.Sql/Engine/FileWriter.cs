@@ -101,7 +101,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         }
     }
 
-    /// <summary>DuckDB restores a sorted column from its sort key, which has no negative zero. Other columns are copied.</summary>
+    /// <summary>DuckDB restores a sorted column from its sort key, which has no negative zero.</summary>
     private static string WriteSortKey(string name, IReadOnlyList<Column> columns) =>
         columns.Any(column => column.Name == name && TypeTree.Parse(SqlText.Type(column.Type)).HasFloats)
             ? $"row({SqlText.Name(name)})"
@@ -239,7 +239,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             return;
         }
 
-        string order = isSorted ? "" : $"ORDER BY {SqlText.List(keys.Append(SqlText.Name(FixedColumns.Timestamp.Name)))}";
+        string time = SqlText.Name(FixedColumns.Timestamp.Name);
+        string order = isSorted ? "" : $"ORDER BY {SqlText.List(keys.Append(time))}";
         int[] days = onlyDay is { } known ? [known] : await ReadDaysAsync(rows, cancellationToken);
         foreach (int day in days)
         {

@@ -19,7 +19,8 @@ internal sealed class ReturnedRows(ChangeJob job, string path) : IDisposable
         string cells = SqlText.List(job.Columns.Select((column, index) => $"{SqlText.Name(column.Name)} AS c{index}"));
         WorkerRequest request = new(WorkerAction.WriteParquet, $"SELECT {cells} FROM {rows}")
         {
-            Columns = [.. job.Columns.Select((column, index) => new ResultColumn($"c{index}", SqlText.Type(column.Type)))],
+            Columns =
+                [.. job.Columns.Select((column, index) => new ResultColumn($"c{index}", SqlText.Type(column.Type)))],
             ParquetOptions = "COMPRESSION snappy",
         };
         await worker.CallAsync(request, cancellationToken);

@@ -2,7 +2,7 @@ using Cairn.Primitives;
 
 namespace Cairn.Sql.Parquet;
 
-/// <summary>Turns columns of integers that hold the bits of floating-point numbers into columns of these numbers.</summary>
+/// <summary>Gives columns of integers the type of the floating-point numbers whose bits they hold.</summary>
 /// <remarks>
 /// Purpose: the plain and dictionary encodings and the bloom filters are the same for both, so only the footer changes.
 /// The bounds are removed, because integers have another order.

@@ -16,7 +16,7 @@ internal static class UploadFooter
     private const int MaxPieces = 100_000;
 
     /// <summary>Joins small row groups and splits large ones, for a worker with this much memory.</summary>
-    /// <returns>The pieces, and the positions of the columns whose nanoseconds DuckDB drops while it reads them.</returns>
+    /// <returns>The pieces, and the positions of the columns whose nanoseconds DuckDB drops on reading.</returns>
     /// <exception cref="TableException">Invalid: the file cannot be loaded.</exception>
     public static (List<RowSpan> Pieces, int[] CutColumns) Read(string path, long memoryBytes)
     {

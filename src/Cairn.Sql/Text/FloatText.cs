@@ -22,7 +22,8 @@ public static class FloatText
 
         // Outside that range, the text begins with a digit that is not zero.
         string[] parts = text.TrimStart('-').Split('E');
-        int exponent = parts[0].Split('.')[0].Length - 1 + (parts.Length > 1 ? int.Parse(parts[1], InvariantCulture) : 0);
+        int written = parts.Length > 1 ? int.Parse(parts[1], InvariantCulture) : 0;
+        int exponent = written + parts[0].Split('.')[0].Length - 1;
         string digits = parts[0].Replace(".", "", StringComparison.Ordinal).TrimEnd('0');
         string mantissa = digits.Length > 1 ? digits.Insert(1, ".") : digits;
         return string.Create(InvariantCulture, $"{(value < 0 ? "-" : "")}{mantissa}e{exponent:+00;-00}");

@@ -92,9 +92,14 @@ internal static unsafe partial class FunctionHost
     [UnmanagedCallersOnly]
     private static void CallForDoubles(nint call, nint chunk, nint output) => Guard(call, chunk, (name, rowCount) =>
     {
-        Func<double, double, double> function =
-            name == ParquetCopy.NoteFunction ? ParquetCopy.NoteZero : NumberFunctions.FindForDoubles(name);
-        Apply(function, chunk, output, rowCount);
+        if (name.StartsWith(ParquetCopy.WatchFunction, StringComparison.Ordinal))
+        {
+            WatchZeros(name, chunk, output, rowCount);
+        }
+        else
+        {
+            Apply(NumberFunctions.FindForDoubles(name), chunk, output, rowCount);
+        }
     });
 
     [UnmanagedCallersOnly]
@@ -114,6 +119,35 @@ internal static unsafe partial class FunctionHost
                 results[row] = function(left.Read<T>(row), right.Read<T>(row));
             }
             else
+            {
+                SetNull(output, row);
+            }
+        }
+    }
+
+    /// <summary>Reports the arguments that have a negative zero, and returns the first argument.</summary>
+    private static void WatchZeros(string name, nint chunk, nint output, int rowCount)
+    {
+        long negativeZero = BitConverter.DoubleToInt64Bits(double.NegativeZero);
+        foreach ((int index, string column) in name[ParquetCopy.WatchFunction.Length..].Split(',').Index())
+        {
+            Vector values = new(duckdb_data_chunk_get_vector(chunk, 1 + index));
+            for (int row = 0; row < rowCount; row++)
+            {
+                if (values.Read<long>(row) == negativeZero && values.IsValid(row))
+                {
+                    ParquetCopy.NoteZero(column);
+                    break;
+                }
+            }
+        }
+
+        Vector first = new(duckdb_data_chunk_get_vector(chunk, 1));
+        double* results = (double*)duckdb_vector_get_data(output);
+        for (int row = 0; row < rowCount; row++)
+        {
+            results[row] = first.Read<double>(row);
+            if (!first.IsValid(row))
             {
                 SetNull(output, row);
             }

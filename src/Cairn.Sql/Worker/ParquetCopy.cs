@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Cairn.Sql.Dialect;
 using Cairn.Sql.Parquet;
@@ -8,7 +9,7 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Worker;
 
-/// <summary>Writes the rows of a query to a Parquet file, and keeps apart the values that only compare as equal.</summary>
+/// <summary>Writes the rows of a query to a Parquet file, and keeps apart values that compare as equal.</summary>
 /// <remarks>
 /// Purpose: DuckDB gives 0 and -0 one entry in a dictionary, and likewise 1 month and 30 days. Dictionaries can be
 /// turned off only for a whole file, which would enlarge its other columns. All NaNs count as one value.
@@ -22,16 +23,12 @@ namespace Cairn.Sql.Worker;
 /// <param name="run">Runs a statement, and returns DuckDB's message if it has failed.</param>
 internal sealed partial class ParquetCopy(string path, Func<string, string?> run)
 {
-    /// <summary>The name under which SQL calls <see cref="NoteZero"/>.</summary>
-    public const string NoteFunction = "note_zero";
+    /// <summary>Names the function that finds negative zeros. The columns of its arguments are appended.</summary>
+    public const string WatchFunction = "watch_zeros ";
 
     private static readonly ConcurrentDictionary<int, bool> Noted = new();
 
-    public static double NoteZero(double zero, double column)
-    {
-        Noted.TryAdd((int)column, true);
-        return zero;
-    }
+    public static void NoteZero(string column) => Noted.TryAdd(int.Parse(column, CultureInfo.InvariantCulture), true);
 
     /// <returns>DuckDB's message if the query has failed; otherwise null.</returns>
     public string? Write(string select, IReadOnlyList<ResultColumn> columns, string options)
@@ -51,8 +48,8 @@ internal sealed partial class ParquetCopy(string path, Func<string, string?> run
         do
         {
             Noted.Clear();
-            string cells = SqlText.List(types.Select((type, index) =>
-                $"{SelectCell(type, index, asBits.Contains(index))} AS {SqlText.Name(columns[index].Name)}"));
+            string cells = SqlText.List(
+                SelectCells(types, asBits).Zip(columns, (cell, column) => $"{cell} AS {SqlText.Name(column.Name)}"));
             if (run($"{Copy($"SELECT {cells} FROM ({select})")})") is { } failure) // (1), (2)
             {
                 return failure;
@@ -68,11 +65,11 @@ internal sealed partial class ParquetCopy(string path, Func<string, string?> run
         return null;
     }
 
-    /// <summary>For each primitive field of the file, the index of its column if it is a float, and otherwise -1.</summary>
+    /// <summary>Returns the index of the column for each primitive field that is a float, and -1 for others.</summary>
     private static int[] ListOwners(TypeTree[] types) =>
         [.. types.SelectMany((type, index) => type.Leaves.Select(leaf => TypeTree.IsFloat(leaf) ? index : -1))];
 
-    /// <summary>Returns null if the file must have no dictionaries. No type of a table's column requires that.</summary>
+    /// <summary>Returns null if the file must have no dictionaries. A table's types never require that.</summary>
     private static TypeTree[]? FindTypes(IReadOnlyList<ResultColumn> columns)
     {
         static bool IsOpaque(TypeTree type) => type.IsScalar
@@ -91,14 +88,38 @@ internal sealed partial class ParquetCopy(string path, Func<string, string?> run
         }
     }
 
+    private static string[] SelectCells(TypeTree[] types, HashSet<int> asBits)
+    {
+        string[] cells = [.. types.Select((type, index) => SelectCell(type, index, asBits.Contains(index)))];
+
+        // One call watches all plain columns, because DuckDB takes a millisecond to plan each call.
+        int[] plain =
+            [.. Enumerable.Range(0, types.Length).Where(index => TypeTree.IsFloat(types[index].Name)).Except(asBits)];
+        if (plain is [var first, ..])
+        {
+            cells[first] = $"{Watch(plain, plain.Select(index => cells[index]))}::{types[first]}";
+        }
+
+        return cells;
+    }
+
     private static string SelectCell(TypeTree type, int index, bool isBits)
     {
-        TypeTree bits = type.ReplaceLeaves(leaf => leaf switch { "FLOAT" => "INTEGER", "DOUBLE" => "BIGINT", _ => leaf });
-        return type.ConvertTo($"#{index + 1}", bits, (value, floating, integer) => isBits
-            ? $"{value}::BIT::{integer}"
-            : $"CASE WHEN {value} = 0 AND signbit({value}) "
-                + $"THEN {OwnCalls.DoubleFunction}('{NoteFunction}', {value}, {index})::{floating} ELSE {value} END");
+        string cell = $"#{index + 1}";
+        TypeTree bits =
+            type.ReplaceLeaves(leaf => leaf switch { "FLOAT" => "INTEGER", "DOUBLE" => "BIGINT", _ => leaf });
+        if (isBits)
+        {
+            return type.ConvertTo(cell, bits, (value, _, integer) => $"{value}::BIT::{integer}");
+        }
+
+        return type.IsScalar
+            ? cell
+            : type.ConvertTo(cell, bits, (value, floating, _) => $"{Watch([index], [value])}::{floating}");
     }
+
+    private static string Watch(int[] columns, IEnumerable<string> values) =>
+        $"{OwnCalls.DoubleFunction}('{WatchFunction}{string.Join(',', columns)}', {SqlText.List(values)})";
 
     /// <summary>Adds the noted columns whose numbers are in a dictionary, and returns whether there are any.</summary>
     private bool AddDoubtful(TypeTree[] types, HashSet<int> asBits)

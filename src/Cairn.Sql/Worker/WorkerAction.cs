@@ -8,7 +8,7 @@ internal enum WorkerAction
     /// <summary>Runs one statement of ours that writes a table.</summary>
     Copy,
 
-    /// <summary>Writes the rows of a SELECT of ours to the output file, as Parquet. The request has its columns.</summary>
+    /// <summary>Writes the rows of a SELECT of ours to the output file. The request must list their columns.</summary>
     WriteParquet,
 
     /// <summary>Runs a checked SELECT and writes its result to the output file.</summary>

@@ -49,7 +49,7 @@ public sealed record DataFile(string Path, long Rows, long SizeBytes)
     internal TableException UnknownPartition() =>
         TableException.Invalid($"The partition of the file {Path} does not match its spec. Compact the table with another engine.");
 
-    /// <summary>Reads the upper bound of an integer column, which has four or eight bytes in little-endian order.</summary>
+    /// <summary>Reads the upper bound of an integer column, which has four or eight little-endian bytes.</summary>
     public long? FindGreatestInteger(int columnId) =>
         UpperBounds.TryGetValue(columnId, out byte[]? bound) ? (long)new BigInteger(bound) : null;
 }

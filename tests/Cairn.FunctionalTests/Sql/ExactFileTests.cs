@@ -1,7 +1,6 @@
 using System.Text;
 using Cairn.Import;
 using Cairn.Import.Files;
-using Cairn.Sql.Sources;
 using Cairn.Sql.Text;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;

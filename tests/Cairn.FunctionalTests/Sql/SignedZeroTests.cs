@@ -10,7 +10,8 @@ namespace Cairn.FunctionalTests.Sql;
 public sealed class SignedZeroTests(SqlTables tables) : IClassFixture<SqlTables>
 {
     // DuckDB uses a dictionary if at most a fifth of the values are distinct.
-    private const string Zeros = "(SELECT n::INT n, ['-0', '0', '-1.5', NULL, 'NaN'][n % 5 + 1]::DOUBLE z FROM range(60) r(n))";
+    private const string Zeros =
+        "(SELECT n::INT n, ['-0', '0', '-1.5', NULL, 'NaN'][n % 5 + 1]::DOUBLE z FROM range(60) r(n))";
 
     private readonly string _table = $"t{Guid.NewGuid():N}";
 
@@ -76,8 +77,10 @@ public sealed class SignedZeroTests(SqlTables tables) : IClassFixture<SqlTables>
     [Fact]
     public async Task The_other_columns_keep_their_dictionaries_and_bounds()
     {
-        await using FileStream file = await tables.ExportParquetAsync($"SELECT z, 'a' || n % 2 t, n % 2 / 2 f FROM {Zeros}");
-        ThriftStruct group = ParquetFooter.ReadFields(file.SafeFileHandle, file.Length).GetList<ThriftStruct>(4).Single();
+        await using FileStream file =
+            await tables.ExportParquetAsync($"SELECT z, 'a' || n % 2 t, n % 2 / 2 f FROM {Zeros}");
+        ThriftStruct group =
+            ParquetFooter.ReadFields(file.SafeFileHandle, file.Length).GetList<ThriftStruct>(4).Single();
         Assert.Equal(
             [(true, false), (true, true), (true, true)],
             ParquetFooter.ChunksIn(group)

@@ -17,7 +17,8 @@ internal static class SerialCounters
     /// <summary>Returns whether both the files and another writer have used numbers since the planned state.</summary>
     public static bool MayRepeat(TableState planned, IReadOnlyList<DataFile> files, TableState newest) =>
         !AreEqual(planned.Metadata, newest.Metadata)
-        && ListIn(planned.Metadata).Any(counter => files.Any(file => file.FindGreatestInteger(counter.Id) > counter.Last));
+        && ListIn(planned.Metadata)
+            .Any(counter => files.Any(file => file.FindGreatestInteger(counter.Id) > counter.Last));
 
     /// <summary>Commits the counters that new files have reached, but not the files.</summary>
     /// <returns>False if another writer has used numbers since the planned state.</returns>
