@@ -89,7 +89,17 @@ internal static class ClusterVerdict
             CanDecrypt = CanDecrypt(nodes),
             Nodes = drives.DistinctBy(drive => drive.Node).Count(),
             Zones = drives.DistinctBy(drive => drive.Zone).Count(),
+            ByZone = safety.Zones.Count > 0 ? DescribeZones(facts, canWrite) : null,
         };
+    }
+
+    private static ZoneReport[] DescribeZones(VerdictFacts facts, bool canWrite)
+    {
+        ILookup<string, long?> sizes = facts.Members.SelectMany(node => node.Drives)
+            .ToLookup(drive => drive.Id, drive => drive.UsedBytes + drive.FreeBytes);
+        return ZoneReports.Describe(
+            facts.Safety.Zones.Select(zone => zone with { WritesSurvive = zone.WritesSurvive && canWrite }),
+            ZoneCapacity.FindPresentLimits(facts.Safety.Layout, drive => sizes[drive.Id.ToString()].FirstOrDefault()));
     }
 
     private static bool? CanDecrypt(NodeAdvice[] nodes)

@@ -16,42 +16,37 @@ internal sealed class MarginCount
     private readonly int[] _nodes;
     private readonly int[] _zones;
 
-    private MarginCount(StoreLayout layout, ReadOnlyMemory<ushort> table, ReadOnlyMemory<ushort> ahead)
+    private MarginCount(StoreLayout layout)
     {
         _width = layout.Width;
-        _table = table;
-        _ahead = ahead;
+        _table = layout.Table;
+        _ahead = layout.TableAhead();
         _nodes = Number([.. layout.Drives.Select(drive => drive.Node)]);
         _zones = Number([.. layout.Drives.Select(drive => drive.Zone)]);
     }
 
     /// <summary>Counts the partitions where they are now.</summary>
-    public static MarginCount OfPresent(StoreLayout layout) => new(layout, layout.Table, layout.TableAhead());
-
-    /// <summary>Counts the partitions where they will be when the layout's change has ended.</summary>
-    public static MarginCount OfTarget(StoreLayout layout)
-    {
-        ReadOnlyMemory<ushort> target = layout.Progress.Target.IsEmpty ? layout.TableAhead() : layout.Progress.Target;
-        return new MarginCount(layout, target, target);
-    }
-
-    /// <summary>The margin when every drive is healthy.</summary>
-    public Margin ComputeFull(int needed) => Compute([.. _nodes.Select(_ => true)], needed)!.Value;
+    public static MarginCount OfPresent(StoreLayout layout) => new(layout);
 
     /// <param name="isCounted">By the number of a drive in the layout.</param>
-    /// <param name="needed">The number of counted positions that each partition must keep; at least 1.</param>
+    /// <param name="needs">The counted positions that each partition must keep. There must be at least one need.</param>
     /// <returns>Null if a partition already has too few.</returns>
-    public Margin? Compute(bool[] isCounted, int needed)
+    public Margin? Compute(bool[] isCounted, MarginNeed[] needs) =>
+        needs.GroupBy(need => need.Among)
+            .Select(alike => Compute(isCounted, alike.MaxBy(need => need.Count)))
+            .Aggregate(Margin.Min);
+
+    private Margin? Compute(bool[] isCounted, MarginNeed need)
     {
         Span<int> nodes = stackalloc int[MaxMembers];
         Span<int> zones = stackalloc int[MaxMembers];
         Margin? weakest = new(_width, _width, _width);
         for (int first = 0; first < _table.Length; first += _width)
         {
-            int spare = -needed;
+            int spare = -need.Count;
             int nodeCount = 0;
             int zoneCount = 0;
-            for (int index = first; index < first + _width; index++)
+            for (int index = first; index < first + need.Among; index++)
             {
                 int drive = _table.Span[index];
                 int arriving = _ahead.Span[index];

@@ -10,7 +10,21 @@ public sealed record WeakPoint(FailureUnit Unit, string Name)
     public static WeakPoint? Find(StoreLayout layout)
     {
         ArgumentNullException.ThrowIfNull(layout);
-        Margin reads = MarginCount.OfTarget(layout).ComputeFull(layout.Standard.DataShards);
+        return Find(MarginsOfLayout.GetTarget(layout), layout.Standard);
+    }
+
+    /// <summary>Finds the smallest such unit for the data that still has the old code while the code is changing.</summary>
+    /// <returns>Null if there is none, or if the code is not changing.</returns>
+    public static WeakPoint? FindInOldCode(StoreLayout layout)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        return layout.CodeChange is { } change ? Find(layout, change.OldStandard) : null;
+    }
+
+    private static WeakPoint? Find(StoreLayout layout, ErasureCode code)
+    {
+        bool[] all = [.. layout.Drives.Select(_ => true)];
+        Margin reads = MarginCount.OfPresent(layout).Compute(all, [new MarginNeed(code.DataShards, code.Total)])!.Value;
         LayoutDrive[] active = [.. layout.Drives.Where(drive => drive.Duty == LayoutDuty.Active)];
         if (reads.Drives == 0 && active.Length > 1)
         {
@@ -19,23 +33,20 @@ public sealed record WeakPoint(FailureUnit Unit, string Name)
 
         if (reads.Nodes == 0 && active.DistinctBy(drive => drive.Node).Count() > 1)
         {
-            return new WeakPoint(FailureUnit.Node, FindLargest(layout, drive => drive.Node));
+            return new WeakPoint(FailureUnit.Node, FindLargest(layout, code, drive => drive.Node));
         }
 
         if (reads.Zones == 0 && active.DistinctBy(drive => drive.Zone).Count() > 1)
         {
-            return new WeakPoint(FailureUnit.Zone, FindLargest(layout, drive => drive.Zone));
+            return new WeakPoint(FailureUnit.Zone, FindLargest(layout, code, drive => drive.Zone));
         }
 
         return null;
     }
 
-    private static string FindLargest(StoreLayout layout, Func<LayoutDrive, string> unitOf)
-    {
-        ushort[] table = layout.Progress.Target.IsEmpty ? layout.TableAhead() : layout.Progress.Target.ToArray();
-        return table.Chunk(layout.Width)
-            .SelectMany(partition => partition.CountBy(drive => unitOf(layout.Drives[drive])))
+    private static string FindLargest(StoreLayout layout, ErasureCode code, Func<LayoutDrive, string> unitOf) =>
+        layout.Table.ToArray().Chunk(layout.Width)
+            .SelectMany(partition => partition.Take(code.Total).CountBy(drive => unitOf(layout.Drives[drive])))
             .MaxBy(unit => unit.Value)
             .Key;
-    }
 }

@@ -100,13 +100,9 @@ internal sealed class SafetyModel
     private StoreSafety Compute(DriveView[] seen)
     {
         DriveView[] sure = [.. seen.Select((drive, number) => IsConfirmed(number) ? drive : default)];
-        bool[] votes = [.. sure.Select(drive => drive.Votes)];
-        bool[] hasSpace = [.. sure.Select(drive => drive is { Responds: true, IsFull: false })];
         bool[] responds = [.. sure.Select(drive => drive.Responds)];
-
-        // Every write also reads: the record of its bucket, and often the previous version.
-        Margin? readable = _margins.Compute(votes, _layout.Standard.DataShards);
-        Margin? writes = Margin.Min(readable, _margins.Compute(hasSpace, _layout.WriteQuorum));
+        Margin? writes = ComputeWrites(sure, StorageClasses.Standard);
+        Margin? reads = ComputeReads(sure, StorageClasses.Standard);
         bool isEveryDriveHealthy = sure
             .Where((_, number) => _layout.Drives[number].Duty != LayoutDuty.Left)
             .All(drive => drive is { Votes: true, IsFull: false, IsComplete: true });
@@ -114,17 +110,39 @@ internal sealed class SafetyModel
         {
             Layout = _layout,
             Quorum = QuorumCount.Of(_placement, seen) with { AtRisk = QuorumCount.Of(_placement, sure).AtRisk },
-            Reads = ComputeReads(sure, _layout.Standard, writes),
-            ReducedReads = ComputeReads(sure, _layout.ReducedRedundancy, writes),
+            Reads = reads,
+            ReducedReads = ComputeReads(sure, StorageClasses.ReducedRedundancy),
             Writes = writes,
-            ReducedWrites = Margin.Min(readable, _margins.Compute(hasSpace, GetWriteQuorum(_layout.ReducedRedundancy))),
-            Deletes = Margin.Min(readable, _margins.Compute(responds, _layout.WriteQuorum)),
+            ReducedWrites = ComputeWrites(sure, StorageClasses.ReducedRedundancy),
+            Deletes = Margin.Min(ComputeReadsOfWriters(sure), _margins.Compute(responds, MarginNeeds.ToDelete(_layout))),
+            Zones = [.. MarginOfZone.FindZones(_layout).Select(zone => LoseZone(sure, zone, reads, writes))],
             IsComplete = isEveryDriveHealthy && !HasDamage && !HasAbandonedWrites,
         };
     }
 
+    // A margin of one zone holds for every zone, which saves the count in a store with many zones.
+    private MarginOfZone LoseZone(DriveView[] drives, string zone, Margin? reads, Margin? writes)
+    {
+        DriveView[] rest = [.. drives.Select((drive, number) => _layout.Drives[number].Zone == zone ? default : drive)];
+        return new MarginOfZone(
+            zone,
+            ReadsSurvive: reads?.Zones > 0 || ComputeReads(rest, StorageClasses.Standard) is not null,
+            WritesSurvive: writes?.Zones > 0 || ComputeWrites(rest, StorageClasses.Standard) is not null);
+    }
+
+    private Margin? ComputeWrites(DriveView[] drives, string storageClass)
+    {
+        bool[] hasSpace = [.. drives.Select(drive => drive is { Responds: true, IsFull: false })];
+        return Margin.Min(
+            ComputeReadsOfWriters(drives), _margins.Compute(hasSpace, MarginNeeds.ToWrite(_layout, storageClass)));
+    }
+
+    // Every write also reads: the record of its bucket, and often the previous version.
+    private Margin? ComputeReadsOfWriters(DriveView[] drives) =>
+        _margins.Compute([.. drives.Select(drive => drive.Votes)], MarginNeeds.ToRead(_layout, StorageClasses.Standard));
+
     // (3)
-    private Margin? ComputeReads(DriveView[] drives, ErasureCode code, Margin? writes)
+    private Margin? ComputeReads(DriveView[] drives, string storageClass)
     {
         // The repair queue does not know how many shards of an object are damaged.
         if (HasDamage)
@@ -133,22 +151,19 @@ internal sealed class SafetyModel
         }
 
         // Every acknowledged write is on a write quorum, whichever drives have missed it.
-        int needed = Math.Max(code.DataShards, _layout.ReadQuorum);
         bool[] votes = [.. drives.Select(drive => drive.Votes)];
-        Margin? byQuorum = _margins.Compute(votes, needed + _layout.Width - GetWriteQuorum(code));
+        Margin? byQuorum = _margins.Compute(votes, MarginNeeds.ToReadAfterMissedWrites(_layout, storageClass));
         if (HasAbandonedWrites)
         {
-            return Margin.Min(byQuorum, writes);
+            return Margin.Min(byQuorum, ComputeWrites(drives, StorageClasses.Standard));
         }
 
         // A node that serves requests without reporting may know of missed writes that no other node knows of.
         bool isAllKnown = !_ids.Where((_, number) => GetOwnersView(number) is null)
             .Any(id => _answers.Given.Any(given => given.Answer.Drives.GetValueOrDefault(id).Responds));
         bool[] isComplete = [.. drives.Select(drive => isAllKnown && drive is { Votes: true, IsComplete: true })];
-        return Margin.Max(byQuorum, _margins.Compute(isComplete, needed));
+        return Margin.Max(byQuorum, _margins.Compute(isComplete, MarginNeeds.ToRead(_layout, storageClass)));
     }
-
-    private int GetWriteQuorum(ErasureCode code) => Math.Max(_layout.WriteQuorum, code.DataShards);
 
     private bool IsBeingHealed(int number) =>
         _answers.Given.Any(given => given.Answer.Drives.GetValueOrDefault(_ids[number]) is { Responds: true, IsComplete: false });
@@ -175,6 +190,11 @@ internal sealed class SafetyModel
             Writes = Margin.Min(left.Writes, right.Writes),
             ReducedWrites = Margin.Min(left.ReducedWrites, right.ReducedWrites),
             Deletes = Margin.Min(left.Deletes, right.Deletes),
+            Zones =
+            [
+                .. left.Zones.Zip(right.Zones, (one, other) => new MarginOfZone(
+                    one.Zone, one.ReadsSurvive && other.ReadsSurvive, one.WritesSurvive && other.WritesSurvive)),
+            ],
             IsComplete = left.IsComplete && right.IsComplete,
         };
     }

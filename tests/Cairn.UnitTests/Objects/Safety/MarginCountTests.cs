@@ -23,7 +23,7 @@ public sealed class MarginCountTests
             int ofNodes = Search(layout, isCounted, needed, drive => drive.Node);
             int ofZones = Search(layout, isCounted, needed, drive => drive.Zone);
             Margin? expected = ofDrives < 0 ? null : new(ofDrives, ofNodes, ofZones);
-            Assert.Equal(expected, MarginCount.OfPresent(layout).Compute(isCounted, needed));
+            Assert.Equal(expected, MarginCount.OfPresent(layout).Compute(isCounted, [new MarginNeed(needed, width)]));
         }
     }
 
