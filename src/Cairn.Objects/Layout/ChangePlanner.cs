@@ -8,7 +8,8 @@ namespace Cairn.Objects.Layout;
 /// Purpose: pure, so that a dry run and the real one come to the same.
 /// Steps: (1) the drives as they are to be; (2) their fair shares; (3) positions go from drives that hold too much to drives
 /// that hold too little, one at a time, each time the one that helps the spread over zones and nodes most; (4) where the
-/// spread is in the way of every such move, through a third drive.
+/// spread is in the way of every such move, through a third drive; (5) if the erasure code changes, the drives that are
+/// new to a partition are put in order, and the added positions start on their final drives.
 /// Invariants: drives of a partition are distinct; no partition is spread worse than it was, unless its drive leaves and
 /// nothing better is there; a drive never gets a partition that it has yet to drop.
 /// </remarks>
@@ -19,30 +20,90 @@ public static class ChangePlanner
     {
         ArgumentNullException.ThrowIfNull(layout);
         ArgumentNullException.ThrowIfNull(change);
-        LayoutDrive[] drives = Change(layout, change); // (1)
-        if (drives.Count(drive => drive.Duty == LayoutDuty.Active) < layout.Width)
+        LayoutDrive[] drives = ChangeDrives(layout, change); // (1)
+        CodeChoice code = change.Code ?? CodeChoice.Of(layout);
+        bool isRecoded = code != CodeChoice.Of(layout);
+        if (isRecoded)
+        {
+            CheckCode(layout, code, drives);
+        }
+        else if (drives.Count(drive => drive.Duty == LayoutDuty.Active) < layout.Width)
         {
             throw new ArgumentException(
                 $"Each object in this store is spread over {layout.Width} drives, but the change would leave fewer drives than that.");
         }
 
-        ushort[] present = layout.TableAhead();
-        int[] fair = FairShares.Of(drives, layout.Width); // (2)
+        ushort[] present = AddedPositions.Widen(layout.TableAhead(), code.Width);
+        int[] fair = FairShares.Of(drives, code.Width); // (2)
         ShareBalance balance = new(layout, drives, present, fair);
         balance.Run(); // (3), (4)
-        LayoutProgress progress = layout.Progress with
+        ushort[] target = balance.Table;
+        ushort[] start = present;
+        StoreLayout next;
+        if (isRecoded)
         {
-            Target = balance.Table.AsSpan().SequenceEqual(layout.Table.Span) ? default : balance.Table,
-        };
-        StoreLayout next = layout.Next(drives, [.. layout.Table.Span], progress);
+            target = AddedPositions.Arrange(present, target, drives); // (5)
+            start = [.. present.Select((drive, index) => drive == ShareBalance.Vacant ? target[index] : drive)];
+            next = CodeSteps.Begin(layout, drives, code, start, TargetOf(start, target));
+        }
+        else
+        {
+            LayoutProgress progress = layout.Progress with { Target = TargetOf(layout.Table.Span, target) };
+            next = layout.Next(drives, [.. layout.Table.Span], progress);
+        }
+
         return new LayoutPlan(
             layout.Epoch,
-            next,
-            MovesOf(layout, present, balance.Table),
-            [.. drives.Select((_, index) => new DriveShare(CountOf(present, index), CountOf(balance.Table, index), fair[index]))]);
+            change.IsCodeFixed is { } isFixed ? next.WithCodeFixed(isFixed) : next,
+            MovesOf(code.Width, start, target),
+            [.. fair.Select((share, drive) => new DriveShare(CountOf(present, drive), CountOf(target, drive), share))]);
     }
 
-    private static LayoutDrive[] Change(StoreLayout layout, LayoutChange change)
+    private static ReadOnlyMemory<ushort> TargetOf(ReadOnlySpan<ushort> table, ushort[] target) =>
+        table.SequenceEqual(target) ? default : target;
+
+    private static void CheckCode(StoreLayout layout, CodeChoice code, LayoutDrive[] drives)
+    {
+        if (layout.IsChanging)
+        {
+            throw new ArgumentException(
+                "The erasure code cannot change while another layout change is in progress. "
+                + "Try again when 'cairn admin layout show' reports that it has ended.");
+        }
+
+        if (code.Width < layout.Width)
+        {
+            throw new ArgumentException(
+                $"The code {code} has {code.Width} shards, but this store has {layout.Width} ({layout.Standard}), "
+                + $"and that number cannot be reduced. Choose a code with at least {layout.Width} shards, "
+                + "or copy the data to a new store.");
+        }
+
+        if (code.Width > WidthTable.MaxWidth)
+        {
+            throw new ArgumentException(
+                $"The code {code} has {code.Width} shards. Choose a code with at most {WidthTable.MaxWidth}.");
+        }
+
+        if (code.StandardParity > code.Width / 2)
+        {
+            throw new ArgumentException(
+                $"The code {code} has more parity shards than data shards. "
+                + $"With {code.Width} shards, choose at most {code.Width / 2} parity shards.");
+        }
+
+        int active = drives.Count(drive => drive.Duty == LayoutDuty.Active);
+        if (active < code.Width)
+        {
+            throw new ArgumentException(
+                $"The code {code} needs {code.Width} drives, but the store would have {active}. "
+                + "Add drives, or choose a code with fewer shards.");
+        }
+    }
+
+    /// <summary>Returns the drives as they are after the change.</summary>
+    /// <exception cref="ArgumentException">The change contradicts the layout.</exception>
+    internal static LayoutDrive[] ChangeDrives(StoreLayout layout, LayoutChange change)
     {
         foreach (DriveId named in change.Drained.Concat(change.Kept).Concat(change.Weights.Keys))
         {
@@ -86,13 +147,12 @@ public static class ChangePlanner
         })];
     }
 
-    private static PartitionMove[] MovesOf(StoreLayout layout, ushort[] present, ushort[] target) =>
+    private static PartitionMove[] MovesOf(int width, ushort[] present, ushort[] target) =>
     [
         .. Enumerable.Range(0, target.Length)
             .Where(index => present[index] != target[index])
-            .Select(index => new PartitionMove(
-                index / layout.Width, index % layout.Width, present[index], target[index])),
+            .Select(index => new PartitionMove(index / width, index % width, present[index], target[index])),
     ];
 
-    private static int CountOf(ushort[] table, int drive) => table.Count(held => held == drive);
+    private static int CountOf(ushort[] table, int drive) => table.AsSpan().Count((ushort)drive);
 }

@@ -4,4 +4,14 @@ namespace Cairn.Objects.Layout;
 /// <param name="Width">The number of drives in a partition.</param>
 /// <param name="StandardParity">The parity shards of the class STANDARD.</param>
 /// <param name="ReducedParity">The parity shards of the class REDUCED_REDUNDANCY.</param>
-public readonly record struct CodeChoice(int Width, int StandardParity, int ReducedParity);
+public readonly record struct CodeChoice(int Width, int StandardParity, int ReducedParity)
+{
+    /// <summary>Returns the codes of a layout. While the code is changing, these are the new ones.</summary>
+    public static CodeChoice Of(StoreLayout layout)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        return new CodeChoice(layout.Width, layout.StandardParity, layout.ReducedParity);
+    }
+
+    public override string ToString() => $"{Width - StandardParity}+{StandardParity}";
+}

@@ -24,12 +24,18 @@ public static class LayoutPlanner
         IReadOnlyList<LayoutDrive> drives, int? standardParity = null, int? reducedParity = null, bool isNew = false)
     {
         ArgumentNullException.ThrowIfNull(drives);
-        LayoutDrive[] sorted = [.. drives.OrderBy(drive => drive.Id.Value)];
-        int nodes = sorted.Select(drive => drive.Node).Distinct(StringComparer.Ordinal).Count();
-        int width = WidthTable.WidthFor(nodes >= WidthTable.MinNodesAsDomains ? nodes : sorted.Length);
+        int nodes = drives.Select(drive => drive.Node).Distinct(StringComparer.Ordinal).Count();
+        int width = WidthTable.WidthFor(nodes >= WidthTable.MinNodesAsDomains ? nodes : drives.Count);
         int standard = standardParity ?? WidthTable.StandardParityFor(width);
+        return PlanFirst(drives, new CodeChoice(width, standard, reducedParity ?? WidthTable.ReducedParityFor(standard)), isNew);
+    }
+
+    /// <summary>Plans the first layout of a store for the given codes, which must fit the drives.</summary>
+    internal static StoreLayout PlanFirst(IReadOnlyList<LayoutDrive> drives, CodeChoice code, bool isNew = false)
+    {
+        LayoutDrive[] sorted = [.. drives.OrderBy(drive => drive.Id.Value)];
         return new StoreLayout(
-            epoch: 1, sorted, width, standard, reducedParity ?? WidthTable.ReducedParityFor(standard), Assign(sorted, width))
+            epoch: 1, sorted, code.Width, code.StandardParity, code.ReducedParity, Assign(sorted, code.Width))
         {
             IsNew = isNew,
         };

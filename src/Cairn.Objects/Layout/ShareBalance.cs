@@ -4,6 +4,9 @@ namespace Cairn.Objects.Layout;
 /// <remarks>Concurrency: one caller. Deterministic: ties go to the lower number.</remarks>
 internal sealed class ShareBalance
 {
+    /// <summary>Marks a position that a wider erasure code adds, and that has no drive yet.</summary>
+    public const ushort Vacant = ushort.MaxValue;
+
     private readonly StoreLayout _layout;
     private readonly ushort[] _present;
     private readonly HashSet<int> _isHopeless = [];
@@ -21,7 +24,7 @@ internal sealed class ShareBalance
         _layout = layout;
         _drives = drives;
         _fair = fair;
-        _width = layout.Width;
+        _width = present.Length / StoreLayout.PartitionCount;
         _present = present;
         Table = [.. present];
         _zoneOf = NumbersOf(drives.Select(drive => drive.Zone));
@@ -31,7 +34,10 @@ internal sealed class ShareBalance
         _held = [.. drives.Select(_ => new List<int>())];
         for (int index = 0; index < Table.Length; index++)
         {
-            Count(Table[index], index, 1);
+            if (Table[index] != Vacant)
+            {
+                Count(Table[index], index, 1);
+            }
         }
     }
 
@@ -40,6 +46,7 @@ internal sealed class ShareBalance
     public void Run()
     {
         Drain();
+        FillVacancies();
         SpreadOut();
         while (NeediestDrive() is { } needy && (TryFill(needy) || TryFillThroughOthers(needy)))
         {
@@ -54,23 +61,46 @@ internal sealed class ShareBalance
         {
             foreach (int index in _held[drive].ToArray())
             {
-                int to = Enumerable.Range(0, _drives.Count)
-                    .Where(candidate => CanTake(candidate, index))
-                    .DefaultIfEmpty(-1)
-                    .MinBy(candidate => candidate < 0 ? default : (
-                        SpreadAfter(index, candidate),
-                        -MissingOf(candidate),
-                        _timesAtPosition[candidate, index % _width],
-                        candidate));
-                if (to < 0)
-                {
-                    throw new ArgumentException(
-                        "No other drive can take the data of a drive that is being removed; wait until the current moves have finished.");
-                }
-
-                Move(index, to);
+                Move(index, ChooseDrive(index));
             }
         }
+    }
+
+    private void FillVacancies()
+    {
+        for (int index = 0; index < Table.Length; index++)
+        {
+            if (Table[index] == Vacant)
+            {
+                Table[index] = (ushort)ChooseDrive(index);
+                Count(Table[index], index, 1);
+            }
+        }
+    }
+
+    private int ChooseDrive(int index)
+    {
+        int best = -1;
+        (int Spread, int Surplus, int Times) bestScore = default;
+        for (int drive = 0; drive < _drives.Count; drive++)
+        {
+            (int, int, int) score = (
+                SpreadAfter(index, drive), -MissingOf(drive), _timesAtPosition[drive, index % _width]);
+            if ((best < 0 || score.CompareTo(bestScore) < 0) && CanTake(drive, index))
+            {
+                best = drive;
+                bestScore = score;
+            }
+        }
+
+        if (best < 0)
+        {
+            throw new ArgumentException(
+                "No other drive can take the data of a drive that is being removed; "
+                + "wait until the current moves have finished.");
+        }
+
+        return best;
     }
 
     // Safety goes before shares: where a new node or zone lets a partition be spread better, it is.
@@ -88,14 +118,14 @@ internal sealed class ShareBalance
     private (int Index, int Drive)? FindBetterSpread(int first)
     {
         (int Index, int Drive)? best = null;
-        (int Spread, int Giver, int Taker) bestScore = (0, 0, 0);
+        (int Spread, int Cost, int Giver, int Taker) bestScore = default;
         for (int index = first; index < first + _width; index++)
         {
             int spread = SpreadOf(index);
             for (int drive = 0; drive < _drives.Count && spread > 0; drive++)
             {
-                (int Spread, int, int) score = (
-                    SpreadAfter(index, drive) - spread, MissingOf(Table[index]), -MissingOf(drive));
+                (int Spread, int, int, int) score = (
+                    SpreadAfter(index, drive) - spread, CostOf(index), MissingOf(Table[index]), -MissingOf(drive));
                 if (score.Spread < 0 && CanTake(drive, index) && (best is null || score.CompareTo(bestScore) < 0))
                 {
                     best = (index, drive);
@@ -178,10 +208,11 @@ internal sealed class ShareBalance
     }
 
     /// <summary>The best position for a drive among those that some drives hold.</summary>
+    /// <remarks>The spread is already as good as it can be, so a move only has to preserve it.</remarks>
     private int? FindFor(int needy, Func<int, bool> isDonor)
     {
         int? best = null;
-        (int Spread, int Surplus, int Times) bestScore = default;
+        (int Cost, int Surplus, int Times) bestScore = default;
         for (int donor = 0; donor < _drives.Count; donor++)
         {
             if (donor == needy || !isDonor(donor))
@@ -191,14 +222,10 @@ internal sealed class ShareBalance
 
             foreach (int index in _held[donor])
             {
-                if (!CanTake(needy, index))
-                {
-                    continue;
-                }
-
-                int spread = SpreadAfter(index, needy) - SpreadOf(index);
-                (int, int, int) score = (spread, MissingOf(donor), _timesAtPosition[needy, index % _width]);
-                if (spread <= 0 && (best is null || score.CompareTo(bestScore) < 0))
+                (int, int, int) score = (CostOf(index), MissingOf(donor), _timesAtPosition[needy, index % _width]);
+                if ((best is null || score.CompareTo(bestScore) < 0)
+                    && CanTake(needy, index)
+                    && SpreadAfter(index, needy) <= SpreadOf(index))
                 {
                     best = index;
                     bestScore = score;
@@ -208,6 +235,9 @@ internal sealed class ShareBalance
 
         return best;
     }
+
+    // An added position holds no data yet, so it can change its drive for free.
+    private int CostOf(int index) => _present[index] == Vacant ? 0 : 1;
 
     private int MissingOf(int drive) => _fair[drive] - _load[drive];
 
@@ -262,7 +292,7 @@ internal sealed class ShareBalance
         int onNode = 0;
         for (int other = first; other < first + _width; other++)
         {
-            if (other != index)
+            if (other != index && Table[other] != Vacant)
             {
                 inZone += _zoneOf[Table[other]] == _zoneOf[drive] ? 1 : 0;
                 onNode += _nodeOf[Table[other]] == _nodeOf[drive] ? 1 : 0;

@@ -253,6 +253,18 @@ public sealed class StoreLayout
             Former = Former,
         };
 
+    /// <summary>The same layout in the same epoch, with another value of LayoutProgress.IsCodeFixed.</summary>
+    internal StoreLayout WithCodeFixed(bool isFixed) =>
+        new(Epoch, Drives, Width, StandardParity, ReducedParity, _table)
+        {
+            LeastVersion = LeastVersion,
+            IsNew = IsNew,
+            Voters = Voters,
+            FormerVoters = FormerVoters,
+            Progress = Progress with { IsCodeFixed = isFixed },
+            Former = Former,
+        };
+
     /// <summary>The same with other voters, to whom a majority of the present ones has to agree as well.</summary>
     internal StoreLayout ElectVoters(IEnumerable<string> voters) =>
         new(this, Drives, _table, Progress) { Voters = [.. voters.Order(StringComparer.Ordinal)], FormerVoters = Voters };
