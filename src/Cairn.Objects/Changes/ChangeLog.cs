@@ -347,6 +347,7 @@ public sealed class ChangeLog
         !IsPossible || key.Space != RegisterSpace.Objects ? ChangeKind.None
         : isRemoval ? ChangeKind.Removal
         : VersionRecordCodec.IsDeleteMarker(body.Span) ? ChangeKind.DeleteMarker
+        : VersionRecordCodec.IsRecoded(body.Span) ? ChangeKind.None
         : isAmendment && _requirement.IsMet(ProtocolRange.WithUsage) ? ChangeKind.Amendment
         : ChangeKind.Put;
 

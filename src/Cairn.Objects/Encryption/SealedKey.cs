@@ -44,6 +44,12 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
     /// <summary>What the data key is bound to.</summary>
     public string PlaceIn(RegisterKey register) => Home?.Place ?? ObjectEncryption.PlaceOf(register, Context);
 
+    /// <summary>Returns the key in a form that stays valid when its data gets other IDs or another register.</summary>
+    /// <param name="register">The register of the object.</param>
+    /// <param name="pieces">The IDs under which the pieces were encrypted. A key that has a home ignores them.</param>
+    public SealedKey WithHome(RegisterKey register, IEnumerable<DataId> pieces) =>
+        Home is null ? this with { Home = new SealedHome(PlaceIn(register), [.. pieces]) } : this;
+
     public byte[] Encode()
     {
         ByteWriter writer = new(stackalloc byte[256], canGrow: true);

@@ -101,6 +101,7 @@ public sealed class InventorySource
             Encryption = record.Fields.Encryption is { } sealedKey ? ObjectEncryption.Describe(sealedKey) : null,
         };
         long digest = unchecked((long)XxHash3.HashToUInt64(value.Body.Span));
-        return new ObservedVersion(Descriptions.Of(key, found, !value.Slot.IsNull), value.Ballot, value.Birth, digest);
+        Ballot written = VersionRecordCodec.GetWritten(value);
+        return new ObservedVersion(Descriptions.Of(key, found, !value.Slot.IsNull), written, value.Birth, digest);
     }
 }

@@ -46,7 +46,8 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
     }
 
     private static bool IsAsJudged(ResolvedRegister state, LifecycleVerdict verdict) =>
-        state.Slot?.Ballot == verdict.Version.Ballot
+        state.Slot is { } present
+        && VersionRecordCodec.GetWritten(present) == VersionRecordCodec.GetWritten(verdict.Version)
         && state.Current?.Slot == verdict.Version.Slot == (verdict.Subject.NoncurrentSince is null);
 
     private static RegisterDraft DraftOf(BucketDescription bucket, LifecycleVerdict verdict) =>

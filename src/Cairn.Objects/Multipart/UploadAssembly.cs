@@ -65,11 +65,23 @@ internal static class UploadAssembly
             Pieces = Array.ConvertAll(parts, part => part.Record.Piece),
             Metadata = upload.Record.Metadata,
             Tags = upload.Record.Tags,
-            Fields = upload.Record.Fields.WithInitiator(null),
+            Fields = FieldsOf(upload, parts),
             Upload = upload.Start,
             Parts = Array.ConvertAll(parts, part => new PartEntry(
                 part.Number, part.Record.ETag, part.Record.Checksum, part.Birth.Time.ToUnixTimeMilliseconds())),
         };
+    }
+
+    private static RecordFields FieldsOf(HeldUpload upload, HeldPart[] parts)
+    {
+        RecordFields fields = upload.Record.Fields.WithInitiator(null);
+        if (fields.Encryption is not { } key || Array.TrueForAll(parts, part => part.Record.SealedId is null))
+        {
+            return fields;
+        }
+
+        return fields.WithEncryption(
+            key.WithHome(upload.Object, parts.Select(part => part.Record.SealedId ?? part.Record.Piece.Id)));
     }
 
     private static HeldPart[] Choose(

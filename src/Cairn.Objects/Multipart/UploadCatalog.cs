@@ -26,6 +26,8 @@ internal sealed class UploadCatalog(
     ObjectKeys keys,
     VersionRequirement requirement)
 {
+    private readonly UploadRegisters _states = new(registers);
+
     public static UploadDescription Describe(string key, string uploadId, RegisterValue value, UploadRecord record) =>
         new(key, uploadId, value.Birth.Time, record.StorageClass, record.Checksum, record.ChecksumType)
         {
@@ -98,21 +100,19 @@ internal sealed class UploadCatalog(
             : Describe(request.Key, uploadId, written.Value!, record) with { Encryption = encryption };
     }
 
-    /// <summary>The upload as it is on the drives.</summary>
-    public async ValueTask<ObjectResult<HeldUpload>> ReadAsync(
-        BucketId bucket, string key, string uploadId, CancellationToken cancellationToken)
-    {
-        if (!VersionId.TryParse(uploadId, out VersionId start) || start.IsNull)
-        {
-            return ObjectError.NoSuchUpload;
-        }
+    /// <inheritdoc cref="UploadRegisters.ReadAsync"/>
+    public ValueTask<ObjectResult<HeldUpload>> ReadAsync(
+        BucketId bucket, string key, string uploadId, CancellationToken cancellationToken) =>
+        _states.ReadAsync(bucket, key, uploadId, cancellationToken);
 
-        ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
-            RegisterNames.OfUpload(bucket, key, uploadId), VersionId.Null, withInline: false, cancellationToken);
-        return read.Error != ObjectError.None ? read.Error
-            : read.Value!.Slot is not { } value ? ObjectError.NoSuchUpload
-            : new HeldUpload(bucket, key, uploadId, start.Birth, value, UploadRecordCodec.Decode(value));
-    }
+    /// <inheritdoc cref="UploadRegisters.MoveAsync"/>
+    public ValueTask<ObjectResult<HeldUpload>> MoveAsync(
+        HeldUpload upload, UploadRecord next, CancellationToken cancellationToken) =>
+        _states.MoveAsync(upload, next, cancellationToken);
+
+    /// <inheritdoc cref="UploadRegisters.RemoveAsync"/>
+    public ValueTask<ObjectError> RemoveAsync(HeldUpload upload, CancellationToken cancellationToken) =>
+        _states.RemoveAsync(upload, cancellationToken);
 
     /// <summary>Parts behind a number, in order; more than limit are not returned.</summary>
     public async ValueTask<ObjectResult<List<HeldPart>>> ReadPartsAsync(
@@ -158,41 +158,4 @@ internal sealed class UploadCatalog(
 
     /// <summary>As ObjectKeys.KeepAsync, before the upload becomes a version.</summary>
     public ValueTask<ObjectError> KeepKeyAsync(HeldUpload upload) => keys.KeepAsync(upload.Object, upload.Record.Fields.Encryption);
-
-    /// <summary>Moves an upload to another state, if it still is in the state in which it was read.</summary>
-    /// <param name="upload">As it was read.</param>
-    /// <param name="next">The record to be.</param>
-    /// <param name="cancellationToken">The move may or may not take effect.</param>
-    /// <returns>The upload as moved; NoSuchUpload: it is gone; Conflict: it is in another state.</returns>
-    public async ValueTask<ObjectResult<HeldUpload>> MoveAsync(
-        HeldUpload upload, UploadRecord next, CancellationToken cancellationToken)
-    {
-        RegisterDraft draft = new()
-        {
-            Slot = VersionId.Null,
-            KeepsBirth = true,
-            Body = UploadRecordCodec.Encode(next),
-            Data = [.. next.Pieces.Select(piece => piece.Id)],
-            DataShards = VersionDrafts.MostDataShards(next.Pieces),
-        };
-        ObjectResult<RegisterValue?> moved = await ChangeAsync(upload, draft, cancellationToken);
-        return moved.Error == ObjectError.None ? upload with { Value = moved.Value!, Record = next } : moved.Error;
-    }
-
-    /// <summary>Removes an upload, if it still is in the state in which it was read.</summary>
-    /// <returns>As MoveAsync.</returns>
-    public async ValueTask<ObjectError> RemoveAsync(HeldUpload upload, CancellationToken cancellationToken)
-    {
-        ObjectResult<RegisterValue?> removed = await ChangeAsync(upload, UploadRemover.Removal, cancellationToken);
-        return removed.Error;
-    }
-
-    private ValueTask<ObjectResult<RegisterValue?>> ChangeAsync(
-        HeldUpload upload, RegisterDraft draft, CancellationToken cancellationToken) => registers.MutateAsync(
-        upload.Register,
-        VersionId.Null,
-        state => state.Slot is not { } value ? MutationDecision.Stop(ObjectError.NoSuchUpload)
-            : UploadRecordCodec.Decode(value).IsSameStep(upload.Record) ? MutationDecision.Accept(draft)
-            : MutationDecision.Stop(ObjectError.Conflict),
-        cancellationToken);
 }

@@ -35,6 +35,10 @@ namespace Cairn.Objects.Multipart;
 /// on every drive that counts for O's quorum, so (6) drops only parts that the plan does not name. An attempt that
 /// failed leaves the parts' own references untouched.
 ///
+/// While the erasure code changes, the parts are re-encoded one after another, and every plan could be outdated by (4).
+/// Parts are re-encoded only while U is Open. So (4) first moves U to Completing without any data, then plans again,
+/// and only then makes U refer to the data.
+///
 /// Failure: after a crash behind (4) U is found Completing; behind (5) the withdrawal finds the version by its upload
 /// id; behind the removal of U, a repeated completion finds it among the versions of the key, and parts that were left
 /// have no upload, which is how UploadSweep knows them.
@@ -54,6 +58,9 @@ internal sealed class UploadCompletion(
 
     /// <summary>Bytes that every part but the last must have.</summary>
     public required long SmallestPart { get; init; }
+
+    /// <summary>Returns whether the erasure code is changing, so that parts may get other pieces at any time.</summary>
+    public required Func<bool> IsCodeChanging { get; init; }
 
     public async ValueTask<ObjectResult<PutReceipt>> CompleteAsync(
         CompleteRequest request, CancellationToken cancellationToken)
@@ -158,18 +165,82 @@ internal sealed class UploadCompletion(
         CancellationToken cancellationToken)
     {
         Ballot version = clock.Next();
-        plan = plan with { Fields = plan.Fields.WithDefault(origin is null ? bucket.Lock : null, version.Time) };
         bool isVersioned = origin is null ? bucket.Versioning == BucketVersioning.Enabled : !origin.IsNullVersion;
         UploadRecord begun = upload.Record.Begin(version, isVersioned, plan.Pieces, origin?.Birth);
-        ObjectResult<HeldUpload> moved = await uploads.MoveAsync(upload, begun, cancellationToken); // (4)
-        if (moved.IsOk)
+        ObjectResult<Attempt> attempt; // (4)
+        if (IsCodeChanging())
         {
-            return await WriteObjectAsync(bucket, moved.Value, plan, request);
+            attempt = await BeginWithoutDataAsync(upload, begun, plan, request, cancellationToken);
+        }
+        else
+        {
+            attempt = await ReferAsync(upload, begun, plan, cancellationToken);
         }
 
-        // Drives refuse data that is gone: too few of them may be there, or a part of the plan was replaced.
+        if (!attempt.IsOk)
+        {
+            return attempt.Error;
+        }
+
+        plan = attempt.Value.Plan;
+        plan = plan with { Fields = plan.Fields.WithDefault(origin is null ? bucket.Lock : null, version.Time) };
+        return await WriteObjectAsync(bucket, attempt.Value.Upload, plan, request);
+    }
+
+    /// <returns>The attempt; Conflict if the completion must start again; or a quorum error.</returns>
+    private async ValueTask<ObjectResult<Attempt>> BeginWithoutDataAsync(
+        HeldUpload upload, UploadRecord begun, VersionRecord plan, CompleteRequest request, CancellationToken cancellationToken)
+    {
+        ObjectResult<HeldUpload> moved = await uploads.MoveAsync(upload, begun with { Pieces = [] }, cancellationToken);
+        if (!moved.IsOk)
+        {
+            return moved.Error == ObjectError.NoSuchUpload ? ObjectError.Conflict : moved.Error;
+        }
+
+        // A swap that saw the upload open may still take effect, but no further swap begins.
+        for (int turn = 0; turn < MostAttempts; turn++)
+        {
+            ObjectResult<List<HeldPart>> parts = await uploads.ReadPartsAsync(
+                upload, after: 0, int.MaxValue, cancellationToken);
+            if (!parts.IsOk)
+            {
+                return parts.Error;
+            }
+
+            // The quota was checked for the size of the first plan.
+            ObjectResult<VersionRecord> planned = UploadAssembly.Plan(upload, parts.Value, request, SmallestPart, out _);
+            if (!planned.IsOk || planned.Value.Size != plan.Size)
+            {
+                break;
+            }
+
+            ObjectResult<Attempt> attempt = await ReferAsync(moved.Value, begun, planned.Value, cancellationToken);
+            if (attempt.Error != ObjectError.Conflict || !await IsUnchangedAsync(moved.Value, cancellationToken))
+            {
+                return attempt;
+            }
+        }
+
+        return ObjectError.Conflict;
+    }
+
+    /// <summary>Makes the upload refer to the data of the plan.</summary>
+    /// <returns>The attempt; Conflict if the upload or a part of the plan has changed; or a quorum error.</returns>
+    private async ValueTask<ObjectResult<Attempt>> ReferAsync(
+        HeldUpload upload, UploadRecord begun, VersionRecord plan, CancellationToken cancellationToken)
+    {
+        ObjectResult<HeldUpload> moved = await uploads.MoveAsync(
+            upload, begun with { Pieces = plan.Pieces }, cancellationToken);
+        if (moved.IsOk)
+        {
+            return new Attempt(moved.Value, plan);
+        }
+
+        // Drives refuse data that is gone: too few of them may be there, or a part of the plan was replaced. If only
+        // some of them have dropped the part yet, the outcome may be unknown. The next attempt settles it.
+        bool isRefused = moved.Error is ObjectError.WriteQuorumLost or ObjectError.OutcomeUnknown;
         bool isStale = moved.Error == ObjectError.NoSuchUpload
-            || (moved.Error == ObjectError.WriteQuorumLost && await IsReplacedAsync(upload, plan, cancellationToken));
+            || (isRefused && await IsReplacedAsync(upload, plan, cancellationToken));
         return isStale ? ObjectError.Conflict : moved.Error;
     }
 
@@ -268,4 +339,7 @@ internal sealed class UploadCompletion(
         || await writes.TryConfirmAsync(new SlotName(request.Bucket.Name, request.Key, done.Value.Version), CancellationToken.None)
             ? done
             : ObjectError.OutcomeUnknown;
+
+    /// <summary>An upload in the state Completing, and the version that it is to become.</summary>
+    private sealed record Attempt(HeldUpload Upload, VersionRecord Plan);
 }

@@ -19,9 +19,12 @@ namespace Cairn.Objects.Multipart;
 /// its promise is older than (2), which went through only above it; if after, it stops.
 /// Failure: each step may be repeated by anyone who finds U in this state.
 /// </remarks>
-internal sealed class UploadWithdrawal(
-    RegisterQuorum registers, KeyVersions versions, UploadCatalog uploads, UploadRemover remover)
+internal sealed class UploadWithdrawal(RegisterQuorum registers)
 {
+    private readonly KeyVersions _versions = new(registers);
+    private readonly UploadRegisters _uploads = new(registers);
+    private readonly UploadRemover _remover = new(registers);
+
     /// <summary>The answer to a completion that had succeeded before.</summary>
     /// <returns>NoSuchUpload when the upload became an object of other parts.</returns>
     public static ObjectResult<PutReceipt> Answer(
@@ -53,7 +56,7 @@ internal sealed class UploadWithdrawal(
         HeldUpload withdrawn = upload;
         if (upload.Record.State == UploadState.Completing)
         {
-            ObjectResult<HeldUpload> moved = await uploads.MoveAsync( // (1)
+            ObjectResult<HeldUpload> moved = await _uploads.MoveAsync( // (1)
                 upload, upload.Record with { State = UploadState.Withdrawing }, always);
             if (!moved.IsOk)
             {
@@ -84,11 +87,11 @@ internal sealed class UploadWithdrawal(
 
         if (version is not null)
         {
-            await remover.EndAsync(upload);
+            await _remover.EndAsync(upload);
             return version;
         }
 
-        ObjectResult<HeldUpload> opened = await uploads.MoveAsync( // (3)
+        ObjectResult<HeldUpload> opened = await _uploads.MoveAsync( // (3)
             withdrawn, withdrawn.Record.Reopen(), always);
         return Lost(opened.Error);
     }
@@ -104,7 +107,7 @@ internal sealed class UploadWithdrawal(
 
         // None is older than the upload it came from, but for one that was made in another store: whoever sends those asks for the
         // version itself, and not for the upload.
-        ObjectResult<RegisterValue?> found = await versions.FindAsync(
+        ObjectResult<RegisterValue?> found = await _versions.FindAsync(
             bucket.Id, request.Key, value => UploadOf(value) == start.Birth, oldest: start.Birth, cancellationToken);
         return found.Error != ObjectError.None ? found.Error
             : found.Value is null ? ObjectError.NoSuchUpload

@@ -8,15 +8,23 @@ namespace Cairn.Objects.Records;
 /// <summary>Part records to bytes and back; docs/formats/records.md shows the layout.</summary>
 internal static class PartRecordCodec
 {
-    public const byte Format = 1;
+    public const byte Format = 2;
+
+    private const byte FormatWithoutSealedId = 1;
 
     public static byte[] Encode(PartRecord record)
     {
         ByteWriter writer = new(stackalloc byte[128], canGrow: true);
-        writer.Byte(Format);
+        writer.Byte(record.SealedId is null ? FormatWithoutSealedId : Format);
         writer.BigEndian128(record.ETag.Md5);
         PieceCodec.Write(ref writer, record.Piece);
         ChecksumCodec.Write(ref writer, record.Checksum);
+        if (record.SealedId is { } id)
+        {
+            writer.BigEndian64(id.Clock);
+            writer.BigEndian64(id.Random);
+        }
+
         return writer.Detach();
     }
 
@@ -39,8 +47,11 @@ internal static class PartRecordCodec
     private static PartRecord Decode(ReadOnlySpan<byte> record, DataId id)
     {
         ByteReader reader = RecordFormat.Reader(record);
-        reader.Format("part", Format);
+        byte format = reader.Format("part", Format);
         ETag etag = new(reader.BigEndian128(), 0);
-        return new PartRecord(etag, PieceCodec.Read(ref reader, id), ChecksumCodec.Read(ref reader));
+        return new PartRecord(etag, PieceCodec.Read(ref reader, id), ChecksumCodec.Read(ref reader))
+        {
+            SealedId = format == FormatWithoutSealedId ? null : new DataId(reader.BigEndian64(), reader.BigEndian64()),
+        };
     }
 }

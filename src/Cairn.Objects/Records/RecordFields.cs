@@ -21,6 +21,7 @@ internal sealed class RecordFields
     private const int BirthNumber = 4;
     private const int LineageNumber = 6;
     private const int OwnerNumber = 8;
+    private const int WrittenNumber = 10;
     private const int AclNumber = 32;
     private const int RetentionNumber = 33;
     private const int InitiatorNumber = 34;
@@ -49,8 +50,7 @@ internal sealed class RecordFields
 
     /// <summary>Of an upload that is being completed: the birth of the version to be, if another store made it.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
-    public Ballot? Birth =>
-        TryFind(BirthNumber, out ReadOnlySpan<byte> birth) ? Ballot.Read(RecordFormat.Reader(birth).Raw(Ballot.Size)) : null;
+    public Ballot? Birth => FindBallot(_encoded, BirthNumber);
 
     /// <summary>What other sites need to know of the version.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
@@ -131,19 +131,18 @@ internal sealed class RecordFields
     /// <summary>As Owner, for listings.</summary>
     public static string? FindOwner(ReadOnlySpan<byte> encoded) => FindText(encoded, OwnerNumber);
 
+    /// <summary>Returns the ballot that WithWritten stored, or null. It does not check the other fields.</summary>
+    public static Ballot? FindWritten(ReadOnlySpan<byte> encoded) => FindBallot(encoded, WrittenNumber);
+
+    /// <summary>
+    /// Marks a record as the result of re-encoding, and keeps the ballot of the write before that. Null removes the
+    /// mark, which every other change of the record must do.
+    /// </summary>
+    public RecordFields WithWritten(Ballot? written) => WithBallot(WrittenNumber, written);
+
     public RecordFields WithOrigin(Guid id) => With(OriginNumber, id.ToByteArray(bigEndian: true));
 
-    public RecordFields WithBirth(Ballot? birth)
-    {
-        if (birth is not { } known)
-        {
-            return With(BirthNumber, null);
-        }
-
-        byte[] bytes = new byte[Ballot.Size];
-        known.Write(bytes);
-        return With(BirthNumber, bytes);
-    }
+    public RecordFields WithBirth(Ballot? birth) => WithBallot(BirthNumber, birth);
 
     public RecordFields WithLineage(Lineage? lineage) => With(LineageNumber, lineage?.Encode());
 
@@ -238,6 +237,23 @@ internal sealed class RecordFields
         TryFind(encoded, number, out ReadOnlySpan<byte> text) ? Encoding.UTF8.GetString(text) : null;
 
     private RecordFields WithText(int number, string? text) => With(number, text is null ? null : Encoding.UTF8.GetBytes(text));
+
+    private static Ballot? FindBallot(ReadOnlySpan<byte> encoded, int number) =>
+        TryFind(encoded, number, out ReadOnlySpan<byte> ballot)
+            ? Ballot.Read(RecordFormat.Reader(ballot).Raw(Ballot.Size))
+            : null;
+
+    private RecordFields WithBallot(int number, Ballot? ballot)
+    {
+        if (ballot is not { } known)
+        {
+            return With(number, null);
+        }
+
+        byte[] bytes = new byte[Ballot.Size];
+        known.Write(bytes);
+        return With(number, bytes);
+    }
 
     private static Retention ReadRetention(ReadOnlySpan<byte> bytes)
     {

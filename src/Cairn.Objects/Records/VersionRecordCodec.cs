@@ -52,6 +52,12 @@ internal static class VersionRecordCodec
     public static bool IsDeleteMarker(ReadOnlySpan<byte> record) =>
         record.Length > 1 && (record[1] & DeleteMarkerFlag) != 0;
 
+    /// <summary>Whether the last change of the record only re-encoded its data.</summary>
+    public static bool IsRecoded(ReadOnlySpan<byte> record) => FindWritten(record) is not null;
+
+    /// <summary>Returns the ballot under which a version got its present properties. Re-encoding preserves it.</summary>
+    public static Ballot GetWritten(RegisterValue version) => FindWritten(version.Body.Span) ?? version.Ballot;
+
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public static VersionHead DecodeHead(ReadOnlySpan<byte> record)
     {
@@ -128,6 +134,17 @@ internal static class VersionRecordCodec
         ReadHead(ref reader, out _);
         PieceCodec.ReadAll(ref reader, data: null);
         return (reader.Pairs(), reader.Pairs());
+    }
+
+    private static Ballot? FindWritten(ReadOnlySpan<byte> record)
+    {
+        if (record is not [Format, _, .. var rest])
+        {
+            return null;
+        }
+
+        ByteReader reader = RecordFormat.Reader(rest);
+        return RecordFields.FindWritten(reader.Bytes());
     }
 
     private static byte[] EncodeDeleteMarker(RecordFields fields)

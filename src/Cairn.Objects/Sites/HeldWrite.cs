@@ -1,5 +1,4 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 
@@ -13,11 +12,10 @@ internal sealed class HeldWrite
         (Register, Value) = (register, value);
         Record = VersionRecordCodec.Decode(value, withParts: true);
         Lineage = Record.Fields.Lineage;
-        RecordFields fields = Record.Fields.WithLineage(null);
+        RecordFields fields = Record.Fields.WithLineage(null).WithWritten(null);
         if (fields.Encryption is { Home: null } key)
         {
-            SealedHome home = new(key.PlaceIn(register), [.. Record.Pieces.Select(piece => piece.Id)]);
-            fields = fields.WithEncryption(key with { Home = home });
+            fields = fields.WithEncryption(key.WithHome(register, value.Data));
         }
 
         WriteId id = new(Lineage.Site == 0 ? own : Lineage.Site, value.Birth);
@@ -27,6 +25,9 @@ internal sealed class HeldWrite
     public RegisterKey Register { get; }
 
     public RegisterValue Value { get; }
+
+    /// <summary>The time at which this site last wrote the record.</summary>
+    public DateTimeOffset Written => VersionRecordCodec.GetWritten(Value).Time;
 
     public VersionRecord Record { get; }
 

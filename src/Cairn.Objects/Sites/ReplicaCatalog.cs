@@ -261,7 +261,7 @@ public sealed class ReplicaCatalog
     public async ValueTask<ConflictEntry?> FindConflictAsync(
         string bucket, string key, Ballot birth, CancellationToken cancellationToken) =>
         await _reader.FindConflictAsync(new SlotName(bucket, key, VersionId.Null), birth, cancellationToken) is { } held
-            ? new ConflictEntry(bucket, key, held.Write, held.Lineage.Reason, held.Value.Ballot.Time)
+            ? new ConflictEntry(bucket, key, held.Write, held.Lineage.Reason, held.Written)
             : null;
 
     /// <summary>
@@ -289,7 +289,7 @@ public sealed class ReplicaCatalog
             slot,
             state =>
             {
-                isGone = state.Slot is null || state.Slot.Ballot.Time == entry.Logged;
+                isGone = state.Slot is null || VersionRecordCodec.GetWritten(state.Slot).Time == entry.Logged;
                 return isGone && state.Slot is not null
                     ? MutationDecision.Accept(new RegisterDraft { Slot = slot, IsRemoval = true })
                     : MutationDecision.Nothing;

@@ -107,12 +107,13 @@ public sealed class ObjectStore : IAsyncDisposable
         _uploadLister = new UploadLister(registers, _catalog);
 
         _uploads = new UploadCatalog(registers, engine.Clock, _origins, _buckets, _keys, _requirement);
-        UploadWithdrawal withdrawal = new(registers, versions, _uploads, uploadRemover);
+        UploadWithdrawal withdrawal = new(registers);
         _uploadReader = new UploadReader(_catalog, _uploads, _keys);
         _parts = new PartWriter(registers, data, _buckets, _uploads, _keys, quotas);
         _completion = new UploadCompletion(writes, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover, quotas)
         {
             SmallestPart = parts.SmallestPart,
+            IsCodeChanging = () => engine.Layout.CodeChange is not null,
         };
         _abort = new UploadAbort(_buckets, _uploads, withdrawal, uploadRemover);
         _sweep = new CrashSweep(engine, _bucketRemoval, new UploadSweep(registers, _uploads, uploadRemover));

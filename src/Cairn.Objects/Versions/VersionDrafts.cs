@@ -12,7 +12,7 @@ internal static class VersionDrafts
     {
         Slot = version.Slot,
         KeepsBirth = true,
-        Body = VersionRecordCodec.Encode(record),
+        Body = VersionRecordCodec.Encode(record with { Fields = record.Fields.WithWritten(null) }),
         Data = version.Data,
         DataShards = MostDataShards(record.Pieces),
     };

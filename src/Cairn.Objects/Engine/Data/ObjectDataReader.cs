@@ -39,6 +39,9 @@ internal sealed class ObjectDataReader(
     private HoldRound? _hold;
     private IReadOnlyList<int>? _partNumbers;
 
+    /// <summary>A read failed because responding drives have lost too many shards, so waiting does not help.</summary>
+    public bool IsLost => _open is { IsLost: true };
+
     /// <summary>The bytes will be stored again, so they are checked once more after they were copied into the pipe.</summary>
     public bool IsChecked { get; set; }
 

@@ -40,6 +40,10 @@ public sealed class TransferMemory
     /// <summary>The estimate for a copy of any size.</summary>
     public long Copying => EstimateRead(long.MaxValue) + CopyReadAheadBytes + EstimateWrite(null);
 
+    /// <summary>Returns the estimate for re-encoding a piece of this size.</summary>
+    internal long EstimateRecoding(long sizeBytes) =>
+        EstimateRead(sizeBytes) + Math.Min(sizeBytes, CopyReadAheadBytes) + EstimateWrite(sizeBytes);
+
     private ErasureCode Code => _engine.Layout.Standard;
 
     private long BatchPayload => (long)StripeBatch.StripesFor(Code) * Code.DataShards * StripeGeometry.ChunkSize;

@@ -1,0 +1,292 @@
+using Cairn.Drives.Registers;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
+using Cairn.Objects.Multipart;
+using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
+using Cairn.Primitives.Memory;
+
+namespace Cairn.Objects.Recoding;
+
+/// <summary>Re-encodes the data of one version or part with the erasure code of the layout.</summary>
+/// <remarks>
+/// Steps: (1) Read the slot, and find the code of its storage class. (2) Copy the stored bytes of the outdated pieces
+/// to every position, under new data IDs. (3) Swap the pieces if the slot still has the data IDs that were read. The
+/// new record is derived from the one that the slot has then, so a concurrent change of tags or locks is kept.
+/// Invariants: the version keeps its slot, its birth and everything that clients see, and the change log gets no note.
+/// A part is swapped only while its upload is open, so that a completion finds the pieces that it has planned with.
+/// Failure: the staged shards are removed, unless the outcome of the swap is unknown.
+/// Concurrency: any caller, or only one if there is a pace. Of two callers for one slot, the first swap wins.
+/// See: docs/design/code-change.md.
+/// </remarks>
+/// <param name="engine">The store's engine.</param>
+/// <param name="pace">Throttles the work in favor of clients. If null, the work is not throttled.</param>
+internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
+{
+    // Clients get memory first. The caller tries again later if they have needed all of it for this long.
+    private static readonly TimeSpan MemoryTimeout = TimeSpan.FromSeconds(30);
+
+    // Within this time, inline shards cannot use up the space that a full drive still keeps free.
+    private static readonly TimeSpan UsageLifetime = TimeSpan.FromSeconds(1);
+
+    private readonly UploadRegisters _uploads = new(engine.Quorum);
+    private long? _surveyed;
+
+    /// <summary>
+    /// Whether a listed entry may have data in another code. A part does not record its storage class, so the result
+    /// may be true for a part that needs no work.
+    /// </summary>
+    public bool IsOutdated(RegisterKey key, RegisterEntry entry)
+    {
+        if (entry.IsRemoved || entry.Data.Count == 0)
+        {
+            return false;
+        }
+
+        try
+        {
+            IReadOnlyList<DataPiece> pieces = engine.Records.GetPieces(key.Space, entry.Body);
+            if (key.Space == RegisterSpace.Objects)
+            {
+                return Differ(pieces, CodeOf(VersionRecordCodec.DecodeHead(entry.Body.Span).StorageClass));
+            }
+
+            return Differ(pieces, CodeOf(StorageClasses.Standard))
+                || Differ(pieces, CodeOf(StorageClasses.ReducedRedundancy));
+        }
+        catch (RecordFormatException)
+        {
+            // RecodeAsync reports the problem, so that it does not end the caller's scan.
+            return true;
+        }
+    }
+
+    /// <summary>Re-encodes the value of a slot, if it has data in another code.</summary>
+    /// <exception cref="RecordFormatException">The record is malformed, or a newer release wrote it.</exception>
+    public async ValueTask<RecodeOutcome> RecodeAsync(RegisterKey key, VersionId slot, CancellationToken cancellationToken)
+    {
+        // (1)
+        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(key, slot, withInline: true, cancellationToken);
+        if (!read.IsOk)
+        {
+            return new RecodeOutcome(RecodeVerdict.Unavailable);
+        }
+
+        if (read.Value.Slot is not { Data.Count: > 0 } value)
+        {
+            return new RecodeOutcome(RecodeVerdict.Nothing);
+        }
+
+        if (key.Space != RegisterSpace.Objects)
+        {
+            return await RecodeUploadAsync(key, value, cancellationToken);
+        }
+
+        ErasureCode code = CodeOf(VersionRecordCodec.DecodeHead(value.Body.Span).StorageClass);
+        return await RecodeAsync(key, value, code, DescribeAsync, cancellationToken);
+
+        async ValueTask<byte[]?> DescribeAsync(RegisterValue present, IReadOnlyList<DataPiece> pieces) =>
+            await PendingNotes.ExistAsync(engine, key, present) ? null : EncodeVersion(key, present, pieces);
+    }
+
+    private static bool Differ(IReadOnlyList<DataPiece> pieces, ErasureCode code) =>
+        pieces.Any(piece => piece.Code != code);
+
+    private static byte[] EncodeVersion(RegisterKey key, RegisterValue present, IReadOnlyList<DataPiece> pieces)
+    {
+        VersionRecord record = VersionRecordCodec.Decode(present, withParts: true);
+        RecordFields fields = record.Fields
+            .WithWritten(VersionRecordCodec.GetWritten(present))
+            .WithEncryption(record.Fields.Encryption?.WithHome(key, present.Data));
+        return VersionRecordCodec.Encode(record with { Pieces = pieces, Fields = fields });
+    }
+
+    private ErasureCode CodeOf(string storageClass) =>
+        engine.Layout.FindWriteCode(storageClass) ?? CodeOf(StorageClasses.Standard);
+
+    /// <summary>Handles a part, or an upload that refers to the pieces of its parts while it is being completed.</summary>
+    private async ValueTask<RecodeOutcome> RecodeUploadAsync(
+        RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
+    {
+        bool isPart = key.Space == RegisterSpace.Parts;
+        (string name, string uploadId) = RegisterNames.ParseUpload(
+            isPart ? key.Name.Span[..^RegisterNames.PartNumberSize] : key.Name.Span);
+        ObjectResult<HeldUpload> found = await _uploads.ReadAsync(key.Bucket, name, uploadId, cancellationToken);
+        if (!found.IsOk)
+        {
+            // The parts of an upload that has ended are about to be removed.
+            return new RecodeOutcome(
+                found.Error == ObjectError.NoSuchUpload ? RecodeVerdict.Nothing : RecodeVerdict.Unavailable);
+        }
+
+        UploadRecord upload = found.Value.Record;
+        ErasureCode code = CodeOf(upload.StorageClass);
+        if (!Differ(isPart ? engine.PiecesOf(key, value.Body, value.Data) : upload.Pieces, code))
+        {
+            return new RecodeOutcome(RecodeVerdict.Nothing);
+        }
+
+        if (upload.State != UploadState.Open)
+        {
+            await WithdrawIfAbandonedAsync(found.Value);
+            return new RecodeOutcome(RecodeVerdict.Unavailable);
+        }
+
+        return await RecodeAsync(key, value, code, DescribeAsync, cancellationToken);
+
+        async ValueTask<byte[]?> DescribeAsync(RegisterValue present, IReadOnlyList<DataPiece> pieces)
+        {
+            ObjectResult<HeldUpload> again = await _uploads.ReadAsync(key.Bucket, name, uploadId, cancellationToken);
+            if (again.Value?.Record.State != UploadState.Open)
+            {
+                return null;
+            }
+
+            PartRecord part = PartRecordCodec.Decode(present);
+            DataId? sealedId = upload.Fields.Encryption is null ? null : part.SealedId ?? part.Piece.Id;
+            return PartRecordCodec.Encode(part with { Piece = pieces[0], SealedId = sealedId });
+        }
+    }
+
+    // A completion whose coordinator has died would block the change until a client touched the upload. A coordinator
+    // that is only slow notices the withdrawal and starts again.
+    private async ValueTask WithdrawIfAbandonedAsync(HeldUpload upload)
+    {
+        if (engine.Clock.LeadOf(upload.Record.Attempt) < -engine.Options.OperationDeadline)
+        {
+            await new UploadWithdrawal(engine.Quorum).WithdrawAsync(upload);
+        }
+    }
+
+    /// <param name="key">The register.</param>
+    /// <param name="value">The value as it was read.</param>
+    /// <param name="code">The code that its data must have.</param>
+    /// <param name="describe">
+    /// Returns the body for the slot's present value with the new pieces, or null if the swap must wait.
+    /// </param>
+    /// <param name="cancellationToken">Cancellation leaves the slot as it is.</param>
+    private async ValueTask<RecodeOutcome> RecodeAsync(
+        RegisterKey key,
+        RegisterValue value,
+        ErasureCode code,
+        Func<RegisterValue, IReadOnlyList<DataPiece>, ValueTask<byte[]?>> describe,
+        CancellationToken cancellationToken)
+    {
+        await using RecodedPieces recoded = new(engine, key, value, code);
+        if (!Differ(recoded.Pieces, code))
+        {
+            return new RecodeOutcome(RecodeVerdict.Nothing);
+        }
+
+        // (2)
+        using MemoryLease? memory = recoded.HasEveryDrive ? await ReserveAsync(recoded.Pieces, cancellationToken) : null;
+        if (memory is null)
+        {
+            return new RecodeOutcome(RecodeVerdict.Unavailable);
+        }
+
+        RecodeVerdict verdict = await recoded.StageAsync(pace, cancellationToken);
+        if (verdict == RecodeVerdict.Lost && !await IsUnchangedAsync(key, value, cancellationToken))
+        {
+            // The shards are gone because the value was replaced or removed.
+            return new RecodeOutcome(RecodeVerdict.Unavailable);
+        }
+
+        if (verdict != RecodeVerdict.Recoded)
+        {
+            return new RecodeOutcome(verdict);
+        }
+
+        if (recoded.IsInline && await IsAnyDriveFullAsync(key, cancellationToken))
+        {
+            return new RecodeOutcome(RecodeVerdict.Unavailable);
+        }
+
+        // (3) As in a rebuild, the time that is spent waiting for syncs does not count against the worker's share.
+        TimeSpan began = engine.Clients.Served;
+        verdict = await SwapAsync(key, value, recoded, describe, cancellationToken);
+        pace?.Excuse(engine.Clients.Served - began);
+        return new RecodeOutcome(verdict, verdict == RecodeVerdict.Recoded ? recoded.StagedBytes : 0);
+    }
+
+    private async ValueTask<RecodeVerdict> SwapAsync(
+        RegisterKey key,
+        RegisterValue value,
+        RecodedPieces recoded,
+        Func<RegisterValue, IReadOnlyList<DataPiece>, ValueTask<byte[]?>> describe,
+        CancellationToken cancellationToken)
+    {
+        for (int attempt = 0; attempt < engine.Options.MaxAttempts && recoded.HasEveryDrive; attempt++)
+        {
+            await engine.Quorum.Settler.PauseAsync(attempt, cancellationToken);
+
+            // The mutation is not canceled, because it would then be unknown whether the staged shards may be removed.
+            recoded.IsKept = true;
+            ObjectResult<RegisterValue?> written = await engine.Quorum.MutateAsync(
+                key, value.Slot, DecideAsync, CancellationToken.None);
+            recoded.IsKept = written.Value is not null || written.Error == ObjectError.OutcomeUnknown;
+            if (written.IsOk)
+            {
+                return written.Value is null ? RecodeVerdict.Nothing : RecodeVerdict.Recoded;
+            }
+
+            if (written.Error != ObjectError.Conflict)
+            {
+                return RecodeVerdict.Unavailable;
+            }
+        }
+
+        return RecodeVerdict.Unavailable;
+
+        async ValueTask<MutationDecision> DecideAsync(ResolvedRegister state, CancellationToken token)
+        {
+            if (state.Slot is not { } present)
+            {
+                return MutationDecision.Nothing;
+            }
+
+            // The value that has taken the slot may be outdated too, so the caller must look again.
+            if (!present.Data.SequenceEqual(value.Data))
+            {
+                return MutationDecision.Stop(ObjectError.PreconditionFailed);
+            }
+
+            return await describe(present, recoded.Pieces) is { } body
+                ? MutationDecision.Accept(recoded.DraftOf(body))
+                : MutationDecision.Stop(ObjectError.Conflict);
+        }
+    }
+
+    private ValueTask<MemoryLease?> ReserveAsync(IReadOnlyList<DataPiece> pieces, CancellationToken cancellationToken)
+    {
+        TransferMemory transfers = new(engine, hasOtherNodes: engine.Drives.Any(drive => !drive.IsOwn));
+        long bytes = transfers.EstimateRecoding(pieces.Max(piece => piece.Size));
+        return engine.Environment.Memory.LargeRequests.TryReserveAsync(
+            bytes, MemoryTimeout, isLowPriority: true, cancellationToken);
+    }
+
+    private async ValueTask<bool> IsUnchangedAsync(RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
+    {
+        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(
+            key, value.Slot, withInline: false, cancellationToken);
+        return read.Value?.Slot?.Data.SequenceEqual(value.Data) == true;
+    }
+
+    // A full drive would refuse its inline shard only in the swap, which the other drives would choose without it.
+    private async ValueTask<bool> IsAnyDriveFullAsync(RegisterKey key, CancellationToken cancellationToken)
+    {
+        TimeProvider time = engine.Environment.Time;
+        if (_surveyed is not { } surveyed || time.GetElapsedTime(surveyed) > UsageLifetime)
+        {
+            await engine.Usages.RefreshAsync(cancellationToken);
+            _surveyed = time.GetTimestamp();
+        }
+
+        return engine.PartitionOf(key).Drives
+            .SelectMany(replica => replica.Members)
+            .Any(member => engine.Usages.Find(member.Drive) is { IsFull: true });
+    }
+}
