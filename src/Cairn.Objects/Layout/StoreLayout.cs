@@ -235,6 +235,10 @@ public sealed class StoreLayout
     /// <summary>From now on programs must speak at least this version of the messages to take part.</summary>
     internal StoreLayout Demand(byte version) => new(this, Drives, _table, Progress) { LeastVersion = version };
 
+    /// <summary>The layout of the next epoch, in which the only node of the store has this name and this zone.</summary>
+    internal StoreLayout WithSingleNode(string name, string zone) =>
+        new(this, [.. Drives.Select(drive => drive with { Node = name, Zone = zone })], _table, Progress) { Voters = [name] };
+
     internal StoreLayout EndSetup() => new(this, Drives, _table, Progress) { IsNew = false };
 
     /// <summary>The layout of the next epoch.</summary>

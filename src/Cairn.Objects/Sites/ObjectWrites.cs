@@ -144,9 +144,13 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
             return admitted.Error;
         }
 
-        if (admitted.Value is null && !draft.IsRemoval && (draft.Slot is null || HasOneNode()))
+        // A node that joins serves only after this node has ended the operations of the layout that had one node.
+        using (engine.Enter())
         {
-            return await engine.Quorum.WriteAsync(register, draft, draft.Slot is null ? null : StampAsync, cancellationToken);
+            if (admitted.Value is null && !draft.IsRemoval && (draft.Slot is null || HasOneNode()))
+            {
+                return await engine.Quorum.WriteAsync(register, draft, draft.Slot is null ? null : StampAsync, cancellationToken);
+            }
         }
 
         SharedMutation mutation = new(site.Value.Id, bucket, name, (_, _) => new(MutationDecision.Accept(draft)), IsConditional: false);
