@@ -94,6 +94,10 @@ public sealed class ClusterArguments
         return new ClusterArguments(other.Endpoints, _settings);
     }
 
+    /// <summary>Returns these arguments without the settings whose names begin with a prefix.</summary>
+    public ClusterArguments WithoutSettings(string prefix) =>
+        new(Endpoints, _settings.Where(setting => !setting.Key.StartsWith(prefix, StringComparison.Ordinal)));
+
     private string Show(string key) => _settings.TryGetValue(key, out string? value) ? $"'{value}'" : "not set";
 
     private string ComputeFingerprint()

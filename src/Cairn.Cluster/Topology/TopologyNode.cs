@@ -3,6 +3,9 @@ namespace Cairn.Cluster.Topology;
 /// <summary>A node as the arguments name it.</summary>
 public sealed class TopologyNode
 {
+    /// <summary>The name of a node whose drives are given as plain paths.</summary>
+    public const string NameWithoutHost = "this node";
+
     internal TopologyNode(string host, int port, int clusterPort, IReadOnlyList<Endpoint> endpoints)
     {
         Host = host;
@@ -25,7 +28,7 @@ public sealed class TopologyNode
     public IReadOnlyList<Endpoint> Endpoints { get; }
 
     /// <summary>The host and the API port, which are the node's name in messages and in the layout.</summary>
-    public string Name => Host.Length == 0 ? "this node" : Endpoint.FormatAddress(Host, Port);
+    public string Name => Host.Length == 0 ? NameWithoutHost : Endpoint.FormatAddress(Host, Port);
 
     /// <summary>Host and cluster port.</summary>
     public string ClusterAddress => Endpoint.FormatAddress(Host, ClusterPort);

@@ -115,6 +115,9 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The erasure code of a store can change: layout format 4, and pieces that were re-encoded.</summary>
     public const byte WithCodeChanges = 22;
 
+    /// <summary>The first version in which the description of a node includes its zone and the sizes of its drives.</summary>
+    public const byte WithZones = 22;
+
     /// <summary>The versions that this release speaks.</summary>
     public static ProtocolRange Current => new(1, WithSafety);
 

@@ -146,16 +146,6 @@ public sealed record DriveSetPlan
                 + "The drives are not part of a store yet: specify the original drives, or empty their folders to start over.");
         }
 
-        // The node's vote is stored on more than half of its drives, and must still be found after the number of drives
-        // has doubled.
-        if (probes.Count > 2 * before)
-        {
-            throw new DriveIoException(
-                DriveFault.Offline,
-                $"This node has {before} drives but was started with {probes.Count}. "
-                + $"Add at most {before} drives at a time; start it with {2 * before} drives first.");
-        }
-
         bool areMountPoints = probes.Take(before).All(probe => probe.IsMountPoint);
         foreach (DriveProbe added in probes.Skip(before))
         {

@@ -37,6 +37,25 @@ public sealed class RememberedDriveFile(string folder)
         return folder ?? "/";
     }
 
+    /// <summary>Reads the record of a node that keeps it in the common parent folder of its drives.</summary>
+    /// <remarks>
+    /// An added drive can change that folder. The record is then still in the parent folder of the earlier drives,
+    /// which come first among the paths.
+    /// </remarks>
+    /// <param name="paths">The absolute paths of the drives.</param>
+    public static RememberedDrives ReadAbove(IReadOnlyList<string> paths)
+    {
+        ArgumentNullException.ThrowIfNull(paths);
+        RememberedDrives[] records =
+        [
+            .. Enumerable.Range(0, paths.Count)
+                .Select(added => FolderAbove([.. paths.SkipLast(added)]))
+                .Distinct()
+                .Select(above => new RememberedDriveFile(above).Read()),
+        ];
+        return Array.Find(records, record => record.Problem is not null || record.ByPath.ContainsKey(paths[0])) ?? records[0];
+    }
+
     public string FilePath => Path.Combine(folder, Name);
 
     public RememberedDrives Read()

@@ -16,6 +16,8 @@ namespace Cairn.Objects.Formation;
 /// highest promise is the last, and of these the one accepted last: what is accepted has the ballot that was promised. A
 /// drive that took another one's place knows nothing: when all can be read and fewer hold a state than a save leaves behind,
 /// the node has never voted, or has lost its vote with its drives, and enters as a new one.
+/// Before a state gives the node further drives, the previous state is written to more than half of them. Otherwise a crash
+/// could leave the new state on too few of its drives, which would look like a lost vote.
 /// Failure: a save that reached too few drives may be found by one start and missed by the next; so what is found is
 /// brought to enough drives before anybody hears of it.
 /// </remarks>
@@ -25,6 +27,7 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
 
     // The drives that vote, by the state that was read or written last.
     private HashSet<DriveId> _voting = [];
+    private AcceptorState? _last;
 
     public async ValueTask<AcceptorState?> LoadAsync(CancellationToken cancellationToken)
     {
@@ -47,12 +50,14 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
         int needed = voting.Count - MajorityOf(voting) + 1;
         if (newest is null || holders < needed)
         {
+            _last = null;
             return answers.Count == bays.Count && bays.Count >= voting.Count
                 ? null
                 : throw Missing(holders, needed, voting.Count, answers);
         }
 
         _voting = voting;
+        _last = newest;
         if (answers.Values.Any(state => !newest.Equals(state)))
         {
             await SaveAsync(newest, cancellationToken);
@@ -82,6 +87,19 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
 
     public async ValueTask SaveAsync(AcceptorState state, CancellationToken cancellationToken)
     {
+        HashSet<DriveId> voting = VotingIn(state);
+        if (_last is not null && !voting.IsSubsetOf(_voting))
+        {
+            await WriteAsync(_last, voting, cancellationToken);
+        }
+
+        await WriteAsync(state, voting, cancellationToken);
+        _voting = voting;
+        _last = state;
+    }
+
+    private async ValueTask WriteAsync(AcceptorState state, HashSet<DriveId> voting, CancellationToken cancellationToken)
+    {
         byte[] bytes = AgreementCodec.Encode(state);
         HashSet<DriveId> saved = [];
         foreach (DriveBay bay in bays)
@@ -92,7 +110,6 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
             }
         }
 
-        HashSet<DriveId> voting = VotingIn(state);
         foreach (HashSet<DriveId> set in (HashSet<DriveId>[])[_voting, voting])
         {
             int reached = CountPlaces(set, saved);
@@ -103,8 +120,6 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
                     + "a layout.");
             }
         }
-
-        _voting = voting;
     }
 
     // A new drive stands in for one that is gone, since it will have its place in the layout.

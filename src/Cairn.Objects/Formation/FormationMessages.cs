@@ -1,6 +1,7 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
+using Cairn.Drives;
 using Cairn.Drives.Marks;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Layout;
@@ -40,21 +41,21 @@ internal static class FormationMessages
     private const int MaxNameBytes = 8192;
     private const int MaxRecordBytes = 1 + DocumentCatalog.MostNameBytes;
 
-    public static Frame EncodeDescription(NodeDescription description)
+    public static Frame EncodeDescription(NodeDescription description, byte version)
     {
         Frame frame = Frame.Rent(FrameKind.Response);
-        Write(frame, description);
+        Write(frame, description, version);
         return frame;
     }
 
-    public static Frame EncodeIntroduction(NodeDescription description)
+    public static Frame EncodeIntroduction(NodeDescription description, byte version)
     {
         Frame frame = Frame.To(ServiceNumbers.Layout, Introduce);
-        Write(frame, description);
+        Write(frame, description, version);
         return frame;
     }
 
-    private static void Write(Frame frame, NodeDescription description)
+    private static void Write(Frame frame, NodeDescription description, byte version)
     {
         ByteWriter writer = new(frame);
         writer.Text(description.Name);
@@ -75,6 +76,19 @@ internal static class FormationMessages
         foreach (DriveId drive in description.Drives)
         {
             writer.Uuid(drive.Value);
+        }
+
+        // An older node rejects a message with further bytes.
+        if (version >= ProtocolRange.WithZones)
+        {
+            writer.Text(description.Zone);
+            writer.Number(description.Usages.Count);
+            foreach ((DriveId drive, DriveUsage usage) in description.Usages)
+            {
+                writer.Uuid(drive.Value);
+                writer.Number(usage.TotalBytes);
+                writer.Number(usage.FreeBytes);
+            }
         }
     }
 
@@ -101,8 +115,22 @@ internal static class FormationMessages
             drives[i] = new DriveId(reader.Uuid());
         }
 
+        NodeDescription description = new(name, new ClusterArguments(endpoints, settings), drives);
+        if (reader.IsAtEnd)
+        {
+            return description with { IsOlder = true };
+        }
+
+        string zone = reader.Text(MaxNameBytes);
+        Dictionary<DriveId, DriveUsage> usages = [];
+        for (int left = reader.Count(16); left > 0; left--)
+        {
+            DriveId drive = new(reader.Uuid());
+            usages[drive] = new DriveUsage(reader.Number(), reader.Number());
+        }
+
         reader.End();
-        return new NodeDescription(name, new ClusterArguments(endpoints, settings), drives);
+        return description with { Zone = zone, Usages = usages };
     }
 
     public static Frame EncodeRequest(AgreementRequest request) => Put(

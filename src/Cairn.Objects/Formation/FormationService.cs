@@ -41,9 +41,14 @@ public sealed class FormationService(
 
         try
         {
-            return await acceptor.GetStateAsync(cancellationToken) is { Document: { Version: > 0 } accepted }
-                ? LayoutFormation.Decode(accepted).Voters
-                : [];
+            if (await acceptor.GetStateAsync(cancellationToken) is not { Document: { Version: > 0 } accepted })
+            {
+                return [];
+            }
+
+            // The other nodes would keep a link to the name that this node is about to give up.
+            StoreLayout layout = LayoutFormation.Decode(accepted);
+            return SingleNodeStart.FindFormerName(layout, description) is null ? layout.Voters : [];
         }
         catch (IOException)
         {
@@ -57,7 +62,7 @@ public sealed class FormationService(
         return standing.Get();
     }
 
-    public IServiceSession Open(IServicePeer peer) => new Session(this);
+    public IServiceSession Open(IServicePeer peer) => new Session(this, peer);
 
     private async ValueTask<CallReply> AgreeAsync(ReadOnlyMemory<byte> request, bool withContent, CancellationToken cancellationToken)
     {
@@ -87,7 +92,7 @@ public sealed class FormationService(
         }
     }
 
-    private sealed class Session(FormationService service) : IServiceSession
+    private sealed class Session(FormationService service, IServicePeer peer) : IServiceSession
     {
         public ValueTask<CallReply> CallAsync(
             byte operation, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
@@ -95,7 +100,8 @@ public sealed class FormationService(
             switch (operation)
             {
                 case FormationMessages.Describe:
-                    return ValueTask.FromResult(CallReply.Of(FormationMessages.EncodeDescription(service.Description)));
+                    return ValueTask.FromResult(
+                        CallReply.Of(FormationMessages.EncodeDescription(service.Description, peer.Version)));
                 case FormationMessages.Agree:
                     return service.AgreeAsync(request, withContent: true, cancellationToken);
                 case FormationMessages.PeekVersion:

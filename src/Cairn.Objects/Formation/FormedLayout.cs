@@ -12,4 +12,7 @@ public sealed record FormedLayout(DeploymentId Deployment, StoreLayout Layout, L
 {
     /// <summary>Whether this node has created the store and must still set it up, possibly after a restart.</summary>
     public bool IsNewStore { get; init; }
+
+    /// <summary>The name that the only node of the store has given up during this start, or null.</summary>
+    public string? FormerName { get; init; }
 }

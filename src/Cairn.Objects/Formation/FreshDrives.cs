@@ -22,12 +22,13 @@ public static class FreshDrives
         }
     }
 
-    /// <summary>Lets drives vote that a layout has got and that hold nothing yet. One that fails is rebuilt, of nothing.</summary>
+    /// <summary>Lets the drives vote that a layout has just added. If this fails for a drive, healing rebuilds it.</summary>
+    /// <remarks>A wider code gives positions to such a drive at once, but the drive has not voted in any of them.</remarks>
     public static async ValueTask EndRecoveryAsync(IEnumerable<IDrive> added, StoreLayout layout)
     {
         ArgumentNullException.ThrowIfNull(added);
         ArgumentNullException.ThrowIfNull(layout);
-        foreach (IDrive drive in added.Where(drive => layout.HoldsNothing(drive.Id)))
+        foreach (IDrive drive in added.Where(drive => !layout.IsSuccessor(drive.Id)))
         {
             _ = await drive.EndRecoveryAsync(CancellationToken.None);
         }

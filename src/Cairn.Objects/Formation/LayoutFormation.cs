@@ -14,6 +14,7 @@ namespace Cairn.Objects.Formation;
 /// (2) read the layout; (3) there is none: the first node, once it has heard from all, proposes one with everybody's
 /// drives, and the others wait for it; (4) the layout has nothing of this node: it introduces itself, and waits for an
 /// administrator; (5) drives of this node that took another one's place take it in the layout as well; (6) no step is left.
+/// The only node of a store first takes the name with which it is started (<see cref="SingleNodeStart"/>).
 /// Invariants: there is one first layout, and every later one follows from its predecessor; where somebody knows of a store,
 /// or drives hold something of one, no first layout is made.
 /// Failure: too few nodes or drives of its own, or the first node is missing: the node waits and says for whom. Any crash:
@@ -39,6 +40,7 @@ public sealed class LayoutFormation
     private readonly HybridClock _clock;
     private readonly TimeProvider _time;
     private readonly IEntropy _entropy;
+    private readonly SingleNodeStart _singleNode;
     private AgreementEntry? _entry;
     private DocumentAgreement? _agreement;
     private IReadOnlyList<string> _voters = [];
@@ -49,14 +51,15 @@ public sealed class LayoutFormation
     private int _turn;
 
     private LayoutFormation(
-        IFormationNodes nodes, AgreementAcceptor acceptor, TimeProvider time, IEntropy entropy, Action<string> waiting)
+        IFormationNodes nodes, AgreementAcceptor acceptor, StoreEnvironment environment, Action<string> waiting)
     {
         _nodes = nodes;
         _acceptor = acceptor;
-        _clock = new HybridClock(time, entropy);
-        _time = time;
-        _entropy = entropy;
+        _time = environment.Time;
+        _entropy = environment.Entropy;
+        _clock = new HybridClock(_time, _entropy);
         _waiting = waiting;
+        _singleNode = new SingleNodeStart(nodes, acceptor, _clock, environment, waiting);
     }
 
     /// <summary>Wished for the first layout; null: by its width.</summary>
@@ -81,8 +84,8 @@ public sealed class LayoutFormation
         ArgumentNullException.ThrowIfNull(nodes);
         ArgumentNullException.ThrowIfNull(acceptor);
         ArgumentNullException.ThrowIfNull(environment);
-        (TimeProvider time, IEntropy entropy, _) = environment;
-        LayoutFormation formation = new(nodes, acceptor, time, entropy, waiting) { Parity = parity };
+        TimeProvider time = environment.Time;
+        LayoutFormation formation = new(nodes, acceptor, environment, waiting) { Parity = parity };
         while (true)
         {
             if (await formation.TryStepWithDrivesAsync(cancellationToken) is { } layout)
@@ -90,7 +93,11 @@ public sealed class LayoutFormation
                 VoterEntry entry = new(nodes.Names[nodes.Self], formation._entry!, layout);
                 LayoutWatch watch = new(formation._agreement!, formation._version, entry, time);
                 AgreedLayout register = new(formation._agreement!, nodes);
-                return new FormedLayout(formation._deployment, layout, watch, register) { IsNewStore = layout.IsNew && nodes.Self == 0 };
+                return new FormedLayout(formation._deployment, layout, watch, register)
+                {
+                    IsNewStore = layout.IsNew && nodes.Self == 0,
+                    FormerName = formation._singleNode.FormerName,
+                };
             }
 
             await Task.Delay(Pause, time, cancellationToken);
@@ -114,10 +121,15 @@ public sealed class LayoutFormation
     private async ValueTask<StoreLayout?> TryStepAsync(CancellationToken cancellationToken)
     {
         NodeDescription?[] known = await DescribeAllAsync(cancellationToken);
+        if (!await _singleNode.TryCompleteAsync(known, held => RefuseDifferences(known, held), cancellationToken))
+        {
+            return null;
+        }
+
         IReadOnlyList<string> voters = await FindVotersAsync(cancellationToken); // (1)
         if (voters.Count == 0)
         {
-            RefuseDifferences(known, static _ => false, isFormed: false);
+            RefuseDifferences(known, layout: null);
         }
 
         NodeDescription self = known[_nodes.Self]!;
@@ -149,7 +161,7 @@ public sealed class LayoutFormation
 
         StoreLayout layout = Decode(agreed);
         RefuseOtherName(layout, self);
-        RefuseDifferences(known, endpoint => !IsOfStore(layout, endpoint), isFormed: true);
+        RefuseDifferences(known, layout);
         if (!layout.HasNode(self.Name))
         {
             await IntroduceAsync(cancellationToken); // (4)
@@ -230,7 +242,7 @@ public sealed class LayoutFormation
         try
         {
             layout = LayoutPlanner.PlanFirst(
-                [.. known.SelectMany(node => node!.Drives.Select(drive => new LayoutDrive(drive, node.Name)))],
+                [.. known.SelectMany(node => node!.Drives.Select(drive => new LayoutDrive(drive, node.Name, node.Zone)))],
                 Parity.Standard,
                 Parity.Reduced,
                 isNew: true);
@@ -309,23 +321,34 @@ public sealed class LayoutFormation
         if (own is not null && !layout.HasNode(self.Name))
         {
             throw new FormationException(
-                own.Node.Contains(':', StringComparison.Ordinal)
-                ? $"These drives belong to node {own.Node} of the store, but this node is {self.Name}. Start it under the original name "
-                    + "(--node, or the same endpoints as before). If the hosts have new addresses, keep the original endpoints and add "
-                    + "--moved-hosts OLD=NEW,... on all nodes."
-                : "These drives belong to a single-node store whose drives were given as plain paths. Start it with the same "
-                    + "paths as before, without http:// and a host.");
+                $"These drives belong to node {own.Node} of the store, but this node is {self.Name}. Start it under the "
+                + "original name (--node, or the same endpoints as before). If the hosts have new addresses, keep the "
+                + "original endpoints and add --moved-hosts OLD=NEW,... on all nodes.");
         }
     }
 
-    private void RefuseDifferences(NodeDescription?[] known, Func<string, bool> isSetAside, bool isFormed)
+    /// <param name="known">The descriptions of all nodes, with null for those that did not respond.</param>
+    /// <param name="layout">The layout of the store, or null if none is known.</param>
+    private void RefuseDifferences(NodeDescription?[] known, StoreLayout? layout)
     {
         NodeDescription self = known[_nodes.Self]!;
         foreach (NodeDescription other in known.OfType<NodeDescription>())
         {
-            bool isProposal = isFormed && self.Arguments.AreNested(other.Arguments, isSetAside);
-            ClusterArguments own = isProposal ? self.Arguments.WithEndpointsOf(other.Arguments) : self.Arguments;
-            IReadOnlyList<string> differences = own.FindDifferences(other.Arguments, self.Name, other.Name);
+            ClusterArguments own = self.Arguments;
+            ClusterArguments others = other.Arguments;
+            if (layout is not null && own.AreNested(others, endpoint => !IsOfStore(layout, endpoint)))
+            {
+                own = own.WithEndpointsOf(others);
+            }
+
+            // The parity settings describe the first code, and are removed from one node after another.
+            if (layout is { Progress.CodeEpoch: > 0 })
+            {
+                own = own.WithoutSettings(StorageClassWish.NamePrefix);
+                others = others.WithoutSettings(StorageClassWish.NamePrefix);
+            }
+
+            IReadOnlyList<string> differences = own.FindDifferences(others, self.Name, other.Name);
             if (differences.Count > 0)
             {
                 throw new FormationException(

@@ -122,7 +122,12 @@ public sealed class LinkedNodes(
             return;
         }
 
-        (await CallAsync(link, FormationMessages.EncodeIntroduction(own.Description), cancellationToken)).Dispose();
+        // Without a connection, the version of the other node is unknown. The introduction is repeated later.
+        if (link.Peer is { } peer)
+        {
+            Frame frame = FormationMessages.EncodeIntroduction(own.Description, peer.Versions.Newest);
+            (await CallAsync(link, frame, cancellationToken)).Dispose();
+        }
     }
 
     public async ValueTask<NodeStanding?> GetStandingAsync(int node, long epoch, CancellationToken cancellationToken)

@@ -23,4 +23,18 @@ internal static partial class Log
         "This node cannot record its drives in {File}: {Reason}. If the node ever starts with no drive mounted, it will create a new, "
             + "empty store. Set --credentials-file to a file in a writable folder outside the drives.")]
     public static partial void DrivesNotRemembered(ILogger logger, string file, string reason);
+
+    [LoggerMessage(
+        4004,
+        LogLevel.Warning,
+        "This node was started with the zone {Zone}, but the layout gives it {Present}, and the layout applies. Correct "
+            + "--zone (CAIRN_ZONE), or move the node with: cairn admin layout apply --zone \"{Node}={Zone}\"")]
+    public static partial void ZoneDiffers(ILogger logger, string zone, string present, string node);
+
+    [LoggerMessage(
+        4005,
+        LogLevel.Warning,
+        "{Setting}: EC:{Wanted} has no effect, because the erasure code was changed to {DataShards}+{ParityShards}. "
+            + "Remove the setting.")]
+    public static partial void ParityIgnored(ILogger logger, string setting, int wanted, int dataShards, int parityShards);
 }

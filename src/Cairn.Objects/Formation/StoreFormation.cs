@@ -29,6 +29,9 @@ public sealed class StoreFormation : IAsyncDisposable
     // Calls of a drive that hangs do not end. The other drives are closed all the same, and their calls end at once.
     private static readonly TimeSpan CloseLimit = TimeSpan.FromSeconds(3);
 
+    // A drive that hangs must not delay the start for longer. Only a layout plan needs its size.
+    private static readonly TimeSpan StatTimeout = TimeSpan.FromSeconds(1);
+
     private const string UsageJob = "usage-setup";
 
     private static readonly Backoff UsageRetries = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
@@ -58,6 +61,9 @@ public sealed class StoreFormation : IAsyncDisposable
 
     public ObjectStore Store { get; }
 
+    /// <summary>The name that the only node of the store has given up during this start, or null.</summary>
+    public string? FormerName => _formed.FormerName;
+
     /// <summary>Null of a node alone.</summary>
     public ClusterConnections? Connections { get; }
 
@@ -78,7 +84,7 @@ public sealed class StoreFormation : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(parts);
         (IReadOnlyList<DriveBay> bays, StoreEnvironment environment) = (parts.Drives.Bays, parts.Environment);
-        NodeDescription description = new(parts.Own.Name, ArgumentsOf(parts), [.. bays.Select(bay => bay.Id)]);
+        NodeDescription description = await DescribeAsync(parts, stop);
         AgreementAcceptor acceptor = new(new DriveAcceptorStore(bays));
         OwnDrives ownDrives = new(parts.Own.Name, bays);
         environment.Resources.Add(() => InodeShortage.Find(bays));
@@ -109,8 +115,7 @@ public sealed class StoreFormation : IAsyncDisposable
                 await parts.Drives.SettleAsync();
             }
 
-            RefuseContradiction(parts.Standard, layout.StandardParity);
-            RefuseContradiction(parts.Reduced, layout.ReducedParity);
+            SettingsCheck.Run(parts, layout);
             await (connections?.Membership.AgreeOnTimeAsync(parts, layout, stop) ?? Task.CompletedTask);
             await marks.StartAsync(layout, nodes.ExchangeMarksAsync, stop);
             ownDrives.Standing.Open(layout);
@@ -273,21 +278,31 @@ public sealed class StoreFormation : IAsyncDisposable
         Log.LayoutTaken(_logger, next.Epoch, fresh.Length);
     }
 
+    private static async Task<NodeDescription> DescribeAsync(StoreFormationParts parts, CancellationToken stop)
+    {
+        IReadOnlyList<DriveBay> bays = parts.Drives.Bays;
+        Task<DriveResult<DriveUsage>>[] calls = [.. bays.Select(bay => bay.StatAsync(stop).AsTask())];
+        await Task.WhenAll(calls).EndsWithinAsync(StatTimeout, parts.Environment.Time);
+        Dictionary<DriveId, DriveUsage> usages = [];
+        foreach ((DriveBay bay, Task<DriveResult<DriveUsage>> call) in bays.Zip(calls))
+        {
+            if (call.IsCompleted && await call is { IsOk: true } usage)
+            {
+                usages[bay.Id] = usage.Value;
+            }
+        }
+
+        return new NodeDescription(parts.Own.Name, ArgumentsOf(parts), [.. bays.Select(bay => bay.Id)])
+        {
+            Zone = parts.Zone,
+            Usages = usages,
+        };
+    }
+
     private static ClusterArguments ArgumentsOf(StoreFormationParts parts) => new(
         parts.Topology,
         ((StorageClassWish[])[parts.Standard, parts.Reduced])
             .Where(wish => wish.Parity is not null)
             .Select(wish => KeyValuePair.Create(wish.Name, $"EC:{wish.Parity}"))
             .Concat(parts.SharedSettings));
-
-    // Quorums follow from the parity: changing it under stored objects would let two quorums miss each other.
-    private static void RefuseContradiction(StorageClassWish wish, int stored)
-    {
-        if (wish.Parity is { } wanted && wanted != stored)
-        {
-            throw new FormationException(
-                $"{wish.Key}: EC:{wanted} was requested, but these drives were formatted with EC:{stored}; "
-                + $"accepted: EC:{stored}, or no value");
-        }
-    }
 }

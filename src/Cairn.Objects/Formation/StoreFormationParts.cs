@@ -18,6 +18,9 @@ public sealed record StoreFormationParts
     /// <summary>This node.</summary>
     public required TopologyNode Own { get; init; }
 
+    /// <summary>The zone that this node was started with, or empty.</summary>
+    public string Zone { get; init; } = "";
+
     /// <summary>The drives of this node; open.</summary>
     public required LocalDriveSet Drives { get; init; }
 

@@ -105,8 +105,8 @@ internal static class LayoutSteps
     public static StoreLayout Stop(StoreLayout layout, bool isStopped) =>
         Next(layout, layout.Progress with { IsStopped = isStopped });
 
-    /// <summary>The next voters, which change by one node at a time: nodes that have drives and are ready.</summary>
-    /// <param name="layout">The present one, at rest.</param>
+    /// <summary>The next voters: nodes that have drives and are ready, spread over the zones if there are three.</summary>
+    /// <param name="layout">The present one.</param>
     /// <param name="isReady">Whether a node has entered the agreement, and would come along.</param>
     /// <returns>Null when it stays as it is.</returns>
     public static StoreLayout? NextVoters(StoreLayout layout, Func<string, bool> isReady)
@@ -120,10 +120,24 @@ internal static class LayoutSteps
         HashSet<string> present = [.. layout.Drives.Where(drive => drive.Duty != LayoutDuty.Left).Select(drive => drive.Node)];
         IReadOnlyList<string> voters = layout.Voters;
         string? gone = voters.FirstOrDefault(voter => !present.Contains(voter));
+        string[] staying = [.. voters.Where(present.Contains)];
+        string[] ready =
+        [
+            .. layout.Drives.Where(drive => drive.Duty == LayoutDuty.Active).Select(drive => drive.Node)
+                .Except(voters).Order(StringComparer.Ordinal).Where(isReady),
+        ];
+
+        // Nodes that respond come first, so that the chosen ones have a majority.
+        string[] candidates = [.. staying.Where(isReady), .. ready, .. staying.Where(voter => !isReady(voter))];
+        if (VoterSpread.Choose(layout, candidates, Math.Max(MostVoters, staying.Length)) is { } spread)
+        {
+            bool isBetter = gone is not null || spread.Count > voters.Count || !VoterSpread.SurvivesZone(layout, voters);
+            return isBetter ? layout.ElectVoters(spread) : null;
+        }
 
         // Two voters both have to be there, which is worse than one: a second one comes with a third, or for one that left.
         int seats = voters.Count == 1 && gone is null ? 2 : 1;
-        string[] joining = [.. present.Except(voters).Order(StringComparer.Ordinal).Where(isReady).Take(seats)];
+        string[] joining = [.. ready.Take(seats)];
         return joining.Length == seats && voters.Count < MostVoters ? layout.ElectVoters([.. voters, .. joining])
             : gone is not null && voters.Count > 1 ? layout.ElectVoters(voters.Where(voter => voter != gone))
             : null;

@@ -119,8 +119,8 @@ internal sealed class Node : IAsyncDisposable
         try
         {
             MasterKeyring masterKeys = new(environment);
-            StoreFormation formation = await StoreFormation.RunAsync( // (3)
-                PartsOf(model, own, drives, environment, logs) with { MasterKeys = masterKeys }, stop);
+            StoreFormation formation = await FormAsync( // (3)
+                model, PartsOf(model, own, drives, environment, logs) with { MasterKeys = masterKeys }, stop);
             await OwnDriveOpening.RememberAsync(drives, known, logger); // (4)
             (ObjectStore store, DriveLog driveLog) = (formation.Store, new(logger, drives.Bays));
             driveLog.Follow(store);
@@ -225,6 +225,21 @@ internal sealed class Node : IAsyncDisposable
         }
     }
 
+    private static async Task<StoreFormation> FormAsync(ServerModel model, StoreFormationParts parts, CancellationToken stop)
+    {
+        StoreFormation formation = await StoreFormation.RunAsync(parts, stop);
+        if (formation.FormerName is { } former)
+        {
+            Log.NodeRenamed(parts.Logger, former, parts.Own.Name);
+            if (former == TopologyNode.NameWithoutHost && model.Tables is null)
+            {
+                Log.TablesOffInCluster(parts.Logger);
+            }
+        }
+
+        return formation;
+    }
+
     /// <summary>Creates the APIs, and schedules the work that uses them.</summary>
     private static (ApiEndpoint Api, OwnApi OwnApi, StartupWork Startup) CreateApis(ServerModel model, ApiParts parts)
     {
@@ -326,7 +341,7 @@ internal sealed class Node : IAsyncDisposable
             Entropy = environment.Entropy,
             Scheduler = environment.Work,
             WalDirectory = model.WalDirectory,
-            Remembered = known.Read() with
+            Remembered = (model.StateDirectory is null ? RememberedDriveFile.ReadAbove(paths) : known.Read()) with
             {
                 Forgotten = model.ForgottenStore,
                 HasOtherNodes = model.Topology.IsDistributed,
@@ -365,6 +380,7 @@ internal sealed class Node : IAsyncDisposable
     {
         Topology = model.Topology,
         Own = own,
+        Zone = model.Zone,
         Drives = drives,
         Standard = WishOf(ServerSettings.StandardClass, model.StandardParity),
         Reduced = WishOf(ServerSettings.ReducedClass, model.ReducedParity),

@@ -92,4 +92,14 @@ internal static partial class Log
 
     [LoggerMessage(7008, LogLevel.Information, "Leaving: reporting unhealthy and serving for another {Seconds} s")]
     public static partial void TablesLeaving(ILogger logger, double seconds);
+
+    [LoggerMessage(9040, LogLevel.Information, "The only node of the store was renamed from \"{Former}\" to \"{Name}\"")]
+    public static partial void NodeRenamed(ILogger logger, string former, string name);
+
+    [LoggerMessage(
+        9041,
+        LogLevel.Warning,
+        "This node serves no tables, because a node of a cluster does so only on request. If you use tables, set "
+            + "CAIRN_TABLES=on and restart the node.")]
+    public static partial void TablesOffInCluster(ILogger logger);
 }

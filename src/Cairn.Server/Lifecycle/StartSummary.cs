@@ -63,16 +63,22 @@ internal static class StartSummary
     /// <param name="shared">Which drives do not; null: none.</param>
     private static string Describe(StoreLayout layout, string? shared)
     {
-        string standard = $"{layout.Width - layout.StandardParity}+{layout.StandardParity}";
-        string reduced = $"{layout.Width - layout.ReducedParity}+{layout.ReducedParity}";
-        string loss = shared ?? layout.StandardParity switch
+        // Until a change of the code is complete, objects may have either code.
+        int parity = Math.Min(layout.StandardParity, layout.CodeChange?.OldStandard.ParityShards ?? int.MaxValue);
+        string standard = Describe(layout.CodeChange?.OldStandard, layout.Standard);
+        string reduced = Describe(layout.CodeChange?.OldReduced, layout.ReducedRedundancy);
+        string loss = shared ?? parity switch
         {
             0 => "tolerates no drive failure",
             1 => "data survives the loss of 1 drive",
-            _ => $"data survives the loss of any {layout.StandardParity} drives",
+            _ => $"data survives the loss of any {parity} drives",
         };
         return $"{standard} ({loss}); REDUCED_REDUNDANCY {reduced}";
     }
+
+    private static string Describe(ErasureCode? old, ErasureCode code) => old is { } former && former != code
+        ? $"{former.DataShards}+{former.ParityShards}, changing to {code.DataShards}+{code.ParityShards}"
+        : $"{code.DataShards}+{code.ParityShards}";
 
     private static void WriteDrives(Node node, TextWriter output)
     {

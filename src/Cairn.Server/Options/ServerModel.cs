@@ -29,6 +29,9 @@ internal sealed record ServerModel
     /// <summary>Which node this one is; null: by its name and addresses.</summary>
     public required string? OwnNode { get; init; }
 
+    /// <summary>The zone of this node, or empty.</summary>
+    public string Zone { get; init; } = "";
+
     /// <summary>Null: all interfaces, and the port by the topology.</summary>
     public required ListenAddress? ClusterAddress { get; init; }
 

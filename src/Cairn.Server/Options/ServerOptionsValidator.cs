@@ -55,6 +55,7 @@ internal sealed class ServerOptionsValidator
             // A model with problems is never given out.
             Topology = topology!,
             OwnNode = _options[ServerSettings.OwnNode],
+            Zone = ReadZone(),
             ClusterAddress = cluster,
             ClusterSecret = _options[ServerSettings.ClusterSecret],
             ClusterCertificates = _options[ServerSettings.ClusterCertificates],
@@ -129,6 +130,17 @@ internal sealed class ServerOptionsValidator
 
     private static bool IsLikeAnOption(string path) => path.StartsWith('-');
 
+    private string ReadZone()
+    {
+        string zone = _options[ServerSettings.Zone] ?? "";
+        if (zone.Length > 0 && !ZoneName.IsValid(zone))
+        {
+            Refuse(ServerSettings.Zone, $"'{zone}' is not a valid zone", null);
+        }
+
+        return zone;
+    }
+
     // A node alone has nobody to turn to.
     private MovedHosts ReadMovedHosts()
     {
@@ -187,7 +199,8 @@ internal sealed class ServerOptionsValidator
         {
             Refuse(
                 ServerSettings.RootUser,
-                "all nodes need the same root credential, so it cannot be generated",
+                "all nodes need the same root credential, so it cannot be generated; if a single node becomes a cluster, "
+                    + "use the credential from its credentials file",
                 ServerSettings.RootUser.Accepted);
         }
     }

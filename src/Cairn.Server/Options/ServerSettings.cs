@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cairn.Admin.Sts.OpenId;
 using Cairn.Cli.Input;
+using Cairn.Cluster.Topology;
 using Cairn.Http.Hosting;
 using Cairn.Security.Keys;
 
@@ -117,6 +118,13 @@ internal static class ServerSettings
         "host[:port]",
         "Identifies this node among the cluster's nodes, if its host name and addresses are not enough.",
         "a host or host:port that appears in the drive URLs");
+
+    public static readonly Setting Zone = new(
+        "ZONE",
+        "name",
+        "The zone of this node, such as a rack or an availability zone. Shards and voters are spread over the zones. It "
+            + "applies when the store is formed or the node is added.",
+        ZoneName.Accepted);
 
     public static readonly Setting MovedHosts = new(
         "MOVED_HOSTS",
@@ -455,7 +463,7 @@ internal static class ServerSettings
     [
         Drives, Address, ServerUrl, ConsoleAddress, ConsoleEnable, MetricsAddress, MetricsAccess, OtlpEndpoint, OtlpTracePercent,
         WebsiteSettings.Address, WebsiteSettings.Domain,
-        ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode, MovedHosts,
+        ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode, Zone, MovedHosts,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
         RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile, InitSettings.Buckets, InitSettings.File,
         MasterKeyFile, MasterKey, ForgetStore, EraseDrives, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,

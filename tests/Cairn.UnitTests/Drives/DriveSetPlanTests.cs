@@ -86,15 +86,14 @@ public sealed class DriveSetPlanTests
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
     }
 
-    // Or what the node has voted for on the layout could not be told from nothing.
     [Fact]
-    public void More_than_twice_as_many_drives_at_once_are_refused()
+    public void Any_number_of_drives_can_be_added_at_once()
     {
         DriveSetPlan first = Decide([.. Paths.Select(path => new DriveProbe(path, DriveFinding.Empty))]);
-        DriveProbe[] added = [.. Enumerable.Range(4, 4).Select(i => new DriveProbe($"/mnt/d{i}", DriveFinding.Empty))];
-        DriveIoException refused = Assert.Throws<DriveIoException>(() => Decide([.. Formatted(first, areMountPoints: false), .. added]));
-        Assert.Contains("Add at most 3 drives at a time", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(6, Decide([.. Formatted(first, areMountPoints: false), .. added.Take(3)]).Formats.Count);
+        DriveProbe[] added = [.. Enumerable.Range(4, 13).Select(i => new DriveProbe($"/mnt/d{i}", DriveFinding.Empty))];
+        DriveSetPlan grown = Decide([.. Formatted(first, areMountPoints: false), .. added]);
+        Assert.Equal(first.Formats.Select(format => format.Drive), grown.Formats.Take(3).Select(format => format.Drive));
+        Assert.Equal(Enumerable.Repeat(DriveStep.FormatRecovering, 13), grown.Steps.Skip(3));
     }
 
     [Fact]

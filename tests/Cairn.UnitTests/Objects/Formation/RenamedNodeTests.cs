@@ -14,22 +14,25 @@ namespace Cairn.UnitTests.Objects.Formation;
 /// <summary>A node alone whose arguments call it something else than before.</summary>
 public sealed class RenamedNodeTests
 {
-    // Regression: it said that it waited for the other nodes to be a majority, and did so for ever.
     [Theory]
-    [InlineData("node1:9000", "node1:9001", "belong to node node1:9000 of the store")]
-    [InlineData("node1:9000", "this node", "belong to node node1:9000 of the store")]
-    [InlineData("this node", "node1:9000", "the same paths as before")]
-    public void Node_alone_is_told_its_former_name(string former, string present, string reason)
+    [InlineData("node1:9000", "node1:9001")]
+    [InlineData("node1:9000", "this node")]
+    [InlineData("this node", "node1:9000")]
+    public void Only_node_of_a_store_takes_the_name_with_which_it_is_started(string former, string present)
     {
         World world = new(1);
         world.Run(async () =>
         {
             DriveId[] drives = [.. Enumerable.Range(0, 4).Select(_ => DriveId.New(world.Root.Entropy))];
             AgreementAcceptor acceptor = new(new SimAcceptorStore(world) { IsFailing = false });
-            Assert.True((await StartAsync(former)).Layout.HasNode(former));
-            Assert.True((await StartAsync(former)).Layout.HasNode(former));
-            FormationException refused = await Assert.ThrowsAsync<FormationException>(() => StartAsync(present));
-            Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
+            FormedLayout first = await StartAsync(former);
+            Assert.Null((await StartAsync(former)).FormerName);
+            FormedLayout renamed = await StartAsync(present);
+            Assert.Equal((former, first.Deployment), (renamed.FormerName, renamed.Deployment));
+            Assert.Equal(first.Layout.Drives.Select(drive => drive with { Node = present }), renamed.Layout.Drives);
+            Assert.Equal(first.Layout.Table.ToArray(), renamed.Layout.Table.ToArray());
+            Assert.Equal([present], renamed.Layout.Voters);
+            Assert.Equal(renamed.Layout.Epoch, (await StartAsync(present)).Layout.Epoch);
 
             Task<FormedLayout> StartAsync(string name)
             {
