@@ -182,13 +182,6 @@ public sealed class StoreLayout
     /// <summary>What fails together with the node; empty: nothing, or it is no part of the store.</summary>
     internal string ZoneOf(string node) => Drives.FirstOrDefault(drive => drive.Node == node)?.Zone ?? "";
 
-    /// <summary>No partition is on the drive, or on its way to it.</summary>
-    public bool HoldsNothing(DriveId id)
-    {
-        int index = Drives.ToList().FindIndex(drive => drive.Id == id);
-        return !_table.Contains((ushort)index) && Progress.Joints.Values.All(joint => joint.Arriving != index);
-    }
-
     /// <summary>The number of partitions of which the drive holds a shard.</summary>
     public int CountPartitions(DriveId id) => _table.AsSpan().Count((ushort)Drives.ToList().FindIndex(drive => drive.Id == id));
 
