@@ -2,6 +2,7 @@ using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Drives;
 using Cairn.TestSupport.Simulation.Members;
+using Cairn.TestSupport.Simulation.Recoding;
 using Cairn.TestSupport.Simulation.Safety;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.TestSupport.Simulation.Stores;
@@ -40,6 +41,7 @@ internal static class SeedRunner
         {
             OutcomeCounts outcomes = arguments.Workload switch
             {
+                "recode" => RecodeRun.Run(world, arguments.Mutation),
                 "safety" => SafetyRun.Run(world, arguments.Mutation),
                 "cluster" or "elastic-cluster" or "documents" => ClusterRun.Run(
                     world,

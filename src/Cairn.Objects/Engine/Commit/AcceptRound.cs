@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
@@ -16,12 +17,21 @@ namespace Cairn.Objects.Engine.Commit;
 internal sealed class AcceptRound : DriveRound<AcceptReply>
 {
     private readonly CommitSender _commits;
+    private readonly int _leastHolders;
     private bool _isCommitSent;
 
     public AcceptRound(Partition partition, Proposal proposal, CommitSender commits, StoreEngine engine)
         : base(partition, engine)
     {
         _commits = commits;
+        _leastHolders = proposal.LeastHolders;
+        if (partition.IsWidening)
+        {
+            IEnumerable<ErasureCode> codes =
+                engine.PiecesOf(proposal.Key, proposal.Body, proposal.Data).Select(piece => piece.Code);
+            _leastHolders = Math.Max(_leastHolders, partition.CountHoldersFor(codes));
+        }
+
         Proposal = proposal;
         Began = engine.Environment.Time.GetTimestamp();
     }
@@ -155,7 +165,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     protected override void OnAnswer(int position, DriveResult<AcceptReply> reply) => TellLate(position, reply);
 
-    private bool IsEnough(PositionSet votes) => Partition.Quorums.CanWrite(votes, Proposal.LeastHolders);
+    private bool IsEnough(PositionSet votes) => Partition.Quorums.CanWrite(votes, _leastHolders);
 
     private bool IsSurelyNotTaken(int position) => Replies[position].Fault switch
     {

@@ -250,7 +250,10 @@ internal sealed class ReplicaViews(
             }
 
             int dataShards = DataShardsOf(group.Entry);
-            if (partition.Quorums.CanWrite(group.VotersAtBallot, dataShards))
+            int holders = partition.IsWidening ? CountHoldersFor(group.Entry) : dataShards;
+
+            // Added positions may have taken a version that the old quorums ruled out, so counting them is not enough.
+            if (partition.Quorums.CanWrite(group.VotersAtBallot, holders) && !IsExcluded(group.Entry))
             {
                 return new SlotVerdict(SlotCertainty.Certain, group, hasLeftovers, group.Entry);
             }
@@ -262,7 +265,7 @@ internal sealed class ReplicaViews(
 
             if (!IsPromised
                 || (!IsExcluded(group.Entry)
-                    && partition.Quorums.MayHaveChosen(PossibleVotersOf(group, groups) | unheard, dataShards)))
+                    && partition.Quorums.MayHaveChosen(PossibleVotersOf(group, groups) | unheard, holders)))
             {
                 return new SlotVerdict(
                     HoldersOfData(group).Count >= dataShards ? SlotCertainty.MaybeChosen : SlotCertainty.TooThin,
@@ -521,6 +524,10 @@ internal sealed class ReplicaViews(
 
         return RegisterValue.Of(entry) with { InlineShards = shards ?? [] };
     }
+
+    private int CountHoldersFor(RegisterEntry entry) => entry.Data.Count == 0
+        ? 0
+        : partition.CountHoldersFor(records.GetPieces(key.Space, entry.Body).Select(piece => piece.Code));
 
     // Whether a drive still shows an entry of the slot below the ballot. Another drive's entry is no evidence if that
     // drive also holds a pending removal, because it may have committed the removal after it responded.

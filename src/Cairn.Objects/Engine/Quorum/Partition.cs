@@ -63,6 +63,9 @@ internal sealed class Partition
 
     public PositionSet All => PositionSet.First(Width);
 
+    /// <summary>A change of the code has added positions, and is not complete.</summary>
+    public bool IsWidening => Quorums.Established != All;
+
     /// <summary>
     /// The partition with only the leaving drive in each joint position. Reads from it show what was chosen before the
     /// move and while the position is joint. It must not be used to choose values.
@@ -119,10 +122,33 @@ internal sealed class Partition
 
     /// <summary>Returns the positions that are to hold a value whose pieces have these codes.</summary>
     /// <remarks>
-    /// Positions that no quorum counts yet do without data of the old code, because that data is about to be re-encoded.
+    /// Positions that no quorum counts yet do without data of the old code, which is about to be re-encoded. A value
+    /// that also has a piece of the new code needs them, because that piece is not safe on the old positions alone.
     /// </remarks>
     public PositionSet HoldersOf(IEnumerable<ErasureCode> codes) =>
-        Quorums.Counted != All && codes.Any(code => code.Total < Width) ? Quorums.Counted : All;
+        Quorums.Counted != All && codes.Max(code => (int?)code.Total) < Width ? Quorums.Counted : All;
+
+    /// <summary>
+    /// Returns how many positions must accept a value with these codes, in addition to forming a write quorum.
+    /// </summary>
+    /// <remarks>
+    /// An old quorum and k shards are not enough for data of a wider code, because the loss of a single drive could then
+    /// destroy it. Such data needs as many holders as the write quorum of its own code, in every stage.
+    /// </remarks>
+    public int CountHoldersFor(IEnumerable<ErasureCode> codes)
+    {
+        int holders = 0;
+        foreach (ErasureCode code in codes)
+        {
+            holders = Math.Max(holders, code.DataShards);
+            if (IsWidening && code.Total == Width)
+            {
+                holders = Math.Max(holders, Layout.WriteQuorum);
+            }
+        }
+
+        return holders;
+    }
 
     private static DriveReplica? MemberOf(Replica replica, DriveHandle drive)
     {

@@ -33,8 +33,8 @@ internal sealed class Quorums(IReadOnlyList<QuorumRule> rules)
         CountMissingToWrite(votes) <= 0 && votes.Count >= leastHolders;
 
     /// <summary>Whether these positions may have chosen a value, under this layout or that of a neighboring stage.</summary>
-    public bool MayHaveChosen(PositionSet votes, int dataShards) =>
-        votes.Count >= dataShards
+    public bool MayHaveChosen(PositionSet votes, int leastHolders) =>
+        votes.Count >= leastHolders
         && ((votes & Established).Count >= _older.Write || (votes & Counted).Count >= _newer.Write);
 
     /// <summary>The least number of further positions that a read quorum needs. It is 0 or less if none is needed.</summary>

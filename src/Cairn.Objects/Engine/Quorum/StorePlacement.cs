@@ -9,7 +9,7 @@ namespace Cairn.Objects.Engine.Quorum;
 internal sealed class StorePlacement
 {
     private readonly Lock _gate = new();
-    private readonly Partition[] _partitions;
+    private readonly PartitionList _partitions;
     private readonly Lazy<DriveGroups> _groups;
     private int _users;
     private TaskCompletionSource? _left;
@@ -20,15 +20,8 @@ internal sealed class StorePlacement
     {
         Layout = layout;
         Drives = drives;
-        DriveReplica[] replicas = [.. drives.Select(drive => new DriveReplica(drive, layout.CallEpoch))];
-        Quorums quorums = new(layout.QuorumRules);
-        HashSet<int> left = [.. layout.Progress.Leftovers.Select(leftover => leftover.Partition)];
-        _partitions =
-        [
-            .. Enumerable.Range(0, StoreLayout.PartitionCount).Select(
-                index => new Partition(index, layout, replicas, quorums) { HasFormerDrive = left.Contains(index) }),
-        ];
-        _groups = new Lazy<DriveGroups>(() => new DriveGroups(_partitions, drives.Count));
+        _partitions = new PartitionList(layout, drives);
+        _groups = new Lazy<DriveGroups>(() => new DriveGroups(layout));
     }
 
     public StoreLayout Layout { get; }

@@ -37,6 +37,10 @@ internal sealed class ChangeAudit(StoreWorkload workload, StoreAccess access)
     private Dictionary<(string Key, VersionId Version), ObjectDescription>? _first;
     private bool _isEarly;
 
+    /// <summary>Called for each change of a key that the clients of the workload do not use.</summary>
+    public Action<ObjectChange> OtherChange { get; init; } =
+        change => workload.World.Fail($"The change log reports {change.Key}, which nobody wrote.");
+
     private bool HasBegun => _isEarly || _first is not null;
 
     /// <summary>Begins before the first write, in half of the runs.</summary>
@@ -190,7 +194,11 @@ internal sealed class ChangeAudit(StoreWorkload workload, StoreAccess access)
 
         foreach (ObjectChange change in page.Value.Changes)
         {
-            if (!_last.TryGetValue((change.Key, change.Version), out ObjectChange? known) || known.Ballot < change.Ballot)
+            if (!workload.Keys.Contains(change.Key))
+            {
+                OtherChange(change);
+            }
+            else if (!_last.TryGetValue((change.Key, change.Version), out ObjectChange? known) || known.Ballot < change.Ballot)
             {
                 _last[(change.Key, change.Version)] = change;
             }

@@ -24,6 +24,9 @@ internal sealed record FaultPlan
     /// <summary>Disks run out of inodes, and get more later.</summary>
     public bool InodeShortages { get; init; }
 
+    /// <summary>Disks run out of space, and get more later.</summary>
+    public bool SpaceShortages { get; init; }
+
     /// <summary>Disks are pulled out while the node runs, and put back.</summary>
     public bool Removals { get; init; }
 
@@ -46,7 +49,7 @@ internal sealed record FaultPlan
 
     public bool IsCalm =>
         !(Kills || PowerLosses || Slowness || Hangs || Errors || Removals || Replacements || Snapshots || Swaps || Rot
-            || InodeShortages);
+            || InodeShortages || SpaceShortages);
 
     public static FaultPlan Draw(SimRandom random)
     {

@@ -1,5 +1,7 @@
 using Cairn.Drives.Index;
+using Cairn.Objects.Layout;
 using Cairn.TestSupport.Simulation.Disks;
+using Cairn.TestSupport.Simulation.Drives;
 
 namespace Cairn.TestSupport.Simulation.Stores;
 
@@ -20,8 +22,11 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
     private (int Left, int Right)? _swapped;
     private bool _isOver;
 
+    /// <summary>Returns the codes that the store has or will have. The weakest of them sets the budget.</summary>
+    public Func<IEnumerable<ErasureCode>> GetCodes { get; init; } = () => [store.Layout.Standard];
+
     /// <summary>More places are impaired than a write that has just been acknowledged can do without.</summary>
-    public bool IsBeyondFreshParity => !_isOver && _impaired.Count > store.Shape.FreshParity;
+    public bool IsBeyondFreshParity => !_isOver && _impaired.Count > FreshParity;
 
     /// <summary>All faults are over, and nothing was lost for good that excuses a loss.</summary>
     public bool IsOver => _isOver;
@@ -29,17 +34,29 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
     /// <summary>Some byte was spoiled, which nobody may have noticed yet.</summary>
     public bool HasRotted { get; private set; }
 
+    // An acknowledged write is only on a write quorum until the drives that missed it are healed.
+    private int FreshParity => GetCodes().Min(code => WidthTable.WriteQuorumFor(code) - code.DataShards);
+
     /// <summary>Strikes again and again until the work is done.</summary>
     public async Task RunAsync(Task work)
     {
         while (!work.IsCompleted)
         {
             await Task.WhenAny(work, _world.DelayAsync(NextPause()));
-            if (!work.IsCompleted && !plan.IsCalm)
+            if (!work.IsCompleted)
             {
-                Forgive();
-                await StrikeAsync();
+                await StrikeOnceAsync();
             }
+        }
+    }
+
+    /// <summary>Injects one of the planned faults, if there is any. The fault may outlast the call.</summary>
+    public async Task StrikeOnceAsync()
+    {
+        if (!plan.IsCalm)
+        {
+            Forgive();
+            await StrikeAsync();
         }
     }
 
@@ -80,6 +97,7 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
         2 * Weight(plan.Kills || plan.PowerLosses),
         3 * Weight(plan.Snapshots),
         Weight(plan.InodeShortages),
+        Weight(plan.SpaceShortages),
     ]) switch
     {
         0 => RestartAsync(losesPower: false),
@@ -93,7 +111,8 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
         8 => RotAsync(),
         9 => BreakOffAsync(),
         10 => GoBackInTimeAsync(),
-        _ => UseUpInodesAsync(),
+        11 => UseUpInodesAsync(),
+        _ => UseUpSpaceAsync(),
     };
 
     private static int Weight(bool isPlanned) => isPlanned ? 1 : 0;
@@ -204,6 +223,18 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
         }
     }
 
+    private async Task UseUpSpaceAsync()
+    {
+        if (Impair() is { } place)
+        {
+            SimDisk disk = store.Disks[place];
+            disk.CapacityBytes = disk.UsedBytes + _random.Pick([0, 4_000, SimDrive.Options.ReserveBytes + 4_000]);
+            _world.Record(disk.Name, "runs out of space");
+            await _world.DelayAsync(NextPause());
+            disk.CapacityBytes = SimDisk.Unlimited;
+        }
+    }
+
     private async Task RemoveAsync()
     {
         if (Impair() is { } place)
@@ -306,7 +337,8 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
         }
     }
 
-    private void Repair()
+    /// <summary>Ends the faults of all disks, and puts back those that were pulled out.</summary>
+    public void Repair()
     {
         foreach (SimDisk disk in store.Disks)
         {
@@ -321,8 +353,8 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
     private int? Impair(bool forGood = false)
     {
         int limit = plan.ExceedsParity ? store.Disks.Count
-            : forGood ? store.Shape.FreshParity
-            : store.Shape.Parity;
+            : forGood ? FreshParity
+            : GetCodes().Min(code => code.ParityShards);
         int place = _random.Next(store.Disks.Count);
         return _impaired.Count < limit && store.Disks[place].IsPresent && _impaired.Add(place) ? place : null;
     }

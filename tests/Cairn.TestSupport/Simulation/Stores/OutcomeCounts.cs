@@ -7,10 +7,10 @@ internal sealed class OutcomeCounts
 
     public IReadOnlyDictionary<string, long> All => _counts;
 
-    public void Count(string operation, string outcome)
+    public void Count(string operation, string outcome, long count = 1)
     {
         string name = operation + ":" + outcome;
-        _counts[name] = _counts.GetValueOrDefault(name) + 1;
+        _counts[name] = _counts.GetValueOrDefault(name) + count;
     }
 
     public void Add(OutcomeCounts other)

@@ -30,6 +30,9 @@ internal sealed class SimBody : IObjectBody, IDisposable
 
     public long? Length { get; }
 
+    /// <summary>Called once, after all bytes were read and before the store completes the write.</summary>
+    public Func<Task> StallAsync { get; init; } = static () => Task.CompletedTask;
+
     public async ValueTask<int> ReadAsync(Memory<byte> destination, CancellationToken cancellationToken)
     {
         if (_random.Chance(0.3))
@@ -78,15 +81,16 @@ internal sealed class SimBody : IObjectBody, IDisposable
         _hashed += bytes.Length;
     }
 
-    public ValueTask<BodyDigest> FinishAsync(CancellationToken cancellationToken)
+    public async ValueTask<BodyDigest> FinishAsync(CancellationToken cancellationToken)
     {
+        await StallAsync();
         ThrowIfGone();
         if (_hashed != _content.Bytes.Length)
         {
             throw _world.Fail("The store ends a body that it has not hashed whole.");
         }
 
-        return ValueTask.FromResult(new BodyDigest(_md5.GetHashAndReset(), null));
+        return new BodyDigest(_md5.GetHashAndReset(), null);
     }
 
     /// <summary>The client hangs up. The store may still be reading.</summary>

@@ -10,30 +10,46 @@ namespace Cairn.TestSupport.Simulation.Stores;
 /// A call that its caller has given up is made all the same, as a message on its way would be. The drive belongs to others:
 /// disposing does nothing.
 /// </remarks>
-internal sealed class SimCall(IDrive inner, SimLayoutNode node, SimProcess process, SimRandom random) : PassingDrive(inner)
+internal sealed class SimCall(IDrive inner, SimLayoutNode node, CallWatch watch, SimProcess process, SimRandom random)
+    : PassingDrive(inner)
 {
     private const double LateChance = 0.1;
 
-    public override IDrive At(long epoch) => new SimCall(Inner.At(epoch), node, process, random);
+    public override DriveState State => node.KnowsOfCut && IsCutOff ? DriveState.Offline : Inner.State;
+
+    private bool IsCutOff => node.CutOff.Count > 0 && node.CutOff.Contains(Id);
+
+    public override IDrive At(long epoch) => new SimCall(Inner.At(epoch), node, watch, process, random);
 
     public override async ValueTask<DriveResult<AcceptReply>> AcceptAsync(
         AcceptRequest request, CancellationToken cancellationToken)
     {
         await TravelAsync();
-        return await Inner.AcceptAsync(request, CancellationToken.None);
+        if (IsCutOff)
+        {
+            return DriveFault.Offline;
+        }
+
+        DriveResult<AcceptReply> reply = await Inner.AcceptAsync(request, CancellationToken.None);
+        if (reply is { IsOk: true, Value.IsAccepted: true })
+        {
+            watch.Accepted(request);
+        }
+
+        return reply;
     }
 
     public override async ValueTask<DriveResult<PrepareReply>> PrepareAsync(
         RegisterKey key, Ballot ballot, VersionId? slot, CancellationToken cancellationToken)
     {
         await TravelAsync();
-        return await Inner.PrepareAsync(key, ballot, slot, CancellationToken.None);
+        return IsCutOff ? DriveFault.Offline : await Inner.PrepareAsync(key, ballot, slot, CancellationToken.None);
     }
 
     public override async ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken)
     {
         await TravelAsync();
-        return await Inner.CommitAsync(request, CancellationToken.None);
+        return IsCutOff ? DriveFault.Offline : await Inner.CommitAsync(request, CancellationToken.None);
     }
 
     public override async ValueTask<DriveResult<RegisterView>> ReadAsync(
@@ -41,7 +57,18 @@ internal sealed class SimCall(IDrive inner, SimLayoutNode node, SimProcess proce
     {
         // Not late by chance: answers of one read that are seconds apart are a question of the protocol without any layout.
         await node.AwakeAsync();
-        return await Inner.ReadAsync(key, slot, withInline, CancellationToken.None);
+        return IsCutOff ? DriveFault.Offline : await Inner.ReadAsync(key, slot, withInline, CancellationToken.None);
+    }
+
+    public override ValueTask<DriveResult<ListReply>> ListAsync(
+        ListRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Partitions is not null)
+        {
+            watch.Scanning();
+        }
+
+        return IsCutOff ? new(DriveFault.Offline) : Inner.ListAsync(request, cancellationToken);
     }
 
 #pragma warning disable CA2215 // The drive is shared by all coordinators.

@@ -29,12 +29,15 @@ internal sealed class SimElasticity : ILayoutRegister
     private readonly StoreMutation _mutation;
     private readonly SimRandom _random;
     private readonly int _mostPlans;
-    private readonly TimeSpan _slowest;
-    private readonly TimeSpan _longestNap;
+    private readonly SimSignal _changed = new();
     private List<SimLayoutNode> _nodes = [];
-    private bool _isCalm = true;
+    private IReadOnlyList<DriveId> _ids = [];
 
-    public SimElasticity(World world, StoreShape shape, StoreMutation mutation)
+    /// <param name="world">Its seed decides the run.</param>
+    /// <param name="shape">The drives and the first layout.</param>
+    /// <param name="mutation">A fault of the protocol, or none.</param>
+    /// <param name="timing">If null, the timing is drawn.</param>
+    public SimElasticity(World world, StoreShape shape, StoreMutation mutation, LayoutTiming? timing = null)
     {
         _world = world;
         _shape = shape;
@@ -45,26 +48,40 @@ internal sealed class SimElasticity : ILayoutRegister
         // apart, so that the other runs do not depend on it.
         bool isDense = SimRandom.Named(world.Seed, "density").Chance(DenseChance);
         _mostPlans = isDense ? DensePlans : UsualPlans;
-        _slowest = TimeSpan.FromMilliseconds(_random.Pick<int>(isDense ? [5, 20, 50] : [50, 200, 1_000]));
-        _longestNap = TimeSpan.FromMilliseconds(_random.Pick([300, 4_000, 25_000]));
-        // Long ones let calls that a coordinator slept over still count when it wakes.
-        DriveDeadline = TimeSpan.FromSeconds(_random.Pick([5, 30]));
+        Timing = timing ?? new LayoutTiming(
+            TimeSpan.FromMilliseconds(_random.Pick<int>(isDense ? [5, 20, 50] : [50, 200, 1_000])),
+            TimeSpan.FromMilliseconds(_random.Pick([300, 4_000, 25_000])),
+            TimeSpan.FromSeconds(_random.Pick([5, 30])));
     }
 
-    public TimeSpan DriveDeadline { get; }
+    public LayoutTiming Timing { get; }
+
+    /// <summary>No node begins to sleep or to lag.</summary>
+    public bool IsCalm { get; set; } = true;
+
+    /// <summary>Completes when the next layout is agreed.</summary>
+    public Task NextChange => _changed.Next;
+
+    /// <summary>Sees the calls of all coordinators to the drives.</summary>
+    public CallWatch Calls { get; } = new();
+
+    /// <summary>The nodes that coordinate requests, in the process that was started last.</summary>
+    public IEnumerable<SimLayoutNode> CoordinatingNodes => _nodes.Where(node => node.Store is not null);
 
     public StoreLayout Agreed { get; private set; }
 
     /// <summary>For a failure report.</summary>
     public string Condition => $"epoch {Agreed.Epoch}, floor {Agreed.Progress.Floor}, {Agreed.Progress.Joints.Count} joint, "
-        + $"{Agreed.Progress.Leftovers.Count} left over; "
+        + $"{Agreed.Progress.Leftovers.Count} left over{DescribeCode(Agreed)}; "
         + string.Join(", ", _nodes.Select(node => $"{node.Name}: {node.Epoch}/{node.Floor}{(node.IsAsleep ? " asleep" : "")}"));
 
     /// <summary>Opens the coordinators, which learn the agreed layout first, as nodes that start do.</summary>
     public async Task<IReadOnlyList<ObjectStore>> OpenAsync(
         SimProcess process, IReadOnlyList<IDrive> drives, Func<StoreLayout, IReadOnlyList<IDrive>, ObjectStore> open)
     {
-        _nodes = [.. drives.Select((_, index) => new SimLayoutNode("node" + index, new EpochFence(), Agreed.Epoch))];
+        _ids = [.. drives.Select(drive => drive.Id)];
+        TakeReplacements();
+        _nodes = [.. drives.Select((_, index) => new SimLayoutNode(StoreShape.NodeAt(index), new EpochFence(), Agreed.Epoch))];
         foreach (SimLayoutNode node in _nodes)
         {
             node.Fence.Know(Agreed.CallEpoch);
@@ -77,15 +94,9 @@ internal sealed class SimElasticity : ILayoutRegister
         {
             SimLayoutNode node = _nodes[index];
             node.Reached = [.. drives.Select((drive, other) =>
-                new SimCall(new FencedDrive(drive, _nodes[other].Fence), node, process, _random))];
+                new SimCall(new FencedDrive(drive, _nodes[other].Fence), node, Calls, process, _random))];
             node.Store = open(SeenBy(index, Agreed), ThoseIn(Agreed, node.Reached));
-            node.Store.Layouts.StartMoving(node.Name, new MovePace
-            {
-                Batch = _random.Pick([64, 300, 1024]),
-                Share = 1,
-                Pause = _slowest,
-                Rest = 2 * _slowest,
-            });
+            Start(process, index);
             stores.Add(node.Store);
         }
 
@@ -93,7 +104,10 @@ internal sealed class SimElasticity : ILayoutRegister
         {
             int number = index;
             process.Work.Start(() => FollowAsync(process, number));
-            process.Work.Start(() => DozeAsync(process, _nodes[number]));
+            if (Timing.DoAllSleep || index < Coordinators)
+            {
+                process.Work.Start(() => DozeAsync(process, _nodes[number]));
+            }
         }
 
         return stores;
@@ -110,16 +124,11 @@ internal sealed class SimElasticity : ILayoutRegister
             return false;
         }
 
-        Agreed = LayoutCodec.Decode(LayoutCodec.Encode(successor));
+        Agreed = _mutation.SkipWork(LayoutCodec.Decode(LayoutCodec.Encode(successor)));
         _world.Record("layout", $"epoch {successor.Epoch}, floor {successor.Progress.Floor}, {successor.Progress.Joints.Count} joint, "
-            + $"{successor.Progress.Leftovers.Count} left over, {(successor.Progress.Target.IsEmpty ? "at rest" : "moving")}");
-        if (_mutation.SkipsCopies)
-        {
-            int[] ready = [.. Agreed.Progress.Joints
-                .Where(joint => joint.Value.Since <= Agreed.Progress.Floor).Select(joint => joint.Key)];
-            Agreed = ready.Length > 0 ? LayoutSteps.Finish(Agreed, ready) : Agreed;
-        }
-
+            + $"{successor.Progress.Leftovers.Count} left over, {(successor.Progress.Target.IsEmpty ? "at rest" : "moving")}"
+            + DescribeCode(successor));
+        _changed.Raise();
         return true;
     }
 
@@ -130,7 +139,7 @@ internal sealed class SimElasticity : ILayoutRegister
             .Select(node => new NodeStanding(node.Name, node.Epoch, node.Floor)
             {
                 Version = ProtocolRange.Current.Newest,
-                IsMoving = node.Store is not null,
+                IsMoving = node.HasMover,
             })];
     }
 
@@ -153,7 +162,7 @@ internal sealed class SimElasticity : ILayoutRegister
     /// <summary>Adds a spare, drains a drive, or changes weights, by chance; stops and resumes in between.</summary>
     public async Task DisturbAsync(Task work)
     {
-        _isCalm = false;
+        IsCalm = false;
         int plans = _random.Between(1, _mostPlans);
         while (!work.IsCompleted)
         {
@@ -162,14 +171,14 @@ internal sealed class SimElasticity : ILayoutRegister
             await TryApplyAsync(layout => isPlan
                 ? ChangePlanner.Plan(layout, DrawChange(layout)).Layout
                 : LayoutSteps.Stop(layout, !layout.Progress.IsStopped));
-            await Task.WhenAny(work, _world.DelayAsync(_random.Between(TimeSpan.Zero, 20 * _slowest)));
+            await Task.WhenAny(work, _world.DelayAsync(_random.Between(TimeSpan.Zero, 20 * Timing.Slowest)));
         }
     }
 
     /// <summary>Nobody sleeps any more, and what was begun comes to its end.</summary>
     public async Task<bool> TrySettleAsync(TimeSpan limit)
     {
-        _isCalm = true;
+        IsCalm = true;
         TimeSpan end = _world.Now + limit;
         while (Agreed.Progress.IsStopped)
         {
@@ -187,6 +196,66 @@ internal sealed class SimElasticity : ILayoutRegister
     /// <summary>The drive was drained, and never comes back under its id.</summary>
     public bool HasLeft(DriveId drive) =>
         Agreed.Drives.Any(known => known.Id == drive && known.Duty == LayoutDuty.Left);
+
+    /// <summary>Returns the ID of the drive that a node has now.</summary>
+    public DriveId GetDriveOf(string node) => _ids[_nodes.FindIndex(known => known.Name == node)];
+
+    private static string DescribeCode(StoreLayout layout) => layout.CodeChange is { } change
+        ? $", {change.OldStandard} to {layout.Standard} {change.Stage}, {change.Done.Count} done"
+        : "";
+
+    // All coordinators are down while a disk is replaced, so they all start with the layout that has the new drive.
+    private void TakeReplacements()
+    {
+        for (int place = 0; place < _ids.Count; place++)
+        {
+            LayoutDrive? known = Agreed.Drives.FirstOrDefault(drive => drive.Node == StoreShape.NodeAt(place));
+            if (known is { Duty: not LayoutDuty.Left } && known.Id != _ids[place])
+            {
+                Agreed = Agreed.ReplaceDrive(known.Id, known with { Id = _ids[place] });
+            }
+        }
+    }
+
+    private void Start(SimProcess process, int coordinator)
+    {
+        SimLayoutNode node = _nodes[coordinator];
+        if (Timing.HasStraggler && coordinator == Coordinators - 1)
+        {
+            process.Work.Start(() => StraggleAsync(coordinator));
+            return;
+        }
+
+        node.HasMover = true;
+        node.Store!.Layouts.StartMoving(node.Name, new MovePace
+        {
+            Batch = _random.Pick(Timing.Batches),
+            Share = 1,
+            Pause = Timing.Slowest,
+            Rest = Timing.Rest,
+        });
+    }
+
+    private async Task StraggleAsync(int number)
+    {
+        SimLayoutNode node = _nodes[number];
+        ObjectStore store = node.Store!;
+        SimSignal refused = new();
+        store.Layouts.Outdated = refused.Raise;
+        while (true)
+        {
+            if (store.Layout.Epoch == Agreed.Epoch)
+            {
+                await NextChange;
+            }
+
+            TimeSpan longest = Timing.Slowest * (IsCalm ? 1 : _random.Pick([1, 5, 20, 60]));
+            await Task.WhenAny(refused.Next, _world.DelayAsync(_random.Between(TimeSpan.Zero, longest)));
+            await _world.DelayAsync(_random.Between(TimeSpan.Zero, Timing.Slowest));
+            await node.AwakeAsync();
+            await store.Layouts.TakeLayoutAsync(SeenBy(number, Agreed), node.Reached);
+        }
+    }
 
     private LayoutChange DrawChange(StoreLayout layout)
     {
@@ -206,15 +275,15 @@ internal sealed class SimElasticity : ILayoutRegister
         SimLayoutNode node = _nodes[number];
         while (true)
         {
-            await Task.Delay(_random.Between(TimeSpan.Zero, _slowest), process.Time);
-            await node.AwakeAsync();
-            StoreLayout next = Agreed;
-            if (next.Epoch == node.Epoch)
+            if (node.Epoch == Agreed.Epoch)
             {
-                continue;
+                await NextChange;
             }
 
-            if (node.Store is { } store)
+            await Task.Delay(_random.Between(TimeSpan.Zero, Timing.Slowest), process.Time);
+            await node.AwakeAsync();
+            StoreLayout next = Agreed;
+            if (node is { HasMover: true, Store: { } store })
             {
                 await store.Layouts.TakeLayoutAsync(SeenBy(number, next), node.Reached);
             }
@@ -231,10 +300,10 @@ internal sealed class SimElasticity : ILayoutRegister
         while (true)
         {
             await Task.Delay(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(4)), process.Time);
-            if (!_isCalm && _random.Chance(0.3))
+            if (!IsCalm && _random.Chance(0.3))
             {
                 node.Sleep();
-                await Task.Delay(_random.Between(TimeSpan.Zero, _longestNap), process.Time);
+                await Task.Delay(_random.Between(TimeSpan.Zero, Timing.LongestNap), process.Time);
                 node.Wake();
             }
         }
@@ -242,14 +311,21 @@ internal sealed class SimElasticity : ILayoutRegister
 
     private long FloorOf(StoreLayout layout) => _mutation.HasNoFence ? 0 : layout.Progress.Floor;
 
-    private StoreLayout SeenBy(int coordinator, StoreLayout layout) =>
-        !_mutation.SeesNoJoints || coordinator == 0
-            ? layout
-            : new StoreLayout(
-                layout.Epoch, layout.Drives, layout.Width, layout.StandardParity, layout.ReducedParity, [.. layout.Table.Span])
-            {
-                Progress = layout.Progress with { Joints = LayoutProgress.None.Joints },
-            };
+    private StoreLayout SeenBy(int coordinator, StoreLayout layout)
+    {
+        LayoutProgress seen = _mutation.Distort(coordinator, layout.Progress);
+        if (ReferenceEquals(seen, layout.Progress))
+        {
+            return layout;
+        }
+
+        ushort[] table = [.. layout.Table.Span];
+        return new(layout.Epoch, layout.Drives, layout.Width, layout.StandardParity, layout.ReducedParity, table)
+        {
+            LeastVersion = layout.LeastVersion,
+            Progress = seen,
+        };
+    }
 
     private static IDrive[] ThoseIn(StoreLayout layout, IReadOnlyList<IDrive> drives) =>
         [.. drives.Where(drive => layout.Drives.Any(known => known.Id == drive.Id && known.Duty != LayoutDuty.Left))];

@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Fencing;
 using Cairn.Objects.Store;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.TestSupport.Simulation.Stores;
 
@@ -24,6 +25,14 @@ internal sealed class SimLayoutNode(string name, EpochFence fence, long epoch)
 
     /// <summary>All drives, as this coordinator reaches them.</summary>
     public IReadOnlyList<IDrive> Reached { get; set; } = [];
+
+    public bool HasMover { get; set; }
+
+    /// <summary>The drives on which this coordinator's calls for registers fail, although they serve the others.</summary>
+    public HashSet<DriveId> CutOff { get; } = [];
+
+    /// <summary>The coordinator sees those drives as offline, so it prefers other drives.</summary>
+    public bool KnowsOfCut { get; set; }
 
     public bool IsAsleep => _awake is not null;
 

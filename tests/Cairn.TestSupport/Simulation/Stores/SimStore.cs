@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
@@ -57,7 +58,15 @@ internal sealed class SimStore : StoreAccess
     /// <summary>Reads begin late or are answered late.</summary>
     public bool HasLateReads { get; init; }
 
+    public IMasterKeys? MasterKeys { get; init; }
+
     public World World { get; }
+
+    /// <summary>The drives of the process that was started last, by the place they are in.</summary>
+    public IReadOnlyList<DriveBay> Bays => _bays;
+
+    /// <summary>The newest layout.</summary>
+    public StoreLayout Layout => Elasticity?.Agreed ?? _layout;
 
     public StoreShape Shape { get; }
 
@@ -198,12 +207,13 @@ internal sealed class SimStore : StoreAccess
         Layout = layout,
         Drives = drives,
         Register = Elasticity,
+        MasterKeys = MasterKeys,
         Peers = Elasticity is null ? null : new SimCachePeers(() => _stores),
         Environment = new StoreEnvironment(process.Time, process.Entropy, process.Work),
         Options = new QuorumOptions
         {
             InlineShardLimit = InlineShardLimit,
-            DriveDeadline = Elasticity?.DriveDeadline ?? TimeSpan.FromSeconds(5),
+            DriveDeadline = Elasticity?.Timing.DriveDeadline ?? TimeSpan.FromSeconds(5),
         },
         Logger = World.Log,
         SmallestPart = 1,

@@ -1,4 +1,5 @@
 using Cairn.Objects;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
@@ -75,6 +76,11 @@ internal sealed partial class StoreClient
 
         (VersionId version, int write) = workload.Writes.ElementAt(_random.Next(workload.Writes.Count));
         string owner = workload.KeyOf(write) ?? key;
+        if (!Keys.Contains(owner))
+        {
+            return Task.CompletedTask;
+        }
+
         return _random.Chance(0.4) ? GetVersionAsync(owner, version, write) : DeleteVersionAsync(owner, version, write);
     }
 
@@ -133,6 +139,11 @@ internal sealed partial class StoreClient
         }
 
         await using ObjectReader reader = opened.Value;
+        if (ObjectEncryption.Open(reader.Description.Encryption, null) is not ObjectError.None and var error)
+        {
+            throw _world.Fail($"The data key of {key} cannot be decrypted: {error}.");
+        }
+
         int content = workload.ContentOf(reader.Description);
         if (content != 0)
         {
@@ -150,6 +161,7 @@ internal sealed partial class StoreClient
             : content.Bytes.Length - offset;
         // A read that its client has given up may end when the faults that it met are over.
         bool isLossExcused = workload.IsLossExcused();
+        await workload.StallAsync();
         try
         {
             await new ObjectComparison(_world, _random, workload.Contents).CompareAsync(key, reader, content, offset, length);

@@ -17,6 +17,7 @@ internal sealed partial class StoreClient
             Key = key,
             Metadata = StoreWorkload.MetadataOf(write),
             Acl = workload.AclOf(write),
+            Encryption = workload.EncryptionOf(write),
         };
         ObjectResult<UploadDescription> created = await CallAsync(
             (store, cancel) => store.CreateUploadAsync(request, null, null, cancel));
@@ -40,6 +41,7 @@ internal sealed partial class StoreClient
             }
 
             parts.Add((number, part));
+            await workload.StallAsync();
         }
 
         await EndUploadAsync(key, upload, write, parts);
@@ -65,7 +67,7 @@ internal sealed partial class StoreClient
     private async Task<Content?> PutPartAsync(string key, string upload, int number)
     {
         Content content = workload.Contents.Create(_random.Pick(workload.PartSizes));
-        using var body = new SimBody(_world, _random, content, breaks: _random.Chance(0.03));
+        using SimBody body = CreateBody(content);
         try
         {
             ObjectResult<ObjectPart> put = await CallAsync((store, cancel) =>

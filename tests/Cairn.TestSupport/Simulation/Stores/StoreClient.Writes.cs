@@ -27,9 +27,10 @@ internal sealed partial class StoreClient
             Metadata = StoreWorkload.MetadataOf(write),
             Tags = StoreWorkload.TagsOf(tags),
             Acl = workload.AclOf(write),
+            Encryption = workload.EncryptionOf(write),
             Condition = condition,
         };
-        using var body = new SimBody(_world, _random, content, breaks: _random.Chance(0.03));
+        using SimBody body = CreateBody(content);
         try
         {
             await EndWriteAsync(new Write(key, write, written, content, operation, kind, expectedContent), CallImpatientlyAsync(
@@ -41,6 +42,9 @@ internal sealed partial class StoreClient
             operation.Fail();
         }
     }
+
+    private SimBody CreateBody(Content content) =>
+        new(_world, _random, content, breaks: _random.Chance(0.03)) { StallAsync = workload.StallAsync };
 
     /// <summary>A version of another store, whose clock is some seconds behind or ahead.</summary>
     private async Task HandOverAsync(string key)

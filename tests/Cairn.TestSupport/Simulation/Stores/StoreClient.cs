@@ -18,6 +18,9 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
     private readonly ObjectHistory _history = workload.History;
     private readonly SimRandom _random = SimRandom.Named(workload.World.Seed, "client " + name);
 
+    /// <summary>The keys that this client uses.</summary>
+    public IReadOnlyList<string> Keys { get; init; } = workload.Keys;
+
     public async Task RunAsync(int operations)
     {
         for (int i = 0; i < operations; i++)
@@ -42,7 +45,7 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
 
     private Task RunOneAsync()
     {
-        string key = _random.Pick(workload.Keys);
+        string key = _random.Pick(Keys);
         int touches = workload.IsVersioned ? 14 : 0;
         int choice = _random.PickWeighted([24, 6, 8, 5, 20, 6, 10, 4, 4, 4, 5, 6, touches, workload.HasOrigins ? 20 : 0]);
         return choice switch
@@ -54,7 +57,7 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
             4 => GetAsync(key),
             5 => DescribeAsync(key),
             6 => DeleteAsync(key),
-            7 => CopyAsync(key, _random.Pick(workload.Keys)),
+            7 => CopyAsync(key, _random.Pick(Keys)),
             8 => SetTagsAsync(key),
             9 when !StoreWorkload.IsListingMissing => UploadAsync(key),
             10 when !StoreWorkload.IsListingMissing => ListAsync(delimiter: ""),
@@ -84,7 +87,7 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
     private async Task<ObjectResult<T>?> CallImpatientlyAsync<T>(
         Func<ObjectStore, CancellationToken, ValueTask<ObjectResult<T>>> call)
     {
-        if (!_random.Chance(0.03))
+        if (workload.MustServe || !_random.Chance(0.03))
         {
             return _world.OnRent is null
                 ? await CallAsync(call)
@@ -129,5 +132,13 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
         }
     }
 
-    private void Count(string kind, ObjectError error) => workload.Outcomes.Count(kind, error.ToString());
+    private void Count(string kind, ObjectError error)
+    {
+        workload.Outcomes.Count(kind, error.ToString());
+        if (workload.MustServe && error is (ObjectError.OutcomeUnknown or ObjectError.Conflict
+            or ObjectError.ReadQuorumLost or ObjectError.WriteQuorumLost or ObjectError.StorageFull))
+        {
+            throw _world.Fail($"{kind} fails with {error} although there is no fault.");
+        }
+    }
 }

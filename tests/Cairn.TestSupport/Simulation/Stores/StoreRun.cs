@@ -1,6 +1,4 @@
 using Cairn.TestSupport.Histories;
-using Cairn.TestSupport.Simulation.Disks;
-using Cairn.TestSupport.Simulation.Drives;
 using Cairn.TestSupport.Simulation.Stores.Mutations;
 
 namespace Cairn.TestSupport.Simulation.Stores;
@@ -139,87 +137,8 @@ internal sealed class StoreRun
             throw _world.Fail("The layout does not come to rest: " + elasticity.Condition);
         }
 
-        // Drives that kept silent are asked again from time to time; commits and repairs on their way arrive.
-        await _world.DelayAsync(TimeSpan.FromMinutes(2));
-        if (!await _store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30)) && !_nemesis.HasRotted)
-        {
-            throw _world.Fail("The store does not become whole: " + _store.Condition());
-        }
-
-        if (await _changes.EnsureBegunAsync())
-        {
-            await _world.DelayAsync(TimeSpan.FromSeconds(15));
-        }
-
-        // What dead or impatient writers have left is settled without a client.
-        if (!_nemesis.HasRotted && _store.FindHalfDone() is { } bay)
-        {
-            throw _world.Fail($"{bay.Name} still holds a value that waits for its commit.");
-        }
-
-        await _audit.ReadAllAsync("auditor");
-        await _audit.DecideAsync();
-        await _changes.CheckAsync("after all faults");
-        await _store.RestartAsync(losesPower: true);
-        await _audit.ReadAllAsync("auditor after a power loss");
-        await AuditWithoutParityAsync();
-        await _changes.CheckAsync("at the end");
-        await AssertCleanAsync();
-        _audit.Conclude();
-    }
-
-    /// <summary>What parity is for: as many drives as it covers go away, and everything is still there.</summary>
-    private async Task AuditWithoutParityAsync()
-    {
-        // What rots unnoticed may be out of reach together with another drive: that takes a scrub.
-        if (_nemesis.HasRotted)
-        {
-            return;
-        }
-
-        // The start before this one was not clean: writes whose coordinator died are being finished.
-        await _world.DelayAsync(TimeSpan.FromMinutes(2));
-        await _store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30));
-        var places = Enumerable.Range(0, _store.Disks.Count).ToList();
-        for (int count = _store.Shape.Parity; count > 0; count--)
-        {
-            int place = _random.Pick(places);
-            places.Remove(place);
-            _store.Disks[place].Remove();
-        }
-
-        await _audit.ReadAllAsync("auditor without parity");
-        foreach (SimDisk disk in _store.Disks.Where(d => !d.IsPresent))
-        {
-            disk.Return();
-        }
-
-        if (!await _store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30)))
-        {
-            throw _world.Fail("The store does not become whole after its drives returned: " + _store.Condition());
-        }
-    }
-
-    /// <summary>An orderly stop leaves no open file, and a start no shard that nobody refers to.</summary>
-    private async Task AssertCleanAsync()
-    {
-        // A drive whose index was begun anew keeps what lies on it until it is rebuilt, and looks for orphans at the start
-        // after that.
-        bool isWhole = await _store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30));
-        await _store.StopAsync();
-        if (!isWhole)
-        {
-            return;
-        }
-
-        await _store.StartAsync();
-        await _world.DelayAsync(TimeSpan.FromMinutes(2));
-        foreach (SimDisk disk in _store.Disks)
-        {
-            if (SimDrive.FindOrphan(disk) is { } orphan)
-            {
-                throw _world.Fail($"{disk.Name}: an orphan is left after a start: {orphan}.");
-            }
-        }
+        FinalChecks checks = new(_store, _nemesis, _audit, _changes, _random);
+        await checks.AwaitQuiescenceAsync();
+        await checks.RunAsync();
     }
 }

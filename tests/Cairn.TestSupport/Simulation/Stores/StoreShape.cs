@@ -7,14 +7,14 @@ namespace Cairn.TestSupport.Simulation.Stores;
 /// <summary>How many drives a store has. First layouts are planned once and shared: they are immutable and cost milliseconds.</summary>
 internal sealed class StoreShape
 {
-    private static readonly Dictionary<(int Drives, int Spares), StoreShape> Known = [];
+    private static readonly Dictionary<(int Drives, int Spares, int? Parity), StoreShape> Known = [];
 
-    private StoreShape(int drives, int spares)
+    private StoreShape(int drives, int spares, int? parity)
     {
         DriveSetPlan plan = SimDriveSet.FirstPlan(drives + spares);
-        LayoutDrive[] all = [.. plan.Formats.Select((f, i) => new LayoutDrive(f.Drive, "node" + i))];
+        LayoutDrive[] all = [.. plan.Formats.Select((f, i) => new LayoutDrive(f.Drive, NodeAt(i)))];
         Drives = all.Length;
-        FirstLayout = LayoutPlanner.PlanFirst(all[..drives]);
+        FirstLayout = LayoutPlanner.PlanFirst(all[..drives], parity);
         Spares = all[drives..];
     }
 
@@ -26,22 +26,19 @@ internal sealed class StoreShape
 
     public StoreLayout FirstLayout { get; }
 
-    /// <summary>Drives of a partition that may be missing without losing data.</summary>
-    public int Parity => FirstLayout.Standard.ParityShards;
+    /// <summary>The name of the node that has the disk in this place.</summary>
+    public static string NodeAt(int place) => "node" + place;
 
-    /// <summary>
-    /// Drives that may be missing without losing what was acknowledged a moment ago: it is on a write quorum only, and
-    /// the drives that missed it are still being brought up to date.
-    /// </summary>
-    public int FreshParity => FirstLayout.WriteQuorum - FirstLayout.Standard.DataShards;
+    /// <summary>Returns the drive with which a node starts.</summary>
+    public LayoutDrive GetFirst(string node) => FirstLayout.Drives.Concat(Spares).Single(drive => drive.Node == node);
 
-    public static StoreShape Of(int drives, int spares = 0)
+    public static StoreShape Of(int drives, int spares = 0, int? parity = null)
     {
         lock (Known)
         {
-            if (!Known.TryGetValue((drives, spares), out StoreShape? shape))
+            if (!Known.TryGetValue((drives, spares, parity), out StoreShape? shape))
             {
-                Known.Add((drives, spares), shape = new StoreShape(drives, spares));
+                Known.Add((drives, spares, parity), shape = new StoreShape(drives, spares, parity));
             }
 
             return shape;

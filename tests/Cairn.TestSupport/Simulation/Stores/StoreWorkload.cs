@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Histories;
@@ -36,6 +37,15 @@ internal sealed class StoreWorkload
 
     /// <summary>Some versions have an access control list of their own.</summary>
     public bool HasAcls { get; init; }
+
+    /// <summary>Some versions are encrypted with SSE-S3.</summary>
+    public bool HasEncryption { get; init; }
+
+    /// <summary>Nothing is wrong and no two clients share a key, so a request that is not served fails the run.</summary>
+    public bool MustServe { get; init; }
+
+    /// <summary>May hold up a client in the middle of an upload or a download, and between the parts of an upload.</summary>
+    public Func<Task> StallAsync { get; init; } = static () => Task.CompletedTask;
 
     /// <summary>Body sizes in bytes, small (inline) and large (shard files).</summary>
     public required IReadOnlyList<int> Sizes { get; init; }
@@ -105,6 +115,10 @@ internal sealed class StoreWorkload
     /// <summary>The list that a write gives its version; null: none.</summary>
     public string? AclOf(int write) =>
         HasAcls && write % 4 == 0 ? write.ToString(CultureInfo.InvariantCulture) : null;
+
+    /// <summary>Returns how a write encrypts its version, or null if it does not.</summary>
+    public EncryptionRequest? EncryptionOf(int write) =>
+        HasEncryption && write % 3 == 0 ? new EncryptionRequest(EncryptionKind.SseS3) : null;
 
     /// <summary>What a client sees in an answer.</summary>
     public ObjectState StateOf(ObjectDescription description)

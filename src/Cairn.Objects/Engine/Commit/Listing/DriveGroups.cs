@@ -1,4 +1,4 @@
-using Cairn.Objects.Engine.Quorum;
+using System.Runtime.InteropServices;
 using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
@@ -16,42 +16,57 @@ internal sealed class DriveGroups
     private readonly int[][] _groupsOf;
     private readonly (int Group, int Partner)[][] _jointGroupsOf;
 
-    public DriveGroups(IReadOnlyList<Partition> partitions, int driveCount)
+    public DriveGroups(StoreLayout layout)
     {
-        HashSet<string> known = new(StringComparer.Ordinal);
+        int driveCount = layout.Drives.Count;
         List<int>[] groupsOf = [.. Enumerable.Range(0, driveCount).Select(_ => new List<int>())];
         List<(int, int)>[] jointGroupsOf = [.. Enumerable.Range(0, driveCount).Select(_ => new List<(int, int)>())];
-        foreach ((Partition partition, QuorumRule rule) in partitions.SelectMany(
-            partition => partition.Quorums.Rules, (partition, rule) => (partition, rule)))
+        ushort[] ahead = layout.TableAhead();
+        foreach (QuorumRule rule in layout.QuorumRules.Distinct())
         {
-            int[][] positions = [.. partition.Drives.Take(rule.Width).Select(replica =>
-                (int[])[.. replica.Members.Select(member => member.Drive.Index)])];
-            string drives = string.Join(',', positions.Select(members => string.Join('+', members)).Order(StringComparer.Ordinal));
-            if (!known.Add($"{rule.Read} of {drives}"))
+            // The bytes of a partition's sorted positions serve as a string, so a known group costs no allocation.
+            var known = new HashSet<string>(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
+            uint[] positions = new uint[rule.Width];
+            for (int partition = 0; partition < StoreLayout.PartitionCount; partition++)
             {
-                continue;
-            }
-
-            int group = known.Count - 1;
-            _readQuorums.Add(rule.Read);
-            foreach (int[] members in positions)
-            {
-                if (members.Length == 1)
+                ReadOnlySpan<ushort> drives = layout.DrivesOf(partition);
+                for (int position = 0; position < positions.Length; position++)
                 {
-                    groupsOf[members[0]].Add(group);
+                    positions[position] = ((uint)drives[position] << 16) | ahead[(partition * layout.Width) + position];
                 }
-                else
+
+                Array.Sort(positions);
+                if (known.Add(MemoryMarshal.Cast<uint, char>(positions.AsSpan())))
                 {
-                    jointGroupsOf[members[0]].Add((group, members[1]));
-                    jointGroupsOf[members[1]].Add((group, members[0]));
+                    AddGroup(rule.Read, positions);
                 }
             }
         }
 
         _groupsOf = [.. groupsOf.Select(list => list.ToArray())];
         _jointGroupsOf = [.. jointGroupsOf.Select(list => list.ToArray())];
-        Count = known.Count;
+        Count = _readQuorums.Count;
         Drives = Enumerable.Range(0, driveCount).Count(drive => _groupsOf[drive].Length + _jointGroupsOf[drive].Length > 0);
+
+        // Each position holds the number of its drive, and then that of the drive to which it moves or the same again.
+        void AddGroup(int readQuorum, uint[] positions)
+        {
+            int group = _readQuorums.Count;
+            _readQuorums.Add(readQuorum);
+            foreach (uint position in positions)
+            {
+                (int drive, int arriving) = ((int)(position >> 16), (int)(position & ushort.MaxValue));
+                if (drive == arriving)
+                {
+                    groupsOf[drive].Add(group);
+                }
+                else
+                {
+                    jointGroupsOf[drive].Add((group, arriving));
+                    jointGroupsOf[arriving].Add((group, drive));
+                }
+            }
+        }
     }
 
     public int Count { get; }

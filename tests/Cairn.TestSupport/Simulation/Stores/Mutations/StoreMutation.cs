@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Simulation.Disks;
 
@@ -27,13 +28,16 @@ internal sealed record StoreMutation(string Name)
         new("small-quorum") { Begin = () => (drive, number) => number == 0 ? new LyingDrive(drive) : drive },
         new("note-at-accept") { Begin = () => (drive, _) => new EagerNotesDrive(drive) },
         new("trust-snapshot") { NeedsSnapshots = true, Spoil = disk => disk.HidesRestores = true },
-        new("half-joint") { SeesNoJoints = true },
+        new("half-joint") { Distort = LayoutMistakes.HideJointPositions },
         new("no-fence") { HasNoFence = true },
-        new("blind-finish") { SkipsCopies = true },
+        new("blind-finish") { SkipWork = LayoutMistakes.FinishMoves },
+        new("skip-copy") { SkipWork = LayoutMistakes.FinishJointStage },
+        new("early-quorums") { Distort = LayoutMistakes.UseNewQuorumsEarly },
+        new("late-quorums") { Distort = LayoutMistakes.KeepOldQuorums },
     ];
 
-    /// <summary>Some coordinators count a position that moves by the drive that it leaves alone.</summary>
-    public bool SeesNoJoints { get; private init; }
+    /// <summary>Returns the progress of the layout as the coordinator with that number sees it.</summary>
+    public Func<int, LayoutProgress, LayoutProgress> Distort { get; private init; } = (_, progress) => progress;
 
     /// <summary>Drives take calls of all epochs, and say otherwise.</summary>
     public bool HasNoFence { get; private init; }
@@ -44,8 +48,8 @@ internal sealed record StoreMutation(string Name)
     /// <summary>It shows only if disks go back in time.</summary>
     public bool NeedsSnapshots { get; private init; }
 
-    /// <summary>Positions go over to drives that were not filled.</summary>
-    public bool SkipsCopies { get; private init; }
+    /// <summary>Returns the layout that takes effect in place of one that was just agreed.</summary>
+    public Func<StoreLayout, StoreLayout> SkipWork { get; private init; } = layout => layout;
 
     /// <summary>Once per run: what puts the fault between the store and the drive with that number.</summary>
     public Func<Func<IDrive, int, IDrive>> Begin { get; private init; } = () => (drive, _) => drive;

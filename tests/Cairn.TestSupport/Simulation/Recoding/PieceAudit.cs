@@ -1,0 +1,120 @@
+using Cairn.Drives;
+using Cairn.Drives.Bays;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
+using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation.Stores;
+
+namespace Cairn.TestSupport.Simulation.Recoding;
+
+/// <summary>Examines the drives after a code change: each value must be on every position, and have the new code.</summary>
+/// <remarks>
+/// A piece may keep an older code only if it arrived after the re-encoding had begun, because its upload outlasted a
+/// stage. A piece may have more parity than the code, because a write adds parity while drives are offline.
+/// </remarks>
+internal sealed class PieceAudit
+{
+    private readonly SimStore _store;
+    private readonly HashSet<(RegisterSpace Space, BucketId Bucket)> _spaces = [];
+    private readonly Dictionary<DataId, (RegisterKey Key, Ballot Birth)> _arrivals = [];
+    private readonly Dictionary<DataId, long> _lateIn = [];
+
+    public PieceAudit(SimStore store)
+    {
+        _store = store;
+        store.Elasticity!.Calls.Accepted = OnAccepted;
+    }
+
+    /// <summary>The highest ballot that any drive has accepted.</summary>
+    public Ballot HighestBallot { get; private set; }
+
+    public async Task CheckAsync(OutcomeCounts outcomes)
+    {
+        StoreLayout layout = _store.Layout;
+        Dictionary<(RegisterKey Key, VersionId Slot), List<RegisterEntry>> values = [];
+        foreach (DriveBay bay in _store.Bays)
+        {
+            foreach ((RegisterKey key, RegisterEntry entry) in await ListLiveAsync(bay))
+            {
+                if (layout.DrivesOf(StoreLayout.PartitionOf(key)).ToArray().Any(at => layout.Drives[at].Id == bay.Id))
+                {
+                    values[(key, entry.Slot)] = [.. values.GetValueOrDefault((key, entry.Slot), []), entry];
+                }
+            }
+        }
+
+        foreach (((RegisterKey key, VersionId slot), List<RegisterEntry> entries) in values)
+        {
+            RegisterEntry entry = entries[0];
+            string name = $"{RegisterSpaces.Find(key.Space)!.Describe("", key.Name)} ({slot})";
+            if (entries.Count(other => other.Data.SequenceEqual(entry.Data)) != layout.Width)
+            {
+                string holders = string.Join(", ", entries.Select(held => $"{held.ShardIndex} under {held.Ballot}"));
+                throw _store.World.Fail($"A value is not on every position: {name} is on {holders}.");
+            }
+
+            IReadOnlyList<DataPiece> pieces = entry.Data.Count == 0 ? [] : new RecordPieces().GetPieces(key.Space, entry.Body);
+            foreach ((DataPiece piece, DataId id) in pieces.Zip(entry.Data))
+            {
+                bool isNew = piece.Code.Total == layout.Width && piece.Code.DataShards <= layout.Standard.DataShards;
+                if (!isNew && _lateIn.GetValueOrDefault(id) != layout.Progress.CodeEpoch)
+                {
+                    throw _store.World.Fail($"A piece was not re-encoded: {name} still has the code {piece.Code}.");
+                }
+
+                outcomes.Count("piece at the end", isNew ? "new code" : "old code, after a late upload");
+            }
+        }
+    }
+
+    private async Task<List<(RegisterKey Key, RegisterEntry Entry)>> ListLiveAsync(DriveBay bay)
+    {
+        List<(RegisterKey Key, RegisterEntry Entry)> live = [];
+        foreach ((RegisterSpace space, BucketId bucket) in _spaces.ToArray())
+        {
+            ListRequest request = new() { Space = space, Bucket = bucket, AllVersions = true, Limit = 10_000 };
+            DriveResult<ListReply> reply = await _store.CallAsync(_ => bay.ListAsync(request, CancellationToken.None));
+            if (!reply.IsOk)
+            {
+                throw _store.World.Fail($"{bay.Name} cannot be listed in quiescence: {reply.Fault}.");
+            }
+
+            live.AddRange(
+                from row in reply.Value.Rows
+                from entry in row.Entries
+                where entry is { IsCommitted: true, IsRemoved: false }
+                select (RegisterKey.Of(space, bucket, row.Name.Span), entry));
+        }
+
+        return live;
+    }
+
+    // A write that is retried gets a new birth. Healing and settling keep the birth, and a completion changes the key.
+    private void OnAccepted(AcceptRequest request)
+    {
+        (RegisterKey key, RegisterEntry entry) = (request.Key, request.Entry);
+        HighestBallot = entry.Ballot > HighestBallot ? entry.Ballot : HighestBallot;
+        if (key.Space is not (RegisterSpace.Changes or RegisterSpace.Documents))
+        {
+            _spaces.Add((key.Space, key.Bucket));
+        }
+
+        StoreLayout layout = _store.Layout;
+        foreach (DataId id in entry.Data)
+        {
+            if (_arrivals.TryGetValue(id, out (RegisterKey Key, Ballot Birth) known)
+                && (!known.Key.Equals(key) || known.Birth >= entry.Birth))
+            {
+                continue;
+            }
+
+            _arrivals[id] = (key, entry.Birth);
+            bool isEarly = layout.CodeChange is { } change
+                && (change.Stage == CodeChangeStage.Announced
+                    || (change.Stage == CodeChangeStage.Encoding && layout.Progress.Floor < change.Since));
+            _lateIn[id] = isEarly ? 0 : layout.Progress.CodeEpoch;
+        }
+    }
+}

@@ -1,0 +1,13 @@
+using Cairn.Drives.Registers;
+
+namespace Cairn.TestSupport.Simulation.Stores;
+
+/// <summary>Lets a run observe what the coordinators ask of the drives.</summary>
+internal sealed class CallWatch
+{
+    /// <summary>Called after a drive has accepted a value.</summary>
+    public Action<AcceptRequest> Accepted { get; set; } = static _ => { };
+
+    /// <summary>Called before background work lists some partitions of a drive.</summary>
+    public Action Scanning { get; set; } = static () => { };
+}
