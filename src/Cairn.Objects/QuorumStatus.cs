@@ -1,6 +1,7 @@
 namespace Cairn.Objects;
 
 /// <summary>Whether reads and writes find their quorums, by the drives that are there and have room.</summary>
+/// <remarks>While the erasure code changes, a quorum must also include enough of the drives of the old code.</remarks>
 /// <param name="ReadQuorum">Drives of a partition that a read needs.</param>
 /// <param name="WriteQuorum">Drives of a partition that a write of the class STANDARD needs.</param>
 /// <param name="Partitions">All of them.</param>
@@ -14,11 +15,17 @@ public sealed record QuorumStatus(int ReadQuorum, int WriteQuorum, int Partition
     /// <summary>Partitions that take writes and would not if one more of their drives failed, though others are there to bear it.</summary>
     public int AtRisk { get; init; }
 
-    /// <summary>Parity shards of an object of the class STANDARD.</summary>
+    /// <summary>The parity shards of the weakest code of the class STANDARD that is in use.</summary>
     public int ParityShards { get; init; }
 
     /// <summary>The drives of the weakest partition that vote.</summary>
     public int FewestDrives { get; init; }
+
+    /// <summary>How many voting drives can fail before a read lacks its quorum. It is negative if one does.</summary>
+    public int ReadTolerance { get; init; }
+
+    /// <summary>The same for a write, regardless of free space.</summary>
+    public int WriteTolerance { get; init; }
 
     /// <summary>Drives of the layout.</summary>
     public int Drives { get; init; }

@@ -47,6 +47,7 @@ internal static class Diagnosis
             "replicationFailing" or "eventsFailing" or "tablesFailing" or "backupFailing" => "services",
             "resourceLow" or "resourceExhausted" => "limits",
             SafetyAdvice.NoRedundancy or SafetyAdvice.Unknown or "keyMissing" or "healing" => "safety",
+            "codeChanging" or "codeChangePaused" or "codeChangeStuck" or "codeOutgrown" => "safety",
             _ => "nodes",
         });
         return

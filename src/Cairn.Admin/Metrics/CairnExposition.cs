@@ -132,8 +132,9 @@ public static class CairnExposition
         writer.Write(CairnMetrics.LayoutEpoch, layout.Epoch);
         writer.Write(CairnMetrics.LayoutWidth, layout.Width);
         writer.Begin(CairnMetrics.LayoutParity);
-        writer.Add(layout.StandardParity, ("class", "STANDARD"));
-        writer.Add(layout.ReducedParity, ("class", "REDUCED_REDUNDANCY"));
+        writer.Add(CodeChangeReports.GetStandardParity(layout), ("class", "STANDARD"));
+        writer.Add(CodeChangeReports.GetReducedParity(layout), ("class", "REDUCED_REDUNDANCY"));
+        CodeChangeExposition.Write(writer, layout);
     }
 
     private static void WriteNodes(MetricWriter writer, IReadOnlyList<NodeStatus> nodes)

@@ -86,11 +86,13 @@ internal static class MinioMetrics
         OfQuorum("health_status", "overall_health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),
         OfQuorum("write_quorum", "overall_write_quorum", "Number of drives that must respond to a write.", reading =>
             reading.Quorum.WriteQuorum),
-        Gauge("Number of shards that an object can lose and still be readable.", reading => reading.Cluster.Layout.StandardParity) with
+        Gauge("Number of shards that an object can lose and still be readable.", reading =>
+            CodeChangeReports.GetStandardParity(reading.Cluster.Layout)) with
         {
             Third = (Config, "minio_cluster_config_standard_parity"),
         },
-        Gauge("Number of shards that a REDUCED_REDUNDANCY object can lose.", reading => reading.Cluster.Layout.ReducedParity) with
+        Gauge("Number of shards that a REDUCED_REDUNDANCY object can lose.", reading =>
+            CodeChangeReports.GetReducedParity(reading.Cluster.Layout)) with
         {
             Third = (Config, "minio_cluster_config_rrs_parity"),
         },
@@ -114,9 +116,9 @@ internal static class MinioMetrics
         OfSet(null, "read_health", "1 if all partitions can be read.", reading => reading.Quorum.CanRead ? 1 : 0),
         OfSet(null, "write_health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),
         OfSet(null, "read_tolerance", "Number of drives that can fail without making reads fail.", reading =>
-            reading.Quorum.FewestDrives - reading.Quorum.ReadQuorum),
+            reading.Quorum.ReadTolerance),
         OfSet(null, "write_tolerance", "Number of drives that can fail without making writes fail.", reading =>
-            reading.Quorum.FewestDrives - reading.Quorum.WriteQuorum),
+            reading.Quorum.WriteTolerance),
     ];
 
     private static MinioMetric OfSet(string? second, string third, string help, Func<MetricReading, int> read) =>
@@ -223,8 +225,7 @@ internal static class MinioMetrics
 
     private static double? FreeBytes(MetricReading reading) => TotalBytes(reading) - reading.ComputeCapacity(default).RawUsed;
 
-    private static double DataShare(MetricReading reading) =>
-        1 - ((double)reading.Cluster.Layout.StandardParity / reading.Cluster.Layout.Width);
+    private static double DataShare(MetricReading reading) => CodeChangeReports.GetDataShare(reading.Cluster.Layout);
 
     private static MinioMetric Gauge(string help, Func<MetricReading, double?> read) => new(MetricKind.Gauge, help, (text, reading) =>
     {

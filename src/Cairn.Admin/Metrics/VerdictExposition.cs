@@ -30,6 +30,27 @@ internal static class VerdictExposition
         {
             writer.Write(CairnMetrics.CanDecrypt, canDecrypt ? 1 : 0);
         }
+
+        if (safety.ByZone is { } zones)
+        {
+            WriteZones(writer, zones);
+        }
+    }
+
+    private static void WriteZones(MetricWriter writer, IReadOnlyList<ZoneReport> zones)
+    {
+        writer.Begin(CairnMetrics.ZoneLossSurvived);
+        foreach (ZoneReport zone in zones)
+        {
+            writer.Add(zone.ReadsSurvive ? 1 : 0, ("zone", zone.Name), ("operation", "read"));
+            writer.Add(zone.WritesSurvive ? 1 : 0, ("zone", zone.Name), ("operation", "write"));
+        }
+
+        writer.Begin(CairnMetrics.ZoneLimitsCapacity);
+        foreach (ZoneReport zone in zones)
+        {
+            writer.Add(zone.LimitsCapacity ? 1 : 0, ("zone", zone.Name));
+        }
     }
 
     private static void WriteMargin(MetricWriter writer, string operation, FailureMargin? margin)

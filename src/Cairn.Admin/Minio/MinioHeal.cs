@@ -38,7 +38,8 @@ internal static class MinioHeal
             }),
             ["sc_parity"] = new JsonObject
             {
-                ["STANDARD"] = cluster.Layout.StandardParity, ["REDUCED_REDUNDANCY"] = cluster.Layout.ReducedParity,
+                ["STANDARD"] = CodeChangeReports.GetStandardParity(cluster.Layout),
+                ["REDUCED_REDUNDANCY"] = CodeChangeReports.GetReducedParity(cluster.Layout),
             },
         });
     }

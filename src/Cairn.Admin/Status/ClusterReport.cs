@@ -39,6 +39,10 @@ public sealed class ClusterReport(ClusterSources sources, ObjectStore store, Ser
             .Distinct(StringComparer.Ordinal)
             .Where(name => !IsGone(name, layout, members))
             .Order(StringComparer.Ordinal);
+        NodeStatus[] nodes =
+        [
+            .. names.Select(name => Describe(name, layout, drives, members, told.FirstOrDefault(node => node.Node == name))),
+        ];
         return new ClusterStatus
         {
             Deployment = sources.Deployment,
@@ -48,12 +52,11 @@ public sealed class ClusterReport(ClusterSources sources, ObjectStore store, Ser
             CanWrite = readiness.CanWrite,
             Reasons = readiness.Reasons,
             QueuedRepairs = healing.QueuedRepairs,
-            Layout = new LayoutStatus(layout.Epoch, layout.Width, layout.StandardParity, layout.ReducedParity),
-            Nodes =
-            [
-                .. names.Select(name => Describe(
-                    name, layout, drives, members, told.FirstOrDefault(node => node.Node == name))),
-            ],
+            Layout = new LayoutStatus(layout.Epoch, layout.Width, layout.StandardParity, layout.ReducedParity)
+            {
+                CodeChange = CodeChangeReports.Describe(layout, nodes),
+            },
+            Nodes = nodes,
         };
     }
 

@@ -48,6 +48,7 @@ internal static class ClusterVerdict
             .. silent.SelectMany(ClusterAdvice.FindInDrives),
             .. facts.StoreAdvice,
         ];
+        found = found.Concat(CodeChangeReports.FindAdvice(facts, found));
         Advice[] advice = [.. found.Distinct().OrderBy(one => one.Urgency, StringComparer.Ordinal)];
         double? silence = away.Max(node => node.SilentSeconds);
         int shared = facts.Nodes.Given.Select(given => given.Answer.DrivesOnOneDevice).DefaultIfEmpty().Max();

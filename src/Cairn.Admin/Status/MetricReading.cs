@@ -97,7 +97,7 @@ public sealed record MetricReading(
         DriveStatus[] disks = [.. byKnown[true].Select(pair => pair.Drive).DistinctBy(one => Devices.GetValueOrDefault(one.Id, one.Id))];
         long used = disks.Sum(drive => drive.UsedBytes!.Value);
         long raw = used + disks.Sum(drive => drive.FreeBytes!.Value);
-        double share = (double)(Cluster.Layout.Width - Cluster.Layout.StandardParity) / Cluster.Layout.Width;
+        double share = CodeChangeReports.GetDataShare(Cluster.Layout);
         return new CapacityReport((long)(raw * share), (long)(used * share), raw, used)
         {
             AsOf = now,

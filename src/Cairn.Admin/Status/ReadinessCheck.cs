@@ -58,7 +58,7 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
             yield return new ReadinessReason(
                 "readQuorum",
                 true,
-                $"{quorum.Unreadable} of {quorum.Partitions} partitions have fewer than {quorum.ReadQuorum} responding drives, "
+                $"{quorum.Unreadable} of {quorum.Partitions} partitions have {DescribeLack(quorum.ReadQuorum)}, "
                 + "so reads from them fail.");
         }
 
@@ -67,8 +67,8 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
             yield return new ReadinessReason(
                 "writeQuorum",
                 false,
-                $"{quorum.Unwritable - quorum.WithoutRoom} of {quorum.Partitions} partitions have fewer than "
-                + $"{quorum.WriteQuorum} responding drives, so writes to them are rejected.");
+                $"{quorum.Unwritable - quorum.WithoutRoom} of {quorum.Partitions} partitions have "
+                + $"{DescribeLack(quorum.WriteQuorum)}, so writes to them are rejected.");
         }
 
         foreach (ReadinessReason reason in FindDriveReasons(quorum).Concat(FindSkews()).Concat(FindLayoutReasons()))
@@ -83,6 +83,11 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
                 "resource", false, $"The node has reached its limit of {name}. \"cairn admin verdict\" says what to do.");
         }
     }
+
+    // While the code changes, it also matters which drives respond.
+    private string DescribeLack(int needed) => cluster.Layout().CodeChange is null
+        ? $"fewer than {needed} responding drives"
+        : "too few responding drives for the old or the new erasure code";
 
     private static IEnumerable<ReadinessReason> FindDriveReasons(QuorumStatus quorum)
     {
@@ -124,6 +129,11 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
 
     private static string DescribeChange(StoreLayout layout)
     {
+        if (layout.CodeChange is { } change)
+        {
+            return CodeChangeReports.Summarize(layout, change);
+        }
+
         int left = layout.PositionsLeft;
         return layout.IsStopped ? $"A layout change is stopped: {left} partition shards have not been moved yet."
             : left > 0 ? $"The layout is changing: {left} partition shards have not been moved yet."

@@ -63,6 +63,21 @@ internal static class SafetyAdvice
         {
             yield return new Advice(NoRedundancy, "Layout", warning, ClusterAdvice.Bad);
         }
+        else if (WeakPoint.FindInOldCode(safety.Layout) is { } weak)
+        {
+            string unit = weak switch
+            {
+                { Unit: FailureUnit.Drive } => "one drive",
+                { Unit: FailureUnit.Node } => $"the node {weak.Name}",
+                { Name: "" } => "the nodes that have no zone",
+                _ => $"the zone {weak.Name}",
+            };
+            yield return new Advice(
+                NoRedundancy,
+                "Layout",
+                $"Losing {unit} may lose data until the erasure code has changed to {safety.Layout.Standard}.",
+                ClusterAdvice.Bad);
+        }
     }
 
     /// <returns>Null if the layout survives the loss of any one of its drives, nodes and zones, or has only one.</returns>
@@ -70,11 +85,11 @@ internal static class SafetyAdvice
     {
         null => null,
         { Unit: FailureUnit.Drive } =>
-            "One lost drive loses data, because each object has only one copy. Adding drives does not add copies. "
-            + "Keep a backup, or copy the data to a new store that starts with several drives ('cairn migrate').",
+            "One lost drive loses data, because each object has only one copy. "
+            + "Give the store an erasure code that fits its drives with 'cairn admin layout apply --code auto'.",
         { Unit: FailureUnit.Node, Name: var node } =>
             $"Losing the node {node} loses data, because it holds more shards of an object than the parity covers. "
-            + "Add nodes, or spread the drives evenly over the nodes.",
+            + "Add nodes, spread the drives evenly over the nodes, or choose a code with more parity ('--code').",
         { Name: "" } =>
             "One lost zone may lose data, because too many nodes have no zone. "
             + "Assign a zone to every node with 'cairn admin layout apply'.",

@@ -10,14 +10,24 @@ internal static class StatusText
     {
         LayoutStatus layout = status.Layout;
         output.WriteLine($"Deployment {status.Deployment}, as seen by {status.AnsweredBy}");
+        string codes = DescribeCodes(layout.Width, layout.StandardParity, layout.ReducedParity);
+        if (layout.CodeChange is { } change)
+        {
+            codes = $"{DescribeCodes(change.OldWidth, change.OldStandardParity, change.OldReducedParity)}, changing to {codes}";
+        }
+
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"Layout {layout.Epoch}: {layout.Width - layout.StandardParity}+{layout.StandardParity}, reduced "
-            + $"{layout.Width - layout.ReducedParity}+{layout.ReducedParity}; {(status.IsWhole ? "healthy" : "not healthy")}"
+            $"Layout {layout.Epoch}: {codes}; {(status.IsWhole ? "healthy" : "not healthy")}"
             + $"{(status.CanWrite == false ? "; writes are refused" : "")}"));
         foreach (ReadinessReason reason in status.Reasons ?? [])
         {
             output.WriteLine(reason.Message);
+        }
+
+        if (layout.CodeChange?.WaitsFor is { } obstacle)
+        {
+            output.WriteLine($"The change of the erasure code cannot finish. {SafeText.Of(obstacle)}");
         }
 
         output.WriteLine();
@@ -39,6 +49,10 @@ internal static class StatusText
         WriteDrives(status, output);
         JobText.Write(status.Nodes, output);
     }
+
+    private static string DescribeCodes(int width, int standardParity, int reducedParity) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{width - standardParity}+{standardParity}, reduced {width - reducedParity}+{reducedParity}");
 
     private static void WriteDrives(ClusterStatus status, TextWriter output)
     {

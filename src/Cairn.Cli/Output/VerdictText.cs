@@ -70,6 +70,11 @@ internal static class VerdictText
         }
 
         output.WriteLine($"Writes {Describe(safety.Writes, safety)}.");
+        foreach (ZoneReport zone in safety.ByZone ?? [])
+        {
+            output.WriteLine(Describe(zone));
+        }
+
         if (safety.Accepts is { Standard: false, Deletes: true })
         {
             output.WriteLine("Deletes work.");
@@ -84,6 +89,19 @@ internal static class VerdictText
         {
             output.WriteLine("Writes with server-side encryption may fail, because a node has no master key.");
         }
+    }
+
+    private static string Describe(ZoneReport zone)
+    {
+        string name = zone.Name.Length > 0 ? $"Zone {SafeText.Of(zone.Name)}" : "The group of nodes without a zone";
+        string effect = zone switch
+        {
+            { ReadsSurvive: true, WritesSurvive: true } => "can be lost without stopping reads or writes",
+            { ReadsSurvive: true } => "is needed for writes, but not for reads",
+            { WritesSurvive: true } => "may be needed for reads, but not for writes",
+            _ => "is needed for reads and writes",
+        };
+        return $"{name} {effect}.{(zone.LimitsCapacity ? " It limits the capacity, because it fills up first." : "")}";
     }
 
     private static string Describe(FailureMargin? margin, SafetyReport safety)

@@ -20,24 +20,47 @@ namespace Cairn.Objects.Checks;
 /// <param name="keys">Finds the data keys of encrypted versions.</param>
 internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
 {
+    /// <summary>A version is re-encoded once in each change of the code, so a second replacement is already rare.</summary>
+    private const int MaxAttempts = 3;
+
     private readonly RecordNames _names = new(new BucketWalk(engine.Quorum));
 
     /// <summary>Compares one version, and counts the outcome. A delete marker, or a version that has just gone, is not counted.</summary>
     public async ValueTask RunAsync(
         RegisterKey key, RegisterValue value, CheckCounts counts, BackgroundPace pace, CancellationToken cancellationToken)
     {
-        VersionRecord record = VersionRecordCodec.Decode(value, withParts: true);
-        if (record.IsDeleteMarker)
+        RegisterValue? current = value;
+        for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            return;
-        }
+            VersionRecord record = VersionRecordCodec.Decode(current, withParts: true);
+            if (record.IsDeleteMarker)
+            {
+                return;
+            }
 
-        ContentVerdict verdict = await CompareAsync(key, record, pace, cancellationToken);
-        if (verdict >= ContentVerdict.Unreadable && await IsGoneAsync(key, value, cancellationToken))
-        {
-            return;
-        }
+            ContentVerdict verdict = await CompareAsync(key, record, pace, cancellationToken);
+            RegisterValue compared = current;
+            if (verdict >= ContentVerdict.Unreadable)
+            {
+                current = await ReadAgainAsync(key, compared, cancellationToken);
+            }
 
+            if (current is null)
+            {
+                return;
+            }
+
+            // Other pieces mean that the version was re-encoded or overwritten, which drops the shards that were read.
+            if (current.Data.SequenceEqual(compared.Data))
+            {
+                await CountAsync(key, VersionOrigin.NameOf(value.Slot, record.Fields.Origin), verdict, counts);
+                return;
+            }
+        }
+    }
+
+    private async ValueTask CountAsync(RegisterKey key, string version, ContentVerdict verdict, CheckCounts counts)
+    {
         if (verdict < ContentVerdict.ForeignETag)
         {
             counts.CountContent(verdict);
@@ -45,7 +68,6 @@ internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
         }
 
         string bucket = await _names.FindAsync(key.Bucket), name = Encoding.UTF8.GetString(key.Name.Span);
-        string version = VersionOrigin.NameOf(value.Slot, record.Fields.Origin);
         if (verdict >= ContentVerdict.WrongShards)
         {
             counts.CountDamaged(new DamagedVersion(bucket, name, version, verdict == ContentVerdict.WrongContent));
@@ -83,9 +105,11 @@ internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
         static ContentVerdict Worse(ContentVerdict first, ContentVerdict second) => first > second ? first : second;
     }
 
-    private async ValueTask<bool> IsGoneAsync(RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
+    /// <returns>The present value of the slot, null if it is gone, or the given value if it cannot be read.</returns>
+    private async ValueTask<RegisterValue?> ReadAgainAsync(
+        RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
     {
         ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(key, value.Slot, withInline: false, cancellationToken);
-        return read.IsOk && read.Value.Slot?.Data.SequenceEqual(value.Data) != true;
+        return read.IsOk ? read.Value.Slot : value;
     }
 }

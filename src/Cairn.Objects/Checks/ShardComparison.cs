@@ -10,6 +10,7 @@ namespace Cairn.Objects.Checks;
 /// <remarks>
 /// Purpose: an ordinary read stops at k shards, so it never notices that one of the others is wrong.
 /// A shard that cannot be read is left out: the check of its drive reports or replaces it.
+/// A piece that is older than some positions of its partition may have further parity shards there, which count too.
 /// </remarks>
 internal sealed class ShardComparison(Partition partition, DataPiece piece) : IAsyncDisposable
 {
@@ -17,9 +18,10 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
     private const int StepBytes = 4 * StripeGeometry.ChunkSize;
 
     private readonly StripeGeometry _geometry = new(piece.Size, piece.Code.DataShards);
-    private readonly IShardReader?[] _readers = new IShardReader?[piece.Code.Total];
-    private readonly byte[]?[] _read = new byte[]?[piece.Code.Total];
-    private readonly byte[]?[] _computed = new byte[]?[piece.Code.Total];
+    private readonly ErasureCode _code = piece.Code.ExtendTo(partition.Width);
+    private readonly IShardReader?[] _readers = new IShardReader?[partition.Width];
+    private readonly byte[]?[] _read = new byte[]?[partition.Width];
+    private readonly byte[]?[] _computed = new byte[]?[partition.Width];
 
     /// <summary>Whether a shard differs from what the first k readable ones imply.</summary>
     public bool HasContradiction { get; private set; }
@@ -28,7 +30,7 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
     /// <returns>False if fewer than k shards could be read somewhere.</returns>
     public async ValueTask<bool> RunAsync(Action<ReadOnlySpan<byte>> take, BackgroundPace pace, CancellationToken cancellationToken)
     {
-        int[] positions = [.. Enumerable.Range(0, piece.Code.Total)];
+        int[] positions = [.. Enumerable.Range(0, partition.Width)];
         await Task.WhenAll(positions.Select(OpenAsync));
         for (long offset = 0; offset < _geometry.ShardLength; offset += StepBytes)
         {
@@ -36,12 +38,12 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
             int length = (int)Math.Min(StepBytes, _geometry.ShardLength - offset);
             bool[] isRead = await Task.WhenAll(positions.Select(position => TryReadAsync(position, offset, length)));
             int[] present = [.. positions.Where(position => isRead[position])];
-            if (present.Length < piece.Code.DataShards)
+            if (present.Length < _code.DataShards)
             {
                 return false;
             }
 
-            Memory<byte>[] shards = Compute(present[..piece.Code.DataShards], length);
+            Memory<byte>[] shards = Compute(present[.._code.DataShards], length);
             HasContradiction |= present.Any(position => !shards[position].Span.SequenceEqual(_read[position].AsSpan(0, length)));
             PassOn(shards, offset, take);
             await pace.RestAsync(cancellationToken);
@@ -88,13 +90,13 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
     private Memory<byte>[] Compute(int[] sources, int length)
     {
         PositionSet known = sources.Aggregate(PositionSet.None, (set, position) => set.With(position));
-        Memory<byte>[] shards = new Memory<byte>[piece.Code.Total];
+        Memory<byte>[] shards = new Memory<byte>[partition.Width];
         for (int position = 0; position < shards.Length; position++)
         {
             shards[position] = (known.Contains(position) ? _read[position] : _computed[position] ??= new byte[length]).AsMemory(0, length);
         }
 
-        ReedSolomon.Get(piece.Code.DataShards, piece.Code.ParityShards).Reconstruct(
+        ReedSolomon.Get(_code.DataShards, _code.ParityShards).Reconstruct(
             shards, new ShardMask(known.Bits), new ShardMask(PositionSet.First(shards.Length).Bits));
         return shards;
     }

@@ -23,6 +23,7 @@ namespace Cairn.Objects.Checks;
 /// for it on each drive; (4) a little later look again for what was not there, since it may just have been written, and
 /// have it repaired; (5) compare the contents of this node's share of the objects (ContentCheck).
 /// Not checked: removals that a drive has missed. They are in the journals of the others.
+/// Values that a change of the erasure code has yet to copy to a drive are not missing (DuePositions).
 /// Failure: with too few drives it waits and goes on with the page. A restart of the node ends the check.
 /// Concurrency: one check at a time; anyone may ask how it stands.
 /// </remarks>
@@ -260,10 +261,13 @@ internal sealed class StoreCheck
         [
             .. from row in rows
                let key = RegisterKey.Of(range.Space, range.Bucket, row.Name.Span)
+               let partition = _engine.PartitionOf(key)
                from value in row.Values
-               from member in _engine.PartitionOf(key).Drives.SelectMany(replica => replica.Members)
+               let due = DuePositions.Find(_engine, partition, key, value)
+               from position in Enumerable.Range(0, partition.Width)
+               from member in partition.Drives[position].Members
                where drives.Contains(member.Drive)
-               select new CheckItem(key, value, member),
+               select new CheckItem(key, value, member, due.Contains(position)),
         ];
         bool[] isWell = new bool[items.Length];
         await _workers.RunAsync(items.Length, async (pace, number) => // (3)
@@ -324,6 +328,11 @@ internal sealed class StoreCheck
             return true;
         }
 
+        if (!item.IsDue && !await DuePositions.HasRecordAsync(item.Drive, item.Key, item.Value.Slot))
+        {
+            return true;
+        }
+
         long bytes = 0;
         bool isWell = await RegisterHealer.HoldsAsync(item.Drive, item.Key, item.Value.Slot, item.Value.Ballot);
         foreach (DataId data in isWell && verifier is not null ? item.Value.Data : [])
@@ -345,6 +354,6 @@ internal sealed class StoreCheck
         return isWhole;
     }
 
-    /// <summary>One version on one drive.</summary>
-    private readonly record struct CheckItem(RegisterKey Key, RegisterValue Value, DriveReplica Drive);
+    /// <summary>One version on one drive. If the version is not due there, it is checked only if the drive has it.</summary>
+    private readonly record struct CheckItem(RegisterKey Key, RegisterValue Value, DriveReplica Drive, bool IsDue);
 }

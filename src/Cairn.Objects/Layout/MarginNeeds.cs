@@ -7,10 +7,10 @@ namespace Cairn.Objects.Layout;
 /// change may still add data of that code.
 /// See: docs/design/safety.md.
 /// </remarks>
-internal static class MarginNeeds
+public static class MarginNeeds
 {
     /// <summary>Returns the codes that stored data of a storage class may have, the older one first.</summary>
-    public static ErasureCode[] GetCodesInUse(StoreLayout layout, string storageClass)
+    internal static ErasureCode[] GetCodesInUse(StoreLayout layout, string storageClass)
     {
         ErasureCode written = layout.FindWriteCode(storageClass)!.Value;
         if (layout.CodeChange is not { } change)
@@ -23,11 +23,14 @@ internal static class MarginNeeds
     }
 
     /// <summary>Returns the code in use that has the fewest parity shards.</summary>
-    public static ErasureCode GetWeakestCode(StoreLayout layout, string storageClass) =>
-        GetCodesInUse(layout, storageClass).MinBy(code => code.ParityShards);
+    public static ErasureCode GetWeakestCode(StoreLayout layout, string storageClass)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        return GetCodesInUse(layout, storageClass).MinBy(code => code.ParityShards);
+    }
 
     /// <summary>Returns what a read needs of the drives that have missed no write.</summary>
-    public static MarginNeed[] ToRead(StoreLayout layout, string storageClass) =>
+    internal static MarginNeed[] ToRead(StoreLayout layout, string storageClass) =>
     [
         .. ToReadRecords(layout),
         .. GetCodesInUse(layout, storageClass).Select(code => new MarginNeed(code.DataShards, code.Total)),
@@ -35,7 +38,7 @@ internal static class MarginNeeds
 
     /// <summary>Returns what a read needs if any drive may have missed writes.</summary>
     /// <remarks>Every chosen value is on a write quorum of the older rule, and on at least k drives.</remarks>
-    public static MarginNeed[] ToReadAfterMissedWrites(StoreLayout layout, string storageClass)
+    internal static MarginNeed[] ToReadAfterMissedWrites(StoreLayout layout, string storageClass)
     {
         QuorumRule rule = layout.QuorumRules[0];
         return [.. ToReadRecords(layout), .. GetCodesInUse(layout, storageClass).Select(FindNeed)];
@@ -48,14 +51,14 @@ internal static class MarginNeeds
     }
 
     /// <summary>Returns what a write needs of the drives that have free space.</summary>
-    public static MarginNeed[] ToWrite(StoreLayout layout, string storageClass)
+    internal static MarginNeed[] ToWrite(StoreLayout layout, string storageClass)
     {
         ErasureCode code = layout.FindWriteCode(storageClass)!.Value;
         return [.. ToDelete(layout), new MarginNeed(Math.Max(layout.LeastHolders, code.DataShards), code.Total)];
     }
 
     /// <summary>Returns what a change without data needs.</summary>
-    public static MarginNeed[] ToDelete(StoreLayout layout) =>
+    internal static MarginNeed[] ToDelete(StoreLayout layout) =>
         [.. layout.QuorumRules.Select(rule => new MarginNeed(rule.Write, rule.Width))];
 
     private static IEnumerable<MarginNeed> ToReadRecords(StoreLayout layout) =>

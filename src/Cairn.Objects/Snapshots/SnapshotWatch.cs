@@ -107,9 +107,13 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
         // (1)
         StoreLayout layout = engine.Layout;
         HashSet<DriveHandle> online = [.. engine.Drives.Where(drive => drive != target && drive.State == DriveState.Online)];
-        Dictionary<int, int> sources = engine.Partitions.Where(partition => partition.PositionOf(target) >= 0).ToDictionary(
-            partition => partition.Index, partition => partition.Drives.Count(replica => online.Contains(replica.Members[0].Drive)));
-        if (sources.Values.Any(count => count < Math.Max(layout.ReadQuorum, layout.Standard.DataShards)))
+        Dictionary<int, PositionSet> sources = engine.Partitions
+            .Where(partition => partition.PositionOf(target) >= 0)
+            .ToDictionary(
+                partition => partition.Index,
+                partition => partition.Find(replica => online.Contains(replica.Members[0].Drive)));
+        MarginNeed[] needs = MarginNeeds.ToRead(layout, StorageClasses.Standard);
+        if (sources.Values.Any(positions => QuorumCount.CountSpare(positions, needs) < 0))
         {
             return "too few other drives are online and up to date to rebuild it";
         }
@@ -126,19 +130,23 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
             }
         }
 
-        // (3)
-        int widest = layout.Width - Math.Min(layout.StandardParity, layout.ReducedParity);
+        // (3) If the code has ever changed, the layout does not show every code that a piece may have.
+        MarginNeed[] reduced = MarginNeeds.ToRead(layout, StorageClasses.ReducedRedundancy);
         RegisterWalk walk = new(engine) { AreValuesKept = true };
-        int[] narrow = [.. sources.Keys.Where(partition => sources[partition] < widest)];
+        int[] narrow =
+        [
+            .. sources.Keys.Where(partition =>
+                layout.Progress.CodeEpoch > 0 || QuorumCount.CountSpare(sources[partition], reduced) < 0),
+        ];
         try
         {
             foreach (DriveHandle source in narrow.Length > 0 ? online : [])
             {
                 await foreach (WalkPage page in walk.ReadAsync(source, PartitionFilter.Of(narrow), stopping))
                 {
-                    if (page.Rows.Any(row => NeedsMoreShards(page, row, sources)))
+                    if (page.Rows.Any(row => NeedsMoreShards(layout, page, row, sources)))
                     {
-                        return "objects of the class REDUCED_REDUNDANCY cannot be restored from the other drives";
+                        return "objects of the class REDUCED_REDUNDANCY or of an older code cannot be restored from the other drives";
                     }
                 }
             }
@@ -151,11 +159,14 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
         return null;
     }
 
-    private bool NeedsMoreShards(WalkPage page, ListRow row, Dictionary<int, int> sources)
+    private bool NeedsMoreShards(StoreLayout layout, WalkPage page, ListRow row, Dictionary<int, PositionSet> sources)
     {
         RegisterKey key = RegisterKey.Of(page.Space, page.Bucket, row.Name.Span);
-        return sources.TryGetValue(StoreLayout.PartitionOf(key), out int count)
+        return sources.TryGetValue(StoreLayout.PartitionOf(key), out PositionSet positions)
             && row.Entries.SelectMany(entry => engine.PiecesOf(key, entry.Body, entry.Data))
-                .Any(piece => piece.Code.DataShards > count);
+                .Any(piece => piece.Code.DataShards > (positions & GetHolders(piece.Code)).Count);
+
+        // Added positions have their shards of an older piece only when the change is complete.
+        PositionSet GetHolders(ErasureCode code) => PositionSet.First(layout.CodeChange is null ? layout.Width : code.Total);
     }
 }

@@ -38,6 +38,12 @@ public static class CairnMetrics
         "cairn_failure_margin",
         "Number of drives, nodes or zones that can fail before the operation fails, or -1 if it may fail already.");
 
+    public static readonly MetricFamily ZoneLossSurvived = Gauge(
+        "cairn_zone_loss_survived", "1 if the operation would keep working after the loss of the zone.");
+
+    public static readonly MetricFamily ZoneLimitsCapacity = Gauge(
+        "cairn_zone_limits_capacity", "1 if the zone fills up before another zone, and so limits the capacity.");
+
     public static readonly MetricFamily WritesAccepted = Gauge(
         "cairn_writes_accepted", "1 if every responding node accepts writes of this kind.");
 
@@ -70,7 +76,23 @@ public static class CairnMetrics
     public static readonly MetricFamily LayoutWidth = Gauge("cairn_layout_width", "Number of drives that hold each object.");
 
     public static readonly MetricFamily LayoutParity = Gauge(
-        "cairn_layout_parity", "Number of parity shards per object, by storage class. An object survives the loss of this many drives.");
+        "cairn_layout_parity",
+        "Number of parity shards of the weakest code in use, by storage class. An object survives the loss of this many drives.");
+
+    public static readonly MetricFamily CodeChangeCodes = Gauge(
+        "cairn_code_change_info", "The old and the new erasure code of a change in progress, as labels. The value is always 1.");
+
+    public static readonly MetricFamily CodeChangeStage = Gauge(
+        "cairn_code_change_stage", "1 for the current stage of a change of the erasure code: announced, encoding or joint.");
+
+    public static readonly MetricFamily CodeChangePartitionsDone = Gauge(
+        "cairn_code_change_partitions_done", "Partitions for which the current stage of the change is complete.");
+
+    public static readonly MetricFamily CodeChangePaused = Gauge(
+        "cairn_code_change_paused", "1 if an administrator has paused a change of the erasure code.");
+
+    public static readonly MetricFamily CodeChangeStuck = Gauge(
+        "cairn_code_change_stuck", "1 if a change of the erasure code cannot finish. 'cairn admin status' says why.");
 
     public static readonly MetricFamily NodeOnline = Gauge("cairn_node_online", "1 if the node is online, as seen by the scraped node.");
 

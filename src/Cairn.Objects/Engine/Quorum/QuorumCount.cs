@@ -30,10 +30,13 @@ internal static class QuorumCount
     public static QuorumStatus Of(StorePlacement placement, DriveView[] drives)
     {
         StoreLayout layout = placement.Layout;
-        ErasureCode established = layout.CodeChange?.OldStandard ?? layout.Standard;
-        QuorumRule rule = layout.QuorumRules[^1];
-        int dataShards = layout.FindWriteCode(StorageClasses.Standard)!.Value.DataShards;
-        int leastHolders = layout.LeastHolders;
+        MarginNeed[] reads = MarginNeeds.ToRead(layout, StorageClasses.Standard);
+        MarginNeed[] writes = MarginNeeds.ToWrite(layout, StorageClasses.Standard);
+        PositionSet inUse = PositionSet.First(reads.Max(need => need.Among));
+
+        // A partition whose quorum is all of its drives is not reported as at risk: the store was created that way.
+        bool hasSpareReaders = CountSpare(inUse, reads) > 0;
+        bool hasSpareWriters = CountSpare(inUse, writes) > 0;
         bool[] isVoting = [.. drives.Select(drive => drive.Votes)];
         bool[] isFull = [.. drives.Select(drive => drive.IsFull)];
         bool[] hasRoom = [.. drives.Select(drive => drive is { Responds: true, IsFull: false })];
@@ -44,49 +47,55 @@ internal static class QuorumCount
         int withoutRoom = 0;
         int atRisk = 0;
         int fewest = layout.Width;
+        int readTolerance = layout.Width;
+        int writeTolerance = layout.Width;
         foreach (Partition partition in placement.Partitions)
         {
             PositionSet voting = Find(partition, isVoting);
-            PositionSet taking = Find(partition, hasRoom);
-            int spareReaders = CountSpareReaders(partition, voting);
-            int spareWriters = CountSpareWriters(partition, taking);
-            fewest = Math.Min(fewest, voting.Count);
+            int spareReaders = CountSpare(voting, reads);
+            int spareWriters = CountSpare(Find(partition, hasRoom), writes);
+            fewest = Math.Min(fewest, (voting & inUse).Count);
+            readTolerance = Math.Min(readTolerance, spareReaders);
+            writeTolerance = Math.Min(writeTolerance, CountSpare(voting, writes));
             unreadable += spareReaders >= 0 ? 0 : 1;
             if (spareReaders >= 0 && spareWriters >= 0)
             {
-                // A partition whose quorum is all of its drives is not reported as at risk: the store was created that
-                // way.
-                atRisk += (spareWriters == 0 && CountSpareWriters(partition, partition.All) > 0)
-                    || (spareReaders == 0 && CountSpareReaders(partition, partition.All) > 0) ? 1 : 0;
+                atRisk += (spareWriters == 0 && hasSpareWriters) || (spareReaders == 0 && hasSpareReaders) ? 1 : 0;
             }
             else
             {
                 unwritable++;
-                withoutRoom += CountSpareWriters(partition, Find(partition, isThereOrFull)) >= 0
-                    && CountSpareReaders(partition, Find(partition, isVotingOrFull)) >= 0 ? 1 : 0;
+                withoutRoom += CountSpare(Find(partition, isThereOrFull), writes) >= 0
+                    && CountSpare(Find(partition, isVotingOrFull), reads) >= 0 ? 1 : 0;
             }
         }
 
-        int readQuorum = Math.Max(rule.Read, dataShards);
         int[] present = [.. Enumerable.Range(0, drives.Length).Where(index => layout.Drives[index].Duty != LayoutDuty.Left)];
-        return new QuorumStatus(readQuorum, Math.Max(rule.Write, leastHolders), placement.Partitions.Count, unreadable, unwritable)
+        return new QuorumStatus(
+            reads.Max(need => need.Count), writes.Max(need => need.Count), placement.Partitions.Count, unreadable, unwritable)
         {
             WithoutRoom = withoutRoom,
             AtRisk = atRisk,
-            ParityShards = Math.Min(established.ParityShards, layout.StandardParity),
+            ParityShards = MarginNeeds.GetWeakestCode(layout, StorageClasses.Standard).ParityShards,
             FewestDrives = fewest,
+            ReadTolerance = readTolerance,
+            WriteTolerance = writeTolerance,
             Drives = present.Length,
             AbsentDrives = present.Count(index => !isThereOrFull[index]),
             FullDrives = present.Count(index => isFull[index]),
         };
+    }
 
-        // Data of both codes must be readable while the code is changing.
-        int CountSpareReaders(Partition partition, PositionSet voting) => Math.Min(
-            -partition.Quorums.CountMissingToRead(voting),
-            Math.Min(voting.Count - dataShards, (voting & partition.Quorums.Established).Count - established.DataShards));
+    /// <summary>Returns how many of the positions can fail while all needs are met. It is negative if one is unmet.</summary>
+    public static int CountSpare(PositionSet positions, MarginNeed[] needs)
+    {
+        int spare = int.MaxValue;
+        foreach (MarginNeed need in needs)
+        {
+            spare = Math.Min(spare, (positions & PositionSet.First(need.Among)).Count - need.Count);
+        }
 
-        int CountSpareWriters(Partition partition, PositionSet taking) =>
-            Math.Min(-partition.Quorums.CountMissingToWrite(taking), taking.Count - leastHolders);
+        return spare;
     }
 
     private static PositionSet Find(Partition partition, bool[] isCounted) =>

@@ -1,0 +1,44 @@
+using Cairn.Objects.Layout;
+
+namespace Cairn.Objects.Engine.Quorum;
+
+/// <summary>Gives small pieces fewer data shards where a wide code keeps several shards on each node.</summary>
+/// <remarks>
+/// Purpose: a read of 12+4 needs five records but twelve shards. With five data shards, the same five calls bring the
+/// data, and most of them stay on the reading node. The price is the space of the additional parity.
+/// Invariants: a piece keeps its number of shards and never loses parity, so it survives at least the same failures.
+/// See: docs/performance.md.
+/// </remarks>
+internal static class SmallPieces
+{
+    /// <summary>The largest stored size of a small piece. Above it, the bytes cost more than the calls.</summary>
+    public const int MaxBytes = 16 * 1024;
+
+    /// <summary>With fewer data shards, the saved calls are not worth the space.</summary>
+    private const int MinWideDataShards = 8;
+
+    /// <summary>A small piece occupies at most this multiple of its size.</summary>
+    private const int MaxSpaceFactor = 4;
+
+    /// <summary>Returns the code for a piece that would otherwise get the given code.</summary>
+    public static ErasureCode GetCode(StoreLayout layout, ErasureCode code, long sizeBytes)
+    {
+        int dataShards = GetDataShards(layout);
+        bool isNarrowed = sizeBytes <= MaxBytes
+            && code.Total == layout.Width
+            && dataShards < Math.Min(code.DataShards, layout.Standard.DataShards);
+        return isNarrowed ? new ErasureCode((byte)dataShards, (byte)(code.Total - dataShards)) : code;
+    }
+
+    /// <summary>Returns the number of data shards of a small piece of the class STANDARD.</summary>
+    public static int GetDataShards(StoreLayout layout)
+    {
+        bool sharesNodes = layout.NodeCount >= WidthTable.MinNodesAsDomains && layout.NodeCount < layout.Width;
+        if (!sharesNodes || layout.Standard.DataShards < MinWideDataShards)
+        {
+            return layout.Standard.DataShards;
+        }
+
+        return Math.Max(layout.ReadQuorum, (layout.Width + MaxSpaceFactor - 1) / MaxSpaceFactor);
+    }
+}
