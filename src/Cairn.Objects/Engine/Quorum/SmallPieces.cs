@@ -30,6 +30,10 @@ internal static class SmallPieces
         return isNarrowed ? new ErasureCode((byte)dataShards, (byte)(code.Total - dataShards)) : code;
     }
 
+    /// <summary>Returns whether a piece with the first code is as it would be written with the second one.</summary>
+    public static bool HasCode(StoreLayout layout, ErasureCode present, ErasureCode code, long sizeBytes) =>
+        present == code || present == GetCode(layout, code, sizeBytes);
+
     /// <summary>Returns the number of data shards of a small piece of the class STANDARD.</summary>
     public static int GetDataShards(StoreLayout layout)
     {
