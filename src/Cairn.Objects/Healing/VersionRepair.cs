@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 
@@ -19,12 +20,13 @@ internal sealed class VersionRepair(StoreEngine engine, RegisterHealer healer)
         RepairTicket ticket, CancellationToken cancellationToken)
     {
         Partition partition = engine.PartitionOf(ticket.Key);
+        PositionSet due = await FindDueAsync(partition, ticket, cancellationToken);
         int repaired = 0;
         bool isWhole = true;
         foreach (DriveReplica drive in partition.Drives.SelectMany(replica => replica.Members))
         {
             if (drive.State is not (DriveState.Online or DriveState.Recovering)
-                || await IsWellAsync(drive, ticket))
+                || await IsWellAsync(drive, ticket, due.Contains(partition.PositionOf(drive.Drive))))
             {
                 continue;
             }
@@ -39,23 +41,41 @@ internal sealed class VersionRepair(StoreEngine engine, RegisterHealer healer)
         return (repaired, isWhole);
     }
 
-    // (1)
-    private static async ValueTask<bool> IsWellAsync(DriveReplica drive, RepairTicket ticket)
+    private async ValueTask<PositionSet> FindDueAsync(
+        Partition partition, RepairTicket ticket, CancellationToken cancellationToken)
+    {
+        if (partition.Layout.CodeChange is null)
+        {
+            return partition.All;
+        }
+
+        ObjectResult<ResolvedRegister> read =
+            await engine.Quorum.ReadAsync(ticket.Key, ticket.Slot, withInline: false, cancellationToken);
+        return read is { IsOk: true, Value.Slot: { } value }
+            ? DuePositions.Find(engine, partition, ticket.Key, value)
+            : partition.All;
+    }
+
+    private static async ValueTask<RegisterEntry?> FindCommittedAsync(DriveReplica drive, RepairTicket ticket)
     {
         DriveResult<RegisterView> view = await drive.ReadAsync(ticket.Key, ticket.Slot, withInline: false);
-        RegisterEntry? entry = view.IsOk
-            ? view.Value.Entries.FirstOrDefault(held => held.Slot == ticket.Slot && held.IsCommitted)
-            : null;
-        if (entry is null)
+        return view.IsOk ? view.Value.Entries.FirstOrDefault(held => held.Slot == ticket.Slot && held.IsCommitted) : null;
+    }
+
+    // (1)
+    private static async ValueTask<bool> IsWellAsync(DriveReplica drive, RepairTicket ticket, bool isDue)
+    {
+        if (await FindCommittedAsync(drive, ticket) is not { } entry)
         {
-            return false;
+            return !isDue && !await DuePositions.HasRecordAsync(drive, ticket.Key, ticket.Slot);
         }
 
         foreach (DataId data in entry.Data)
         {
             if (!(await RegisterHealer.ReadBackAsync(drive, data)).IsOk)
             {
-                return false;
+                // A swap of the pieces drops the old shards, and has just written the new ones.
+                return await FindCommittedAsync(drive, ticket) is { } later && !later.Data.Contains(data);
             }
         }
 

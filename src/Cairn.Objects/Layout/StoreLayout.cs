@@ -25,6 +25,7 @@ public sealed class StoreLayout
         Standard = CodeOf("STANDARD", width, standardParity);
         ReducedRedundancy = CodeOf("REDUCED_REDUNDANCY", width, reducedParity);
         _table = table;
+        NodeCount = drives.Where(drive => drive.Duty == LayoutDuty.Active).DistinctBy(drive => drive.Node).Count();
         Validate();
     }
 
@@ -112,6 +113,9 @@ public sealed class StoreLayout
 
     /// <summary>All drives; a drive's index in this list is its number in the partition table.</summary>
     public IReadOnlyList<LayoutDrive> Drives { get; }
+
+    /// <summary>The number of nodes that have active drives.</summary>
+    internal int NodeCount { get; }
 
     /// <summary>The nodes that vote on the layout.</summary>
     /// <remarks>Null given: those of the drives.</remarks>

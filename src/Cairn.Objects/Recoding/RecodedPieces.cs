@@ -47,7 +47,11 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
     /// <returns>Recoded if all of them are staged, or else Unavailable or Lost.</returns>
     public async ValueTask<RecodeVerdict> StageAsync(BackgroundPace? pace, CancellationToken cancellationToken)
     {
-        int[] outdated = [.. Enumerable.Range(0, _pieces.Length).Where(index => _pieces[index].Code != code)];
+        int[] outdated =
+        [
+            .. Enumerable.Range(0, _pieces.Length)
+                .Where(index => !SmallPieces.HasCode(_partition.Layout, _pieces[index].Code, code, _pieces[index].Size)),
+        ];
         await using ObjectDataReader source = engine.Data.Open(
             key, value, [.. outdated.Select(index => _pieces[index])], encryption: null);
         source.IsChecked = true;

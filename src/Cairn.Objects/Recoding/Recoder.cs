@@ -92,8 +92,8 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
             await PendingNotes.ExistAsync(engine, key, present) ? null : EncodeVersion(key, present, pieces);
     }
 
-    private static bool Differ(IReadOnlyList<DataPiece> pieces, ErasureCode code) =>
-        pieces.Any(piece => piece.Code != code);
+    private bool Differ(IReadOnlyList<DataPiece> pieces, ErasureCode code) =>
+        pieces.Any(piece => !SmallPieces.HasCode(engine.Layout, piece.Code, code, piece.Size));
 
     private static byte[] EncodeVersion(RegisterKey key, RegisterValue present, IReadOnlyList<DataPiece> pieces)
     {

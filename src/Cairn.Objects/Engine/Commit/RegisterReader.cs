@@ -45,7 +45,7 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
 
         if (Unanimous(round, slot) is { } agreed)
         {
-            return agreed;
+            return await InlineReads.CompleteAsync(engine, key, round, agreed, cancellationToken);
         }
 
         ReplicaViews views = new(key, slot, partition, engine.Records);
@@ -136,7 +136,7 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
 
         if (withInline)
         {
-            AddNearest(partition.All, partition.Layout.Standard.DataShards);
+            AddNearest(partition.All, SmallPieces.GetDataShards(partition.Layout));
         }
 
         return (first, all - first);

@@ -66,16 +66,19 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
 
     private bool IsInline(long size)
     {
-        StripeGeometry geometry = new(size, code.DataShards);
+        StripeGeometry geometry = new(size, GetInlineCode(size).DataShards);
         return MayInline && geometry.StripeCount <= 1 && geometry.ShardLength <= engine.Options.InlineShardLimit;
     }
+
+    private ErasureCode GetInlineCode(long size) => SmallPieces.GetCode(partition.Layout, code, size);
 
     // Only the padding of the data shards is cleared, because payload and parity overwrite everything else.
     private byte[] NewCoded(int size)
     {
-        int shardLength = (int)new StripeGeometry(size, code.DataShards).ShardLength;
+        int dataShards = GetInlineCode(size).DataShards;
+        int shardLength = (int)new StripeGeometry(size, dataShards).ShardLength;
         byte[] coded = GC.AllocateUninitializedArray<byte>(shardLength * code.Total);
-        coded.AsSpan(size, (shardLength * code.DataShards) - size).Clear();
+        coded.AsSpan(size, (shardLength * dataShards) - size).Clear();
         return coded;
     }
 
@@ -109,7 +112,8 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
         BodyDigest digest = await body.FinishAsync(cancellationToken);
         _cipher?.Seal(content.Span, coded, isEnd: true);
         int shardLength = coded.Length / code.Total;
-        ReedSolomon.Get(code.DataShards, code.ParityShards).Encode(coded.AsSpan(), shardLength);
+        ErasureCode inline = GetInlineCode(StoredSizeOf(content.Length));
+        ReedSolomon.Get(inline.DataShards, inline.ParityShards).Encode(coded.AsSpan(), shardLength);
         if (Crc64Nvme.Compute(content.Span) != arrived)
         {
             throw new BufferCorruptedException("after it was received");
@@ -124,7 +128,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
         return new StagedData
         {
             Partition = partition,
-            Piece = new DataPiece(_id, StoredSizeOf(content.Length), code),
+            Piece = new DataPiece(_id, StoredSizeOf(content.Length), inline),
             Digest = digest,
             InlineShards = shards,
         };

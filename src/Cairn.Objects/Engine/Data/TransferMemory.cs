@@ -1,3 +1,4 @@
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Engine.Data;
@@ -56,7 +57,7 @@ public sealed class TransferMemory
         {
             // The data exists three times: as shards, as the index rows that hold them, and as records in the index's
             // log.
-            return 3 * size * Code.Total / Code.DataShards;
+            return 3 * size * Code.Total / SmallPieces.GetCode(_engine.Layout, Code, size).DataShards;
         }
 
         long batches = Math.Min((size / BatchPayload) + 1, BatchPipeline.MaxInFlight + 1);
