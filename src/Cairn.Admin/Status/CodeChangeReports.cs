@@ -95,8 +95,8 @@ internal static class CodeChangeReports
     private static IEnumerable<string> FindObstacles(NodeStatus node, StoreLayout layout)
     {
         // A drive that has been drained is no longer needed, whatever its state.
-        IEnumerable<DriveStatus> needed = node.Drives.Where(drive =>
-            layout.Drives.Any(known => known.Id.ToString() == drive.Id && !layout.HoldsNothing(known.Id)));
+        IEnumerable<DriveStatus> needed = node.Drives.Where(drive => layout.Drives.Any(known =>
+            known.Id.ToString() == drive.Id && (known.Duty == LayoutDuty.Active || layout.CountPartitions(known.Id) > 0)));
         foreach (DriveStatus drive in needed)
         {
             string name = $"Drive {drive.Path ?? drive.Id} of {node.Name}";
