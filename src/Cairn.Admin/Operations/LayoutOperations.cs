@@ -25,25 +25,27 @@ internal static class LayoutOperations
     public static async Task<S3Error?> PlanAsync(AdminCall call)
     {
         LayoutChangeRequest request = await call.ReadAsync(AdminJson.Default.LayoutChangeRequest);
-        LayoutAnswer answer = await LayoutOf(call).PlanAsync(WishOf(request), call.Cancellation);
+        LayoutAnswer answer = await LayoutOf(call).PlanAsync(await ReadWishAsync(call, request), call.Cancellation);
         if (ErrorOf(answer) is { } error)
         {
             return error;
         }
 
-        LayoutPlanReport plan = LayoutReports.Of(answer.Plan!);
-        MetricReading reading = await call.Services.Metrics.ReadAsync(call.Cancellation);
+        LayoutPlanReport plan = LayoutReports.Of(answer.Plan!, LayoutOf(call));
+        Dictionary<string, long?> stored = plan.Drives.Index().ToDictionary(
+            drive => drive.Item.Id, drive => answer.Plan!.Forecast?.StoredBytes[drive.Index]);
         LayoutState? state = await LayoutOf(call).GetAsync(call.Cancellation);
-        MoveEstimate? estimate = LayoutReports.Estimate(
-            plan, reading.Drives.ToDictionary(pair => pair.Drive.Id, pair => pair.Drive.UsedBytes), state?.Moved ?? default);
+        MoveEstimate? estimate = LayoutReports.Estimate(plan, stored, state?.Moved ?? default);
         return await call.AnswerAsync(plan with { Estimate = estimate }, AdminJson.Default.LayoutPlanReport);
     }
 
     public static async Task<S3Error?> ApplyAsync(AdminCall call)
     {
         LayoutChangeRequest request = await call.ReadAsync(AdminJson.Default.LayoutChangeRequest);
-        return await AnswerPlanAsync(
-            call, await LayoutOf(call).ApplyAsync(WishOf(request), request.Epoch, call.Cancellation));
+        LayoutWish wish = await ReadWishAsync(call, request);
+        LayoutAnswer answer = await LayoutOf(call).ApplyAsync(wish, request.Epoch, call.Cancellation);
+        return ErrorOf(answer)
+            ?? await call.AnswerAsync(LayoutReports.Of(answer.Plan!, LayoutOf(call)), AdminJson.Default.LayoutPlanReport);
     }
 
     public static Task<S3Error?> StopAsync(AdminCall call) => StopAsync(call, isStopped: true);
@@ -52,9 +54,6 @@ internal static class LayoutOperations
 
     private static async Task<S3Error?> StopAsync(AdminCall call, bool isStopped) =>
         ErrorOf(await LayoutOf(call).StopAsync(isStopped, call.Cancellation)) ?? await GetAsync(call);
-
-    private static async Task<S3Error?> AnswerPlanAsync(AdminCall call, LayoutAnswer answer) =>
-        ErrorOf(answer) ?? await call.AnswerAsync(LayoutReports.Of(answer.Plan!), AdminJson.Default.LayoutPlanReport);
 
     private static S3Error? ErrorOf(LayoutAnswer answer) => answer.Outcome switch
     {
@@ -67,12 +66,15 @@ internal static class LayoutOperations
     private static LayoutAdministration LayoutOf(AdminCall call) => call.Services.Layout
         ?? throw new S3Exception(S3Error.NotImplemented.Because("The layout of this store is fixed and cannot be changed."));
 
-    private static LayoutWish WishOf(LayoutChangeRequest request) => new()
+    private static async Task<LayoutWish> ReadWishAsync(AdminCall call, LayoutChangeRequest request) => new()
     {
         Added = request.Add,
         Drained = request.Drain,
         Kept = request.Keep,
         Weights = request.Weights,
         Zones = request.Zones,
+        Code = request.Code,
+        KeepsCode = request.KeepCode,
+        Space = await LayoutSpace.ReadAsync(call.Services, call.Cancellation),
     };
 }

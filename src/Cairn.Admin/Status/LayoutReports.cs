@@ -1,6 +1,7 @@
 using Cairn.Client.Admin;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Safety;
 
 namespace Cairn.Admin.Status;
 
@@ -25,6 +26,9 @@ internal static class LayoutReports
         ObjectsLeft = state.ObjectsLeft,
         RemainingSeconds = state.Remaining?.TotalSeconds,
         Voters = state.Voters,
+        Code = state.Layout.Standard.ToString(),
+        ReducedCode = state.Layout.ReducedRedundancy.ToString(),
+        IsCodeFixed = state.IsCodeFixed,
         Drives =
         [
             .. state.Layout.Drives.Zip(state.Shares, (drive, share) =>
@@ -33,11 +37,14 @@ internal static class LayoutReports
         Candidates =
         [
             .. state.Candidates.Select(candidate => new LayoutCandidate(
-                candidate.Name, [.. candidate.Drives.Select(drive => drive.ToString())])),
+                candidate.Name, [.. candidate.Drives.Select(drive => drive.ToString())])
+            {
+                Zone = candidate.Zone.Length == 0 ? null : candidate.Zone,
+            }),
         ],
     };
 
-    public static LayoutPlanReport Of(LayoutPlan plan) => new()
+    public static LayoutPlanReport Of(LayoutPlan plan, LayoutAdministration administration) => new()
     {
         Epoch = plan.Base,
         Moves = plan.Moves.Count,
@@ -49,13 +56,21 @@ internal static class LayoutReports
             _ => "nothing",
         },
         Warning = SafetyAdvice.DescribeWeakPoint(plan.Layout),
+        Before = Summarize(plan.Present, plan.Space, administration),
+        After = Summarize(plan.Layout, plan.Space, administration),
+        ChangesCode = plan.ChangesCode,
+        ReencodeBytes = plan.ChangesCode ? plan.Forecast?.ObjectBytes : null,
+        NeededBytes = plan.Forecast?.NeededBytes.Sum(),
+        Notes = plan.Notes,
         Drives =
         [
-            .. plan.Layout.Drives.Zip(plan.Shares, (drive, share) => Describe(drive) with
+            .. plan.Layout.Drives.Select((drive, number) => Describe(drive) with
             {
-                Holds = share.Holds,
-                WillHold = share.WillHold,
-                Fair = share.Fair,
+                Holds = plan.Shares[number].Holds,
+                WillHold = plan.Shares[number].WillHold,
+                Fair = plan.Shares[number].Fair,
+                NeededBytes = plan.Forecast?.NeededBytes[number],
+                FreeBytes = FindSpace(plan.Space, drive)?.FreeBytes,
             }),
         ],
         Transfers =
@@ -97,6 +112,25 @@ internal static class LayoutReports
             : load.Values.DefaultIfEmpty().Max() / AssumedDrivePace;
         return new MoveEstimate((long)bytes, Math.Ceiling(seconds), isMeasured);
     }
+
+    private static LayoutSummary Summarize(StoreLayout layout, StoreSpace? space, LayoutAdministration administration)
+    {
+        MarginsOfLayout margins = MarginsOfLayout.ComputeTarget(layout);
+        IReadOnlyList<string> limits = ZoneCapacity.FindTargetLimits(layout, drive => FindSpace(space, drive)?.TotalBytes);
+        return new LayoutSummary
+        {
+            Code = layout.Standard.ToString(),
+            ReducedCode = layout.ReducedRedundancy.ToString(),
+            IsCodeFixed = administration.IsCodeFixed(layout),
+            UsableBytes = space?.ComputeUsableBytes(layout),
+            Reads = new FailureMargin(margins.Reads.Drives, margins.Reads.Nodes, margins.Reads.Zones),
+            Writes = new FailureMargin(margins.Writes.Drives, margins.Writes.Nodes, margins.Writes.Zones),
+            Zones = margins.Zones.Count == 0 ? null : ZoneReports.Describe(margins.Zones, limits),
+        };
+    }
+
+    private static DriveSpace? FindSpace(StoreSpace? space, LayoutDrive drive) =>
+        space is not null && space.Drives.TryGetValue(drive.Id, out DriveSpace known) ? known : null;
 
     private static LayoutDriveReport Describe(LayoutDrive drive) => new()
     {

@@ -9,6 +9,12 @@ internal static class LayoutText
     public static void Write(LayoutReport report, TextWriter output)
     {
         output.WriteLine($"Layout {report.Epoch}, {report.State}");
+        if (report.Code is { } code)
+        {
+            output.WriteLine(SafeText.Of(
+                $"Erasure code: {code} ({(report.IsCodeFixed ? "fixed" : "automatic")}), reduced redundancy {report.ReducedCode}"));
+        }
+
         output.WriteLine($"Voters: {string.Join(", ", report.Voters)}");
         if (report.Waiting + report.UnderWay + report.ToDrop > 0)
         {
@@ -39,6 +45,12 @@ internal static class LayoutText
 
     public static void Write(LayoutPlanReport plan, TextWriter output)
     {
+        if (plan is { Before: { } before, After: { } after })
+        {
+            LayoutComparisonText.Write(before, after, output);
+            output.WriteLine();
+        }
+
         output.WriteLine($"From layout {plan.Epoch}: {plan.Moves} partition shards to move");
         if (plan is { Moves: > 0, Estimate: { } estimate })
         {
@@ -47,16 +59,33 @@ internal static class LayoutText
                 CultureInfo.InvariantCulture, $"About {ByteSize.Format(estimate.Bytes)} in {estimate.Seconds:F0} s, {pace}"));
         }
 
+        if (plan.ChangesCode)
+        {
+            output.WriteLine(plan.ReencodeBytes is { } bytes
+                ? $"About {ByteSize.Format(bytes)} of objects to re-encode"
+                : "All objects are re-encoded; their size is unknown");
+        }
+
+        if (plan.NeededBytes is > 0 and long needed)
+        {
+            output.WriteLine($"The drives need up to {ByteSize.Format(needed)} of additional space during the change");
+        }
+
         if (plan.MayFail is { } unit)
         {
             output.WriteLine(unit == "nothing"
-                ? "Writes stop if any drive fails during the move"
-                : $"Reads and writes continue if one {SafeText.Of(unit)} fails during the move");
+                ? "Writes can stop if a drive fails during the change"
+                : $"Reads and writes continue if one {SafeText.Of(unit)} fails during the change");
         }
 
         if (plan.Warning is { } warning)
         {
             output.WriteLine($"Warning: {SafeText.Of(warning)}");
+        }
+
+        foreach (string note in plan.Notes ?? [])
+        {
+            output.WriteLine($"Note: {SafeText.Of(note)}");
         }
 
         output.WriteLine();
@@ -76,7 +105,8 @@ internal static class LayoutText
 
     private static void Write(IReadOnlyList<LayoutDriveReport> drives, bool hasFair, TextWriter output)
     {
-        var table = new TextTable("DRIVE", "NODE", "ZONE", "WEIGHT", "STATE", "HOLDS", "WILL HOLD", hasFair ? "FAIR SHARE" : "");
+        string[] planned = hasFair ? ["FAIR SHARE", "NEEDS", "FREE"] : ["", "", ""];
+        var table = new TextTable(["DRIVE", "NODE", "ZONE", "WEIGHT", "STATE", "HOLDS", "WILL HOLD", .. planned]);
         foreach (LayoutDriveReport drive in drives)
         {
             table.Add(
@@ -87,7 +117,9 @@ internal static class LayoutText
                 drive.Duty,
                 Text(drive.Holds),
                 Text(drive.WillHold),
-                drive.Fair is { } fair ? Text(fair) : "");
+                drive.Fair is { } fair ? Text(fair) : "",
+                hasFair ? Size(drive.NeededBytes) : "",
+                hasFair ? Size(drive.FreeBytes) : "");
         }
 
         table.Write(output);
@@ -99,6 +131,8 @@ internal static class LayoutText
             string.Create(CultureInfo.InvariantCulture, $"; about {objects} objects and {seconds:F0} s left"),
         _ => "",
     };
+
+    private static string Size(long? bytes) => bytes is { } known ? ByteSize.Format(known) : "-";
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -16,7 +16,7 @@ public sealed record LayoutPlanReport
     public required IReadOnlyList<LayoutTransfer> Transfers { get; init; }
 
     /// <summary>
-    /// The largest part that may fail at any moment of the move while reads and writes of the class STANDARD go on: zone, node, drive
+    /// The largest part that may fail at any moment of the change while reads and writes of the class STANDARD go on: zone, node, drive
     /// or nothing. It assumes that all other drives are well. Null from older releases.
     /// </summary>
     public string? MayFail { get; init; }
@@ -26,4 +26,22 @@ public sealed record LayoutPlanReport
 
     /// <summary>Null in the answer to a change that is applied, and while the size of a drive that gives shards is unknown.</summary>
     public MoveEstimate? Estimate { get; init; }
+
+    /// <summary>What the store offers now, or when a change in progress has ended. Null from older releases.</summary>
+    public LayoutSummary? Before { get; init; }
+
+    /// <summary>What the store offers when the planned change has ended. Null from older releases.</summary>
+    public LayoutSummary? After { get; init; }
+
+    /// <summary>True if the change re-encodes the stored data with another erasure code.</summary>
+    public bool ChangesCode { get; init; }
+
+    /// <summary>An estimate of the object bytes to re-encode; null if the code stays or the size is unknown.</summary>
+    public long? ReencodeBytes { get; init; }
+
+    /// <summary>The sum of the additional bytes that the drives need at their peaks; null if that is unknown.</summary>
+    public long? NeededBytes { get; init; }
+
+    /// <summary>Sentences for the administrator, such as the reason why the code stays. Null from older releases.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
 }

@@ -6,7 +6,7 @@ public sealed record LayoutReport
     /// <summary>Grows with every step of a change.</summary>
     public required long Epoch { get; init; }
 
-    /// <summary>at rest, moving, or stopped.</summary>
+    /// <summary>at rest, moving (also while the erasure code changes), or stopped.</summary>
     public required string State { get; init; }
 
     /// <summary>Shards of partitions that have yet to begin to move.</summary>
@@ -35,4 +35,13 @@ public sealed record LayoutReport
 
     /// <summary>Nodes that were started with the store's endpoints and their own, and wait to be taken in.</summary>
     public required IReadOnlyList<LayoutCandidate> Candidates { get; init; }
+
+    /// <summary>The erasure code of the class STANDARD, such as "4+4"; during a change, the new one. Null from older releases.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>The same for the class REDUCED_REDUNDANCY.</summary>
+    public string? ReducedCode { get; init; }
+
+    /// <summary>True if an administrator has chosen the code, which then stays when the store grows.</summary>
+    public bool IsCodeFixed { get; init; }
 }

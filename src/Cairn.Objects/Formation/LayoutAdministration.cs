@@ -1,3 +1,5 @@
+using Cairn.Cluster.Transport;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
@@ -20,6 +22,12 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     private static readonly LayoutAnswer NoMajority = new(
         LayoutOutcome.NoMajority, Problem: "Too few nodes are responding to agree on the layout. Start the nodes that are offline.");
 
+    /// <summary>The parities that this node's settings name. They count as an administrator's choice.</summary>
+    public (int? Standard, int? Reduced) ParitySettings { get; init; }
+
+    /// <summary>Whether the erasure code of a layout stays when the store grows.</summary>
+    public bool IsCodeFixed(StoreLayout layout) => ParitySettings.Standard is not null || !AutomaticCode.IsAutomatic(layout);
+
     /// <returns>Null without a majority.</returns>
     public async ValueTask<LayoutState?> GetAsync(CancellationToken cancellationToken)
     {
@@ -35,6 +43,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
         {
             Layout = layout,
             Voters = layout.Voters,
+            IsCodeFixed = IsCodeFixed(layout),
             IsStopped = layout.Progress.IsStopped,
             Waiting = ahead.Zip(target).Count(pair => pair.First != pair.Second),
             UnderWay = layout.Progress.Joints.Count,
@@ -53,7 +62,12 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     public async ValueTask<LayoutAnswer> PlanAsync(LayoutWish wish, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(wish);
-        return await register.ReadAsync(cancellationToken) is { } layout ? Plan(layout, wish) : NoMajority;
+        if (await register.ReadAsync(cancellationToken) is not { } layout)
+        {
+            return NoMajority;
+        }
+
+        return await PlanAsync(layout, wish, cancellationToken);
     }
 
     /// <param name="wish">What is to be different.</param>
@@ -88,7 +102,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
             return Outdated(layout);
         }
 
-        LayoutAnswer planned = Plan(layout, wish);
+        LayoutAnswer planned = await PlanAsync(layout, wish, cancellationToken);
         return planned.Outcome == LayoutOutcome.Done
             ? await ChangeAsync(layout, planned.Plan!.Layout, planned, cancellationToken)
             : planned;
@@ -133,11 +147,24 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
             .Where(node => node.Drives.Count > 0),
     ];
 
-    private LayoutAnswer Plan(StoreLayout layout, LayoutWish wish)
+    private async ValueTask<LayoutAnswer> PlanAsync(StoreLayout layout, LayoutWish wish, CancellationToken cancellationToken)
     {
         try
         {
-            return new LayoutAnswer(LayoutOutcome.Done, ChangePlanner.Plan(layout, ChangeOf(layout, wish)));
+            NodeDescription[] added = FindAdded(layout, wish);
+            string? obstacle = null;
+            if (wish.Code is not null || (added.Length > 0 && !wish.KeepsCode))
+            {
+                obstacle = await FindNodeObstacleAsync(layout, added, cancellationToken);
+            }
+
+            CodePlanner planner = new(layout, ChangeOf(layout, wish, added))
+            {
+                NodeObstacle = obstacle,
+                Space = wish.Space is { } space ? AddSizes(space, added) : null,
+                ParitySettings = ParitySettings,
+            };
+            return new LayoutAnswer(LayoutOutcome.Done, planner.Plan(wish.Code, wish.KeepsCode));
         }
         catch (ArgumentException contradiction)
         {
@@ -145,18 +172,41 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
         }
     }
 
-    private LayoutChange ChangeOf(StoreLayout layout, LayoutWish wish)
+    private async ValueTask<string?> FindNodeObstacleAsync(
+        StoreLayout layout, NodeDescription[] added, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<NodeStanding> standings = await register.AskAsync(cancellationToken);
+        string? obstacle = VersionRequirement.FindObstacle(layout, standings, ProtocolRange.WithCodeChanges);
+        if (added.FirstOrDefault(node => node.IsOlder) is { } older)
+        {
+            obstacle ??= $"{older.Name} runs an older version: update it first.";
+        }
+
+        return obstacle is null ? null : $"Every node must support a change of the erasure code, but {obstacle}";
+    }
+
+    private NodeDescription[] FindAdded(StoreLayout layout, LayoutWish wish)
     {
         IReadOnlyList<NodeDescription> waiting = WaitingFor(layout);
-        IEnumerable<NodeDescription> added = wish.IsEmpty ? waiting : wish.Added.Select(
-            name => waiting.FirstOrDefault(candidate => candidate.Name == name)
-                ?? throw new ArgumentException($"No node named {name} is waiting to be added."));
+        if (wish.IsEmpty)
+        {
+            return [.. waiting];
+        }
+
+        return
+        [
+            .. wish.Added.Distinct().Select(name => waiting.FirstOrDefault(candidate => candidate.Name == name)
+                ?? throw new ArgumentException($"No node named {name} is waiting to be added.")),
+        ];
+    }
+
+    private static LayoutChange ChangeOf(StoreLayout layout, LayoutWish wish, NodeDescription[] added)
+    {
         return new LayoutChange
         {
             Added =
             [
-                .. added.SelectMany(node => node.Drives.Select(drive => new LayoutDrive(
-                    drive, node.Name, wish.Zones.GetValueOrDefault(node.Name, layout.ZoneOf(node.Name))))),
+                .. added.SelectMany(node => node.Drives.Select(drive => new LayoutDrive(drive, node.Name, ZoneOf(layout, node)))),
             ],
             Drained = [.. wish.Drained.SelectMany(name => DrivesOf(layout, name))],
             Kept = [.. wish.Kept.SelectMany(name => DrivesOf(layout, name))],
@@ -164,6 +214,24 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
                 .ToDictionary(pair => pair.drive, pair => pair.Value),
             Zones = wish.Zones,
         };
+    }
+
+    // The zones that the administrator names are applied afterward, and take precedence.
+    private static string ZoneOf(StoreLayout layout, NodeDescription node) =>
+        layout.HasNode(node.Name) || node.Zone.Length == 0 ? layout.ZoneOf(node.Name) : node.Zone;
+
+    private static StoreSpace AddSizes(StoreSpace space, NodeDescription[] added)
+    {
+        Dictionary<DriveId, DriveSpace> drives = new(space.Drives);
+        foreach (NodeDescription node in added)
+        {
+            foreach (DriveId drive in node.Drives.Where(node.Usages.ContainsKey))
+            {
+                drives[drive] = new DriveSpace(node.Usages[drive].TotalBytes, node.Usages[drive].FreeBytes);
+            }
+        }
+
+        return space with { Drives = drives };
     }
 
     private static DriveId[] DrivesOf(StoreLayout layout, string name)

@@ -12,6 +12,9 @@ public sealed record LayoutState
 
     public required bool IsStopped { get; init; }
 
+    /// <summary>An administrator has chosen the erasure code, so it stays when the store grows.</summary>
+    public bool IsCodeFixed { get; init; }
+
     /// <summary>Positions of partitions that have yet to begin to move.</summary>
     public required int Waiting { get; init; }
 

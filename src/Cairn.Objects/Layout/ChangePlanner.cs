@@ -56,7 +56,10 @@ public static class ChangePlanner
             layout.Epoch,
             change.IsCodeFixed is { } isFixed ? next.WithCodeFixed(isFixed) : next,
             MovesOf(code.Width, start, target),
-            [.. fair.Select((share, drive) => new DriveShare(CountOf(present, drive), CountOf(target, drive), share))]);
+            [.. fair.Select((share, drive) => new DriveShare(CountOf(present, drive), CountOf(target, drive), share))])
+        {
+            Present = layout,
+        };
     }
 
     private static ReadOnlyMemory<ushort> TargetOf(ReadOnlySpan<ushort> table, ushort[] target) =>
@@ -68,7 +71,7 @@ public static class ChangePlanner
         {
             throw new ArgumentException(
                 "The erasure code cannot change while another layout change is in progress. "
-                + "Try again when 'cairn admin layout show' reports that it has ended.");
+                + "Wait until 'cairn admin layout show' reports that it has ended.");
         }
 
         if (code.Width < layout.Width)

@@ -14,20 +14,28 @@ namespace Cairn.Objects.Layout;
 /// </remarks>
 public static class LayoutPlanner
 {
+    /// <summary>MinIO's default from eight drives on. It applies if the reduced parity exceeds Cairn's default.</summary>
+    private const int MinioStandardParity = 4;
+
     /// <summary>Plans the first layout of a store.</summary>
     /// <param name="drives">All drives; their order does not matter.</param>
     /// <param name="standardParity">Parity shards of STANDARD (EC:m); null: by the width table.</param>
     /// <param name="reducedParity">Parity shards of REDUCED_REDUNDANCY; null: half of STANDARD's.</param>
     /// <param name="isNew">The value of <see cref="StoreLayout.IsNew"/>.</param>
-    /// <exception cref="ArgumentException">No or repeated drives, or parity above half of the width.</exception>
+    /// <exception cref="ArgumentException">No or repeated drives, or more parity than the drives allow.</exception>
     public static StoreLayout PlanFirst(
         IReadOnlyList<LayoutDrive> drives, int? standardParity = null, int? reducedParity = null, bool isNew = false)
     {
         ArgumentNullException.ThrowIfNull(drives);
-        int nodes = drives.Select(drive => drive.Node).Distinct(StringComparer.Ordinal).Count();
-        int width = WidthTable.WidthFor(nodes >= WidthTable.MinNodesAsDomains ? nodes : drives.Count);
+        int width = CodeWidths.ChooseDefault(drives);
         int standard = standardParity ?? WidthTable.StandardParityFor(width);
-        return PlanFirst(drives, new CodeChoice(width, standard, reducedParity ?? WidthTable.ReducedParityFor(standard)), isNew);
+        if (standardParity is null && reducedParity > standard)
+        {
+            standard = Math.Max(reducedParity.Value, Math.Min(MinioStandardParity, drives.Count / 2));
+        }
+
+        int reduced = reducedParity ?? WidthTable.ReducedParityFor(standard);
+        return PlanFirst(drives, new CodeChoice(CodeWidths.Choose(drives, standard, minWidth: 1), standard, reduced), isNew);
     }
 
     /// <summary>Plans the first layout of a store for the given codes, which must fit the drives.</summary>
@@ -61,14 +69,15 @@ public static class LayoutPlanner
         return table;
     }
 
-    private static List<int> Choose(LayoutDrive[] drives, int width, long[] load, int partition)
+    /// <summary>Chooses the drives of one partition, and adds the partition to their loads.</summary>
+    internal static List<int> Choose(IReadOnlyList<LayoutDrive> drives, int width, long[] load, int partition)
     {
         List<int> chosen = new(width);
         Dictionary<string, int> inZone = new(StringComparer.Ordinal);
         Dictionary<string, int> onNode = new(StringComparer.Ordinal);
         while (chosen.Count < width)
         {
-            int best = Enumerable.Range(0, drives.Length).Except(chosen).MinBy(index => (
+            int best = Enumerable.Range(0, drives.Count).Except(chosen).MinBy(index => (
                 inZone.GetValueOrDefault(drives[index].Zone),
                 onNode.GetValueOrDefault(drives[index].Node),
                 load[index],

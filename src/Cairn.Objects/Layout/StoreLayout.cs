@@ -184,7 +184,7 @@ public sealed class StoreLayout
     public bool HasNode(string node) => Drives.Any(drive => drive.Node == node && drive.Duty != LayoutDuty.Left);
 
     /// <summary>What fails together with the node; empty: nothing, or it is no part of the store.</summary>
-    internal string ZoneOf(string node) => Drives.FirstOrDefault(drive => drive.Node == node)?.Zone ?? "";
+    internal string ZoneOf(string node) => Drives.LastOrDefault(drive => drive.Node == node)?.Zone ?? "";
 
     /// <summary>The number of partitions of which the drive holds a shard.</summary>
     public int CountPartitions(DriveId id) => _table.AsSpan().Count((ushort)Drives.ToList().FindIndex(drive => drive.Id == id));

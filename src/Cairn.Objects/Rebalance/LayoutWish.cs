@@ -1,3 +1,5 @@
+using Cairn.Objects.Layout;
+
 namespace Cairn.Objects.Rebalance;
 
 /// <summary>What an administrator wants of the layout, in names that people know.</summary>
@@ -19,6 +21,16 @@ public sealed record LayoutWish
     /// <summary>By node: what fails together with it.</summary>
     public IReadOnlyDictionary<string, string> Zones { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>An erasure code such as "4+4", a parity such as "EC:4", or "auto". Null leaves the choice to the store.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>The present erasure code is to stay, now and when the store grows later.</summary>
+    public bool KeepsCode { get; init; }
+
+    /// <summary>The sizes that the plan is checked against. Null skips the check.</summary>
+    public StoreSpace? Space { get; init; }
+
+    /// <summary>True if no node or drive is named. The erasure code does not count.</summary>
     public bool IsEmpty =>
         Added.Count == 0 && Drained.Count == 0 && Kept.Count == 0 && Weights.Count == 0 && Zones.Count == 0;
 }

@@ -15,6 +15,18 @@ internal sealed class LayoutChangeOptions
         "--weight", "node or drive=number", "Set the relative share of data for a node or drive (default: 1).");
     private readonly Option<string[]> _zone = List(
         "--zone", "node=name", "Set a node's zone (failure domain). Data is spread across zones.");
+    private readonly Option<string> _code = new("--code")
+    {
+        HelpName = "k+m, EC:m or auto",
+        Description = "Change the erasure code and re-encode the stored data. Give the data and parity shards (4+4), "
+            + "the parity alone (EC:4), or auto for the code that suits the size of the store.",
+    };
+
+    private readonly Option<bool> _keepCode = new("--keep-code")
+    {
+        Description = "Keep the present erasure code, now and when the store grows later.",
+    };
+
     private readonly Option<bool> _json = new("--json") { Description = "Write JSON as the admin API returns it." };
 
     public LayoutChangeOptions(Command command)
@@ -22,7 +34,7 @@ internal sealed class LayoutChangeOptions
         _weight.Validators.Add(option => Check(
             option, text => int.TryParse(text, CultureInfo.InvariantCulture, out int weight) && weight > 0));
         _zone.Validators.Add(option => Check(option, zone => zone.Length > 0));
-        foreach (Option option in (Option[])[_add, _drain, _keep, _weight, _zone, _json])
+        foreach (Option option in (Option[])[_add, _drain, _keep, _weight, _zone, _code, _keepCode, _json])
         {
             command.Add(option);
         }
@@ -34,6 +46,8 @@ internal sealed class LayoutChangeOptions
     {
         Add = parsed.GetValue(_add) ?? [],
         Drain = parsed.GetValue(_drain) ?? [],
+        Code = parsed.GetValue(_code),
+        KeepCode = parsed.GetValue(_keepCode),
         Keep = parsed.GetValue(_keep) ?? [],
         Weights = PairsOf(parsed.GetValue(_weight)).ToDictionary(
             pair => pair.Name, pair => int.Parse(pair.Value, CultureInfo.InvariantCulture), StringComparer.Ordinal),

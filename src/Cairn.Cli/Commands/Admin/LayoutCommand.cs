@@ -13,17 +13,17 @@ internal static class LayoutCommand
     public static Command Build()
     {
         var command = new Command(
-            "layout", "Shows how data is distributed, and adds, drains and reweights drives and nodes while the store is online.");
+            "layout", "Shows how data is distributed, and changes drives, nodes and the erasure code while the store is online.");
         command.Add(BuildShow());
         command.Add(BuildPlan());
         command.Add(BuildApply());
         command.Add(BuildSwitch(
             "stop",
-            "Pauses data moves. Moves in progress finish, and the store keeps serving requests.",
+            "Pauses data moves and re-encoding. Moves in progress finish, and the store keeps serving requests.",
             static (client, token) => client.StopLayoutAsync(token)));
         command.Add(BuildSwitch(
             "resume",
-            "Resumes the data moves that were paused.",
+            "Resumes the data moves and the re-encoding that were paused.",
             static (client, token) => client.ResumeLayoutAsync(token)));
         return command;
     }
@@ -52,9 +52,10 @@ internal static class LayoutCommand
     {
         var command = new CommandWithExamples(
             "plan",
-            "Shows which data a layout change would move, and where. Changes nothing.",
+            "Shows the capacity and safety before and after a layout change, and what it would move. Changes nothing.",
             [
                 new("Add all nodes that are waiting to join", $"cairn admin layout plan {AnyNode}"),
+                new("Use 12 data and 4 parity shards", $"cairn admin layout plan --code 12+4 {AnyNode}"),
                 new("Drain a node", $"cairn admin layout plan --drain node2:9000 {AnyNode}"),
                 new("Replace a node with a waiting one", $"cairn admin layout plan --add node5:9000 --drain node1:9000 {AnyNode}"),
             ]);
@@ -62,7 +63,9 @@ internal static class LayoutCommand
         AdminAction.Set(command, "admin layout plan", async (parsed, target, cancellationToken) =>
         {
             using var client = new AdminClient(target);
-            Show(await client.PlanLayoutAsync(change.Read(parsed), cancellationToken), change.IsJson(parsed));
+            LayoutChangeRequest request = change.Read(parsed);
+            await CheckSupportAsync(client, request, cancellationToken);
+            Show(await client.PlanLayoutAsync(request, cancellationToken), change.IsJson(parsed));
             return ExitCodes.Success;
         });
         return command;
@@ -75,6 +78,9 @@ internal static class LayoutCommand
             "Changes the layout. Data starts moving immediately, while the store stays online.",
             [
                 new("Add all nodes that are waiting to join", $"cairn admin layout apply {AnyNode}"),
+                new("Add them, but keep the erasure code", $"cairn admin layout apply --keep-code {AnyNode}"),
+                new("Change the erasure code to 4 parity shards", $"cairn admin layout apply --code EC:4 {AnyNode}"),
+                new("Let the code follow the size of the store", $"cairn admin layout apply --code auto {AnyNode}"),
                 new(
                     "Apply a plan only if the layout is still the one it was based on",
                     $"cairn admin layout apply --drain node2:9000 --epoch 7 {AnyNode}"),
@@ -87,6 +93,8 @@ internal static class LayoutCommand
             Notes = """
                 Each partition is copied, and the copy is verified, before the original is deleted. You can shut a node down
                 permanently once layout show reports that its drives have left. A node failure during a move leaves nothing half done.
+                An automatic erasure code changes when the store grows. A change of the code can be paused, but not canceled,
+                and the number of shards can never be reduced.
                 """,
         };
         var change = new LayoutChangeOptions(command);
@@ -100,6 +108,7 @@ internal static class LayoutCommand
         {
             using var client = new AdminClient(target);
             LayoutChangeRequest request = change.Read(parsed) with { Epoch = parsed.GetValue(epoch) };
+            await CheckSupportAsync(client, request, cancellationToken);
             Show(await client.ApplyLayoutAsync(request, cancellationToken), change.IsJson(parsed));
             return ExitCodes.Success;
         });
@@ -118,6 +127,16 @@ internal static class LayoutCommand
             return ExitCodes.Success;
         });
         return command;
+    }
+
+    // An older server would ignore the code and apply the rest of the request.
+    private static async Task CheckSupportAsync(
+        AdminClient client, LayoutChangeRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Code is not null && (await client.GetLayoutAsync(cancellationToken)).Code is null)
+        {
+            throw new IOException("This node runs a release that cannot change the erasure code. Update all nodes first.");
+        }
     }
 
     private static void Show(LayoutReport report, bool isJson)

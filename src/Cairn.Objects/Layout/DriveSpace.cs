@@ -1,0 +1,6 @@
+namespace Cairn.Objects.Layout;
+
+/// <summary>The size of the file system that holds a drive.</summary>
+/// <param name="TotalBytes">The size of the file system.</param>
+/// <param name="FreeBytes">The free space of the file system.</param>
+public readonly record struct DriveSpace(long TotalBytes, long FreeBytes);
