@@ -124,7 +124,10 @@ public sealed class StoreFormation : IAsyncDisposable
             jobs.Store = store;
             StoreFormation formation = new(formed, store, ownDrives, connections, parts)
             {
-                Administration = new LayoutAdministration(formed.Register, service.Candidates),
+                Administration = new LayoutAdministration(formed.Register, service.Candidates)
+                {
+                    ParitySettings = (parts.Standard.Parity, parts.Reduced.Parity),
+                },
                 Jobs = new ClusterJobs(store, parts.Own.Name, () => connections?.GetOthers() ?? [], environment.Time),
                 Questions = questions,
             };
