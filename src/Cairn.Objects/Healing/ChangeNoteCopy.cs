@@ -2,6 +2,7 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Healing;
@@ -19,8 +20,28 @@ internal static class ChangeNoteCopy
     private const int PageSize = 1000;
 
     /// <returns>Whether the drive has noted all that every one of the sources had when the copy began.</returns>
-    public static async ValueTask<bool> TryBringAsync(
-        StoreEngine engine, IEnumerable<DriveHandle> sources, DriveHandle target, CancellationToken cancellationToken)
+    public static ValueTask<bool> TryBringAsync(
+        StoreEngine engine, IEnumerable<DriveHandle> sources, DriveHandle target, CancellationToken cancellationToken) =>
+        TryCopyAsync(engine, sources, _ => [target], cancellationToken);
+
+    /// <summary>Copies the notes of some partitions from their established positions to all of their positions.</summary>
+    /// <returns>Whether every note that existed when the copy began was copied.</returns>
+    public static ValueTask<bool> TrySpreadAsync(
+        StoreEngine engine, IReadOnlyDictionary<int, Partition> partitions, CancellationToken cancellationToken) =>
+        TryCopyAsync(
+            engine,
+            partitions.Values.SelectMany(partition => partition.Drives.Take(partition.Quorums.Established.Count))
+                .Select(replica => replica.Members[0].Drive).Distinct(),
+            note => partitions.TryGetValue(StoreLayout.PartitionOf(note.Key), out Partition? partition)
+                ? partition.Drives.Select(replica => replica.Members[0].Drive)
+                : [],
+            cancellationToken);
+
+    private static async ValueTask<bool> TryCopyAsync(
+        StoreEngine engine,
+        IEnumerable<DriveHandle> sources,
+        Func<ChangeNote, IEnumerable<DriveHandle>> targetsOf,
+        CancellationToken cancellationToken)
     {
         Ballot end = engine.Clock.Next();
         foreach (DriveHandle source in sources)
@@ -35,7 +56,18 @@ internal static class ChangeNoteCopy
                     break;
                 }
 
-                if (!page.IsOk || await target.AddNotesAsync(page.Value) != DriveFault.None)
+                if (!page.IsOk)
+                {
+                    return false;
+                }
+
+                DriveFault[] faults = await Task.WhenAll(
+                    from note in page.Value
+                    from target in targetsOf(note)
+                    where target != source
+                    group note by target into notes
+                    select notes.Key.AddNotesAsync([.. notes]).AsTask());
+                if (faults.Any(fault => fault != DriveFault.None))
                 {
                     return false;
                 }

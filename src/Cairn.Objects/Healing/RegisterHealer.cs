@@ -137,8 +137,9 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             ?? new HealOutcome(HealVerdict.Unavailable);
     }
 
+    /// <summary>Sends a chosen value to one drive, reads it back, and commits it there: steps (4) to (6).</summary>
     /// <returns>Null when the drive has promised a higher ballot.</returns>
-    private async ValueTask<HealOutcome?> BringAsync(
+    public async ValueTask<HealOutcome?> BringAsync(
         Partition partition, Proposal chosen, bool isNoted, DriveHandle target, CancellationToken cancellationToken)
     {
         int position = partition.PositionOf(target);
@@ -439,7 +440,13 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             }
         }
 
-        return partition.Quorums.CanRead(votes) || partition.Width == 1 ? [.. slots.OrderBy(slot => slot.Birth)] : null;
+        if (partition.Quorums.CanRead(votes) || partition.Width == 1)
+        {
+            return [.. slots.OrderBy(slot => slot.Birth)];
+        }
+
+        // A store that is growing from one drive has no quorum without that drive either.
+        return partition.Quorums.Established.Count == 1 && partition.PositionOf(target) == 0 ? [] : null;
     }
 
     /// <returns>Whether the drive told all it should know.</returns>

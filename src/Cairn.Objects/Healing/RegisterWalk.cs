@@ -90,12 +90,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
             if (rows.Count > 0)
             {
                 yield return new WalkPage(next.Space, next.Bucket, rows);
-                ListRow last = rows[^1];
-                next = next with
-                {
-                    From = last.IsCut ? last.Name : After(last.Name),
-                    OlderThan = last.IsCut && last.Entries.Count > 0 ? last.Entries[^1].Birth : null,
-                };
+                next = After(next, rows[^1]);
             }
         }
     }
@@ -146,10 +141,10 @@ internal sealed class RegisterWalk(StoreEngine engine)
             : throw new HealInterruptedException("too few drives reported which buckets were removed");
     }
 
-    private static byte[] After(ReadOnlyMemory<byte> name)
+    /// <summary>Returns the request for the page that follows a row in a listing of all versions.</summary>
+    public static ListRequest After(ListRequest request, ListRow last) => request with
     {
-        byte[] after = new byte[name.Length + 1];
-        name.CopyTo(after);
-        return after;
-    }
+        From = last.IsCut ? last.Name : RegisterNames.After(last.Name.Span),
+        OlderThan = last.IsCut && last.Entries.Count > 0 ? last.Entries[^1].Birth : null,
+    };
 }

@@ -10,8 +10,8 @@ namespace Cairn.Objects.Rebalance;
 /// Steps, each from what the agreed layout says, so that any node can go on after any crash: (1) all nodes that answer have
 /// come along; (2) older epochs are shut out, where something waits for that; (3) positions on their way are filled, and
 /// those whose floor is in force on a write quorum of positions go over to their new drives; (4) former drives drop what
-/// they no longer hold; (5) the next positions begin to move. (6) At rest, nodes that have joined get a vote on the layout,
-/// and those that have left lose it.
+/// they no longer hold; (5) the next positions begin to move. (6) Nodes that have joined get a vote on the layout,
+/// and those that have left lose it. (7) While nothing moves, CodeMover continues a change of the erasure code.
 /// Invariants: of LayoutSteps; what a step asks for is checked against the layout that it is made from.
 /// Concurrency: one turn at a time a node. Each node does (3) and (4) for its own drives. The node with the lowest name that answers leads:
 /// it does the rest, and (3) and (4) for nodes that do not answer or do not know their part. Two that do the same are
@@ -28,8 +28,11 @@ internal sealed class LayoutMover
     private readonly ILayoutRegister _register;
     private readonly string _node;
     private readonly MovePace _pace;
+    private readonly MoveProgress _progress;
     private readonly PartitionFill _fill;
     private readonly PartitionDrop _drop;
+    private readonly RecodeProgress _recoding;
+    private readonly CodeMover _code;
     private long _heldUpSince;
     private long _heldUpAt;
     private StoreLayout? _stuckAt;
@@ -45,12 +48,14 @@ internal sealed class LayoutMover
         _register = register;
         _node = node;
         _pace = pace;
-        Progress = new MoveProgress(engine.Environment.Time);
-        _fill = new PartitionFill(engine, pace, Progress);
+        _progress = new MoveProgress(engine.Environment.Time);
+        _fill = new PartitionFill(engine, pace, _progress);
         _drop = new PartitionDrop(engine);
+        _recoding = new RecodeProgress(engine.Jobs.Logger);
+        _code = new CodeMover(engine, register, node, pace, _recoding);
     }
 
-    public MoveProgress Progress { get; }
+    public MoveCounts Counts => _progress.Counts with { Recoding = _recoding.Counts };
 
     /// <summary>Does what can be done next, if there is anything to do.</summary>
     /// <returns>The pause before the next turn.</returns>
@@ -58,6 +63,7 @@ internal sealed class LayoutMover
     {
         // Looking costs nothing while the layout of this node is at rest.
         StoreLayout known = _engine.Layout;
+        _recoding.Follow(known);
         if (known == _stuckAt && _engine.Environment.Time.GetElapsedTime(_stuckSince) < _pace.Rest)
         {
             return _pace.Pause;
@@ -67,7 +73,7 @@ internal sealed class LayoutMover
         MoveStep step = hasWork ? await StepAsync(stopping) : MoveStep.Idle;
         if (step == MoveStep.Idle)
         {
-            Progress.End();
+            _progress.End();
         }
 
         // Another node's step may be what this one waits for. To learn of it costs nothing; to ask all nodes does.
@@ -91,12 +97,21 @@ internal sealed class LayoutMover
             return MoveStep.Idle;
         }
 
-        if (!layout.IsChanging) // (6)
+        // (6) A change may take days, which is too long to depend on the few voters of a store that has grown.
+        MoveStep election = isLeading ? await ElectAsync(layout, standings, cancellationToken) : MoveStep.Idle;
+        if (election != MoveStep.Idle || !layout.IsChanging)
         {
-            return await ElectAsync(layout, standings, cancellationToken);
+            return election;
         }
 
-        Progress.Begin();
+        _progress.Begin();
+        if (layout is { CodeChange: { } change, IsMoving: false, IsStopped: false }
+            && layout.Progress.Floor >= change.Since) // (7)
+        {
+            return await _code.StepAsync(layout, standings, isLeading, cancellationToken);
+        }
+
+        _recoding.Wait(null);
         if (_engine.Layout.Epoch != layout.Epoch || (isLeading && !HaveComeAlong(layout, standings))) // (1)
         {
             return MoveStep.Waiting;
@@ -157,7 +172,7 @@ internal sealed class LayoutMover
 
             if (await _register.TryChangeAsync(present, next, cancellationToken))
             {
-                Progress.CountPositions(there.Length);
+                _progress.CountPositions(there.Length);
                 return MoveStep.Done;
             }
         }
@@ -168,9 +183,13 @@ internal sealed class LayoutMover
     private async ValueTask<MoveStep> ElectAsync(
         StoreLayout layout, IReadOnlyList<NodeStanding> standings, CancellationToken cancellationToken)
     {
+        if (LayoutSteps.NextVoters(layout, static _ => true) is null)
+        {
+            return MoveStep.Idle;
+        }
+
         HashSet<string> ready = [];
-        foreach (NodeStanding standing in standings.Where(
-            standing => standing.Epoch >= layout.Epoch && !layout.Voters.Contains(standing.Node)))
+        foreach (NodeStanding standing in standings.Where(standing => standing.Epoch >= layout.Epoch))
         {
             _ = await _register.HasEnteredAsync(standing.Node, cancellationToken) && ready.Add(standing.Node);
         }
@@ -206,7 +225,8 @@ internal sealed class LayoutMover
 
     private static bool NeedsFloor(StoreLayout layout) =>
         layout.Progress.Joints.Values.Any(joint => joint.Since > layout.Progress.Floor)
-        || layout.Progress.Leftovers.Any(left => left.Since > layout.Progress.Floor);
+        || layout.Progress.Leftovers.Any(left => left.Since > layout.Progress.Floor)
+        || layout.CodeChange?.Since > layout.Progress.Floor;
 
     /// <returns>Indexes of the positions that may go over.</returns>
     private async ValueTask<IReadOnlyList<int>> FillAsync(

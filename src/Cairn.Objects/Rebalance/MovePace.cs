@@ -9,6 +9,18 @@ public sealed record MovePace
     /// </summary>
     public int Batch { get; init; } = 128;
 
+    /// <summary>
+    /// The least number of partitions in a batch of a code change. Each batch scans the drives, so batches that end
+    /// quickly grow.
+    /// </summary>
+    public int CodeBatch { get; init; } = 16;
+
+    /// <summary>
+    /// How many values a code change works on at a time, on average, while this node serves clients. It must be above
+    /// 0. Without clients, the work runs at full speed.
+    /// </summary>
+    public double BesideClients { get; init; } = 0.4;
+
     /// <summary>Values that are brought at once.</summary>
     public int Concurrency { get; init; } = 8;
 

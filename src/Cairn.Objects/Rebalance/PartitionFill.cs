@@ -80,12 +80,15 @@ internal sealed class PartitionFill(StoreEngine engine, MovePace pace, MoveProgr
         foreach (IGrouping<(DriveHandle Leaving, DriveHandle Arriving), Partition> move in joint.GroupBy(
             partition => (LeavingOf(partition), ArrivingOf(partition))))
         {
-            DriveHandle[] others = [.. move.First().Drives.Where(replica => !replica.IsJoint)
+            DriveHandle[] others = [.. move.SelectMany(partition => partition.Drives)
+                .Where(replica => !replica.IsJoint)
                 .Select(replica => replica.Members[0].Drive)
-                .Where(drive => drive.State == DriveState.Online)];
+                .Where(drive => drive.State == DriveState.Online)
+                .Distinct()];
             bool isCopied = (move.Key.Leaving.State == DriveState.Online
                     && await TryBringAsync([move.Key.Leaving], move.Key.Arriving, cancellationToken))
-                || (IsReadQuorumOfOthers(move.First(), others) && await TryBringAsync(others, move.Key.Arriving, cancellationToken));
+                || (move.All(partition => IsReadQuorumOfOthers(partition, others))
+                    && await TryBringAsync(others, move.Key.Arriving, cancellationToken));
             if (!isCopied)
             {
                 failed.UnionWith(move.Select(partition => partition.Index));

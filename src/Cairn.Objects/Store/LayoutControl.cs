@@ -70,5 +70,5 @@ public sealed class LayoutControl
     }
 
     /// <summary>The data that this node has moved during the current layout change.</summary>
-    public MoveCounts MoveCounts => _mover?.Progress.Counts ?? default;
+    public MoveCounts MoveCounts => _mover?.Counts ?? default;
 }
