@@ -32,7 +32,17 @@ public sealed class ExactVersion
 
     public byte[] EncodeRecord() => VersionRecordCodec.Encode(Write.Record);
 
+    /// <summary>Whether the records differ at most in their erasure codes, which a restore does not use.</summary>
+    public bool HasSameRecord(ExactVersion other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        return EncodeWithoutCodes().AsSpan().SequenceEqual(other.EncodeWithoutCodes());
+    }
+
     /// <summary>Whether the version needs a master key that is not among the given ones.</summary>
     public bool LacksMasterKey(IMasterKeys keys) =>
         Write.Record.Fields.Encryption is { Kind: not EncryptionKind.SseC } key && keys.Unwrap(key.Wrapped, key.Home!.Place) is null;
+
+    private byte[] EncodeWithoutCodes() => VersionRecordCodec.Encode(
+        Write.Record with { Pieces = [.. Write.Record.Pieces.Select(piece => piece with { Code = default })] });
 }

@@ -56,7 +56,7 @@ internal sealed class ObjectCapture(ExactCopies store, BucketDescription bucket,
     private SavedVersion Amend(SavedVersion old, ExactVersion version)
     {
         SavedVersion amended = VersionEntryCodec.Encode(version, update.Time, old.Blocks);
-        return old.HasHeaders(amended.Headers) ? old : amended;
+        return old.HasHeaders(amended.Headers) || VersionEntryCodec.Decode(old).HasSameRecord(version) ? old : amended;
     }
 
     /// <summary>Returns null if the version has been removed since it was listed.</summary>

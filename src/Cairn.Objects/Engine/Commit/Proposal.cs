@@ -85,7 +85,7 @@ internal sealed record Proposal
             IsNewVersion = birth == ballot,
             IsRemoved = draft.IsRemoval,
             Body = draft.Body,
-            Data = staged is null ? draft.Data : [staged.Piece.Id, .. draft.Data],
+            Data = draft.AllData,
             DataShards = dataShards,
             InlineShards = staged?.InlineShards,
             LeastHolders = staged?.LeastHolders ?? 0,

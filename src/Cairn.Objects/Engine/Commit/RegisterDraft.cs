@@ -41,6 +41,9 @@ internal sealed record RegisterDraft
     /// </summary>
     public IReadOnlyList<DataId> Data { get; init; } = [];
 
+    /// <summary>The IDs of all data that the value will own, the staged data first.</summary>
+    public IReadOnlyList<DataId> AllData => Staged is null ? Data : [Staged.Piece.Id, .. Data];
+
     /// <summary>
     /// The highest number of data shards (k) of any piece in Data, or 0 without data. The write quorum is never below
     /// it.

@@ -20,12 +20,14 @@ internal sealed class RegisterQuorum
     private readonly StoreEngine _engine;
     private readonly KeyedLock _locks = new();
     private readonly ShardRestorer _restorer;
+    private readonly OlderCodes _olderCodes;
     private readonly RegisterLister _lister;
 
     public RegisterQuorum(StoreEngine engine)
     {
         _engine = engine;
         _restorer = new ShardRestorer(engine);
+        _olderCodes = new OlderCodes(engine);
         Settler = new RegisterSettler(engine);
         Reader = new RegisterReader(engine, Settler);
         Fates = new FateFinder(engine, Settler);
@@ -75,6 +77,11 @@ internal sealed class RegisterQuorum
         for (int attempt = 0; attempt < _engine.Options.MaxAttempts; attempt++)
         {
             await Settler.PauseAsync(attempt - 1, cancellationToken);
+            if (_engine.PartitionOf(key) is var latest && _olderCodes.NeedsExtension(latest, key, draft))
+            {
+                await _olderCodes.ExtendAsync(latest, key, draft, cancellationToken);
+            }
+
             using StorePlacement.Use use = _engine.Enter();
             Partition partition = use.Placement.PartitionOf(key);
             Proposal proposal = Proposal.Of(key, draft, _engine.Clock.Next());
@@ -84,14 +91,10 @@ internal sealed class RegisterQuorum
             }
 
             AcceptRound round = await ProposeWithDataAsync(partition, proposal, prepared: null, cancellationToken);
-            if (round.IsChosen)
-            {
-                return proposal.ToValue();
-            }
-
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
             if (fate == ProposalFate.Chosen)
             {
+                _olderCodes.NoteWritten(key, proposal.Slot, draft);
                 return proposal.ToValue();
             }
 
@@ -142,6 +145,7 @@ internal sealed class RegisterQuorum
     {
         using CommitSender.Admission admission = await _engine.Commits.AdmitAsync(cancellationToken);
         using KeyedLock.Holder holder = await _locks.AcquireAsync(key, cancellationToken);
+        bool isExtended = false;
         for (int attempt = 0; attempt < _engine.Options.MaxAttempts; attempt++)
         {
             await Settler.PauseAsync(attempt, cancellationToken);
@@ -172,6 +176,13 @@ internal sealed class RegisterQuorum
                 return ObjectError.WriteQuorumLost;
             }
 
+            if (!isExtended && BringsData(draft, prepared) && _olderCodes.NeedsExtension(partition, key, draft))
+            {
+                isExtended = true;
+                await _olderCodes.ExtendAsync(partition, key, draft, cancellationToken);
+                continue;
+            }
+
             if (IsTooLateFor(started))
             {
                 return ObjectError.Conflict;
@@ -181,6 +192,7 @@ internal sealed class RegisterQuorum
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
             if (fate == ProposalFate.Chosen)
             {
+                _olderCodes.NoteWritten(key, proposal.Slot, draft);
                 return new ObjectResult<RegisterValue?>(ObjectError.None, proposal.IsRemoved ? null : proposal.ToValue());
             }
 
@@ -236,7 +248,7 @@ internal sealed class RegisterQuorum
         }
     }
 
-    private static Proposal ProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)
+    private Proposal ProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)
     {
         Ballot? keptBirth = draft.OwnBirth;
         if (draft is { Slot: { IsNull: true }, KeepsBirth: true })
@@ -250,8 +262,10 @@ internal sealed class RegisterQuorum
         Proposal proposal = Proposal.Of(key, draft, prepared.Ballot, keptBirth);
         Check.Invariant(draft.OwnBirth is null || proposal.Birth < proposal.Ballot);
         bool isNew = !draft.IsRemoval && draft.OwnBirth is null && FindLive(prepared.Judgement, proposal.Slot) is null;
+        int leastHolders = BringsData(draft, prepared) ? _olderCodes.GetLeastHolders(prepared.Views!.Partition, key, draft) : 0;
         return proposal with
         {
+            LeastHolders = Math.Max(proposal.LeastHolders, leastHolders),
             IsNewVersion = proposal.IsNewVersion || isNew,
             IsAmendment = draft.KeepsBirth && FindLive(prepared.Judgement, proposal.Slot) is { IsCommitted: true },
             ExcludesYounger = prepared.Views!.HasNothingYounger(proposal.Birth),
@@ -260,6 +274,13 @@ internal sealed class RegisterQuorum
             // ballot. That is necessary because its writer may still need to determine its outcome.
             AloneSince = draft is { IsRemoval: false, Slot: { } slot } ? prepared.Views.NothingChosenSince(slot) : null,
         };
+    }
+
+    // Whether the draft refers to other data than its slot has now.
+    private static bool BringsData(RegisterDraft draft, PreparedRegister prepared)
+    {
+        ValueGroup? present = draft.Slot is { } slot ? FindLive(prepared.Judgement, slot) : null;
+        return draft.Staged is not null || (draft.Data.Count > 0 && present?.Entry.Data.SequenceEqual(draft.Data) != true);
     }
 
     private static ValueGroup? FindLive(RegisterJudgement state, VersionId slot) =>

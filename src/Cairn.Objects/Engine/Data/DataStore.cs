@@ -68,6 +68,13 @@ internal sealed class DataStore(StoreEngine engine)
             _engine.Background.Start(async _ => await staged.Partition.Drives[position].DropShardAsync(staged.Piece.Id));
         }
 
+        // If the code has changed since, the attempt to commit the data may have given shards to added positions.
+        Replica[] drives = _engine.Partitions[staged.Partition.Index].Drives;
+        foreach (Replica added in staged.SealedPositions == 0 ? [] : drives[staged.Piece.Code.Total..])
+        {
+            _engine.Background.Start(async _ => await added.DropShardAsync(staged.Piece.Id));
+        }
+
         return ValueTask.CompletedTask;
     }
 

@@ -4,6 +4,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
@@ -20,7 +21,8 @@ namespace Cairn.Objects.Engine.Data;
 /// Invariants: only the shards of the current piece are open, because a node limits how many shards another node may
 /// open.
 /// Failure: a drive that has failed is skipped. If too few others respond, all drives are retried for a limited time.
-/// Every node may restart during a long read, and many clients cannot resume a truncated body.
+/// Every node may restart during a long read, and many clients cannot resume a truncated body. A restart also
+/// ends that node's holds. If the version has been re-encoded meanwhile, the read continues from its new pieces.
 /// Concurrency: one CopyToAsync at a time.
 /// </remarks>
 internal sealed class ObjectDataReader(
@@ -32,7 +34,11 @@ internal sealed class ObjectDataReader(
     // It may take a few seconds to reconnect to a node that has restarted.
     private static readonly TimeSpan ReturnPatience = TimeSpan.FromSeconds(5);
 
-    private readonly Partition _partition = engine.PartitionOf(key);
+    private readonly IReadOnlyList<DataPiece> _given = pieces;
+    private Partition _partition = engine.PartitionOf(key);
+
+    // The pieces that are read. They differ from the given ones only after a switch to re-encoded pieces.
+    private IReadOnlyList<DataPiece> _pieces = pieces;
     private PieceShards? _open;
     private bool _isDamaged;
     private IReadOnlyList<ReadOnlyMemory<byte>?>? _inline;
@@ -54,14 +60,14 @@ internal sealed class ObjectDataReader(
     /// <returns>False if too few drives hold the pieces, possibly because they have already dropped them.</returns>
     public async ValueTask<bool> TryHoldAsync(CancellationToken cancellationToken)
     {
-        bool isFirstHere = pieces[0].Size == 0
-            || TryCopyInline(null, 0, 0, (int)Math.Min(pieces[0].Size, int.MaxValue), opening: null);
-        if (isFirstHere && pieces.Count == 1)
+        bool isFirstHere = _pieces[0].Size == 0
+            || TryCopyInline(null, 0, 0, (int)Math.Min(_pieces[0].Size, int.MaxValue), opening: null);
+        if (isFirstHere && _pieces.Count == 1)
         {
             return true;
         }
 
-        DataPiece[] wanted = [.. pieces.Skip(isFirstHere ? 1 : 0).Where(piece => piece.Size > 0)];
+        DataPiece[] wanted = [.. _pieces.Skip(isFirstHere ? 1 : 0).Where(piece => piece.Size > 0)];
         if (wanted.Length == 0)
         {
             return true;
@@ -70,7 +76,7 @@ internal sealed class ObjectDataReader(
         _hold = new HoldRound(_partition, engine, wanted);
         _hold.Start();
         await _hold.WaitAsync(cancellationToken);
-        return _hold.IsHeld;
+        return _hold.IsHeld || await TrySwitchAsync(cancellationToken);
     }
 
     /// <returns>False when the reader of the pipe has gone away.</returns>
@@ -78,7 +84,7 @@ internal sealed class ObjectDataReader(
         PipeWriter destination, long offset, long length, CancellationToken cancellationToken)
     {
         long start = 0;
-        for (int index = 0; index < pieces.Count && length > 0; start += ContentOf(index++))
+        for (int index = 0; index < _pieces.Count && length > 0; start += ContentOf(index++))
         {
             long within = offset - start;
             if (within >= ContentOf(index))
@@ -89,7 +95,7 @@ internal sealed class ObjectDataReader(
             long count = Math.Min(length, ContentOf(index) - within);
             using PieceOpening? opening = encryption is null
                 ? null
-                : new PieceOpening(encryption.Key.CipherOf(SealedIdOf(index), PartNumberOf(index)), pieces[index], within, count);
+                : new PieceOpening(encryption.Key.CipherOf(SealedIdOf(index), PartNumberOf(index)), _pieces[index], within, count);
             long from = opening?.Offset ?? within;
             long stored = opening?.Length ?? count;
             if (TryCopyInline(destination, index, (int)from, (int)Math.Min(stored, int.MaxValue), opening))
@@ -122,6 +128,41 @@ internal sealed class ObjectDataReader(
         }
     }
 
+    /// <summary>Switches to the pieces that have replaced those being read, if the version was re-encoded.</summary>
+    /// <returns>True if there are such pieces and they are held.</returns>
+    private async ValueTask<bool> TrySwitchAsync(CancellationToken cancellationToken)
+    {
+        if (engine.Layout.Progress.CodeEpoch == 0 || value.Data.Count == 0)
+        {
+            return false;
+        }
+
+        // A version never changes its bytes, so other data under the same birth is a copy of them.
+        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(
+            key, value.Slot, withInline: false, cancellationToken);
+        if (read.Value?.Slot is not { } present || present.Birth != value.Birth)
+        {
+            return false;
+        }
+
+        Dictionary<DataId, DataPiece> successors =
+            value.Data.Zip(engine.PiecesOf(key, present.Body, present.Data)).ToDictionary();
+        DataPiece[] recoded = [.. _given.Select(piece => successors.GetValueOrDefault(piece.Id, piece))];
+        if (recoded.SequenceEqual(_pieces))
+        {
+            return false;
+        }
+
+        Check.Invariant(recoded.Select(piece => piece.Size).SequenceEqual(_given.Select(piece => piece.Size)));
+        await CloseAsync();
+        await (_hold?.DisposeAsync() ?? default);
+        _hold = null;
+        _isDamaged = false;
+        _pieces = recoded;
+        _partition = engine.PartitionOf(key);
+        return await TryHoldAsync(cancellationToken);
+    }
+
     private async ValueTask CloseAsync()
     {
         if (_open is { } shards)
@@ -132,9 +173,9 @@ internal sealed class ObjectDataReader(
         }
     }
 
-    private long ContentOf(int index) => encryption is null ? pieces[index].Size : SealedSizes.ContentOf(pieces[index].Size);
+    private long ContentOf(int index) => encryption is null ? _pieces[index].Size : SealedSizes.ContentOf(_pieces[index].Size);
 
-    private DataId SealedIdOf(int index) => encryption?.Sealed.Home?.Pieces[index] ?? pieces[index].Id;
+    private DataId SealedIdOf(int index) => encryption?.Sealed.Home?.Pieces[index] ?? _given[index].Id;
 
     private int PartNumberOf(int index)
     {
@@ -143,8 +184,8 @@ internal sealed class ObjectDataReader(
     }
 
     private IReadOnlyList<ReadOnlyMemory<byte>?> InlineOf(int index) =>
-        index == 0 && value.Data.Count > 0 && value.Data[0] == pieces[0].Id
-            ? _inline ??= InlineShards.Complete(value.InlineShards, pieces[0])
+        index == 0 && value.Data.Count > 0 && value.Data[0] == _pieces[0].Id
+            ? _inline ??= InlineShards.Complete(value.InlineShards, _pieces[0])
             : [];
 
     /// <summary>
@@ -154,8 +195,8 @@ internal sealed class ObjectDataReader(
     private bool TryCopyInline(PipeWriter? destination, int index, int offset, int count, PieceOpening? opening)
     {
         IReadOnlyList<ReadOnlyMemory<byte>?> inline = InlineOf(index);
-        ErasureCode code = pieces[index].Code;
-        StripeGeometry geometry = new(pieces[index].Size, code.DataShards);
+        ErasureCode code = _pieces[index].Code;
+        StripeGeometry geometry = new(_pieces[index].Size, code.DataShards);
         if (inline.Count < code.DataShards || geometry.StripeCount > 1)
         {
             return false;
@@ -184,7 +225,7 @@ internal sealed class ObjectDataReader(
     private async ValueTask<bool> CopyPieceAsync(
         PipeWriter destination, int index, long offset, long count, PieceOpening? opening, CancellationToken cancellationToken)
     {
-        DataPiece piece = pieces[index];
+        DataPiece piece = _pieces[index];
         if (_open?.Piece != piece)
         {
             await CloseAsync();
@@ -211,16 +252,25 @@ internal sealed class ObjectDataReader(
     private async ValueTask<bool> CopyRunsAsync(
         PipeWriter destination, int index, long offset, long count, PieceOpening? opening, CancellationToken cancellationToken)
     {
-        DataPiece piece = pieces[index];
+        DataPiece piece = _pieces[index];
         int maxStripes = StripeBatch.StripesFor(piece.Code);
         StripeRange range = StripeRange.First(new StripeGeometry(piece.Size, piece.Code.DataShards), offset, count, maxStripes);
         Task<StripeRun?> reading = ReadAsync(index, range, cancellationToken);
         while (true)
         {
-            using StripeRun run = await reading
-                ?? await ReadAgainAsync(index, range, cancellationToken)
-                ?? throw new DataUnavailableException(
-                    $"Data {piece.Id} cannot be read: fewer than {piece.Code.DataShards} of its shards are available.");
+            using StripeRun? run = await reading ?? await ReadAgainAsync(index, range, cancellationToken);
+            if (run is null)
+            {
+                if (!await TrySwitchAsync(cancellationToken))
+                {
+                    throw new DataUnavailableException(
+                        $"Data {piece.Id} cannot be read: fewer than {piece.Code.DataShards} of its shards are available.");
+                }
+
+                long rest = offset + count - range.Offset;
+                return await CopyRunsAsync(destination, index, range.Offset, rest, opening, cancellationToken);
+            }
+
             StripeRange current = range;
             range = current.Next(maxStripes);
             reading = range.IsEmpty ? Task.FromResult<StripeRun?>(null) : ReadAsync(index, range, cancellationToken);
@@ -285,5 +335,5 @@ internal sealed class ObjectDataReader(
     }
 
     private PieceShards Open(int index) =>
-        _open ??= new PieceShards(engine, _partition, pieces[index], InlineOf(index)) { IsChecked = IsChecked };
+        _open ??= new PieceShards(engine, _partition, _pieces[index], InlineOf(index)) { IsChecked = IsChecked };
 }

@@ -70,6 +70,10 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
         {
             (error, Ballot deadline) = await Voters.ProposeAsync(intent); // (2)
             _voted = (intent, draft, deadline);
+            if (error != ObjectError.None && await IsDataReplacedAsync(read.Value!, draft, cancellationToken))
+            {
+                error = ObjectError.Conflict;
+            }
         }
 
         ObjectResult<RegisterValue?> written = error == ObjectError.None ? await CommitAsync() : error; // (3)
@@ -91,6 +95,18 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
         }
 
         return error == ObjectError.Conflict || (written.IsOk && _wanted is not null) ? (ObjectResult<RegisterValue?>?)null : written;
+    }
+
+    // A copy onto itself reuses the data of its slot. The voters cannot fetch that data once it has been re-encoded.
+    private async ValueTask<bool> IsDataReplacedAsync(ResolvedRegister before, RegisterDraft draft, CancellationToken token)
+    {
+        if (draft.Data.Count == 0 || ObjectWrites.FindPresent(before, draft)?.Data.SequenceEqual(draft.Data) != true)
+        {
+            return false;
+        }
+
+        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(_register, draft.Slot, withInline: false, token);
+        return read.IsOk && read.Value.Slot?.Data.SequenceEqual(draft.Data) != true;
     }
 
     private async ValueTask<ObjectResult<RegisterValue?>> CommitAsync()

@@ -75,7 +75,7 @@ public sealed class RecordCodecTests
         byte known = kind switch
         {
             "bucket" => BucketRecordCodec.Format,
-            "part" or "document" => 1,
+            "document" => 1,
             _ => 2,
         };
         byte[] newer = [.. Encode(kind)];

@@ -1,0 +1,92 @@
+using Cairn.Drives.Registers;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Engine.Commit;
+
+/// <summary>Lets a write succeed whose data was staged before the erasure code changed.</summary>
+/// <remarks>
+/// Purpose: an upload can outlast any stage of a change. If the quorum then needs added positions, their shards are
+/// computed before the write is proposed. A proposal that waited for them would outlive its promises, and PendingWatch
+/// would take it for abandoned. The written value is queued for re-encoding, because the scan may have passed its key.
+/// Failure: the queue is in memory. A value that it loses stays valid in its old code.
+/// See: docs/design/code-change.md.
+/// </remarks>
+internal sealed class OlderCodes(StoreEngine engine)
+{
+    /// <summary>Returns the number of drives that must accept a draft that brings new data into its slot.</summary>
+    /// <remarks>
+    /// Before the joint stage, a quorum has only old positions. Those alone would not protect pieces of the new code.
+    /// </remarks>
+    public int GetLeastHolders(Partition partition, RegisterKey key, RegisterDraft draft) =>
+        partition.Layout.CodeChange is not null
+        && PiecesOf(key, draft).Any(piece => piece.Code.Total == partition.Width)
+            ? partition.Layout.LeastHolders
+            : 0;
+
+    /// <summary>Whether the positions that have shard files of all pieces are too few to choose the draft.</summary>
+    /// <remarks>Inline shards are so small that they are computed while the proposal waits.</remarks>
+    public bool NeedsExtension(Partition partition, RegisterKey key, RegisterDraft draft)
+    {
+        if (partition.Layout.Progress.CodeEpoch == 0 || draft.Staged?.InlineShards is not null)
+        {
+            return false;
+        }
+
+        PositionSet encoded = FindEncoded(partition, PiecesOf(key, draft));
+        int leastHolders = GetLeastHolders(partition, key, draft);
+        return encoded != partition.All && !partition.Quorums.CanWrite(encoded & partition.Writable(), leastHolders);
+    }
+
+    /// <summary>Writes the shards of the added positions. If that fails, the proposal finds that they are missing.</summary>
+    public async ValueTask ExtendAsync(
+        Partition partition, RegisterKey key, RegisterDraft draft, CancellationToken cancellationToken)
+    {
+        // Shards to which no entry refers yet can be read only while they are held.
+        IReadOnlyList<DataPiece> pieces = PiecesOf(key, draft);
+        await using HoldRound hold = new(partition, engine, pieces);
+        hold.Start();
+        await hold.WaitAsync(cancellationToken);
+        if (hold.IsHeld)
+        {
+            PositionSet added = partition.Writable() - FindEncoded(partition, pieces);
+            Proposal value = Proposal.Of(key, draft, Ballot.Zero);
+            await new ShardRestorer(engine).RestoreAsync(partition, value, added, cancellationToken);
+        }
+    }
+
+    /// <summary>Queues a value that was just written for re-encoding, if its data may have an older code.</summary>
+    public void NoteWritten(RegisterKey key, VersionId slot, RegisterDraft draft)
+    {
+        StoreLayout layout = engine.Layout;
+        if (layout.Progress.CodeEpoch > 0 && IsOutdated(layout, key, draft))
+        {
+            engine.Repairs.Add(new RepairTicket(key, slot) { NeedsRecoding = true });
+        }
+    }
+
+    private static PositionSet FindEncoded(Partition partition, IReadOnlyList<DataPiece> pieces) =>
+        pieces.Count == 0 ? partition.All : PositionSet.First(pieces.Min(piece => piece.Code.Total));
+
+    // Data that has extra parity because a drive was missing is not outdated. It would flood the queue in an outage.
+    private bool IsOutdated(StoreLayout layout, RegisterKey key, RegisterDraft draft)
+    {
+        if (draft.Staged is { Partition.Layout: var staged })
+        {
+            return staged.FindWriteCode(StorageClasses.Standard) != layout.FindWriteCode(StorageClasses.Standard)
+                || staged.FindWriteCode(StorageClasses.ReducedRedundancy)
+                != layout.FindWriteCode(StorageClasses.ReducedRedundancy);
+        }
+
+        // The storage class is unknown here. Recoder does nothing if the code turns out to be right.
+        ErasureCode standard = layout.FindWriteCode(StorageClasses.Standard)!.Value;
+        return !draft.KeepsBirth && PiecesOf(key, draft).Any(piece => layout.CodeChange is null
+            ? piece.Code.Total < standard.Total || piece.Code.DataShards > standard.DataShards
+            : piece.Code != standard);
+    }
+
+    private IReadOnlyList<DataPiece> PiecesOf(RegisterKey key, RegisterDraft draft) =>
+        draft is { Staged: { } staged, Data.Count: 0 } ? [staged.Piece] : engine.PiecesOf(key, draft.Body, draft.AllData);
+}
