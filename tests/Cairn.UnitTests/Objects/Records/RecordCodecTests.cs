@@ -5,6 +5,7 @@ using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Codecs;
+using Cairn.Primitives.Ids;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;
@@ -23,6 +24,24 @@ public sealed class RecordCodecTests
     [MemberData(nameof(Kinds))]
     public void Format_1_has_the_bytes_of_its_golden_file(string kind) =>
         GoldenFile.Check($"Objects/Records/{kind}.v1", Encode(kind));
+
+    [Fact]
+    public void Format_2_of_a_part_has_the_bytes_of_its_golden_file_and_comes_back()
+    {
+        PartRecord record = RecordSamples.Part with { SealedId = new DataId(0x0102_0304_0506_0708, 9) };
+        byte[] encoded = PartRecordCodec.Encode(record);
+        GoldenFile.Check("Objects/Records/part.v2", encoded);
+        Assert.Equal(record.SealedId, PartRecordCodec.Decode(RecordSamples.Value(encoded, record.Piece)).SealedId);
+    }
+
+    [Fact]
+    public void A_recoded_version_has_the_bytes_of_its_golden_file_and_keeps_the_ballot_of_its_write()
+    {
+        Ballot written = new(0x0102_0304_0506_0708, 9);
+        VersionRecord record = RecordSamples.Single with { Fields = RecordFields.None.WithWritten(written) };
+        GoldenFile.Check("Objects/Records/recoded.v2", VersionRecordCodec.Encode(record));
+        Assert.Equal(written, VersionRecordCodec.GetWritten(Value(record)));
+    }
 
     [Fact]
     public void Format_2_of_a_bucket_has_the_bytes_of_its_golden_file_and_comes_back()

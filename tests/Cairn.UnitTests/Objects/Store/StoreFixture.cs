@@ -36,9 +36,9 @@ internal sealed class StoreFixture : IAsyncDisposable
 
     private readonly World _world;
     private readonly SimDisk[] _disks;
-    private readonly StoreLayout _layout;
     private readonly bool _arePeers;
     private readonly ILayoutRegister? _register;
+    private StoreLayout _layout;
     private SimProcess _process;
     private int _lives;
 
@@ -86,6 +86,29 @@ internal sealed class StoreFixture : IAsyncDisposable
     /// <summary>Sets the clock forward. Waiting for days would simulate every turn of the background work.</summary>
     public void SkipTime(TimeSpan time) => _process.Time.Skew += time;
 
+    /// <summary>Gives both coordinators a newer layout, and the drives that it adds.</summary>
+    public async Task TakeLayoutAsync(StoreLayout layout)
+    {
+        Range added = _layout.Drives.Count..layout.Drives.Count;
+        _layout = layout;
+        await CallAsync(async store =>
+        {
+            await store.Layouts.TakeLayoutAsync(layout, Drives[added]);
+            await OtherStore.Layouts.TakeLayoutAsync(layout, OtherDrives[added]);
+            return true;
+        });
+    }
+
+    /// <summary>Runs a scenario in a store that has the first layout, and spare drives up to the given number.</summary>
+    public static void RunWithSpares(Func<StoreFixture, Task> scenario, ulong seed, StoreLayout first, int drives)
+    {
+        World world = new(seed);
+        world.Run(() => new StoreFixture(world, drives, arePeers: true, register: null, leastVersion: 0)
+        {
+            _layout = first,
+        }.RunAsync(scenario));
+    }
+
     /// <summary>Runs a scenario under several seeds, so that interleavings differ.</summary>
     public static void Run(Func<StoreFixture, Task> scenario, int drives = 4, int seeds = 3)
     {
@@ -110,21 +133,7 @@ internal sealed class StoreFixture : IAsyncDisposable
         byte leastVersion = 0)
     {
         World world = new(seed);
-        world.Run(async () =>
-        {
-            StoreFixture fixture = new(world, drives, arePeers, register, leastVersion);
-            for (int index = 0; index < drives; index++)
-            {
-                await fixture.FormatAsync(index);
-            }
-
-            await fixture.OpenAsync();
-            await using (fixture)
-            {
-                Assert.True((await fixture.Store.CreateBucketAsync(Bucket, default)).IsOk);
-                await scenario(fixture);
-            }
-        });
+        world.Run(() => new StoreFixture(world, drives, arePeers, register, leastVersion).RunAsync(scenario));
     }
 
     /// <summary>Bytes that differ with the seed.</summary>
@@ -314,7 +323,22 @@ internal sealed class StoreFixture : IAsyncDisposable
         return bytes;
     }
 
-    private static DriveId IdOf(int index) => new(new Guid(index + 1, 0, 0, new byte[8]));
+    public static DriveId IdOf(int index) => new(new Guid(index + 1, 0, 0, new byte[8]));
+
+    private async Task RunAsync(Func<StoreFixture, Task> scenario)
+    {
+        for (int index = 0; index < _disks.Length; index++)
+        {
+            await FormatAsync(index);
+        }
+
+        await OpenAsync();
+        await using (this)
+        {
+            Assert.True((await Store.CreateBucketAsync(Bucket, default)).IsOk);
+            await scenario(this);
+        }
+    }
 
     private async Task FormatAsync(int index)
     {
@@ -363,7 +387,7 @@ internal sealed class StoreFixture : IAsyncDisposable
     private ObjectStore Compose(SimProcess process, IReadOnlyList<IDrive> drives, Peer peer) => ObjectStore.Open(new ObjectStoreParts
     {
         Layout = _layout,
-        Drives = drives,
+        Drives = [.. drives.Take(_layout.Drives.Count)],
         Register = _register,
         Peers = _arePeers ? peer : null,
         MasterKeys = MakeMasterKeys?.Invoke(new StoreEnvironment(process.Time, process.Entropy, process.Work)) ?? MasterKeys,

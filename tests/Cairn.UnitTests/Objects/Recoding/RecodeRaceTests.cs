@@ -1,0 +1,180 @@
+using Cairn.Drives;
+using Cairn.Drives.Registers;
+using Cairn.Objects;
+using Cairn.Objects.Backups;
+using Cairn.Objects.Changes;
+using Cairn.Objects.Encryption;
+using Cairn.Objects.Layout;
+using Cairn.Objects.Multipart;
+using Cairn.Objects.Recoding;
+using Cairn.Objects.Records;
+using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
+using Cairn.Primitives.Ids;
+using Cairn.UnitTests.Objects.Commit;
+using Cairn.UnitTests.Objects.Store;
+using Xunit;
+
+namespace Cairn.UnitTests.Objects.Recoding;
+
+/// <summary>Requests of clients succeed while the data that they use is swapped.</summary>
+public sealed class RecodeRaceTests
+{
+    private const string Bucket = StoreFixture.Bucket;
+
+    private static readonly byte[] Content = StoreFixture.Bytes(300_000);
+
+    [Fact]
+    public void Tags_copies_and_reads_succeed_beside_a_swap() => CodeChangeRig.Run(
+        "2+2",
+        "4+4",
+        async rig =>
+        {
+            await rig.PutAsync("a", Content, EncryptionKind.SseS3);
+            await rig.AdvanceAsync();
+            CopyRequest copy = new() { SourceBucket = Bucket, SourceKey = "a", Destination = StoreFixture.Request("a") };
+            Task recoding = RecodeToEndAsync(rig, rig.KeyOf("a"));
+            for (int turn = 0; !recoding.IsCompleted; turn++)
+            {
+                KeyValuePair<string, string>[] tags = [new("turn", $"{turn}")];
+                Assert.Equal(ObjectError.None, (await rig.Store.SetTagsAsync(Bucket, "a", null, tags, default)).Error);
+                Assert.Equal(ObjectError.None, (await rig.Store.CopyAsync(copy, default)).Error);
+                await rig.AssertContentAsync("a", Content);
+                Assert.Equal(tags, (await rig.Fixture.DescribeAsync("a")).Tags);
+            }
+
+            await recoding;
+            Assert.Equal([rig.Code], await rig.ReadCodesAsync(rig.KeyOf("a")));
+        },
+        seeds: 10);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Swap_keeps_what_was_written_while_it_copied(bool isReplaced) => CodeChangeRig.Run("1+0", "2+2", async rig =>
+    {
+        await rig.PutAsync("a", Content);
+        await rig.AdvanceAsync();
+        rig.Fixture.OtherDrives[3].Hang("Seal");
+        Task<RecodeVerdict> recoding = rig.RecodeAsync("a");
+        await rig.Fixture.DelayAsync(TimeSpan.FromMilliseconds(200));
+        if (isReplaced)
+        {
+            await rig.PutAsync("a", [1]);
+        }
+
+        await rig.Store.SetTagsAsync(Bucket, "a", null, [new("k", "v")], default);
+        rig.Fixture.OtherDrives[3].Release();
+
+        Assert.Equal(isReplaced ? RecodeVerdict.Unavailable : RecodeVerdict.Recoded, await recoding);
+        await rig.AssertContentAsync("a", isReplaced ? [1] : Content);
+        Assert.Single((await rig.Fixture.DescribeAsync("a")).Tags);
+        await rig.Fixture.SettleAsync();
+        Assert.Equal(isReplaced ? 0 : 1, rig.Fixture.CountShardFiles());
+    });
+
+    [Fact]
+    public void Read_that_found_the_record_just_before_the_swap_succeeds() => CodeChangeRig.Run("1+0", "2+2", async rig =>
+    {
+        await rig.PutAsync("a", Content, EncryptionKind.SseC);
+        await rig.AdvanceAsync();
+        rig.Fixture.Drives[0].Hang("HoldShards");
+        Task reading = rig.AssertContentAsync("a", Content);
+        Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync("a"));
+        await rig.Fixture.SettleAsync();
+        rig.Fixture.Drives[0].Release();
+        await reading;
+    });
+
+    // A node that restarts loses its holds and its open shards. Here the drives never get the holds.
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(null, false)]
+    [InlineData(EncryptionKind.SseC, false)]
+    public void Running_download_survives_the_swap_with_or_without_its_holds(EncryptionKind? kind, bool isHeld) =>
+        CodeChangeRig.Run("2+2", "4+4", async rig =>
+        {
+            byte[] content = StoreFixture.Bytes(2_000_000);
+            await rig.PutAsync("a", content, kind);
+            await rig.AdvanceAsync();
+            Array.ForEach(rig.Fixture.Drives, drive => drive.Refuse = called =>
+                !isHeld && called == "HoldShards" ? DriveFault.Busy : DriveFault.None);
+            await using ObjectReader reader = await rig.OpenAsync("a");
+            Array.ForEach(rig.Fixture.Drives, drive => drive.Refuse = null);
+            System.IO.Pipelines.Pipe pipe = new();
+            ValueTask<bool> copying = reader.CopyToAsync(pipe.Writer, 7, content.Length - 7, default);
+            await rig.Fixture.SettleAsync();
+
+            Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync("a"));
+            await rig.Fixture.SettleAsync();
+            Array.ForEach(rig.Fixture.Drives, drive => drive.EndReaders());
+
+            using MemoryStream read = new();
+            Task draining = pipe.Reader.CopyToAsync(read);
+            Assert.True(await copying);
+            await pipe.Writer.CompleteAsync();
+            await draining;
+            Assert.True(content.AsSpan(7).SequenceEqual(read.ToArray()));
+        });
+
+    [Theory]
+    [InlineData("1+0", "2+2", EncryptionKind.SseC)]
+    [InlineData("2+2", "4+4", null)]
+    public void Completion_succeeds_while_its_parts_are_swapped_one_after_another(string from, string to, EncryptionKind? kind) =>
+        CodeChangeRig.Run(
+            from,
+            to,
+            async rig =>
+            {
+                byte[][] parts = [.. Enumerable.Range(0, 40).Select(index => StoreFixture.Bytes(200, index))];
+                string upload = await rig.CreateUploadAsync("a", kind);
+                CompletedPart[] named = await rig.PutPartsAsync("a", upload, parts, kind);
+                await rig.AdvanceAsync();
+                Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync(rig.KeyOf("a", upload, 1)));
+
+                // The client's coordinator is slow, so that a part is swapped between any two of its steps.
+                Array.ForEach(rig.Fixture.Drives, drive => drive.Travel = () => rig.Fixture.DelayAsync(TimeSpan.FromMilliseconds(5)));
+                Task recoding = RecodeToEndAsync(rig, [.. named.Select(part => rig.KeyOf("a", upload, part.Number))]);
+                Assert.Equal(ObjectError.None, (await rig.Fixture.CompleteAsync("a", upload, named)).Error);
+                await recoding;
+
+                await rig.AssertContentAsync("a", [.. parts.SelectMany(part => part)]);
+                await rig.Fixture.DelayAsync(TimeSpan.FromSeconds(10));
+                Assert.Equal([rig.Code], await rig.ReadCodesAsync(rig.KeyOf("a")));
+                await rig.AssertContentAsync("a", [.. parts.SelectMany(part => part)]);
+            },
+            seeds: 4);
+
+    [Fact]
+    public void Abandoned_completion_is_withdrawn_and_can_be_repeated() => CodeChangeRig.Run("1+0", "2+2", async rig =>
+    {
+        string upload = await rig.CreateUploadAsync("a");
+        CompletedPart[] named = await rig.PutPartsAsync("a", upload, [Content]);
+        FaultyDrive drive = rig.Fixture.Drives[0];
+        drive.Miss(("Prepare", drive.CallsOf("Prepare") + 2));
+        Assert.False((await rig.Fixture.CompleteAsync("a", upload, named)).IsOk);
+        await rig.AdvanceAsync();
+        RegisterKey register = RegisterNames.OfUpload(rig.BucketId, "a", upload);
+
+        Assert.Equal(RecodeVerdict.Unavailable, await rig.RecodeAsync(rig.KeyOf("a", upload, 1)));
+        Assert.Equal(RecodeVerdict.Unavailable, await rig.RecodeAsync(register));
+        rig.Fixture.SkipTime(TimeSpan.FromMinutes(2));
+        Assert.Equal(RecodeVerdict.Unavailable, await rig.RecodeAsync(register));
+        Assert.Equal(RecodeVerdict.Nothing, await rig.RecodeAsync(register));
+        Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync(rig.KeyOf("a", upload, 1)));
+
+        Assert.Equal(ObjectError.None, (await rig.Fixture.CompleteAsync("a", upload, named)).Error);
+        await rig.AssertContentAsync("a", Content);
+    });
+
+    private static async Task RecodeToEndAsync(CodeChangeRig rig, params RegisterKey[] keys)
+    {
+        foreach (RegisterKey key in keys)
+        {
+            while (await rig.RecodeAsync(key) == RecodeVerdict.Unavailable)
+            {
+                await rig.Fixture.DelayAsync(TimeSpan.FromMilliseconds(10));
+            }
+        }
+    }
+}
