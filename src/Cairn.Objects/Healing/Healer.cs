@@ -2,6 +2,7 @@ using Cairn.Drives;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Recoding;
 using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Healing;
@@ -208,6 +209,12 @@ internal sealed class Healer
 
     private async ValueTask<bool> TryRepairAsync(RepairTicket ticket, CancellationToken stopping)
     {
+        if (ticket.NeedsRecoding)
+        {
+            RecodeOutcome outcome = await new Recoder(_engine).RecodeAsync(ticket.Key, ticket.Slot, stopping);
+            return outcome.Verdict != RecodeVerdict.Unavailable;
+        }
+
         (int repaired, bool isWhole) = await _repair.RunAsync(ticket, stopping);
         Interlocked.Add(ref _repaired, repaired);
         return isWhole;
