@@ -39,7 +39,7 @@ public sealed class RecodeNoteTests
             RefuseCommits(rig.Fixture.OtherDrives, false);
             Assert.Empty(await ReadChangesAsync(rig));
             Assert.All(rig.Fixture.Drives, drive => Assert.Empty(drive.FindPending(TimeSpan.Zero)));
-            await rig.Store.SetTagsAsync(StoreFixture.Bucket, "a", null, [new("k", "v")], default);
+            await rig.Store.SetTagsAsync(StoreFixture.Bucket, "a", null, [new("k", "v")], null, default);
             Assert.True(Assert.Single(await ReadChangesAsync(rig)).IsAmendment);
         });
 

@@ -37,7 +37,7 @@ public sealed class RecodeRaceTests
             for (int turn = 0; !recoding.IsCompleted; turn++)
             {
                 KeyValuePair<string, string>[] tags = [new("turn", $"{turn}")];
-                Assert.Equal(ObjectError.None, (await rig.Store.SetTagsAsync(Bucket, "a", null, tags, default)).Error);
+                Assert.Equal(ObjectError.None, (await rig.Store.SetTagsAsync(Bucket, "a", null, tags, null, default)).Error);
                 Assert.Equal(ObjectError.None, (await rig.Store.CopyAsync(copy, default)).Error);
                 await rig.AssertContentAsync("a", Content);
                 Assert.Equal(tags, (await rig.Fixture.DescribeAsync("a")).Tags);
@@ -63,7 +63,7 @@ public sealed class RecodeRaceTests
             await rig.PutAsync("a", [1]);
         }
 
-        await rig.Store.SetTagsAsync(Bucket, "a", null, [new("k", "v")], default);
+        await rig.Store.SetTagsAsync(Bucket, "a", null, [new("k", "v")], null, default);
         rig.Fixture.OtherDrives[3].Release();
 
         Assert.Equal(isReplaced ? RecodeVerdict.Unavailable : RecodeVerdict.Recoded, await recoding);
