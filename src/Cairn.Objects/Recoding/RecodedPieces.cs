@@ -37,6 +37,9 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
     /// <summary>A value refers to the staged shards, or may do so.</summary>
     public bool IsKept { get; set; }
 
+    /// <summary>Whether a piece has another code.</summary>
+    public bool IsOutdated => FindOutdated().Length > 0;
+
     /// <summary>Whether every position of the code accepts writes.</summary>
     public bool HasEveryDrive => (PositionSet.First(code.Total) - _partition.Writable()).IsEmpty;
 
@@ -47,11 +50,7 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
     /// <returns>Recoded if all of them are staged, or else Unavailable or Lost.</returns>
     public async ValueTask<RecodeVerdict> StageAsync(BackgroundPace? pace, CancellationToken cancellationToken)
     {
-        int[] outdated =
-        [
-            .. Enumerable.Range(0, _pieces.Length)
-                .Where(index => !SmallPieces.HasCode(_partition.Layout, _pieces[index].Code, code, _pieces[index].Size)),
-        ];
+        int[] outdated = FindOutdated();
         await using ObjectDataReader source = engine.Data.Open(
             key, value, [.. outdated.Select(index => _pieces[index])], encryption: null);
         source.IsChecked = true;
@@ -97,6 +96,12 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
             await engine.Data.DiscardAsync(staged);
         }
     }
+
+    private int[] FindOutdated() =>
+    [
+        .. Enumerable.Range(0, _pieces.Length)
+            .Where(index => !SmallPieces.HasCode(_partition.Layout, _pieces[index].Code, code, _pieces[index].Size)),
+    ];
 
     private async ValueTask<bool> TryStageAsync(int index, StoredPieceBody body, CancellationToken cancellationToken)
     {

@@ -176,7 +176,7 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
         CancellationToken cancellationToken)
     {
         await using RecodedPieces recoded = new(engine, key, value, code);
-        if (!Differ(recoded.Pieces, code))
+        if (!recoded.IsOutdated)
         {
             return new RecodeOutcome(RecodeVerdict.Nothing);
         }

@@ -16,16 +16,6 @@ namespace Cairn.Objects.Engine.Commit;
 /// </remarks>
 internal sealed class OlderCodes(StoreEngine engine)
 {
-    /// <summary>Returns the number of drives that must accept a draft that brings new data into its slot.</summary>
-    /// <remarks>
-    /// Before the joint stage, a quorum has only old positions. Those alone would not protect pieces of the new code.
-    /// </remarks>
-    public int GetLeastHolders(Partition partition, RegisterKey key, RegisterDraft draft) =>
-        partition.Layout.CodeChange is not null
-        && PiecesOf(key, draft).Any(piece => piece.Code.Total == partition.Width)
-            ? partition.Layout.LeastHolders
-            : 0;
-
     /// <summary>Whether the positions that have shard files of all pieces are too few to choose the draft.</summary>
     /// <remarks>Inline shards are so small that they are computed while the proposal waits.</remarks>
     public bool NeedsExtension(Partition partition, RegisterKey key, RegisterDraft draft)
@@ -35,9 +25,10 @@ internal sealed class OlderCodes(StoreEngine engine)
             return false;
         }
 
-        PositionSet encoded = FindEncoded(partition, PiecesOf(key, draft));
-        int leastHolders = GetLeastHolders(partition, key, draft);
-        return encoded != partition.All && !partition.Quorums.CanWrite(encoded & partition.Writable(), leastHolders);
+        IReadOnlyList<DataPiece> pieces = PiecesOf(key, draft);
+        PositionSet encoded = FindEncoded(partition, pieces);
+        return encoded != partition.All && !partition.Quorums.CanWrite(
+            encoded & partition.Writable(), partition.CountHoldersFor(pieces.Select(piece => piece.Code)));
     }
 
     /// <summary>Writes the shards of the added positions. If that fails, the proposal finds that they are missing.</summary>

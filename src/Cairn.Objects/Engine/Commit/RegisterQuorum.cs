@@ -176,7 +176,7 @@ internal sealed class RegisterQuorum
                 return ObjectError.WriteQuorumLost;
             }
 
-            if (!isExtended && BringsData(draft, prepared) && _olderCodes.NeedsExtension(partition, key, draft))
+            if (!isExtended && _olderCodes.NeedsExtension(partition, key, draft) && BringsData(draft, prepared))
             {
                 isExtended = true;
                 await _olderCodes.ExtendAsync(partition, key, draft, cancellationToken);
@@ -248,7 +248,7 @@ internal sealed class RegisterQuorum
         }
     }
 
-    private Proposal ProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)
+    private static Proposal ProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)
     {
         Ballot? keptBirth = draft.OwnBirth;
         if (draft is { Slot: { IsNull: true }, KeepsBirth: true })
@@ -262,10 +262,8 @@ internal sealed class RegisterQuorum
         Proposal proposal = Proposal.Of(key, draft, prepared.Ballot, keptBirth);
         Check.Invariant(draft.OwnBirth is null || proposal.Birth < proposal.Ballot);
         bool isNew = !draft.IsRemoval && draft.OwnBirth is null && FindLive(prepared.Judgement, proposal.Slot) is null;
-        int leastHolders = BringsData(draft, prepared) ? _olderCodes.GetLeastHolders(prepared.Views!.Partition, key, draft) : 0;
         return proposal with
         {
-            LeastHolders = Math.Max(proposal.LeastHolders, leastHolders),
             IsNewVersion = proposal.IsNewVersion || isNew,
             IsAmendment = draft.KeepsBirth && FindLive(prepared.Judgement, proposal.Slot) is { IsCommitted: true },
             ExcludesYounger = prepared.Views!.HasNothingYounger(proposal.Birth),
@@ -280,7 +278,7 @@ internal sealed class RegisterQuorum
     private static bool BringsData(RegisterDraft draft, PreparedRegister prepared)
     {
         ValueGroup? present = draft.Slot is { } slot ? FindLive(prepared.Judgement, slot) : null;
-        return draft.Staged is not null || (draft.Data.Count > 0 && present?.Entry.Data.SequenceEqual(draft.Data) != true);
+        return present?.Entry.Data.SequenceEqual(draft.AllData) != true;
     }
 
     private static ValueGroup? FindLive(RegisterJudgement state, VersionId slot) =>

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.IO.Pipelines;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
@@ -101,7 +103,7 @@ public sealed class RecodeRaceTests
                 !isHeld && called == "HoldShards" ? DriveFault.Busy : DriveFault.None);
             await using ObjectReader reader = await rig.OpenAsync("a");
             Array.ForEach(rig.Fixture.Drives, drive => drive.Refuse = null);
-            System.IO.Pipelines.Pipe pipe = new();
+            Pipe pipe = new();
             ValueTask<bool> copying = reader.CopyToAsync(pipe.Writer, 7, content.Length - 7, default);
             await rig.Fixture.SettleAsync();
 
@@ -109,12 +111,11 @@ public sealed class RecodeRaceTests
             await rig.Fixture.SettleAsync();
             Array.ForEach(rig.Fixture.Drives, drive => drive.EndReaders());
 
-            using MemoryStream read = new();
-            Task draining = pipe.Reader.CopyToAsync(read);
+            Task<byte[]> draining = DrainAsync(pipe.Reader);
             Assert.True(await copying);
             await pipe.Writer.CompleteAsync();
-            await draining;
-            Assert.True(content.AsSpan(7).SequenceEqual(read.ToArray()));
+            byte[] read = await draining;
+            Assert.True(content.AsSpan(7).SequenceEqual(read));
         });
 
     [Theory]
@@ -166,6 +167,21 @@ public sealed class RecodeRaceTests
         Assert.Equal(ObjectError.None, (await rig.Fixture.CompleteAsync("a", upload, named)).Error);
         await rig.AssertContentAsync("a", Content);
     });
+
+    private static async Task<byte[]> DrainAsync(PipeReader pipe)
+    {
+        List<byte> bytes = [];
+        ReadResult read;
+        do
+        {
+            read = await pipe.ReadAsync();
+            bytes.AddRange(read.Buffer.ToArray());
+            pipe.AdvanceTo(read.Buffer.End);
+        }
+        while (!read.IsCompleted);
+
+        return [.. bytes];
+    }
 
     private static async Task RecodeToEndAsync(CodeChangeRig rig, params RegisterKey[] keys)
     {

@@ -5,9 +5,11 @@ using Cairn.Objects.Backups;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Locks;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Recoding;
 using Cairn.Objects.Records;
+using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
 using Cairn.Primitives.Ids;
@@ -193,6 +195,62 @@ public sealed class RecoderTests
             Assert.Equal(ObjectError.None, (await rig.Store.CopyAsync(copy with { ReplaceTags = true }, default)).Error);
             await rig.AssertContentAsync(target, content);
         }
+    });
+
+    [Fact]
+    public void Locked_version_stays_locked() => CodeChangeRig.Run("1+0", "2+2", async rig =>
+    {
+        await rig.Fixture.SetVersioningAsync(BucketVersioning.Enabled);
+        await rig.Store.SetLockAsync(Bucket, new BucketLock(Default: null), default);
+        VersionId version = (await rig.PutAsync("a", [1])).Version;
+        Assert.True((await rig.Store.SetLegalHoldAsync(Bucket, "a", version, isHeld: true, default)).IsOk);
+        await rig.AdvanceAsync();
+
+        Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync("a", version));
+
+        Assert.Equal(ObjectError.VersionLocked, (await rig.Store.DeleteAsync(Bucket, "a", version, null, default)).Error);
+    });
+
+    [Fact]
+    public void Master_key_can_be_rotated_afterward() => CodeChangeRig.Run("1+0", "2+2", async rig =>
+    {
+        await rig.PutAsync("a", [1], EncryptionKind.SseS3);
+        string target = (await rig.Fixture.DescribeAsync("a")).Encryption!.MasterKey == "first" ? "second" : "first";
+        await rig.AdvanceAsync();
+        await rig.RecodeAsync("a");
+
+        rig.Store.Jobs.StartRotations();
+        await rig.Store.Jobs.RotateAsync(new RotationPlan(rig.Fixture.Environment.Time.GetUtcNow(), target, null), default);
+        await rig.Fixture.DelayAsync(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(target, (await rig.Fixture.DescribeAsync("a")).Encryption!.MasterKey);
+        await rig.AssertContentAsync("a", [1]);
+    });
+
+    [Fact]
+    public void Other_sites_get_the_same_state_and_bytes() => CodeChangeRig.Run("1+0", "2+2", async rig =>
+    {
+        await rig.Store.Replicas.EnsureSiteAsync([], default);
+        await rig.PutAsync("a", StoreFixture.Bytes(300_000), EncryptionKind.SseC);
+        await rig.Store.SetTagsAsync(Bucket, "a", null, [new("k", "v")], null, default);
+        SlotName name = new(Bucket, "a", VersionId.Null);
+        SlotState before = await rig.Store.Replicas.ReadAsync(name, -1, default);
+        PieceRange range = new(before.Writes[0].Id.Birth, 0, 70_000, 200_000);
+        byte[] bytes = (await rig.Store.Replicas.ReadBytesAsync(name, range, default))!.Value.ToArray();
+        await rig.AdvanceAsync();
+
+        // The peer's read has found the old record, and gets its hold only after the swap.
+        rig.Fixture.Drives[0].Hang("HoldShards");
+        ValueTask<ReadOnlyMemory<byte>?> reading = rig.Store.Replicas.ReadBytesAsync(name, range, default);
+        Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync("a"));
+        await rig.Fixture.SettleAsync();
+        rig.Fixture.Drives[0].Release();
+
+        Assert.Equal(bytes, (await reading)?.ToArray());
+        SlotState after = await rig.Store.Replicas.ReadAsync(name, -1, default);
+        SharedWrite write = after.Writes[0];
+        write = new SharedWrite(write.Id, write.Record with { Pieces = before.Writes[0].Record.Pieces }, write.Amended);
+        Assert.Equal(SlotCodec.Encode(before), SlotCodec.Encode(after with { Writes = [write] }));
     });
 
     private static async Task<bool> IsListedAsOutdatedAsync(CodeChangeRig rig, string key)
