@@ -22,6 +22,12 @@ public static class WorkerProgram
     internal const string InputName = "input.json";
     internal const string OutputName = "output";
 
+    /// <summary>DuckDB lacks these functions, and the PostgreSQL port translates them only for known types.</summary>
+    private const string ArrayBounds = """
+        CREATE MACRO array_upper(items, dimension) AS nullif(array_length(items, dimension), 0)::INTEGER;
+        CREATE MACRO array_lower(items, dimension) AS sign(array_upper(items, dimension))::INTEGER;
+        """;
+
     /// <param name="args">The folder of the cache, the worker's own folder, and its limits as JSON.</param>
     public static int Run(string[] args)
     {
@@ -53,6 +59,7 @@ public static class WorkerProgram
             SET parquet_metadata_cache = true; SET enable_external_file_cache = false; SET enable_progress_bar = false;
             CREATE SCHEMA {OwnSchema}; CREATE SCHEMA "{TableName.DefaultNamespace}"; USE memory."{TableName.DefaultNamespace}";
             CREATE MACRO current_database() AS '{TableName.CatalogName}'; CREATE MACRO current_catalog() AS '{TableName.CatalogName}';
+            {ArrayBounds}
             ATTACH ':memory:' AS {SqlText.Name(TableReference.TargetCatalog)};
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
             SET allowed_configs = ['{OptimizerSetting}'];

@@ -116,6 +116,17 @@ public sealed class ToolReplayTests(S3Server server)
     }
 
     [Fact]
+    public async Task The_JDBC_driver_numbers_the_schemas_of_the_search_path()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await ConnectAsync(node);
+        Assert.Equal("1 default", await ReadAsync(db, """
+            SELECT s.r, (current_schemas(false))[s.r]
+            FROM generate_series(1, array_upper(current_schemas(false), 1)) AS s(r)
+            """));
+    }
+
+    [Fact]
     public async Task Grafana_finds_the_tables_and_columns_of_the_search_path()
     {
         const string InPath = """

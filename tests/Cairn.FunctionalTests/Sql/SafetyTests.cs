@@ -57,7 +57,7 @@ public sealed class SafetyTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         const string Sql = "select md5(string_agg(distinct function_name order by function_name)) as sum from duckdb_functions() "
             + "where not starts_with(function_name, 'cairn_own_')";
-        Assert.Equal("{\"sum\":\"5d6426be1e097c13b9228cade57913ce\"}\n", await RunUncheckedAsync(Sql));
+        Assert.Equal("{\"sum\":\"76bdc0a049cdf7153690456f19781e4e\"}\n", await RunUncheckedAsync(Sql));
     }
 
     [Fact]
