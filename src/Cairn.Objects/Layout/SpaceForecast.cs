@@ -21,15 +21,23 @@ public sealed record SpaceForecast(long ObjectBytes, IReadOnlyList<long> StoredB
 
     private const long Mebibyte = 1 << 20;
 
+    /// <param name="present">The layout before the change.</param>
+    /// <param name="next">The planned layout.</param>
+    /// <param name="space">The sizes of the data and the drives.</param>
+    /// <param name="small">The largest size of a small piece, and its data shards under the planned layout.</param>
     /// <returns>Null if the size of the data is unknown.</returns>
-    internal static SpaceForecast? Compute(StoreLayout present, StoreLayout next, StoreSpace space)
+    internal static SpaceForecast? Compute(
+        StoreLayout present, StoreLayout next, StoreSpace space, (int MaxBytes, int DataShards) small)
     {
         if ((space.ObjectBytes ?? EstimateFromDrives(present, space)) is not { } objectBytes)
         {
             return null;
         }
 
-        double overhead = space.ObjectBytes is null ? 0 : (double)space.Entries * OverheadBytesPerEntry;
+        double overhead = (double)space.Entries * OverheadBytesPerEntry;
+
+        // Only the total size is known, so as many bytes as possible count as small pieces.
+        double smallBytes = Math.Min(objectBytes, (double)space.Entries * small.MaxBytes);
         double encodedBytes = BytesPerPosition(next.Standard);
         double[] stored = new double[next.Drives.Count];
         double[] moving = new double[next.Drives.Count];
@@ -48,8 +56,12 @@ public sealed record SpaceForecast(long ObjectBytes, IReadOnlyList<long> StoredB
         return new SpaceForecast(
             objectBytes, [.. stored.Select(bytes => (long)bytes)], [.. stored.Select((_, drive) => ComputeNeed(drive))]);
 
-        double BytesPerPosition(ErasureCode code) =>
-            (((double)objectBytes / code.DataShards) + overhead) / StoreLayout.PartitionCount;
+        double BytesPerPosition(ErasureCode code)
+        {
+            int smallShards = code == next.Standard ? small.DataShards : code.DataShards;
+            double shardBytes = ((objectBytes - smallBytes) / code.DataShards) + (smallBytes / smallShards);
+            return (shardBytes + overhead) / StoreLayout.PartitionCount;
+        }
 
         long ComputeNeed(int drive)
         {

@@ -8,7 +8,7 @@ public sealed record StoreSpace
     /// <summary>The size of all versions without parity, or null if some buckets have not been counted.</summary>
     public long? ObjectBytes { get; init; }
 
-    /// <summary>The number of versions and delete markers. It is valid only together with ObjectBytes.</summary>
+    /// <summary>The number of versions and delete markers. It is 0 if ObjectBytes is null.</summary>
     public long Entries { get; init; }
 
     /// <summary>The drives whose sizes are known.</summary>

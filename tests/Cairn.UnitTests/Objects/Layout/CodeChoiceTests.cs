@@ -1,4 +1,5 @@
 using Cairn.Objects.Layout;
+using Cairn.Objects.Rebalance;
 using Xunit;
 using static Cairn.UnitTests.Objects.Layout.PlannedLayouts;
 

@@ -1,4 +1,5 @@
 using Cairn.Objects.Layout;
+using Cairn.Objects.Rebalance;
 using Xunit;
 using static Cairn.UnitTests.Objects.Layout.PlannedLayouts;
 
@@ -34,6 +35,15 @@ public sealed class SpaceForecastTests
 
         LayoutPlan Plan(int percent) =>
             new CodePlanner(layout, new LayoutChange()) { Space = Fill(layout, [], percent, isCounted) }.Plan("2+2", false);
+    }
+
+    [Fact]
+    public void Small_objects_are_counted_with_their_additional_parity_and_records()
+    {
+        StoreLayout layout = LayoutPlanner.PlanFirst(NewDrives("a", 4, 4));
+        StoreSpace space = Fill(layout, [], 60);
+        CodePlanner planner = new(layout, new LayoutChange()) { Space = space with { Entries = space.ObjectBytes!.Value / 16_000 } };
+        Assert.Throws<ArgumentException>(() => planner.Plan("12+4", false));
     }
 
     [Fact]

@@ -1,6 +1,8 @@
 using System.Globalization;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 
-namespace Cairn.Objects.Layout;
+namespace Cairn.Objects.Rebalance;
 
 /// <summary>Decides which erasure code a layout change leads to, and plans the change. This class is pure.</summary>
 /// <remarks>
@@ -60,12 +62,12 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
     private LayoutPlan PlanUnasked()
     {
         bool isGrowing = _active.Length > layout.Drives.Count(drive => drive.Duty == LayoutDuty.Active);
-        bool isAutomatic = AutomaticCode.IsAutomatic(layout) && ParitySettings.Standard is null;
         if (!isGrowing)
         {
             return Keep(isFixed: null);
         }
 
+        bool isAutomatic = AutomaticCode.IsAutomatic(layout) && ParitySettings.Standard is null;
         if (AutomaticCode.Find(layout, _active) is not { } code)
         {
             return Keep(isFixed: null, isAutomatic ? ExplainKeptCode() : null);
@@ -148,7 +150,8 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
             return (plan, null);
         }
 
-        SpaceForecast? forecast = SpaceForecast.Compute(layout, plan.Layout, Space);
+        (int, int) smallPieces = (SmallPieces.MaxBytes, SmallPieces.GetDataShards(plan.Layout));
+        SpaceForecast? forecast = SpaceForecast.Compute(layout, plan.Layout, Space, smallPieces);
         return (plan with { Space = Space, Forecast = forecast }, forecast?.FindShortage(plan.Layout, Space));
     }
 
