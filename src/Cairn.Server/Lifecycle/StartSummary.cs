@@ -73,7 +73,13 @@ internal static class StartSummary
             1 => "data survives the loss of 1 drive",
             _ => $"data survives the loss of any {parity} drives",
         };
-        return $"{standard} ({loss}); REDUCED_REDUNDANCY {reduced}";
+        string exception = WeakPoint.Find(layout) switch
+        {
+            { Unit: FailureUnit.Node, Name: var node } => $"; WARNING: losing the node {node} loses data",
+            { Unit: FailureUnit.Zone, Name: { Length: > 0 } zone } => $"; WARNING: losing the zone {zone} loses data",
+            _ => "",
+        };
+        return $"{standard} ({loss}{exception}); REDUCED_REDUNDANCY {reduced}";
     }
 
     private static string Describe(ErasureCode? old, ErasureCode code) => old is { } former && former != code
