@@ -74,7 +74,7 @@ public sealed class AutoDrain(AdminServices services, LayoutAdministration layou
             return null;
         }
 
-        if (state.IsStopped || state.Waiting + state.UnderWay > 0)
+        if (state.IsStopped || state.Waiting + state.UnderWay > 0 || state.Layout.CodeChange is not null)
         {
             return "Another layout change is in progress, or data moves were stopped.";
         }

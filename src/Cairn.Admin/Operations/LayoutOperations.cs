@@ -17,10 +17,21 @@ internal static class LayoutOperations
         "LayoutNotAgreed", StatusCodes.Status503ServiceUnavailable,
         "Too few nodes are responding to agree on the layout. Start the nodes that are offline.");
 
-    public static async Task<S3Error?> GetAsync(AdminCall call) =>
-        await LayoutOf(call).GetAsync(call.Cancellation) is { } state
-            ? await call.AnswerAsync(LayoutReports.Of(state), AdminJson.Default.LayoutReport)
-            : NotAgreed;
+    public static async Task<S3Error?> GetAsync(AdminCall call)
+    {
+        if (await LayoutOf(call).GetAsync(call.Cancellation) is not { } state)
+        {
+            return NotAgreed;
+        }
+
+        IReadOnlyList<NodeStatus> nodes = [];
+        if (state.Layout.CodeChange is not null)
+        {
+            nodes = (await call.Services.Metrics.ReadAsync(call.Cancellation)).Cluster.Nodes;
+        }
+
+        return await call.AnswerAsync(LayoutReports.Of(state, nodes), AdminJson.Default.LayoutReport);
+    }
 
     public static async Task<S3Error?> PlanAsync(AdminCall call)
     {

@@ -14,7 +14,9 @@ internal static class LayoutReports
     /// <summary>Bytes. A smaller move spends its time on agreement, and says little about the pace of copying.</summary>
     private const long LeastTellingMove = 1_000_000_000;
 
-    public static LayoutReport Of(LayoutState state) => new()
+    /// <param name="state">The agreed layout and the progress of the nodes.</param>
+    /// <param name="nodes">The states of the nodes and drives, which can explain why a change is waiting.</param>
+    public static LayoutReport Of(LayoutState state, IReadOnlyList<NodeStatus> nodes) => new()
     {
         Epoch = state.Layout.Epoch,
         State = !state.Layout.IsChanging ? "at rest" : state.IsStopped ? "stopped" : "moving",
@@ -29,6 +31,10 @@ internal static class LayoutReports
         Code = state.Layout.Standard.ToString(),
         ReducedCode = state.Layout.ReducedRedundancy.ToString(),
         IsCodeFixed = state.IsCodeFixed,
+        CodeChange = DescribeCodeChange(state, nodes),
+        Reencoded = state.Layout.CodeChange is null
+            ? null
+            : new LayoutReencoded(state.Recoded.Objects, state.Recoded.Bytes, state.Recoded.Lost),
         Drives =
         [
             .. state.Layout.Drives.Zip(state.Shares, (drive, share) =>
@@ -111,6 +117,17 @@ internal static class LayoutReports
             ? bytes * last.Elapsed.TotalSeconds / last.Bytes
             : load.Values.DefaultIfEmpty().Max() / AssumedDrivePace;
         return new MoveEstimate((long)bytes, Math.Ceiling(seconds), isMeasured);
+    }
+
+    private static CodeChangeStatus? DescribeCodeChange(LayoutState state, IReadOnlyList<NodeStatus> nodes)
+    {
+        CodeChangeStatus? change = CodeChangeReports.Describe(state.Layout, nodes);
+        if (change is { WaitsFor: null } && state.Recoded.WaitsFor is { } obstacle)
+        {
+            return change with { WaitsFor = $"The work is waiting for {obstacle}." };
+        }
+
+        return change;
     }
 
     private static LayoutSummary Summarize(StoreLayout layout, StoreSpace? space, LayoutAdministration administration)

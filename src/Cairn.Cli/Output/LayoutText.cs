@@ -9,12 +9,7 @@ internal static class LayoutText
     public static void Write(LayoutReport report, TextWriter output)
     {
         output.WriteLine($"Layout {report.Epoch}, {report.State}");
-        if (report.Code is { } code)
-        {
-            output.WriteLine(SafeText.Of(
-                $"Erasure code: {code} ({(report.IsCodeFixed ? "fixed" : "automatic")}), reduced redundancy {report.ReducedCode}"));
-        }
-
+        WriteCode(report, output);
         output.WriteLine($"Voters: {string.Join(", ", report.Voters)}");
         if (report.Waiting + report.UnderWay + report.ToDrop > 0)
         {
@@ -38,7 +33,9 @@ internal static class LayoutText
             output.WriteLine();
             foreach (LayoutCandidate candidate in report.Candidates)
             {
-                output.WriteLine($"{candidate.Node} with {candidate.Drives.Count} drives is waiting to join; see cairn admin layout plan");
+                string zone = candidate.Zone is null ? "" : $" in zone {SafeText.Of(candidate.Zone)}";
+                output.WriteLine(
+                    $"{candidate.Node}{zone} with {candidate.Drives.Count} drives is waiting to join; see cairn admin layout plan");
             }
         }
     }
@@ -100,6 +97,51 @@ internal static class LayoutText
             }
 
             transfers.Write(output);
+        }
+    }
+
+    private static void WriteCode(LayoutReport report, TextWriter output)
+    {
+        if (report.Code is null)
+        {
+            return;
+        }
+
+        string choice = report.IsCodeFixed ? "fixed" : "automatic";
+        string codes = SafeText.Of($"{report.Code} ({choice}), reduced redundancy {report.ReducedCode}");
+        if (report.CodeChange is not { } change)
+        {
+            output.WriteLine($"Erasure code: {codes}");
+            return;
+        }
+
+        int oldDataShards = change.OldWidth - change.OldStandardParity;
+        output.WriteLine($"Erasure code: changing from {oldDataShards}+{change.OldStandardParity} to {codes}");
+        string done = $"{change.PartitionsDone} of {change.Partitions} partitions are done";
+        output.WriteLine(change.Stage switch
+        {
+            "announced" => "Stage 1 of 3: preparing the nodes and moving shards",
+            "encoding" => $"Stage 2 of 3: re-encoding; {done}",
+            _ => $"Stage 3 of 3: copying records to all drives; {done}",
+        });
+        if (report.Reencoded is { Objects: > 0 } work)
+        {
+            output.WriteLine($"{work.Objects} versions and parts have been re-encoded ({ByteSize.Format(work.Bytes)})");
+        }
+
+        if (report.Reencoded is { Unreadable: > 0 and long lost })
+        {
+            output.WriteLine($"Warning: {lost} versions have too few shards to be read, and keep the old code");
+        }
+
+        if (change.IsPaused)
+        {
+            output.WriteLine("The change is paused; continue it with cairn admin layout resume");
+        }
+
+        if (change.WaitsFor is { } obstacle)
+        {
+            output.WriteLine($"Waiting: {SafeText.Of(obstacle)}");
         }
     }
 

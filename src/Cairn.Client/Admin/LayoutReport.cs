@@ -44,4 +44,10 @@ public sealed record LayoutReport
 
     /// <summary>True if an administrator has chosen the code, which then stays when the store grows.</summary>
     public bool IsCodeFixed { get; init; }
+
+    /// <summary>The change of the erasure code that is in progress, or null.</summary>
+    public CodeChangeStatus? CodeChange { get; init; }
+
+    /// <summary>What that change has re-encoded so far; null if the code is not changing.</summary>
+    public LayoutReencoded? Reencoded { get; init; }
 }

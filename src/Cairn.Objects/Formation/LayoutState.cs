@@ -42,6 +42,9 @@ public sealed record LayoutState
             sum.Bytes + counts.Bytes,
             counts.Elapsed > sum.Elapsed ? counts.Elapsed : sum.Elapsed));
 
+    /// <summary>What all nodes have re-encoded during the present change of the erasure code.</summary>
+    public RecodeCounts Recoded => RecodeCounts.Sum(Standings.Select(standing => standing.Progress.Recoding));
+
     /// <summary>Values that are left to move, by what the moves so far had; null before any is known.</summary>
     public long? ObjectsLeft => Moved.Positions == 0 ? null : Moved.Objects * (Waiting + UnderWay) / Moved.Positions;
 

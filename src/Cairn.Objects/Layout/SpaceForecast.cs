@@ -96,7 +96,8 @@ public sealed record SpaceForecast(long ObjectBytes, IReadOnlyList<long> StoredB
 
         if (worst is not null && space.ObjectBytes is null)
         {
-            return worst + " This estimate includes other files on the drives, because some buckets have not been counted.";
+            return worst + " This estimate includes other files on the drives, because some buckets have not been "
+                + "counted; 'cairn admin usage --keep' counts them.";
         }
 
         return worst;
