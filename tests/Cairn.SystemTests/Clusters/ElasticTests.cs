@@ -113,7 +113,7 @@ public sealed class ElasticTests
     }
 
     [Fact]
-    public async Task Node_alone_gets_two_more_drives()
+    public async Task Node_alone_gets_two_more_drives_and_the_code_for_six()
     {
         await using ProcessNode node = ProcessNode.Prepare(new ProcessNodeOptions { DriveCount = 6 });
         node.DriveArguments = [.. node.DriveFolders.Take(4)];
@@ -132,8 +132,17 @@ public sealed class ElasticTests
         Assert.Equal(2, Assert.Single(waiting.Candidates).Drives.Count);
         await objects.VerifyAsync();
 
-        await admin.ApplyLayoutAsync(new LayoutChangeRequest(), default);
-        AssertBalanced(await WaitAsync(admin, report => report.State == "at rest"), drives: 6);
+        AdminException refusal = await Assert.ThrowsAsync<AdminException>(
+            () => admin.ApplyLayoutAsync(new LayoutChangeRequest { Code = "4+4" }, default));
+        Assert.Contains("needs 8 drives", refusal.Message, StringComparison.Ordinal);
+        Assert.False((await admin.PlanLayoutAsync(new LayoutChangeRequest { KeepCode = true }, default)).ChangesCode);
+
+        LayoutPlanReport plan = await admin.ApplyLayoutAsync(new LayoutChangeRequest(), default);
+        Assert.Equal(("2+2", 2, "3+3", 3), (plan.Before!.Code, plan.Before.Reads.Drives, plan.After!.Code, plan.After.Reads.Drives));
+        Assert.All([plan.ReencodeBytes, plan.NeededBytes, plan.After.UsableBytes], bytes => Assert.True(bytes > 0));
+        LayoutReport grown = await WaitAsync(admin, report => report.State == "at rest");
+        Assert.Equal(("3+3", false, null), (grown.Code, grown.IsCodeFixed, grown.CodeChange));
+        AssertBalanced(grown, drives: 6);
         await objects.VerifyAsync();
         await node.KillAsync();
         await node.StartAsync();
