@@ -136,8 +136,7 @@ public interface IDrive : IAsyncDisposable
     /// <param name="data">An ID that is not on this drive.</param>
     /// <param name="size">The shard's length in bytes, kept so that the shard can be replaced later.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>NotFound if the drive does not support this. Remote drives do not, because their own nodes handle
-    /// it.</returns>
+    /// <returns>NotFound if the drive does not support this, like a remote drive before wire version 22.</returns>
     ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken) =>
         new(DriveFault.NotFound);
 

@@ -168,6 +168,7 @@ internal sealed partial class DriveSession : IServiceSession
             DriveCallKind.ReleaseShards => ReleaseShardsAsync(drive, body),
             DriveCallKind.RestoreInline => RestoreInlineAsync(drive, body, token),
             DriveCallKind.DropShard => FaultAsync(drive, drive.DropShardAsync(Read(body, IdFields.DataId), token)),
+            DriveCallKind.AdmitLostShard => AdmitLostShardAsync(drive, body, token),
             DriveCallKind.SetBucketGate =>
                 FaultAsync(drive, drive.SetBucketGateAsync(Read(body, DriveRequestCodec.ReadGate), token)),
             DriveCallKind.ListBucketGates => ListBucketGatesAsync(drive, token),
@@ -183,6 +184,13 @@ internal sealed partial class DriveSession : IServiceSession
             DriveCallKind.Stat => StatAsync(drive, token),
             _ => ValueTask.FromResult(CallReply.Of(CallStatus.Unknown)),
         };
+
+    private static ValueTask<CallReply> AdmitLostShardAsync(
+        IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
+    {
+        (DataId data, long size) = Read(body, static (ref ByteReader reader) => (reader.DataId(), reader.Number()));
+        return FaultAsync(drive, drive.AdmitLostShardAsync(data, size, token));
+    }
 
     private static async ValueTask<CallReply> AcceptAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {

@@ -281,6 +281,20 @@ public sealed partial class RemoteDrive : IDrive
         return await CallForFaultAsync(session, frame, cancellationToken);
     }
 
+    public async ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken)
+    {
+        if (_node.Link.Session(LinkLane.Bulk) is not { Version: >= ProtocolRange.WithCodeChanges })
+        {
+            return DriveFault.NotFound;
+        }
+
+        Frame frame = Request(DriveCallKind.AdmitLostShard, 0);
+        ByteWriter writer = new(frame);
+        writer.DataId(data);
+        writer.Number(size);
+        return await CallForFaultAsync(LinkLane.Bulk, frame, cancellationToken);
+    }
+
     public async ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken)
     {
         // Use the bulk lane, so that this call stays in order with the other operations on the shard.

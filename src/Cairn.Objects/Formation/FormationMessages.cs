@@ -212,6 +212,17 @@ internal static class FormationMessages
         writer.Number(standing.Progress.Objects);
         writer.Number(standing.Progress.Bytes);
         writer.Number((long)standing.Progress.Elapsed.TotalMilliseconds);
+
+        // The counts exist only after a change of the code has begun, and by then every node can read them.
+        RecodeCounts recoding = standing.Progress.Recoding;
+        if (recoding != default)
+        {
+            writer.Number(recoding.Objects);
+            writer.Number(recoding.Bytes);
+            writer.Number(recoding.Lost);
+            writer.Text(recoding.WaitsFor ?? "");
+        }
+
         return frame;
     }
 
@@ -224,6 +235,13 @@ internal static class FormationMessages
         long floor = reader.Number();
         MoveCounts progress = new(
             reader.Number(), reader.Number(), reader.Number(), TimeSpan.FromMilliseconds(reader.Number()));
+        if (!reader.IsAtEnd)
+        {
+            RecodeCounts recoding = new(
+                reader.Number(), reader.Number(), reader.Number(), reader.Text() is { Length: > 0 } text ? text : null);
+            progress = progress with { Recoding = recoding };
+        }
+
         reader.End();
         return new NodeStanding(node, epoch, floor, progress);
     }

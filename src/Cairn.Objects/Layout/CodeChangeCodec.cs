@@ -37,7 +37,7 @@ internal static class CodeChangeCodec
         byte standard = change.GetProperty("standardParity").GetByte();
         byte reduced = change.GetProperty("reducedRedundancyParity").GetByte();
         BitArray done = new(change.GetProperty("done").GetBytesFromBase64());
-        if (done.Length != StoreLayout.PartitionCount || standard >= width || reduced >= width)
+        if (done.Length != StoreLayout.PartitionCount || standard > width / 2 || reduced > width / 2)
         {
             throw new FormatException("The record of the erasure code's change is out of range.");
         }

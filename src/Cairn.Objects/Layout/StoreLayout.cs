@@ -333,7 +333,7 @@ public sealed class StoreLayout
 
         if (CodeChange is { } change)
         {
-            isSound &= Enum.IsDefined(change.Stage) && change.Since <= Epoch
+            isSound &= Enum.IsDefined(change.Stage) && change.Since > 0 && change.Since <= Epoch
                 && change.OldStandard is { DataShards: > 0 } old && old.Total <= Width
                 && change.OldReduced.DataShards > 0 && change.OldReduced.Total == old.Total;
         }

@@ -74,4 +74,7 @@ internal enum DriveCallKind : byte
     ListNotes = 31,
     AddNotes = 32,
     ClearNotes = 33,
+
+    /// <summary>Lets an accept refer to a shard that cannot be reconstructed. Available from version 22 on.</summary>
+    AdmitLostShard = 34,
 }

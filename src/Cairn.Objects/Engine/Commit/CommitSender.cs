@@ -78,7 +78,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
         Start(
             partition,
             new CommitRequest(proposal.Key, proposal.Slot, proposal.Ballot, Tell(partition, missing)),
-            KindOf(proposal.Key, proposal.IsRemoved, proposal.IsAmendment, proposal.Body),
+            ChangeOf(proposal),
             holders,
             proposal is { IsRemoved: true, IsKept: false } && missing.IsEmpty);
     }
@@ -106,16 +106,20 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     public void SendLate(Partition partition, Proposal proposal, int position) => Start(
         partition,
         new CommitRequest(proposal.Key, proposal.Slot, proposal.Ballot, []),
-        KindOf(proposal.Key, proposal.IsRemoved, proposal.IsAmendment, proposal.Body),
+        ChangeOf(proposal),
         PositionSet.Of(position),
         isForgotten: false);
 
     /// <summary>Returns what the commit of a value must note for the change log: None if nobody follows it.</summary>
     public async ValueTask<ChangeKind> FindNoteAsync(Proposal proposal)
     {
-        ChangeKind change = KindOf(proposal.Key, proposal.IsRemoved, proposal.IsAmendment, proposal.Body);
+        ChangeKind change = ChangeOf(proposal);
         return await MustNoteAsync(change) ? change : ChangeKind.None;
     }
+
+    private ChangeKind ChangeOf(Proposal proposal) => proposal.IsNoted
+        ? ChangeKind.None
+        : KindOf(proposal.Key, proposal.IsRemoved, proposal.IsAmendment, proposal.Body);
 
     private ValueTask<bool> MustNoteAsync(ChangeKind change) =>
         change == ChangeKind.None ? ValueTask.FromResult(false) : IsFollowed();

@@ -22,6 +22,9 @@ internal sealed record Proposal
     /// </summary>
     public bool IsAmendment { get; init; }
 
+    /// <summary>The proposal repeats a value that the drives have already noted, so its commit writes no note.</summary>
+    public bool IsNoted { get; init; }
+
     /// <summary>The proposal creates a version. For the null version, this means that it gets a new birth.</summary>
     public bool IsNewVersion { get; init; }
 

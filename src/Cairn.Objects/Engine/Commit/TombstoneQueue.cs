@@ -135,7 +135,11 @@ internal sealed class TombstoneQueue(StoreEngine engine)
     // (3)
     private async Task CollectAsync(Tombstone tombstone, HashSet<DriveId> witnessed)
     {
-        Partition partition = tombstone.Partition;
+        // Drives hide committed tombstones from older epochs, and a change of the layout has many. The newest epoch may
+        // be used if it has the same drives, because those had committed the tombstone before the exchange began.
+        Partition newest = engine.PartitionOf(tombstone.Key);
+        bool hasSameDrives = DrivesOf(newest).SequenceEqual(DrivesOf(tombstone.Partition));
+        Partition partition = hasSameDrives ? newest : tombstone.Partition;
         if (partition.Drives.All(replica => replica.Members.All(drive => witnessed.Contains(drive.Id))))
         {
             await Forgetting.TryAsync(partition, tombstone.Key, tombstone.Slot, tombstone.Ballot);
@@ -145,6 +149,9 @@ internal sealed class TombstoneQueue(StoreEngine engine)
             Add(tombstone with { Rounds = tombstone.Rounds + 1 });
         }
     }
+
+    private static IEnumerable<DriveHandle> DrivesOf(Partition partition) =>
+        partition.Drives.SelectMany(replica => replica.Members).Select(member => member.Drive);
 
     private sealed record Tombstone(Partition Partition, RegisterKey Key, VersionId Slot, Ballot Ballot, int Rounds);
 }
