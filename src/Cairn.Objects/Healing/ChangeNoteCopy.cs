@@ -24,14 +24,15 @@ internal static class ChangeNoteCopy
         StoreEngine engine, IEnumerable<DriveHandle> sources, DriveHandle target, CancellationToken cancellationToken) =>
         TryCopyAsync(engine, sources, _ => [target], cancellationToken);
 
-    /// <summary>Copies the notes of some partitions from their established positions to all of their positions.</summary>
+    /// <summary>Copies the notes of some partitions to all of their positions.</summary>
     /// <returns>Whether every note that existed when the copy began was copied.</returns>
     public static ValueTask<bool> TrySpreadAsync(
         StoreEngine engine, IReadOnlyDictionary<int, Partition> partitions, CancellationToken cancellationToken) =>
         TryCopyAsync(
             engine,
-            partitions.Values.SelectMany(partition => partition.Drives.Take(partition.Quorums.Established.Count))
-                .Select(replica => replica.Members[0].Drive).Distinct(),
+            partitions.Values.SelectMany(partition => partition.Drives)
+                .Select(replica => replica.Members[0].Drive)
+                .Distinct(),
             note => partitions.TryGetValue(StoreLayout.PartitionOf(note.Key), out Partition? partition)
                 ? partition.Drives.Select(replica => replica.Members[0].Drive)
                 : [],

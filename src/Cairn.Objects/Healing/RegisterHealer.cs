@@ -96,8 +96,11 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             }
 
             // (2)
-            Proposal late = Proposal.Again(key, chosen, views.DataShardsOf(chosen), chosen.Ballot);
-            if (await BringAsync(partition, late, chosen.IsCommitted, target, cancellationToken) is { } outcome)
+            Proposal late = Proposal.Again(key, chosen, views.DataShardsOf(chosen), chosen.Ballot) with
+            {
+                IsNoted = chosen.IsCommitted,
+            };
+            if (await BringAsync(partition, late, target, cancellationToken) is { } outcome)
             {
                 return outcome;
             }
@@ -129,18 +132,18 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             return new HealOutcome(HealVerdict.Unavailable);
         }
 
-        Proposal again = prepared.Views.ToProposal(winner, prepared.Ballot);
+        Proposal again = prepared.Views.ToProposal(winner, prepared.Ballot) with { IsNoted = winner.IsCommitted };
         Partition partition = prepared.Views.Partition;
         return partition.PositionOf(target) < 0
             ? new HealOutcome(HealVerdict.Nothing)
-            : await BringAsync(partition, again, winner.IsCommitted, target, cancellationToken)
+            : await BringAsync(partition, again, target, cancellationToken)
             ?? new HealOutcome(HealVerdict.Unavailable);
     }
 
     /// <summary>Sends a chosen value to one drive, reads it back, and commits it there: steps (4) to (6).</summary>
     /// <returns>Null when the drive has promised a higher ballot.</returns>
     public async ValueTask<HealOutcome?> BringAsync(
-        Partition partition, Proposal chosen, bool isNoted, DriveHandle target, CancellationToken cancellationToken)
+        Partition partition, Proposal chosen, DriveHandle target, CancellationToken cancellationToken)
     {
         int position = partition.PositionOf(target);
         IEnumerable<ErasureCode> codes = engine.PiecesOf(chosen.Key, chosen.Body, chosen.Data).Select(piece => piece.Code);
@@ -172,7 +175,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             if (damaged.Count == 0)
             {
                 return !read.IsOk ? new HealOutcome(HealVerdict.Unavailable)
-                    : isAccepted ? await CommitAsync(partition, chosen, isNoted, drive, read.Value)
+                    : isAccepted ? await CommitAsync(partition, chosen, drive, read.Value)
                     : new HealOutcome(HealVerdict.Healed, read.Value);
             }
 
@@ -189,7 +192,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
                 case DriveFault.Corrupt:
                     // Tried again now and then: the others may come back.
                     engine.Repairs.Add(new RepairTicket(chosen.Key, chosen.Slot));
-                    return !isAccepted || (await CommitAsync(partition, chosen, isNoted, drive, 0)).IsWhole
+                    return !isAccepted || (await CommitAsync(partition, chosen, drive, 0)).IsWhole
                         ? new HealOutcome(HealVerdict.Lost)
                         : new HealOutcome(HealVerdict.Unavailable);
                 default:
@@ -254,14 +257,12 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
 
     // (6)
     private async ValueTask<HealOutcome> CommitAsync(
-        Partition partition, Proposal chosen, bool isNoted, DriveReplica drive, long bytes)
+        Partition partition, Proposal chosen, DriveReplica drive, long bytes)
     {
-        CommitRequest request = new(chosen.Key, chosen.Slot, chosen.Ballot, []);
-        if (!isNoted)
+        CommitRequest request = new(chosen.Key, chosen.Slot, chosen.Ballot, [])
         {
-            request = request with { Noted = await engine.Commits.FindNoteAsync(chosen) };
-        }
-
+            Noted = await engine.Commits.FindNoteAsync(chosen),
+        };
         DriveFault fault = await ChangeAsync(() => drive.CommitAsync(request));
         if (fault != DriveFault.None)
         {

@@ -62,7 +62,7 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
             if (FindCommitted(views, slot, seen) is { } chosen) // (2)
             {
                 Proposal late = Proposal.Again(key, chosen, views.DataShardsOf(chosen), chosen.Ballot);
-                HealOutcome? outcome = await BringAsync(partition, late, isNoted: true, cancellationToken);
+                HealOutcome? outcome = await BringAsync(partition, late with { IsNoted = true }, cancellationToken);
                 if (outcome is { IsWhole: true })
                 {
                     return true;
@@ -119,14 +119,14 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
 
     /// <returns>The outcome of the first position that fails, which is null if it has promised a higher ballot.</returns>
     private async ValueTask<HealOutcome?> BringAsync(
-        Partition partition, Proposal chosen, bool isNoted, CancellationToken cancellationToken)
+        Partition partition, Proposal chosen, CancellationToken cancellationToken)
     {
         DriveReplica[] drives = [.. partition.Drives.SelectMany(replica => replica.Members)];
         bool[] isHeld = await Task.WhenAll(
             drives.Select(drive => RegisterHealer.HoldsAsync(drive, chosen.Key, chosen.Slot, chosen.Ballot).AsTask()));
         foreach (DriveReplica drive in drives.Where((_, number) => !isHeld[number]))
         {
-            HealOutcome? outcome = await _healer.BringAsync(partition, chosen, isNoted, drive.Drive, cancellationToken);
+            HealOutcome? outcome = await _healer.BringAsync(partition, chosen, drive.Drive, cancellationToken);
             if (outcome is not { IsWhole: true })
             {
                 return outcome;
@@ -146,6 +146,7 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
             return false;
         }
 
+        long started = engine.Environment.Time.GetTimestamp();
         RegisterSettler settler = engine.Quorum.Settler;
         PreparedRegister prepared = await settler.PrepareAsync(key, highest.Slot, cancellationToken);
         if (prepared is not { Error: ObjectError.None, Views: { } views, Ballot: var ballot })
@@ -153,42 +154,39 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
             return false;
         }
 
-        ValueGroup? winner = views.Judge(highest.Slot).Winner;
-        AcceptRound round;
-        if (winner is not null)
+        // A second note for a committed value would send its event again.
+        Proposal proposal = views.Judge(highest.Slot).Winner is { } winner
+            ? views.ToProposal(winner, ballot) with { IsNoted = winner.IsCommitted }
+            : Proposal.Again(key, highest, 0, ballot).AsRemoval(ballot, views.NothingChosenSince(highest.Slot));
+        AcceptRound round = await settler.ProposeAsync(views.Partition, proposal, cancellationToken);
+        if (!round.IsChosen && !round.LackingShards.IsEmpty)
         {
-            round = await settler.WriteBackAsync(views, winner, ballot, cancellationToken);
-        }
-        else
-        {
-            Proposal removal = Proposal.Again(key, highest, 0, ballot)
-                .AsRemoval(ballot, views.NothingChosenSince(highest.Slot));
-            round = await settler.ProposeAsync(views.Partition, removal, cancellationToken);
+            Proposal supplied = await SupplyAsync(views.Partition, proposal, round.LackingShards, cancellationToken);
+            if (engine.Environment.Time.GetElapsedTime(started) > engine.Options.DriveDeadline)
+            {
+                // The promises have expired. The next attempt finds the shards in place.
+                return false;
+            }
+
+            round = await settler.ProposeAsync(views.Partition, supplied, cancellationToken);
         }
 
-        if (!round.IsChosen)
-        {
-            await AdmitLossAsync(views.Partition, round.Proposal, cancellationToken);
-            return false;
-        }
-
-        Proposal chosen = round.Proposal with { InlineShards = null };
-        return await BringAsync(views.Partition, chosen, winner is { IsCommitted: true }, cancellationToken)
-            is { IsWhole: true };
+        return round.IsChosen && await BringAsync(views.Partition, proposal, cancellationToken) is { IsWhole: true };
     }
 
-    // A value with too few shards reaches a quorum only after the positions that lack it record their shards as lost.
-    private async ValueTask AdmitLossAsync(Partition partition, Proposal value, CancellationToken cancellationToken)
+    /// <summary>
+    /// Computes the shards that positions lack. If too few are left, the positions record theirs as lost, so that the
+    /// value can still reach a quorum.
+    /// </summary>
+    private async ValueTask<Proposal> SupplyAsync(
+        Partition partition, Proposal value, PositionSet lacking, CancellationToken cancellationToken)
     {
-        foreach (DriveReplica drive in partition.Drives.SelectMany(replica => replica.Members))
+        RestoredShards restored = await _restorer.RestoreAsync(partition, value, lacking, cancellationToken);
+        foreach (int position in restored.IsLost ? lacking : default)
         {
-            PositionSet position = PositionSet.Of(partition.PositionOf(drive.Drive));
-            if (value.Data.Count > 0
-                && !await RegisterHealer.HoldsAsync(drive, value.Key, value.Slot, Ballot.Zero)
-                && (await _restorer.RestoreAsync(partition, value, position, cancellationToken)).IsLost)
-            {
-                _ = await _restorer.TryGiveUpAsync(partition, value, drive, cancellationToken);
-            }
+            _ = await _restorer.TryGiveUpAsync(partition, value, partition.Drives[position].Members[0], cancellationToken);
         }
+
+        return value with { InlineShards = restored.Inline, InlinePositions = restored.Positions };
     }
 }

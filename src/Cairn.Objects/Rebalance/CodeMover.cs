@@ -41,7 +41,8 @@ internal sealed class CodeMover(
     private int _nextPartition;
     private int _failures;
     private long _failedAt;
-    private (long Epoch, long Timestamp) _unfencedSince;
+    private long _stageEpoch;
+    private long _stageSeenAt;
 
     /// <summary>Does what can be done next.</summary>
     /// <param name="layout">The agreed layout. Its code is changing, and its floor has reached the stage.</param>
@@ -57,6 +58,13 @@ internal sealed class CodeMover(
             return MoveStep.Waiting;
         }
 
+        if (_stageEpoch != layout.CodeChange!.Since)
+        {
+            _stageEpoch = layout.CodeChange.Since;
+            _stageSeenAt = _time.GetTimestamp();
+            _failures = 0;
+        }
+
         CodeObstacles obstacles = new(placement);
         if (obstacles.FindSilentNode(standings) is { } silent) // (1)
         {
@@ -65,7 +73,8 @@ internal sealed class CodeMover(
 
         if (obstacles.FindUnfencedNode(standings) is { } unfenced)
         {
-            return AwaitFloor(layout, unfenced);
+            // A floor normally takes effect within moments, which is not worth reporting.
+            return _time.GetElapsedTime(_stageSeenAt) > pace.Patience ? Wait(unfenced) : MoveStep.Waiting;
         }
 
         if (CodeSteps.CanAdvance(layout))
@@ -109,17 +118,6 @@ internal sealed class CodeMover(
     {
         progress.Wait(obstacle);
         return MoveStep.Stuck;
-    }
-
-    // A floor normally takes effect within moments, which is not worth reporting.
-    private MoveStep AwaitFloor(StoreLayout layout, string obstacle)
-    {
-        if (_unfencedSince.Epoch != layout.CodeChange!.Since)
-        {
-            _unfencedSince = (layout.CodeChange.Since, _time.GetTimestamp());
-        }
-
-        return _time.GetElapsedTime(_unfencedSince.Timestamp) > pace.Patience ? Wait(obstacle) : MoveStep.Waiting;
     }
 
     // Free space matters only after a failure, because there may be nothing left to write.

@@ -34,6 +34,14 @@ internal static class DriveReplacementContract
         await drive.ExpectNoShardAsync(data);
     }
 
+    public static async Task Shard_that_is_admitted_as_lost_can_be_referred_to(DriveFixture drive)
+    {
+        DataId data = drive.NextData();
+        await Expect.Ok(drive.Drive.AdmitLostShardAsync(data, Size, default));
+        await drive.PutAsync(Key("k"), NullEntry(drive.NextBallot(), "v", data));
+        await Expect.Fault(DriveFault.NotFound, drive.Drive.OpenShardAsync(data, default));
+    }
+
     public static async Task Replacement_that_is_not_sealed_changes_nothing(DriveFixture drive)
     {
         (DataId data, _) = await PutAsync(drive);

@@ -79,7 +79,7 @@ internal sealed class RebuildRow : IHttpRow
         }
     }
 
-    private static async Task<ServerProcess> RestartWithEmptyDriveAsync(ServerProcess cairn, string folder)
+    public static async Task<ServerProcess> RestartWithEmptyDriveAsync(ServerProcess cairn, string folder)
     {
         await cairn.StopAsync();
         string drive = Path.Combine(folder, "drive4");
@@ -88,7 +88,7 @@ internal sealed class RebuildRow : IHttpRow
         return await ServerProcess.StartCairnAsync(folder);
     }
 
-    private static async Task<TimeSpan> MeasureCopyAsync(ServerProcess cairn)
+    public static async Task<TimeSpan> MeasureCopyAsync(ServerProcess cairn)
     {
         long began = Stopwatch.GetTimestamp();
         await WaitAsync(cairn, isCopiedEnough: true);
