@@ -33,6 +33,7 @@ internal static class HttpArea
         new ClusterRow("cluster-get", "get"),
         new DegradedRow(),
         new RebuildRow(),
+        new RecodeRow(),
         new TenantsRow(),
     ];
 
@@ -52,6 +53,7 @@ internal static class HttpArea
         $"""
         Usage: http [row...] [--runs 5] [--seconds 5] [--keys 1000000] [--nodes 4] [--drives folder] [--json file]
         Rows: {string.Join(", ", Rows.Select(row => row.Name))}.
+        --stored-mib is the amount of data in the row recode (2048).
         --drives is where the nodes keep their data; rows that measure the processor use /dev/shm whatever it says.
 
         Usage: http [row...] --file-system ext4,xfs,tmpfs [--against program] [--runs 5] [--warm-up 20] [--json file]
