@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Cairn.Client;
 using Cairn.Client.Admin;
+using Cairn.Client.S3;
 
 namespace Cairn.Benchmarks.Http.Rows;
 
