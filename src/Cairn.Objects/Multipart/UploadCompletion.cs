@@ -189,7 +189,11 @@ internal sealed class UploadCompletion(
 
     /// <returns>The attempt; Conflict if the completion must start again; or a quorum error.</returns>
     private async ValueTask<ObjectResult<Attempt>> BeginWithoutDataAsync(
-        HeldUpload upload, UploadRecord begun, VersionRecord plan, CompleteRequest request, CancellationToken cancellationToken)
+        HeldUpload upload,
+        UploadRecord begun,
+        VersionRecord plan,
+        CompleteRequest request,
+        CancellationToken cancellationToken)
     {
         ObjectResult<HeldUpload> moved = await uploads.MoveAsync(upload, begun with { Pieces = [] }, cancellationToken);
         if (!moved.IsOk)
@@ -208,7 +212,8 @@ internal sealed class UploadCompletion(
             }
 
             // The quota was checked for the size of the first plan.
-            ObjectResult<VersionRecord> planned = UploadAssembly.Plan(upload, parts.Value, request, SmallestPart, out _);
+            ObjectResult<VersionRecord> planned = UploadAssembly.Plan(
+                upload, parts.Value, request, SmallestPart, out _);
             if (!planned.IsOk || planned.Value.Size != plan.Size)
             {
                 break;

@@ -66,10 +66,12 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
 
     /// <summary>Re-encodes the value of a slot, if it has data in another code.</summary>
     /// <exception cref="RecordFormatException">The record is malformed, or a newer release wrote it.</exception>
-    public async ValueTask<RecodeOutcome> RecodeAsync(RegisterKey key, VersionId slot, CancellationToken cancellationToken)
+    public async ValueTask<RecodeOutcome> RecodeAsync(
+        RegisterKey key, VersionId slot, CancellationToken cancellationToken)
     {
         // (1)
-        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(key, slot, withInline: true, cancellationToken);
+        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(
+            key, slot, withInline: true, cancellationToken);
         if (!read.IsOk)
         {
             return new RecodeOutcome(RecodeVerdict.Unavailable);
@@ -107,7 +109,9 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
     private ErasureCode CodeOf(string storageClass) =>
         engine.Layout.FindWriteCode(storageClass) ?? CodeOf(StorageClasses.Standard);
 
-    /// <summary>Handles a part, or an upload that refers to the pieces of its parts while it is being completed.</summary>
+    /// <summary>
+    /// Handles a part, or an upload that refers to the pieces of its parts while it is being completed.
+    /// </summary>
     private async ValueTask<RecodeOutcome> RecodeUploadAsync(
         RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
     {
@@ -182,7 +186,12 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
         }
 
         // (2)
-        using MemoryLease? memory = recoded.HasEveryDrive ? await ReserveAsync(recoded.Pieces, cancellationToken) : null;
+        if (!recoded.HasEveryDrive)
+        {
+            return new RecodeOutcome(RecodeVerdict.Unavailable);
+        }
+
+        using MemoryLease? memory = await ReserveAsync(recoded.Pieces, cancellationToken);
         if (memory is null)
         {
             return new RecodeOutcome(RecodeVerdict.Unavailable);
@@ -268,7 +277,8 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
             bytes, MemoryTimeout, isLowPriority: true, cancellationToken);
     }
 
-    private async ValueTask<bool> IsUnchangedAsync(RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
+    private async ValueTask<bool> IsUnchangedAsync(
+        RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
     {
         ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(
             key, value.Slot, withInline: false, cancellationToken);

@@ -9,6 +9,8 @@ namespace Cairn.Objects.Records;
 /// <param name="Checksum">Kept with it, if any.</param>
 internal sealed record PartRecord(ETag ETag, DataPiece Piece, ObjectChecksum? Checksum)
 {
-    /// <summary>For an encrypted part that was re-encoded, the data ID from which its key derives. Otherwise null.</summary>
+    /// <summary>
+    /// For an encrypted part that was re-encoded, the data ID from which its key derives. Otherwise null.
+    /// </summary>
     public DataId? SealedId { get; init; }
 }

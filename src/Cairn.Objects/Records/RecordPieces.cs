@@ -1,6 +1,7 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
 
@@ -16,4 +17,22 @@ internal sealed class RecordPieces : IRecordPieces
         VersionRecordCodec.DecodeHead(version.Body.Span).ETag.PartCount == 0
             ? []
             : [.. VersionRecordCodec.Decode(version, withParts: true).Parts.Select(part => part.Number)];
+
+    /// <remarks>The birth is not enough, because a site's intents reuse their slots.</remarks>
+    public bool HaveSameBytes(RegisterKey key, RegisterValue first, RegisterValue second)
+    {
+        if (key.Space != RegisterSpace.Objects || first.Birth != second.Birth)
+        {
+            return false;
+        }
+
+        VersionRecord one = VersionRecordCodec.Decode(first, withParts: false);
+        VersionRecord other = VersionRecordCodec.Decode(second, withParts: false);
+        return one.ETag == other.ETag
+            && one.Pieces.Select(piece => piece.Size).SequenceEqual(other.Pieces.Select(piece => piece.Size))
+            && SealedIdsOf(one, first).SequenceEqual(SealedIdsOf(other, second));
+    }
+
+    private static IReadOnlyList<DataId> SealedIdsOf(VersionRecord record, RegisterValue value) =>
+        record.Fields.Encryption is { } key ? key.Home?.Pieces ?? value.Data : [];
 }

@@ -55,7 +55,9 @@ internal static class VersionRecordCodec
     /// <summary>Whether the last change of the record only re-encoded its data.</summary>
     public static bool IsRecoded(ReadOnlySpan<byte> record) => FindWritten(record) is not null;
 
-    /// <summary>Returns the ballot under which a version got its present properties. Re-encoding preserves it.</summary>
+    /// <summary>
+    /// Returns the ballot under which a version got its present properties. Re-encoding preserves it.
+    /// </summary>
     public static Ballot GetWritten(RegisterValue version) => FindWritten(version.Body.Span) ?? version.Ballot;
 
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>

@@ -31,7 +31,9 @@ internal sealed class OlderCodes(StoreEngine engine)
             encoded & partition.Writable(), partition.CountHoldersFor(pieces.Select(piece => piece.Code)));
     }
 
-    /// <summary>Writes the shards of the added positions. If that fails, the proposal finds that they are missing.</summary>
+    /// <summary>
+    /// Writes the shards of the added positions. If that fails, the proposal finds that they are missing.
+    /// </summary>
     public async ValueTask ExtendAsync(
         Partition partition, RegisterKey key, RegisterDraft draft, CancellationToken cancellationToken)
     {
@@ -79,5 +81,7 @@ internal sealed class OlderCodes(StoreEngine engine)
     }
 
     private IReadOnlyList<DataPiece> PiecesOf(RegisterKey key, RegisterDraft draft) =>
-        draft is { Staged: { } staged, Data.Count: 0 } ? [staged.Piece] : engine.PiecesOf(key, draft.Body, draft.AllData);
+        draft is { Staged: { } staged, Data.Count: 0 }
+            ? [staged.Piece]
+            : engine.PiecesOf(key, draft.Body, draft.AllData);
 }

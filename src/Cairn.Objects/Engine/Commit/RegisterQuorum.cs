@@ -98,15 +98,10 @@ internal sealed class RegisterQuorum
                 return proposal.ToValue();
             }
 
-            ObjectError error = fate == ProposalFate.Unknown ? ObjectError.OutcomeUnknown : ReasonOf(round);
+            ObjectError error = await PrepareRetryAsync(round, fate, use.Placement, cancellationToken);
             if (error != ObjectError.None)
             {
                 return error;
-            }
-
-            if (round.IsFenced && !await _engine.TryAwaitNewerAsync(use.Placement, cancellationToken))
-            {
-                return ObjectError.WriteQuorumLost;
             }
         }
 
@@ -196,15 +191,10 @@ internal sealed class RegisterQuorum
                 return new ObjectResult<RegisterValue?>(ObjectError.None, proposal.IsRemoved ? null : proposal.ToValue());
             }
 
-            ObjectError error = fate == ProposalFate.Unknown ? ObjectError.OutcomeUnknown : ReasonOf(round);
+            ObjectError error = await PrepareRetryAsync(round, fate, use.Placement, cancellationToken);
             if (error != ObjectError.None)
             {
                 return error;
-            }
-
-            if (round.IsFenced && !await _engine.TryAwaitNewerAsync(use.Placement, cancellationToken))
-            {
-                return ObjectError.WriteQuorumLost;
             }
         }
 
@@ -332,6 +322,23 @@ internal sealed class RegisterQuorum
     /// </summary>
     private static bool CanBeChosen(Partition partition, Proposal proposal) => partition.Quorums.CanWrite(
         partition.Acceptors(proposal.Positions & partition.WritableAtAll()), proposal.LeastHolders);
+
+    /// <summary>
+    /// Handles a proposal that is not known to be chosen, and waits for a newer layout if one is needed.
+    /// </summary>
+    /// <returns>None if the write may be retried, or the error with which it ends.</returns>
+    private async ValueTask<ObjectError> PrepareRetryAsync(
+        AcceptRound round, ProposalFate fate, StorePlacement placement, CancellationToken cancellationToken)
+    {
+        ObjectError error = fate == ProposalFate.Unknown ? ObjectError.OutcomeUnknown : ReasonOf(round);
+        if (error != ObjectError.None || !round.IsFenced)
+        {
+            return error;
+        }
+
+        bool isNewer = await _engine.TryAwaitNewerAsync(placement, cancellationToken);
+        return isNewer ? ObjectError.None : ObjectError.WriteQuorumLost;
+    }
 
     /// <summary>
     /// Returns why a dead proposal failed, or None if the write may be retried under a higher ballot.

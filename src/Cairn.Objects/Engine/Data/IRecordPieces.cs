@@ -20,4 +20,9 @@ internal interface IRecordPieces
 
     /// <summary>The part number of each piece of a version; empty if the version was not uploaded in parts.</summary>
     IReadOnlyList<int> GetPartNumbers(RegisterValue version);
+
+    /// <summary>
+    /// Whether two values are known to be one version with the same stored bytes, under any data IDs.
+    /// </summary>
+    bool HaveSameBytes(RegisterKey key, RegisterValue first, RegisterValue second) => false;
 }

@@ -4,7 +4,6 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
@@ -95,7 +94,8 @@ internal sealed class ObjectDataReader(
             long count = Math.Min(length, ContentOf(index) - within);
             using PieceOpening? opening = encryption is null
                 ? null
-                : new PieceOpening(encryption.Key.CipherOf(SealedIdOf(index), PartNumberOf(index)), _pieces[index], within, count);
+                : new PieceOpening(
+                    encryption.Key.CipherOf(SealedIdOf(index), PartNumberOf(index)), _pieces[index], within, count);
             long from = opening?.Offset ?? within;
             long stored = opening?.Length ?? count;
             if (TryCopyInline(destination, index, (int)from, (int)Math.Min(stored, int.MaxValue), opening))
@@ -137,10 +137,9 @@ internal sealed class ObjectDataReader(
             return false;
         }
 
-        // A version never changes its bytes, so other data under the same birth is a copy of them.
         ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(
             key, value.Slot, withInline: false, cancellationToken);
-        if (read.Value?.Slot is not { } present || present.Birth != value.Birth)
+        if (read.Value?.Slot is not { } present || !engine.Records.HaveSameBytes(key, value, present))
         {
             return false;
         }
@@ -153,10 +152,13 @@ internal sealed class ObjectDataReader(
             return false;
         }
 
-        Check.Invariant(recoded.Select(piece => piece.Size).SequenceEqual(_given.Select(piece => piece.Size)));
         await CloseAsync();
-        await (_hold?.DisposeAsync() ?? default);
-        _hold = null;
+        if (_hold is not null)
+        {
+            await _hold.DisposeAsync();
+            _hold = null;
+        }
+
         _isDamaged = false;
         _pieces = recoded;
         _partition = engine.PartitionOf(key);
@@ -173,7 +175,8 @@ internal sealed class ObjectDataReader(
         }
     }
 
-    private long ContentOf(int index) => encryption is null ? _pieces[index].Size : SealedSizes.ContentOf(_pieces[index].Size);
+    private long ContentOf(int index) =>
+        encryption is null ? _pieces[index].Size : SealedSizes.ContentOf(_pieces[index].Size);
 
     private DataId SealedIdOf(int index) => encryption?.Sealed.Home?.Pieces[index] ?? _given[index].Id;
 
@@ -264,7 +267,8 @@ internal sealed class ObjectDataReader(
                 if (!await TrySwitchAsync(cancellationToken))
                 {
                     throw new DataUnavailableException(
-                        $"Data {piece.Id} cannot be read: fewer than {piece.Code.DataShards} of its shards are available.");
+                        $"Data {piece.Id} cannot be read: "
+                        + $"fewer than {piece.Code.DataShards} of its shards are available.");
                 }
 
                 long rest = offset + count - range.Offset;

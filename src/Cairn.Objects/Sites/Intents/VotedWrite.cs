@@ -98,14 +98,16 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
     }
 
     // A copy onto itself reuses the data of its slot. The voters cannot fetch that data once it has been re-encoded.
-    private async ValueTask<bool> IsDataReplacedAsync(ResolvedRegister before, RegisterDraft draft, CancellationToken token)
+    private async ValueTask<bool> IsDataReplacedAsync(
+        ResolvedRegister before, RegisterDraft draft, CancellationToken token)
     {
         if (draft.Data.Count == 0 || ObjectWrites.FindPresent(before, draft)?.Data.SequenceEqual(draft.Data) != true)
         {
             return false;
         }
 
-        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(_register, draft.Slot, withInline: false, token);
+        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(
+            _register, draft.Slot, withInline: false, token);
         return read.IsOk && read.Value.Slot?.Data.SequenceEqual(draft.Data) != true;
     }
 

@@ -71,7 +71,9 @@ internal sealed class CodeChangeRig(StoreFixture fixture, CodeChoice next, Bucke
         return bytes.ToArray();
     }
 
-    /// <summary>Begins the change if necessary, and advances it to a stage, or to its end if the stage is null.</summary>
+    /// <summary>
+    /// Begins the change if necessary, and advances it to a stage, or to its end if the stage is null.
+    /// </summary>
     public async Task AdvanceAsync(CodeChangeStage? stage = CodeChangeStage.Encoding)
     {
         if (Store.Layout.Progress.CodeEpoch == 0)
@@ -114,10 +116,12 @@ internal sealed class CodeChangeRig(StoreFixture fixture, CodeChoice next, Bucke
         return put.Value!;
     }
 
-    public async Task<string> CreateUploadAsync(string key, EncryptionKind? kind = null) => (await Store.CreateUploadAsync(
-        StoreFixture.Request(key) with { Encryption = EncryptionOf(kind) }, null, null, default)).Value!.UploadId;
+    public async Task<string> CreateUploadAsync(string key, EncryptionKind? kind = null) =>
+        (await Store.CreateUploadAsync(
+            StoreFixture.Request(key) with { Encryption = EncryptionOf(kind) }, null, null, default)).Value!.UploadId;
 
-    public async Task<CompletedPart> PutPartAsync(string key, string upload, int number, IObjectBody body, EncryptionKind? kind = null)
+    public async Task<CompletedPart> PutPartAsync(
+        string key, string upload, int number, IObjectBody body, EncryptionKind? kind = null)
     {
         PartRequest request = new(Bucket, key, upload, number) { CustomerKey = EncryptionOf(kind)?.CustomerKey };
         ObjectResult<ObjectPart> part = await Store.PutPartAsync(request, body, default);
@@ -125,7 +129,8 @@ internal sealed class CodeChangeRig(StoreFixture fixture, CodeChoice next, Bucke
         return new CompletedPart(number, part.Value!.ETag, part.Value.Checksum);
     }
 
-    public async Task<CompletedPart[]> PutPartsAsync(string key, string upload, byte[][] parts, EncryptionKind? kind = null)
+    public async Task<CompletedPart[]> PutPartsAsync(
+        string key, string upload, byte[][] parts, EncryptionKind? kind = null)
     {
         CompletedPart[] completed = new CompletedPart[parts.Length];
         for (int index = 0; index < parts.Length; index++)
@@ -177,15 +182,16 @@ internal sealed class CodeChangeRig(StoreFixture fixture, CodeChoice next, Bucke
 
     private async Task CopyRecordsAsync()
     {
-        foreach (RegisterSpace space in new[] { RegisterSpace.Buckets, RegisterSpace.Documents, RegisterSpace.Uploads, RegisterSpace.Parts })
+        RegisterHealer healer = new(Engine);
+        foreach (RegisterSpace space in Enum.GetValues<RegisterSpace>().Where(space => space != RegisterSpace.Objects))
         {
-            BucketId id = space is RegisterSpace.Buckets or RegisterSpace.Documents ? default : bucket;
+            BucketId id = space is RegisterSpace.Uploads or RegisterSpace.Parts ? bucket : default;
             ListRequest request = new() { Space = space, Bucket = id, Limit = 1000 };
             foreach (ListRow row in (await fixture.Drives[0].Inner.ListAsync(request, default)).Value.Rows)
             {
                 foreach (DriveHandle drive in Engine.Drives)
                 {
-                    await new RegisterHealer(Engine).HealRegisterAsync(RegisterKey.Of(space, id, row.Name.Span), drive, default);
+                    await healer.HealRegisterAsync(RegisterKey.Of(space, id, row.Name.Span), drive, default);
                 }
             }
         }

@@ -1,16 +1,8 @@
-using Cairn.Drives;
-using Cairn.Drives.Registers;
 using Cairn.Objects;
-using Cairn.Objects.Backups;
-using Cairn.Objects.Changes;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Multipart;
-using Cairn.Objects.Recoding;
-using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
-using Cairn.Objects.Writes;
-using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
@@ -20,17 +12,20 @@ namespace Cairn.UnitTests.Objects.Recoding;
 /// <summary>A write that began under the old code succeeds in any later stage, and is then re-encoded.</summary>
 public sealed class LateWriteTests
 {
+    private static readonly WriteCondition Absent = new(MustNotExist: true, IfMatch: null);
+
     public static TheoryData<string, string, int, CodeChangeStage?> Cases { get; } = ListCases();
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Write_that_outlasts_a_stage_succeeds_and_is_recoded(string from, string to, int size, CodeChangeStage? stage) =>
+    public void Write_that_outlasts_a_stage_succeeds_and_is_recoded(
+        string from, string to, int size, CodeChangeStage? stage) =>
         CodeChangeRig.Run(from, to, async rig =>
         {
             byte[] content = StoreFixture.Bytes(size);
             TaskCompletionSource end = new();
             string upload = await rig.CreateUploadAsync("parts", EncryptionKind.SseC);
-            PutRequest conditional = StoreFixture.Request("conditional") with { Condition = new(MustNotExist: true, IfMatch: null) };
+            PutRequest conditional = StoreFixture.Request("conditional") with { Condition = Absent };
             Task<CompletedPart> part = rig.PutPartAsync("parts", upload, 1, BodyOf(), EncryptionKind.SseC);
             Task<ObjectResult<PutReceipt>>[] puts =
             [
@@ -63,12 +58,14 @@ public sealed class LateWriteTests
         {
             byte[] content = StoreFixture.Bytes(3_000_000);
             TaskCompletionSource end = new();
-            PutRequest request = StoreFixture.Request("a") with { Condition = new(MustNotExist: true, IfMatch: null) };
-            ValueTask<ObjectResult<PutReceipt>> put = rig.Store.PutAsync(request, new TestBody(content) { WaitsFor = end.Task }, default);
+            PutRequest request = StoreFixture.Request("a") with { Condition = Absent };
+            ValueTask<ObjectResult<PutReceipt>> put =
+                rig.Store.PutAsync(request, new TestBody(content) { WaitsFor = end.Task }, default);
             await rig.Fixture.SettleAsync();
             await rig.AdvanceAsync(stage: null);
             FaultyDrive slow = rig.Fixture.Drives[3];
-            slow.Travel = () => slow.Log[^1] == "Write" ? rig.Fixture.DelayAsync(TimeSpan.FromSeconds(3)) : Task.CompletedTask;
+            slow.Travel = () =>
+                slow.Log[^1] == "Write" ? rig.Fixture.DelayAsync(TimeSpan.FromSeconds(3)) : Task.CompletedTask;
 
             end.SetResult();
 
@@ -94,7 +91,8 @@ public sealed class LateWriteTests
             int holders = 0;
             foreach (FaultyDrive drive in rig.Fixture.Drives)
             {
-                holders += (await drive.ReadAsync(rig.KeyOf("a"), null, false, default)).Value.Entries.Count > 0 ? 1 : 0;
+                holders +=
+                    (await drive.ReadAsync(rig.KeyOf("a"), null, false, default)).Value.Entries.Count > 0 ? 1 : 0;
             }
 
             Assert.InRange(holders, rig.Store.Layout.WriteQuorum, rig.Code.Total);
@@ -114,7 +112,8 @@ public sealed class LateWriteTests
     private static TheoryData<string, string, int, CodeChangeStage?> ListCases()
     {
         TheoryData<string, string, int, CodeChangeStage?> cases = [];
-        foreach (CodeChangeStage? stage in new CodeChangeStage?[] { CodeChangeStage.Encoding, CodeChangeStage.Joint, null })
+        CodeChangeStage?[] stages = [CodeChangeStage.Encoding, CodeChangeStage.Joint, null];
+        foreach (CodeChangeStage? stage in stages)
         {
             foreach (int size in new[] { 100, 600_000 })
             {

@@ -1,16 +1,6 @@
 using Cairn.Drives;
-using Cairn.Drives.Registers;
-using Cairn.Objects;
-using Cairn.Objects.Backups;
 using Cairn.Objects.Changes;
-using Cairn.Objects.Encryption;
-using Cairn.Objects.Layout;
-using Cairn.Objects.Multipart;
 using Cairn.Objects.Recoding;
-using Cairn.Objects.Records;
-using Cairn.Objects.Versions;
-using Cairn.Objects.Writes;
-using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

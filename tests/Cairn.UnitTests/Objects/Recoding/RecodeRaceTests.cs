@@ -3,16 +3,12 @@ using System.IO.Pipelines;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
-using Cairn.Objects.Backups;
-using Cairn.Objects.Changes;
 using Cairn.Objects.Encryption;
-using Cairn.Objects.Layout;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Recoding;
-using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
-using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
@@ -34,12 +30,14 @@ public sealed class RecodeRaceTests
         {
             await rig.PutAsync("a", Content, EncryptionKind.SseS3);
             await rig.AdvanceAsync();
-            CopyRequest copy = new() { SourceBucket = Bucket, SourceKey = "a", Destination = StoreFixture.Request("a") };
+            CopyRequest copy =
+                new() { SourceBucket = Bucket, SourceKey = "a", Destination = StoreFixture.Request("a") };
             Task recoding = RecodeToEndAsync(rig, rig.KeyOf("a"));
             for (int turn = 0; !recoding.IsCompleted; turn++)
             {
                 KeyValuePair<string, string>[] tags = [new("turn", $"{turn}")];
-                Assert.Equal(ObjectError.None, (await rig.Store.SetTagsAsync(Bucket, "a", null, tags, null, default)).Error);
+                Assert.Equal(
+                    ObjectError.None, (await rig.Store.SetTagsAsync(Bucket, "a", null, tags, null, default)).Error);
                 Assert.Equal(ObjectError.None, (await rig.Store.CopyAsync(copy, default)).Error);
                 await rig.AssertContentAsync("a", Content);
                 Assert.Equal(tags, (await rig.Fixture.DescribeAsync("a")).Tags);
@@ -53,7 +51,7 @@ public sealed class RecodeRaceTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Swap_keeps_what_was_written_while_it_copied(bool isReplaced) => CodeChangeRig.Run("1+0", "2+2", async rig =>
+    public void Swap_keeps_concurrent_writes(bool isReplaced) => CodeChangeRig.Run("1+0", "2+2", async rig =>
     {
         await rig.PutAsync("a", Content);
         await rig.AdvanceAsync();
@@ -76,7 +74,7 @@ public sealed class RecodeRaceTests
     });
 
     [Fact]
-    public void Read_that_found_the_record_just_before_the_swap_succeeds() => CodeChangeRig.Run("1+0", "2+2", async rig =>
+    public void Read_of_the_record_from_before_the_swap_succeeds() => CodeChangeRig.Run("1+0", "2+2", async rig =>
     {
         await rig.PutAsync("a", Content, EncryptionKind.SseC);
         await rig.AdvanceAsync();
@@ -99,10 +97,9 @@ public sealed class RecodeRaceTests
             byte[] content = StoreFixture.Bytes(2_000_000);
             await rig.PutAsync("a", content, kind);
             await rig.AdvanceAsync();
-            Array.ForEach(rig.Fixture.Drives, drive => drive.Refuse = called =>
-                !isHeld && called == "HoldShards" ? DriveFault.Busy : DriveFault.None);
+            RefuseHolds(rig, !isHeld);
             await using ObjectReader reader = await rig.OpenAsync("a");
-            Array.ForEach(rig.Fixture.Drives, drive => drive.Refuse = null);
+            RefuseHolds(rig, false);
             Pipe pipe = new();
             ValueTask<bool> copying = reader.CopyToAsync(pipe.Writer, 7, content.Length - 7, default);
             await rig.Fixture.SettleAsync();
@@ -118,10 +115,33 @@ public sealed class RecodeRaceTests
             Assert.True(content.AsSpan(7).SequenceEqual(read));
         });
 
+    [Fact]
+    public void Download_never_continues_with_other_bytes_of_the_same_birth() => CodeChangeRig.Run(
+        "1+0",
+        "2+2",
+        async rig =>
+        {
+            await rig.AdvanceAsync();
+            VersionOrigin origin = new(Guid.Empty, rig.Fixture.Environment.Time.GetUtcNow());
+            PutRequest request = StoreFixture.Request("a") with { Origin = origin };
+            Assert.True((await rig.Store.PutAsync(request, new TestBody(Content), default)).IsOk);
+            RefuseHolds(rig, true);
+            await using ObjectReader reader = await rig.OpenAsync("a");
+            RefuseHolds(rig, false);
+
+            await rig.Fixture.DeleteAsync("a");
+            TestBody other = new(StoreFixture.Bytes(Content.Length, seed: 2));
+            Assert.True((await rig.Store.PutAsync(request, other, default)).IsOk);
+            await rig.Fixture.SettleAsync();
+
+            await Assert.ThrowsAsync<DataUnavailableException>(() => CodeChangeRig.ReadAsync(reader, 0, 10));
+        });
+
     [Theory]
     [InlineData("1+0", "2+2", EncryptionKind.SseC)]
     [InlineData("2+2", "4+4", null)]
-    public void Completion_succeeds_while_its_parts_are_swapped_one_after_another(string from, string to, EncryptionKind? kind) =>
+    public void Completion_succeeds_while_its_parts_are_swapped_one_after_another(
+        string from, string to, EncryptionKind? kind) =>
         CodeChangeRig.Run(
             from,
             to,
@@ -134,7 +154,8 @@ public sealed class RecodeRaceTests
                 Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync(rig.KeyOf("a", upload, 1)));
 
                 // The client's coordinator is slow, so that a part is swapped between any two of its steps.
-                Array.ForEach(rig.Fixture.Drives, drive => drive.Travel = () => rig.Fixture.DelayAsync(TimeSpan.FromMilliseconds(5)));
+                Array.ForEach(rig.Fixture.Drives, drive => drive.Travel =
+                    () => rig.Fixture.DelayAsync(TimeSpan.FromMilliseconds(5)));
                 Task recoding = RecodeToEndAsync(rig, [.. named.Select(part => rig.KeyOf("a", upload, part.Number))]);
                 Assert.Equal(ObjectError.None, (await rig.Fixture.CompleteAsync("a", upload, named)).Error);
                 await recoding;
@@ -167,6 +188,10 @@ public sealed class RecodeRaceTests
         Assert.Equal(ObjectError.None, (await rig.Fixture.CompleteAsync("a", upload, named)).Error);
         await rig.AssertContentAsync("a", Content);
     });
+
+    private static void RefuseHolds(CodeChangeRig rig, bool isRefused) => Array.ForEach(
+        rig.Fixture.Drives,
+        drive => drive.Refuse = called => isRefused && called == "HoldShards" ? DriveFault.Busy : DriveFault.None);
 
     private static async Task<byte[]> DrainAsync(PipeReader pipe)
     {

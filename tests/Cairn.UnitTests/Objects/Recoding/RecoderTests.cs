@@ -2,11 +2,9 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Backups;
-using Cairn.Objects.Changes;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Locks;
-using Cairn.Objects.Multipart;
 using Cairn.Objects.Recoding;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
@@ -30,7 +28,8 @@ public sealed class RecoderTests
     [InlineData("1+0", "2+2", EncryptionKind.SseC)]
     [InlineData("2+2", "4+4", EncryptionKind.SseS3)]
     [InlineData("3+1", "2+2", EncryptionKind.SseKms)]
-    public void Object_of_any_size_gets_the_new_code_and_frees_its_old_shards(string from, string to, EncryptionKind? kind) =>
+    public void Object_of_any_size_gets_the_new_code_and_frees_its_old_shards(
+        string from, string to, EncryptionKind? kind) =>
         CodeChangeRig.Run(from, to, async rig =>
         {
             int[] sizes = [0, 1, 100_000, 150_000, 1_200_001];
@@ -49,7 +48,8 @@ public sealed class RecoderTests
                 Assert.False(await IsListedAsOutdatedAsync(rig, $"{size}"));
                 Assert.Equal(RecodeVerdict.Nothing, await rig.RecodeAsync($"{size}"));
                 Assert.Equal([rig.Code], await rig.ReadCodesAsync(rig.KeyOf($"{size}")));
-                Assert.Equal(before with { Encryption = null }, await rig.Fixture.DescribeAsync($"{size}") with { Encryption = null });
+                ObjectDescription after = await rig.Fixture.DescribeAsync($"{size}");
+                Assert.Equal(before with { Encryption = null }, after with { Encryption = null });
             }
 
             Assert.Equal(sizes.Length, rig.Fixture.CountData());
@@ -91,7 +91,8 @@ public sealed class RecoderTests
     {
         byte[][] parts = [StoreFixture.Bytes(200), StoreFixture.Bytes(300_000), StoreFixture.Bytes(5_000), []];
         string upload = await rig.CreateUploadAsync("a", kind);
-        Assert.True((await rig.Fixture.CompleteAsync("a", upload, await rig.PutPartsAsync("a", upload, parts, kind))).IsOk);
+        Assert.True(
+            (await rig.Fixture.CompleteAsync("a", upload, await rig.PutPartsAsync("a", upload, parts, kind))).IsOk);
         await rig.AdvanceAsync();
         await using ObjectReader before = await rig.OpenAsync("a");
 
@@ -191,8 +192,10 @@ public sealed class RecoderTests
         await rig.RecodeAsync("a");
         foreach (string target in new[] { "a", "b" })
         {
-            CopyRequest copy = new() { SourceBucket = Bucket, SourceKey = "a", Destination = StoreFixture.Request(target) };
-            Assert.Equal(ObjectError.None, (await rig.Store.CopyAsync(copy with { ReplaceTags = true }, default)).Error);
+            CopyRequest copy =
+                new() { SourceBucket = Bucket, SourceKey = "a", Destination = StoreFixture.Request(target) };
+            Assert.Equal(
+                ObjectError.None, (await rig.Store.CopyAsync(copy with { ReplaceTags = true }, default)).Error);
             await rig.AssertContentAsync(target, content);
         }
     });
@@ -208,7 +211,8 @@ public sealed class RecoderTests
 
         Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync("a", version));
 
-        Assert.Equal(ObjectError.VersionLocked, (await rig.Store.DeleteAsync(Bucket, "a", version, null, default)).Error);
+        Assert.Equal(
+            ObjectError.VersionLocked, (await rig.Store.DeleteAsync(Bucket, "a", version, null, default)).Error);
     });
 
     [Fact]
@@ -220,7 +224,8 @@ public sealed class RecoderTests
         await rig.RecodeAsync("a");
 
         rig.Store.Jobs.StartRotations();
-        await rig.Store.Jobs.RotateAsync(new RotationPlan(rig.Fixture.Environment.Time.GetUtcNow(), target, null), default);
+        await rig.Store.Jobs.RotateAsync(
+            new RotationPlan(rig.Fixture.Environment.Time.GetUtcNow(), target, null), default);
         await rig.Fixture.DelayAsync(TimeSpan.FromSeconds(30));
 
         Assert.Equal(target, (await rig.Fixture.DescribeAsync("a")).Encryption!.MasterKey);

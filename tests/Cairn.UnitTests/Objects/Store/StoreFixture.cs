@@ -99,7 +99,9 @@ internal sealed class StoreFixture : IAsyncDisposable
         });
     }
 
-    /// <summary>Runs a scenario in a store that has the first layout, and spare drives up to the given number.</summary>
+    /// <summary>
+    /// Runs a scenario in a store that has the first layout, and spare drives up to the given number.
+    /// </summary>
     public static void RunWithSpares(Func<StoreFixture, Task> scenario, ulong seed, StoreLayout first, int drives)
     {
         World world = new(seed);
