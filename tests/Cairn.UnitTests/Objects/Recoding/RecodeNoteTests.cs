@@ -15,7 +15,7 @@ public sealed class RecodeNoteTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Swap_is_not_noted_whoever_commits_it_and_later_tags_are(bool isCommitLost) =>
+    public void Swap_is_not_noted_by_any_node_and_later_tags_are(bool isCommitLost) =>
         CodeChangeRig.Run("2+2", "4+4", async rig =>
         {
             await rig.PutAsync("a", [1]);
@@ -33,8 +33,9 @@ public sealed class RecodeNoteTests
             Assert.True(Assert.Single(await ReadChangesAsync(rig)).IsAmendment);
         });
 
+    // With one drive, the swap finds the value certain and has no reason to write it back, which would note it too.
     [Fact]
-    public void Swap_waits_for_the_note_of_an_uncommitted_write() => CodeChangeRig.Run("2+2", "4+4", async rig =>
+    public void Swap_waits_for_the_note_of_an_uncommitted_write() => CodeChangeRig.Run("1+0", "2+2", async rig =>
     {
         await rig.Store.Changes.FollowAsync(Follower, default);
         await rig.Fixture.SettleAsync();
@@ -42,7 +43,7 @@ public sealed class RecodeNoteTests
         await rig.PutAsync("a", [1]);
         await rig.AdvanceAsync();
 
-        await rig.RecodeAsync("a");
+        Assert.Equal(RecodeVerdict.Unavailable, await rig.RecodeAsync("a"));
 
         RefuseCommits(rig.Fixture.Drives, false);
         Assert.Contains(await ReadChangesAsync(rig), change => change is { Key: "a", IsAmendment: false });

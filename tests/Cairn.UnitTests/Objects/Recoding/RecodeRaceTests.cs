@@ -168,6 +168,31 @@ public sealed class RecodeRaceTests
             seeds: 4);
 
     [Fact]
+    public void Completion_outlasts_a_swap_before_each_promise() => CodeChangeRig.Run("1+0", "2+2", async rig =>
+    {
+        byte[][] parts = [.. Enumerable.Range(0, 40).Select(index => StoreFixture.Bytes(200, index))];
+        string upload = await rig.CreateUploadAsync("a");
+        CompletedPart[] named = await rig.PutPartsAsync("a", upload, parts);
+        await rig.AdvanceAsync();
+        FaultyDrive drive = rig.Fixture.Drives[0];
+        int prepares = drive.CallsOf("Prepare");
+        int swaps = 0;
+        drive.Travel = async () =>
+        {
+            if (swaps < drive.CallsOf("Prepare") - prepares)
+            {
+                await rig.RecodeAsync(rig.KeyOf("a", upload, ++swaps));
+                await rig.Fixture.DelayAsync(TimeSpan.FromMilliseconds(30));
+            }
+        };
+
+        Assert.Equal(ObjectError.None, (await rig.Fixture.CompleteAsync("a", upload, named)).Error);
+
+        drive.Travel = null;
+        await rig.AssertContentAsync("a", [.. parts.SelectMany(part => part)]);
+    });
+
+    [Fact]
     public void Abandoned_completion_is_withdrawn_and_can_be_repeated() => CodeChangeRig.Run("1+0", "2+2", async rig =>
     {
         string upload = await rig.CreateUploadAsync("a");
