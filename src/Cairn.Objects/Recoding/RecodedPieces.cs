@@ -1,6 +1,5 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Drives.Shards;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
