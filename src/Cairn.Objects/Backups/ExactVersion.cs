@@ -36,13 +36,11 @@ public sealed class ExactVersion
     public bool HasSameRecord(ExactVersion other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return EncodeWithoutCodes().AsSpan().SequenceEqual(other.EncodeWithoutCodes());
+        return VersionRecordCodec.EncodeWithoutCodes(Write.Record).AsSpan()
+            .SequenceEqual(VersionRecordCodec.EncodeWithoutCodes(other.Write.Record));
     }
 
     /// <summary>Whether the version needs a master key that is not among the given ones.</summary>
     public bool LacksMasterKey(IMasterKeys keys) =>
         Write.Record.Fields.Encryption is { Kind: not EncryptionKind.SseC } key && keys.Unwrap(key.Wrapped, key.Home!.Place) is null;
-
-    private byte[] EncodeWithoutCodes() => VersionRecordCodec.Encode(
-        Write.Record with { Pieces = [.. Write.Record.Pieces.Select(piece => piece with { Code = default })] });
 }

@@ -62,6 +62,9 @@ internal sealed class UploadCompletion(
     /// <summary>Returns whether the erasure code is changing, so that parts may get other pieces at any time.</summary>
     public required Func<bool> IsCodeChanging { get; init; }
 
+    /// <summary>Re-encodes those parts of a plan that too few drives hold for the quorum of a changing code.</summary>
+    public required Func<HeldUpload, VersionRecord, CancellationToken, ValueTask> RecodeParts { get; init; }
+
     public async ValueTask<ObjectResult<PutReceipt>> CompleteAsync(
         CompleteRequest request, CancellationToken cancellationToken)
     {
@@ -130,6 +133,11 @@ internal sealed class UploadCompletion(
             Check.Invariant(fault is not null);
             request.Refused?.Invoke(fault);
             return planned.Error;
+        }
+
+        if (IsCodeChanging())
+        {
+            await RecodeParts(upload, planned.Value, cancellationToken);
         }
 
         ObjectResult<RegisterValue?> before = await writes.CheckAsync(bucket, upload.Key, request.Condition, cancellationToken); // (3)

@@ -94,6 +94,29 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
             await PendingNotes.ExistAsync(engine, key, present) ? null : EncodeVersion(key, present, pieces);
     }
 
+    /// <summary>Re-encodes the old parts of a planned version, if its completion would have to extend them.</summary>
+    /// <remarks>
+    /// Extending a part writes more than re-encoding it does, and those shards are of no use afterward. A part that
+    /// cannot be re-encoded now is left for the completion to extend.
+    /// </remarks>
+    public async ValueTask RecodePartsAsync(HeldUpload upload, VersionRecord plan, CancellationToken cancellationToken)
+    {
+        Partition partition = engine.PartitionOf(upload.Object);
+        if (!OlderCodes.NeedsExtension(partition, plan.Pieces))
+        {
+            return;
+        }
+
+        foreach ((PartEntry part, DataPiece piece) in plan.Parts.Zip(plan.Pieces))
+        {
+            if (piece.Code.Total < partition.Width)
+            {
+                RegisterKey key = RegisterNames.OfPart(upload.Bucket, upload.Key, upload.UploadId, part.Number);
+                await RecodeAsync(key, VersionId.Null, cancellationToken);
+            }
+        }
+    }
+
     private bool Differ(IReadOnlyList<DataPiece> pieces, ErasureCode code) =>
         pieces.Any(piece => !SmallPieces.HasCode(engine.Layout, piece.Code, code, piece.Size));
 
@@ -228,6 +251,7 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
         Func<RegisterValue, IReadOnlyList<DataPiece>, ValueTask<byte[]?>> describe,
         CancellationToken cancellationToken)
     {
+        bool isProposed = false;
         for (int attempt = 0; attempt < engine.Options.MaxAttempts && recoded.HasEveryDrive; attempt++)
         {
             await engine.Quorum.Settler.PauseAsync(attempt, cancellationToken);
@@ -263,9 +287,20 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
                 return MutationDecision.Stop(ObjectError.PreconditionFailed);
             }
 
-            return await describe(present, recoded.Pieces) is { } body
-                ? MutationDecision.Accept(recoded.DraftOf(body))
-                : MutationDecision.Stop(ObjectError.Conflict);
+            // A drive that accepted a losing proposal drops its shard files with it, at any moment. The others could
+            // choose a second proposal without that drive, and the old shards would be freed all the same.
+            if (isProposed && !recoded.IsInline)
+            {
+                return MutationDecision.Stop(ObjectError.PreconditionFailed);
+            }
+
+            if (await describe(present, recoded.Pieces) is not { } body)
+            {
+                return MutationDecision.Stop(ObjectError.Conflict);
+            }
+
+            isProposed = true;
+            return MutationDecision.Accept(recoded.DraftOf(body));
         }
     }
 

@@ -33,6 +33,27 @@ internal sealed class RecordPieces : IRecordPieces
             && SealedIdsOf(one, first).SequenceEqual(SealedIdsOf(other, second));
     }
 
+    public bool DifferOnlyInPieces(RegisterKey key, RegisterEntry first, RegisterEntry second)
+    {
+        if (first.Birth != second.Birth || first.Data.Count == 0 || first.Data.Count != second.Data.Count)
+        {
+            return false;
+        }
+
+        // Re-encoding is the only change of a part that keeps its birth.
+        return key.Space == RegisterSpace.Parts || (key.Space == RegisterSpace.Objects
+            && EncodeWithoutCodes(key, first).AsSpan().SequenceEqual(EncodeWithoutCodes(key, second)));
+    }
+
+    private static byte[] EncodeWithoutCodes(RegisterKey key, RegisterEntry entry)
+    {
+        VersionRecord record = VersionRecordCodec.Decode(entry.Body.Span, entry.Data, withParts: true);
+        RecordFields fields = record.Fields
+            .WithWritten(null)
+            .WithEncryption(record.Fields.Encryption?.WithHome(key, entry.Data));
+        return VersionRecordCodec.EncodeWithoutCodes(record with { Fields = fields });
+    }
+
     private static IReadOnlyList<DataId> SealedIdsOf(VersionRecord record, RegisterValue value) =>
         record.Fields.Encryption is { } key ? key.Home?.Pieces ?? value.Data : [];
 }

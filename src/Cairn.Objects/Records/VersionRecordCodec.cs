@@ -48,6 +48,10 @@ internal static class VersionRecordCodec
         return writer.Detach();
     }
 
+    /// <summary>Encodes a record for a comparison that ignores erasure codes. The result must not be stored.</summary>
+    public static byte[] EncodeWithoutCodes(VersionRecord record) =>
+        Encode(record with { Pieces = [.. record.Pieces.Select(piece => piece with { Code = default })] });
+
     /// <summary>Told by the second byte in every format, so that writers may ask without decoding.</summary>
     public static bool IsDeleteMarker(ReadOnlySpan<byte> record) =>
         record.Length > 1 && (record[1] & DeleteMarkerFlag) != 0;

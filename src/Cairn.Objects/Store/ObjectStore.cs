@@ -15,6 +15,7 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Multipart;
+using Cairn.Objects.Recoding;
 using Cairn.Objects.Records;
 using Cairn.Objects.Scanning;
 using Cairn.Objects.Sites;
@@ -114,6 +115,7 @@ public sealed class ObjectStore : IAsyncDisposable
         {
             SmallestPart = parts.SmallestPart,
             IsCodeChanging = () => engine.Layout.CodeChange is not null,
+            RecodeParts = new Recoder(engine).RecodePartsAsync,
         };
         _abort = new UploadAbort(_buckets, _uploads, withdrawal, uploadRemover);
         _sweep = new CrashSweep(engine, _bucketRemoval, new UploadSweep(registers, _uploads, uploadRemover));

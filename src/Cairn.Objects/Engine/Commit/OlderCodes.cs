@@ -18,14 +18,14 @@ internal sealed class OlderCodes(StoreEngine engine)
 {
     /// <summary>Whether the positions that have shard files of all pieces are too few to choose the draft.</summary>
     /// <remarks>Inline shards are so small that they are computed while the proposal waits.</remarks>
-    public bool NeedsExtension(Partition partition, RegisterKey key, RegisterDraft draft)
-    {
-        if (partition.Layout.Progress.CodeEpoch == 0 || draft.Staged?.InlineShards is not null)
-        {
-            return false;
-        }
+    public bool NeedsExtension(Partition partition, RegisterKey key, RegisterDraft draft) =>
+        partition.Layout.Progress.CodeEpoch > 0
+        && draft.Staged?.InlineShards is null
+        && NeedsExtension(partition, PiecesOf(key, draft));
 
-        IReadOnlyList<DataPiece> pieces = PiecesOf(key, draft);
+    /// <summary>Whether the positions that have shards of all pieces are too few to choose a value with them.</summary>
+    public static bool NeedsExtension(Partition partition, IReadOnlyList<DataPiece> pieces)
+    {
         PositionSet encoded = FindEncoded(partition, pieces);
         return encoded != partition.All && !partition.Quorums.CanWrite(
             encoded & partition.Writable(), partition.CountHoldersFor(pieces.Select(piece => piece.Code)));

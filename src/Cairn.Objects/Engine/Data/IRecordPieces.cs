@@ -25,4 +25,7 @@ internal interface IRecordPieces
     /// Whether two values are known to be one version with the same stored bytes, under any data IDs.
     /// </summary>
     bool HaveSameBytes(RegisterKey key, RegisterValue first, RegisterValue second) => false;
+
+    /// <summary>Whether two entries are known to differ only in how their data is encoded.</summary>
+    bool DifferOnlyInPieces(RegisterKey key, RegisterEntry first, RegisterEntry second) => false;
 }

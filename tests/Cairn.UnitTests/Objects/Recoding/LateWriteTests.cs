@@ -96,7 +96,6 @@ public sealed class LateWriteTests
             }
 
             Assert.InRange(holders, rig.Store.Layout.WriteQuorum, rig.Code.Total);
-            await rig.Fixture.DelayAsync(TimeSpan.FromSeconds(10));
             Assert.Equal([rig.Code], await rig.ReadCodesAsync(rig.KeyOf("a")));
             await rig.AssertContentAsync("a", [.. parts[0], .. parts[1]]);
         });

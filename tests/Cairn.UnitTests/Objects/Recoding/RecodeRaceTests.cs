@@ -5,6 +5,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Recoding;
 using Cairn.Objects.Versions;
@@ -71,6 +72,50 @@ public sealed class RecodeRaceTests
         Assert.Single((await rig.Fixture.DescribeAsync("a")).Tags);
         await rig.Fixture.SettleAsync();
         Assert.Equal(isReplaced ? 0 : 1, rig.Fixture.CountShardFiles());
+    });
+
+    // Three drives hold the swap and two are silent, so it may have been chosen, but four shards cannot be read.
+    [Fact]
+    public void Interrupted_swap_leaves_the_version_readable() => CodeChangeRig.Run("2+2", "4+4", async rig =>
+    {
+        await rig.PutAsync("a", Content, EncryptionKind.SseC);
+        await rig.AdvanceAsync();
+        FaultyDrive[] drives = rig.Fixture.OtherDrives;
+        foreach ((int index, FaultyDrive drive) in drives.Index())
+        {
+            int accepts = drive.CallsOf("Accept");
+            drive.Refuse = called => drive.CallsOf("Accept") > accepts && (called != "Accept" || index >= 3)
+                ? DriveFault.Offline
+                : DriveFault.None;
+        }
+
+        Assert.Equal(RecodeVerdict.Unavailable, await rig.RecodeAsync("a"));
+        Array.ForEach(rig.Fixture.Drives[6..], drive => drive.IsOffline = true);
+
+        await rig.AssertContentAsync("a", Content);
+        Assert.True((await rig.Store.SetTagsAsync(Bucket, "a", null, [new("k", "v")], null, default)).IsOk);
+        Array.ForEach(rig.Fixture.Drives, drive => drive.IsOffline = false);
+        Array.ForEach(drives, drive => drive.Refuse = null);
+        await RecodeToEndAsync(rig, rig.KeyOf("a"));
+        await rig.AssertContentAsync("a", Content);
+        Assert.Single((await rig.Fixture.DescribeAsync("a")).Tags);
+    });
+
+    [Fact]
+    public void Swap_that_lost_on_some_drives_is_staged_again() => CodeChangeRig.Run("2+2", "4+4", async rig =>
+    {
+        await rig.PutAsync("a", Content);
+        await rig.AdvanceAsync();
+        Array.ForEach(rig.Fixture.OtherDrives[1..], drive => drive.Hang("Accept"));
+        Task<RecodeVerdict> recoding = rig.RecodeAsync("a");
+        await rig.Fixture.DelayAsync(TimeSpan.FromMilliseconds(200));
+        Assert.True((await rig.Store.SetTagsAsync(Bucket, "a", null, [new("k", "v")], null, default)).IsOk);
+        await rig.Fixture.SettleAsync();
+        Array.ForEach(rig.Fixture.OtherDrives, drive => drive.Release());
+
+        Assert.Equal(RecodeVerdict.Unavailable, await recoding);
+        Assert.Equal([new ErasureCode(2, 2)], await rig.ReadCodesAsync(rig.KeyOf("a")));
+        Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync("a"));
     });
 
     [Fact]
