@@ -56,7 +56,8 @@ internal sealed class RegisterSettler(StoreEngine engine)
 
             // (2)
             RegisterJudgement judgement = await JudgeAsync(views, slot);
-            while (judgement.OpenVerdict.Certainty == SlotCertainty.TooThin && await round.HearMoreAsync(views, cancellationToken))
+            while (judgement.OpenVerdict.Certainty == SlotCertainty.TooThin
+                && (await round.HearMoreAsync(views, cancellationToken) || views.TryMarkFinal()))
             {
                 judgement = await JudgeAsync(views, slot);
             }
@@ -124,7 +125,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
             SlotVerdict verdict = views.Judge(due);
             while (above is null
                 && verdict.Certainty == SlotCertainty.TooThin
-                && await round.HearMoreAsync(views, cancellationToken))
+                && (await round.HearMoreAsync(views, cancellationToken) || views.TryMarkFinal()))
             {
                 above = views.OpenAbove(due);
                 verdict = views.Judge(due);

@@ -27,6 +27,7 @@ internal sealed class ReplicaViews(
     private readonly List<HeldEntry> _held = [];
     private readonly Ballot[] _horizons = new Ballot[partition.Width];
     private readonly RegisterView?[] _views = new RegisterView?[partition.Width];
+    private bool _isFinal;
 
     public RegisterKey Key => key;
 
@@ -237,13 +238,39 @@ internal sealed class ReplicaViews(
         return groups;
     }
 
-    public SlotVerdict Judge(VersionId slot)
+    /// <summary>Notes that no further drive will respond. Returns true the first time: a verdict may change.</summary>
+    public bool TryMarkFinal()
+    {
+        bool wasFinal = _isFinal;
+        _isFinal = true;
+        return !wasFinal;
+    }
+
+    public SlotVerdict Judge(VersionId slot) => Judge(GroupsOf(slot), first: 0);
+
+    // A swap of pieces that cannot be read gives way to the same version in its other encoding, if that can be read.
+    // Before all drives are heard, a swap that is about to be committed would look like this too.
+    private SlotVerdict JudgeThin(List<ValueGroup> groups, int index, bool hasLeftovers)
+    {
+        if (IsPromised
+            && _isFinal
+            && Judge(groups, index + 1) is { Winner: { } other } below
+            && HoldersOfData(other).Count >= DataShardsOf(other.Entry)
+            && records.DifferOnlyInPieces(key, groups[index].Entry, other.Entry))
+        {
+            return below with { HasLeftovers = true };
+        }
+
+        return new SlotVerdict(SlotCertainty.TooThin, groups[index], hasLeftovers);
+    }
+
+    private SlotVerdict Judge(List<ValueGroup> groups, int first)
     {
         PositionSet unheard = partition.All - Voting;
         bool hasLeftovers = false;
-        List<ValueGroup> groups = GroupsOf(slot);
-        foreach (ValueGroup group in groups)
+        for (int index = first; index < groups.Count; index++)
         {
+            ValueGroup group = groups[index];
             if (group.Committed?.Ballot == group.Ballot)
             {
                 return new SlotVerdict(SlotCertainty.Certain, group, hasLeftovers, group.Committed);
@@ -267,10 +294,9 @@ internal sealed class ReplicaViews(
                 || (!IsExcluded(group.Entry)
                     && partition.Quorums.MayHaveChosen(PossibleVotersOf(group, groups) | unheard, holders)))
             {
-                return new SlotVerdict(
-                    HoldersOfData(group).Count >= dataShards ? SlotCertainty.MaybeChosen : SlotCertainty.TooThin,
-                    group,
-                    hasLeftovers);
+                return HoldersOfData(group).Count >= dataShards
+                    ? new SlotVerdict(SlotCertainty.MaybeChosen, group, hasLeftovers)
+                    : JudgeThin(groups, index, hasLeftovers);
             }
 
             hasLeftovers = true;
