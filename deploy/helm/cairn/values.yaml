@@ -27,6 +27,10 @@ tables: true
 # Nodes on the same machine fail together. Allow this only to try out Cairn on fewer machines.
 shareMachines: false
 
+# The label of a pod that holds its zone. Kubernetes 1.35 and later copy topology.kubernetes.io/zone from the machine to
+# the pod. Set this before the first start.
+zoneLabel: ""
+
 # With OnDelete, you run deploy/kubernetes/upgrade.sh, which replaces each pod only when it is safe to stop. RollingUpdate needs no
 # command, but does not wait until a restarted pod has healed.
 updateStrategy: OnDelete

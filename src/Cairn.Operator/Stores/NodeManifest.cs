@@ -13,6 +13,7 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
 {
     private const string TemplateAnnotation = $"{ResourceKind.Group}/template";
     private const string CertificateFolder = "/etc/cairn/certs";
+    private const string StateVolume = "state";
     private const long ImageUser = 10001;
 
     private static readonly JsonSerializerOptions Strict = new() { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
@@ -27,6 +28,10 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
         pod.Annotations is { } annotations && annotations.TryGetValue(TemplateAnnotation, out string? json)
             ? JsonSerializer.Deserialize<NodeTemplate>(json, Resource.JsonOptions)!
             : new("unknown", StoreNames.MaxNodes);
+
+    /// <summary>Returns the number of drives with which a StatefulSet was created.</summary>
+    public static int CountInitialDrives(V1StatefulSet set) =>
+        set.Spec.VolumeClaimTemplates.Count(claim => claim.Name() != StateVolume);
 
     /// <summary>Rejects variables that would contradict the operator or lock it out.</summary>
     public static void CheckVariables(string field, IEnumerable<string>? variables)
@@ -65,9 +70,12 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
                 },
                 Spec = BuildPod(BuildContainer(node, template)),
             },
-            VolumeClaimTemplates = [.. Drives.Select(drive => BuildClaim(drive, spec.DriveSize)), BuildClaim("state", "1Gi")],
+            VolumeClaimTemplates = BuildClaims(),
         };
     }
+
+    public List<V1PersistentVolumeClaim> BuildClaims() =>
+        [.. Drives.Select(drive => BuildClaim(drive, spec.DriveSize)), BuildClaim(StateVolume, "1Gi")];
 
     private V1PodSpec BuildPod(V1Container container)
     {
@@ -105,7 +113,7 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
             [
                 new()
                 {
-                    TopologyKey = "topology.kubernetes.io/zone",
+                    TopologyKey = StoreZones.Label,
                     MaxSkew = 1,
                     WhenUnsatisfiable = "ScheduleAnyway",
                     LabelSelector = new() { MatchLabels = names.Labels },
@@ -136,7 +144,7 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
             .. new[] { settings.EnvironmentSecret, names.RootSecret }.OfType<string>()
                 .Select(secret => new V1EnvFromSource { SecretRef = new() { Name = secret } }),
         ],
-        Env = BuildVariables(node, template),
+        Env = [.. BuildVariables(node, template), .. BuildZoneVariable(node, template)],
         Ports = [.. ClientPorts.Select(port => new V1ContainerPort { Name = port.Name, ContainerPort = port.Number })],
 
         // A node listens only once it is in the layout and has found the other nodes, which may take hours.
@@ -154,7 +162,7 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
         VolumeMounts =
         [
             .. Drives.Select(drive => new V1VolumeMount { Name = drive, MountPath = $"/{drive}" }),
-            new() { Name = "state", MountPath = "/var/lib/cairn" },
+            new() { Name = StateVolume, MountPath = "/var/lib/cairn" },
             new() { Name = "cache", MountPath = "/tmp" },
         ],
     };
@@ -179,6 +187,18 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
                where variable.Value.Length > 0
                select new V1EnvVar { Name = variable.Key, Value = variable.Value.Replace("$", "$$", StringComparison.Ordinal) },
         ];
+    }
+
+    // The kubelet does not start the container until the key exists.
+    private List<V1EnvVar> BuildZoneVariable(int node, NodeTemplate template)
+    {
+        if (!template.NeedsZone || !settings.UsesZoneLabels())
+        {
+            return [];
+        }
+
+        V1SecretKeySelector key = new() { Name = names.ZonesSecret, Key = names.Pod(node) };
+        return [new() { Name = StoreZones.Variable, ValueFrom = new() { SecretKeyRef = key } }];
     }
 
     private V1Probe BuildProbe(string path, int periodSeconds, int failures) => new()

@@ -31,6 +31,12 @@ internal sealed record PodSettings
 
     public string? Restart { get; init; }
 
+    /// <summary>The number of drives that each node has gained since the Store was created, or null for none.</summary>
+    public int? AddedDrives { get; init; }
+
+    /// <summary>Whether zones come from the labels of the machines. Setting the variable turns that off.</summary>
+    public bool UsesZoneLabels() => Environment?.ContainsKey(StoreZones.Variable) != true;
+
     public string ComputeRevision() =>
         Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(this, Resource.JsonOptions)), 0, 6);
 }

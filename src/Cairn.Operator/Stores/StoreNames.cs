@@ -16,6 +16,8 @@ internal sealed record StoreNames(string Namespace, string Store)
 
     public string RootSecret => $"{Store}-root";
 
+    public string ZonesSecret => $"{Store}-zones";
+
     public string Selector => $"{Label}={Store}";
 
     public Dictionary<string, string> Labels => new() { [Label] = Store };
@@ -27,8 +29,13 @@ internal sealed record StoreNames(string Namespace, string Store)
     /// <summary>Returns the name of a node in the layout.</summary>
     public string Node(int node) => $"{Pod(node)}.{NodesService}:{Port}";
 
+    /// <summary>Returns the name that a StatefulSet gives to the claim for one of its volumes.</summary>
+    public string Claim(int node, string volume) => $"{volume}-{Pod(node)}";
+
     public string Drives(int nodes, int drives) =>
-        $"http://{Store}-{{0...{nodes - 1}}}-0.{NodesService}:{Port}/data" + (drives == 1 ? "1" : $"{{1...{drives}}}");
+        $"http://{Store}-{Range(0, nodes - 1)}-0.{NodesService}:{Port}/data{Range(1, drives)}";
 
     public bool IsLabeled(V1ObjectMeta metadata) => metadata.Labels?.Contains(new(Label, Store)) == true;
+
+    private static string Range(int first, int last) => first == last ? $"{first}" : $"{{{first}...{last}}}";
 }

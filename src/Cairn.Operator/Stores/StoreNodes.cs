@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Cairn.Client.Admin;
@@ -14,6 +15,8 @@ namespace Cairn.Operator.Stores;
 /// </remarks>
 internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3ClientOptions options, int drivesPerNode)
 {
+    private const string AtRest = "at rest";
+
     // A node itself waits two seconds for each round of calls to a silent node.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
@@ -21,13 +24,22 @@ internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3Clien
 
     public ObservedLayout? Layout { get; private set; }
 
+    public CodeProgress? CodeChange { get; private set; }
+
+    /// <summary>The store's reason for refusing the last layout change, or null if it has not refused it.</summary>
+    public string? Refusal { get; private set; }
+
+    /// <summary>The store's remarks on the last layout change, such as why it has kept its code.</summary>
+    public IReadOnlyList<string> Notes { get; private set; } = [];
+
     public bool CanWrite { get; private set; }
 
     /// <summary>The last failure of a call, as a sentence.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>Adds what the nodes and the layout report to what Kubernetes has reported.</summary>
-    public async Task<ObservedNode[]> ObserveAsync(IEnumerable<ObservedNode> nodes, CancellationToken cancellationToken)
+    public async Task<ObservedNode[]> ObserveAsync(
+        IEnumerable<ObservedNode> nodes, string? desiredCode, CancellationToken cancellationToken)
     {
         var reports = await Task.WhenAll(nodes.Select(node => AskAsync(node, cancellationToken)));
         CanWrite = reports.Any(report => report.Status?.CanWrite == true);
@@ -37,15 +49,22 @@ internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3Clien
             // The node reads the layout from a majority, so the result is current.
             _contact = contact.Index;
             layout = await TryCallAsync(_contact, (admin, limit) => admin.GetLayoutAsync(limit), cancellationToken);
-            Layout = layout is null ? null : new(
-                layout.Epoch, status.Layout.Width, layout.Drives.Count(drive => drive.Duty == "left"), DescribeMove(layout));
+            if (layout is not null)
+            {
+                ObservedCode code = await ObserveCodeAsync(status.Layout, layout, desiredCode, cancellationToken);
+                CodeChange = CodeProgress.Find(status.Layout);
+                string? move = DescribeMove(layout, status.Layout.CodeChange?.WaitsFor);
+                Layout = new(layout.Epoch, code, layout.Drives.Count(drive => drive.Duty == "left"), move);
+            }
         }
 
         return [.. reports.Select(report => layout is null ? report.Node : AddRole(report.Node, layout))];
     }
 
-    /// <summary>Changes the layout unless it has changed since it was observed. After a failure, see <see cref="Problem"/>.</summary>
-    public async Task<bool> TryChangeLayoutAsync(StoreDecision decision, CancellationToken cancellationToken)
+    /// <summary>Changes the layout unless it has changed since it was observed.</summary>
+    /// <returns>Null on success, and otherwise a sentence about the failure.</returns>
+    public async Task<string?> TryChangeLayoutAsync(
+        StoreDecision decision, Dictionary<string, string> zones, CancellationToken cancellationToken)
     {
         string[] nodes = [.. decision.Nodes.Select(names.Node)];
         LayoutChangeRequest change = new()
@@ -54,8 +73,38 @@ internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3Clien
             Add = decision.Action == StoreAction.AddToLayout ? nodes : [],
             Drain = decision.Action == StoreAction.Drain ? nodes : [],
             Keep = decision.Action == StoreAction.CancelDrain ? nodes : [],
+            Zones = zones,
+            Code = decision.Code == ObservedCode.Keep ? null : decision.Code,
+            KeepCode = decision.Code == ObservedCode.Keep,
         };
-        return await TryCallAsync(_contact, (admin, limit) => admin.ApplyLayoutAsync(change, limit), cancellationToken) is not null;
+        LayoutPlanReport? applied =
+            await TryCallAsync(_contact, (admin, limit) => admin.ApplyLayoutAsync(change, limit), cancellationToken);
+        Notes = applied?.Notes ?? [];
+        return applied is null ? Refusal ?? Problem : null;
+    }
+
+    private async Task<ObservedCode> ObserveCodeAsync(
+        LayoutStatus status, LayoutReport layout, string? desiredCode, CancellationToken cancellationToken)
+    {
+        // Older images report their code only in the status, and never change it.
+        if (layout.Code?.Split('+') is not [string data, string parity])
+        {
+            return new(status.Width - status.StandardParity, status.StandardParity, IsFixed: null);
+        }
+
+        CultureInfo invariant = CultureInfo.InvariantCulture;
+        ObservedCode code = new(int.Parse(data, invariant), int.Parse(parity, invariant), layout.IsCodeFixed);
+        if (desiredCode != ObservedCode.Automatic
+            || layout is not { IsCodeFixed: false, State: AtRest, Candidates: [] })
+        {
+            return code;
+        }
+
+        // A refusal also means that the code is outgrown. The operator then reports why it cannot change.
+        LayoutChangeRequest change = new() { Code = desiredCode };
+        LayoutPlanReport? plan =
+            await TryCallAsync(_contact, (admin, limit) => admin.PlanLayoutAsync(change, limit), cancellationToken);
+        return code with { IsOutgrown = plan?.ChangesCode == true || Refusal is not null };
     }
 
     private async Task<(ObservedNode Node, ClusterStatus? Status)> AskAsync(ObservedNode node, CancellationToken cancellationToken)
@@ -81,7 +130,8 @@ internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3Clien
     {
         string name = names.Node(node.Index);
         LayoutDriveReport[] drives = [.. layout.Drives.Where(drive => drive.Node == name)];
-        NodeRole role = layout.Candidates.Any(candidate => candidate.Node == name) ? NodeRole.Candidate : NodeRole.None;
+        int waiting = layout.Candidates.Where(other => other.Node == name).Sum(own => own.Drives.Count);
+        NodeRole role = waiting > 0 ? NodeRole.Candidate : NodeRole.None;
         if (drives.Any(drive => drive.Duty == "active"))
         {
             role = NodeRole.Active;
@@ -94,17 +144,27 @@ internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3Clien
         return node with
         {
             Role = role,
+            Zone = drives.FirstOrDefault(drive => drive.Duty != "left")?.Zone,
+            Drives = drives.Count(drive => drive.Duty != "left"),
+            WaitingDrives = waiting,
             IsVoter = layout.Voters.Contains(name),
             DrainedDrives = string.Join(',', drives.Where(drive => drive.Duty == "left").Select(drive => drive.Id)),
         };
     }
 
-    private static string? DescribeMove(LayoutReport layout) => layout.State switch
+    private string? DescribeMove(LayoutReport layout, string? obstacle) => layout.State switch
     {
-        "at rest" => null,
+        AtRest => null,
         "stopped" => "An administrator has stopped the layout change. Continue it with 'cairn admin layout resume'.",
+        _ when CodeChange is { } change =>
+            $"Changing the erasure code from {change.From} to {change.To}: "
+                + $"{DescribeStage(layout, change)} {obstacle}".TrimEnd(),
         _ => $"Moving data: {layout.Waiting + layout.UnderWay} shards of partitions remain.",
     };
+
+    private static string DescribeStage(LayoutReport layout, CodeProgress change) => change.Stage == "announced"
+        ? $"{layout.Waiting + layout.UnderWay} shards of partitions must move first."
+        : $"{change.Percent}% of the stage '{change.Stage}' is done.";
 
     private async Task<T?> TryCallAsync<T>(
         int node, Func<AdminClient, CancellationToken, Task<T>> call, CancellationToken cancellationToken)
@@ -112,9 +172,15 @@ internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3Clien
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(CallTimeout);
         using AdminClient admin = new(options with { ConnectAsync = token => ConnectAsync(node, token) });
+        Refusal = null;
         try
         {
             return await call(admin, limit.Token);
+        }
+        catch (AdminException refusal) when (refusal.Code == "LayoutRefused")
+        {
+            Refusal = refusal.Message.Split(": ", 2)[^1];
+            return default;
         }
         catch (Exception failure) when (failure is AdminException or HttpRequestException or IOException or OperationCanceledException
             && !cancellationToken.IsCancellationRequested)

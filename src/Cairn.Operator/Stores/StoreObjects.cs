@@ -16,6 +16,8 @@ internal sealed class StoreObjects(IKubernetes client, Resource store, StoreName
     private Dictionary<string, V1StatefulSet> _sets = [];
     private Dictionary<string, V1Pod> _pods = [];
 
+    public IEnumerable<V1StatefulSet> Sets => _sets.Values;
+
     public V1StatefulSet? FindSet(int node) => _sets.GetValueOrDefault(names.StatefulSet(node));
 
     public V1Pod? FindPod(int node) => _pods.GetValueOrDefault(names.Pod(node));
@@ -59,6 +61,37 @@ internal sealed class StoreObjects(IKubernetes client, Resource store, StoreName
         }
     }
 
+    /// <summary>Returns a Secret that the Store owns, and creates an empty one if it is missing.</summary>
+    public async Task<V1Secret> EnsureSecretAsync(string name, CancellationToken cancellationToken)
+    {
+        Task<V1Secret> read =
+            client.CoreV1.ReadNamespacedSecretAsync(name, names.Namespace, cancellationToken: cancellationToken);
+        return await FindOwnAsync(read) ?? await client.CoreV1.CreateNamespacedSecretAsync(
+            new() { Metadata = BuildMetadata(name) }, names.Namespace, cancellationToken: cancellationToken);
+    }
+
+    /// <summary>Creates the missing claims of the drives that were added to a node's StatefulSet.</summary>
+    /// <remarks>Kubernetes creates claims only from the templates of a StatefulSet, and those are immutable.</remarks>
+    public async Task EnsureAddedClaimsAsync(
+        int node, IEnumerable<V1PersistentVolumeClaim> templates, CancellationToken cancellationToken)
+    {
+        V1StatefulSetSpec set = FindSet(node)!.Spec;
+        foreach (V1PersistentVolumeClaim template in templates)
+        {
+            string name = names.Claim(node, template.Name());
+            bool isAdded = set.Template.Spec.Volumes.Any(volume => volume.PersistentVolumeClaim?.ClaimName == name);
+            if (isAdded && await FindClaimAsync(name, cancellationToken) is null)
+            {
+                // The claim has no owner, so that it outlives the Store.
+                V1ObjectMeta metadata = new() { Name = name, Labels = set.Selector.MatchLabels };
+                await client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
+                    new() { Metadata = metadata, Spec = template.Spec },
+                    names.Namespace,
+                    cancellationToken: cancellationToken);
+            }
+        }
+    }
+
     public async Task PutNodeAsync(int node, V1StatefulSetSpec spec, CancellationToken cancellationToken)
     {
         try
@@ -66,6 +99,14 @@ internal sealed class StoreObjects(IKubernetes client, Resource store, StoreName
             if (FindSet(node) is { } set)
             {
                 set.Spec.Template = spec.Template;
+                IEnumerable<string> initial = set.Spec.VolumeClaimTemplates.Select(claim => claim.Name());
+                foreach (string added in spec.VolumeClaimTemplates.Select(claim => claim.Name()).Except(initial))
+                {
+                    V1PersistentVolumeClaimVolumeSource claim = new() { ClaimName = names.Claim(node, added) };
+                    spec.Template.Spec.Volumes.Add(new() { Name = added, PersistentVolumeClaim = claim });
+                }
+
+                await EnsureAddedClaimsAsync(node, spec.VolumeClaimTemplates, cancellationToken);
                 await client.AppsV1.ReplaceNamespacedStatefulSetAsync(
                     set, set.Name(), names.Namespace, cancellationToken: cancellationToken);
             }
@@ -109,19 +150,27 @@ internal sealed class StoreObjects(IKubernetes client, Resource store, StoreName
         string name = names.StatefulSet(node);
         await FindOwnAsync(client.AppsV1.ReadNamespacedStatefulSetAsync(name, names.Namespace, cancellationToken: cancellationToken));
 
-        // A StatefulSet mounts any claim that has the right name.
-        foreach (string claimName in spec.VolumeClaimTemplates.Select(template => $"{template.Name()}-{names.Pod(node)}"))
+        foreach (V1PersistentVolumeClaim template in spec.VolumeClaimTemplates)
         {
-            V1PersistentVolumeClaim? claim = await client.CoreV1
-                .ReadNamespacedPersistentVolumeClaimAsync(claimName, names.Namespace, cancellationToken: cancellationToken).OrNullAsync();
-            if (claim is not null && !names.IsLabeled(claim.Metadata))
-            {
-                throw NameTaken(claim);
-            }
+            await FindClaimAsync(names.Claim(node, template.Name()), cancellationToken);
         }
 
         await client.AppsV1.CreateNamespacedStatefulSetAsync(
             new() { Metadata = BuildMetadata(name), Spec = spec }, names.Namespace, cancellationToken: cancellationToken);
+    }
+
+    // A pod mounts any claim that has the right name, so a claim without the Store's label is an error.
+    private async Task<V1PersistentVolumeClaim?> FindClaimAsync(string name, CancellationToken cancellationToken)
+    {
+        V1PersistentVolumeClaim? claim = await client.CoreV1
+            .ReadNamespacedPersistentVolumeClaimAsync(name, names.Namespace, cancellationToken: cancellationToken)
+            .OrNullAsync();
+        if (claim is not null && !names.IsLabeled(claim.Metadata))
+        {
+            throw NameTaken(claim);
+        }
+
+        return claim;
     }
 
     private async Task EnsureServiceAsync(string name, V1ServiceSpec spec, CancellationToken cancellationToken)

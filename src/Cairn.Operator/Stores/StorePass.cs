@@ -20,20 +20,20 @@ internal sealed class StorePass
 
     private readonly Reconciliation _pass;
     private readonly StoreSpec _spec;
-    private readonly PodSettings _desired;
-    private readonly string _revision;
+    private readonly PodSettings _settings;
     private readonly StoreNames _names;
     private readonly StoreObjects _objects;
+    private readonly StoreZones _zones;
     private StoreStatus _status;
 
     public StorePass(Reconciliation pass)
     {
         _pass = pass;
         _spec = pass.Resource.ReadSpec<StoreSpec>();
-        _desired = pass.Resource.ReadSpec<PodSettings>();
-        _revision = _desired.ComputeRevision();
+        _settings = pass.Resource.ReadSpec<PodSettings>();
         _names = new(pass.Resource.Namespace, pass.Resource.Name);
         _objects = new(pass.Kubernetes, pass.Resource, _names);
+        _zones = new(pass, _names, _objects);
         _status = pass.Resource.ReadStatus<StoreStatus>() with
         {
             Endpoint = $"{(_spec.TlsSecret is null ? "http" : "https")}://{_names.Store}.{_names.Namespace}.svc:{StoreNames.Port}",
@@ -45,22 +45,24 @@ internal sealed class StorePass
 
     public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        new NodeManifest(_names, _spec, _desired).Validate();
+        new NodeManifest(_names, _spec, _settings).Validate();
         await _objects.EnsureServicesAsync(cancellationToken);
-        await new StoreSecrets(_pass.Kubernetes, _names).EnsureAsync(_spec, _desired, _status.Checkpoint is not null, cancellationToken);
+        await new StoreSecrets(_pass.Kubernetes, _names)
+            .EnsureAsync(_spec, _settings, _status.Checkpoint is not null, cancellationToken);
         S3ClientOptions options = await new StoreAddress(_status.Endpoint, _status.CredentialsSecret, _status.CaSecret, _status.Region!)
             .ReadOptionsAsync(_pass.Kubernetes, _names.Namespace, cancellationToken);
-        StoreNodes nodes = new(_names, _objects, options, _spec.DrivesPerNode);
-        ObservedStore store = await ObserveAsync(nodes, cancellationToken);
-
-        // A drained node that is still ready must not make up for a missing member.
-        int pods = Math.Max(store.Checkpoint.Nodes, store.Nodes.Count(node => node.IsMember || node.IsReady));
-        await _objects.EnsureBudgetAsync(pods - 1, cancellationToken);
+        await _objects.ReadAsync(cancellationToken);
+        int? createdDrives = _objects.Sets.Min(set => (int?)NodeManifest.CountInitialDrives(set));
+        int initialDrives = _status.InitialDrivesPerNode ?? createdDrives ?? _spec.DrivesPerNode;
+        _status = _status with { InitialDrivesPerNode = initialDrives };
+        StoreRevisions revisions = new(_names, _spec, _settings, _status);
+        StoreNodes nodes = new(_names, _objects, options, revisions.CountDrives(_status.Checkpoint?.Revision ?? ""));
+        ObservedStore store = await ObserveAsync(nodes, revisions, cancellationToken);
+        await SupplyPodsAsync(store, cancellationToken);
 
         StoreDecision decision = StorePlanner.Plan(store);
-        bool isNewReason = !_pass.Resource.Conditions.Any(old => old.Type == UpToDate && old.Reason == decision.Reason);
         bool isCheckpointNew = _status.Checkpoint is null || decision.Checkpoint is not null;
-        Report(store, nodes, decision);
+        Report(store, nodes, revisions, decision);
         if (isCheckpointNew)
         {
             await _pass.SaveStatusAsync(cancellationToken);
@@ -71,50 +73,91 @@ internal sealed class StorePass
             return BusyPeriod;
         }
 
-        if (await TryActAsync(store, nodes, decision, cancellationToken) is { } obstacle)
+        if (await TryActAsync(store, nodes, revisions, decision, cancellationToken) is { } obstacle)
         {
-            _pass.SetCondition(UpToDate, isTrue: false, decision.Reason, $"{decision.Message} {obstacle}");
-            return BusyPeriod;
+            if (nodes.Refusal is null)
+            {
+                _pass.SetCondition(UpToDate, isTrue: false, decision.Reason, $"{decision.Message} {obstacle}");
+                return BusyPeriod;
+            }
+
+            // The request is repeated at the idle pace, because a refusal for lack of space can end by itself.
+            string message = $"{decision.Message} The store refuses this change. {nodes.Refusal}";
+            decision = new(StoreAction.None, "LayoutRefused", message) { IsWarning = true };
+            _pass.SetCondition(UpToDate, isTrue: false, decision.Reason, decision.Message);
         }
 
+        bool isNewReason = !_pass.Resource.Conditions.Any(old => old.Type == UpToDate && old.Reason == decision.Reason);
         if (decision.Reason.Length > 0 && (decision.Action != StoreAction.None || isNewReason))
         {
-            await _pass.RecordEventAsync(decision.Reason, decision.Message, decision.IsWarning, cancellationToken);
+            string message = string.Join(' ', nodes.Notes.Prepend(decision.Message));
+            await _pass.RecordEventAsync(decision.Reason, message, decision.IsWarning, cancellationToken);
         }
 
         return decision.Action == StoreAction.None ? IdlePeriod : TimeSpan.Zero;
     }
 
-    private async Task<ObservedStore> ObserveAsync(StoreNodes nodes, CancellationToken cancellationToken)
+    private async Task<ObservedStore> ObserveAsync(
+        StoreNodes nodes, StoreRevisions revisions, CancellationToken cancellationToken)
     {
-        await _objects.ReadAsync(cancellationToken);
         DateTimeOffset now = DateTimeOffset.UtcNow;
         ObservedNode[] observed = await nodes.ObserveAsync(
             Enumerable.Range(0, StoreNames.MaxNodes).Select(
                 node => PodReading.Read(node, _objects.FindSet(node), _objects.FindPod(node), now.AddSeconds(-_spec.MinReadySeconds))),
+            _spec.ErasureCode,
             cancellationToken);
+        StoreCheckpoint checkpoint = _status.Checkpoint ?? new(revisions.DesiredRevision, _spec.Nodes);
         return new()
         {
             DesiredNodes = _spec.Nodes,
-            DesiredRevision = _revision,
+            DesiredRevision = revisions.DesiredRevision,
+            DesiredCode = _spec.ErasureCode,
+            DrivesPerNode = revisions.CountDrives(checkpoint.Revision),
             StartTimeout = TimeSpan.FromSeconds(_spec.StartTimeoutSeconds),
             Now = now,
-            Checkpoint = _status.Checkpoint ?? new(_revision, _spec.Nodes),
+            Checkpoint = checkpoint,
             Nodes = observed,
             Layout = nodes.Layout,
             LayoutProblem = nodes.Problem ?? "No node is ready.",
         };
     }
 
-    private void Report(ObservedStore store, StoreNodes nodes, StoreDecision decision)
+    /// <summary>Ensures the objects that the existing pods need. None of them depends on a decision.</summary>
+    private async Task SupplyPodsAsync(ObservedStore store, CancellationToken cancellationToken)
+    {
+        // A drained node that is still ready must not make up for a missing member.
+        int pods = Math.Max(store.Checkpoint.Nodes, store.Nodes.Count(node => node.IsMember || node.IsReady));
+        await _objects.EnsureBudgetAsync(pods - 1, cancellationToken);
+        if (_settings.UsesZoneLabels() || _status.Current?.UsesZoneLabels() == true)
+        {
+            await _zones.PublishAsync(store.Nodes, cancellationToken);
+        }
+
+        // An administrator replaces a drive by deleting its claim and the pod.
+        foreach (ObservedNode node in store.Nodes.Where(node => node is { Template: not null, IsReady: false }))
+        {
+            NodeManifest manifest = new(_names, _spec, _settings);
+            await _objects.EnsureAddedClaimsAsync(node.Index, manifest.BuildClaims(), cancellationToken);
+        }
+    }
+
+    private void Report(ObservedStore store, StoreNodes nodes, StoreRevisions revisions, StoreDecision decision)
     {
         StoreCheckpoint checkpoint = decision.Checkpoint ?? store.Checkpoint;
         _status = _status with
         {
             ReadyNodes = store.Nodes.Count(node => node.IsReady),
+            DrivesPerNode = revisions.CountUsedDrives(checkpoint.Revision, store.Nodes),
             Checkpoint = checkpoint,
-            Current = checkpoint.Revision == _revision ? _desired : _status.Current,
+            Current = revisions.GetSettings(checkpoint.Revision),
         };
+        if (store.Layout is { } layout)
+        {
+            // A node can report a new code a moment before it reports the change that leads to it.
+            string? code = layout.Move is null ? layout.Code.Name : nodes.CodeChange?.From ?? _status.ErasureCode;
+            _status = _status with { ErasureCode = code, CodeChange = nodes.CodeChange };
+        }
+
         _pass.SetStatus(_status);
         if (nodes.CanWrite)
         {
@@ -143,14 +186,18 @@ internal sealed class StorePass
 
     /// <returns>Null on success, and otherwise a sentence about an obstacle that may pass.</returns>
     private async Task<string?> TryActAsync(
-        ObservedStore store, StoreNodes nodes, StoreDecision decision, CancellationToken cancellationToken)
+        ObservedStore store,
+        StoreNodes nodes,
+        StoreRevisions revisions,
+        StoreDecision decision,
+        CancellationToken cancellationToken)
     {
         try
         {
             switch (decision)
             {
                 case { Action: StoreAction.WriteTemplate, Nodes: [int node], Template: { } template }:
-                    NodeManifest manifest = new(_names, _spec, template.Revision == _revision ? _desired : _status.Current!);
+                    NodeManifest manifest = revisions.CreateManifest(template.Revision, _status.DrivesPerNode);
                     await _objects.PutNodeAsync(node, manifest.Build(node, template), cancellationToken);
                     break;
                 case { Action: StoreAction.ReplacePod, Nodes: [int node] }:
@@ -159,8 +206,12 @@ internal sealed class StorePass
                 case { Action: StoreAction.RemoveNode, Nodes: [int node] }:
                     await _objects.RemoveNodeAsync(node, cancellationToken);
                     break;
-                case { Action: StoreAction.AddToLayout or StoreAction.Drain or StoreAction.CancelDrain }:
-                    return await nodes.TryChangeLayoutAsync(decision, cancellationToken) ? null : nodes.Problem;
+                case { Action: StoreAction.AddToLayout } when _settings.UsesZoneLabels():
+                    var zones = await _zones.ReadMissingAsync(store.Nodes, decision.Nodes, cancellationToken);
+                    return await nodes.TryChangeLayoutAsync(decision, zones, cancellationToken);
+                case { Action: StoreAction.AddToLayout or StoreAction.ChangeCode }:
+                case { Action: StoreAction.Drain or StoreAction.CancelDrain }:
+                    return await nodes.TryChangeLayoutAsync(decision, [], cancellationToken);
             }
 
             return null;

@@ -1,6 +1,6 @@
 namespace Cairn.Operator.Stores;
 
-/// <summary>The fields of a Store's spec that never restart a pod. The CRD supplies their defaults and checks their ranges.</summary>
+/// <summary>The fields of a Store's spec that are not pod settings. The CRD has their defaults and ranges.</summary>
 internal sealed record StoreSpec
 {
     public required int Nodes { get; init; }
@@ -8,6 +8,8 @@ internal sealed record StoreSpec
     public required int DrivesPerNode { get; init; }
 
     public required string DriveSize { get; init; }
+
+    public string? ErasureCode { get; init; }
 
     public string? StorageClass { get; init; }
 

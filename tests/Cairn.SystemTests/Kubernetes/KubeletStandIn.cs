@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Cairn.SystemTests.Chaos;
 using Cairn.SystemTests.Harness;
 using k8s;
@@ -12,12 +13,12 @@ namespace Cairn.SystemTests.Kubernetes;
 /// <summary>Takes the place of the scheduler, kubelet, DNS and kube-proxy for the pods of one namespace. It needs root.</summary>
 /// <remarks>
 /// Purpose: a real kubelet changes kernel settings of the whole machine. Here, each pod is a process with its own network and mount
-/// namespaces, and each claim is a file system in memory. Placement, resource limits and seccomp are ignored. A pod keeps its address
+/// namespaces, and each claim is a file system in memory. Each pod has a machine of its own name.
+/// Resource limits and seccomp are ignored. A pod keeps its address
 /// when it is replaced, and names resolve without delay.
 /// </remarks>
 internal sealed class KubeletStandIn(IKubernetes client, string space) : IAsyncDisposable
 {
-    private const string Machine = "stand-in";
     private const int MaxPods = 6;
 
     private readonly ScratchFolder _folder = new();
@@ -26,6 +27,7 @@ internal sealed class KubeletStandIn(IKubernetes client, string space) : IAsyncD
     private readonly ConcurrentDictionary<string, StandInPod> _pods = [];
     private readonly Dictionary<string, MemoryDrive> _volumes = [];
     private readonly List<string> _slots = [];
+    private readonly HashSet<string> _machines = [];
     private volatile IList<V1EndpointSlice> _slices = [];
 
     /// <summary>Ends early only if the stand-in has failed.</summary>
@@ -34,13 +36,15 @@ internal sealed class KubeletStandIn(IKubernetes client, string space) : IAsyncD
     /// <summary>All pods that were ever started.</summary>
     public IEnumerable<StandInPod> Pods => _pods.Values.OrderBy(pod => pod.Pod.CreationTimestamp());
 
+    /// <summary>The zone labels of the machines, by the names of their pods. Other machines have no label.</summary>
+    public ConcurrentDictionary<string, string> Zones { get; } = [];
+
     public string FirstAddress => _network.HostOf(0);
 
     public async Task StartAsync()
     {
         _folder.CreateFolder("etc");
         await File.WriteAllTextAsync(_folder.Combine("etc", "nsswitch.conf"), "hosts: files\n");
-        await client.CoreV1.CreateNodeAsync(new() { Metadata = new() { Name = Machine } });
         Running = Task.Run(RunAsync);
     }
 
@@ -109,12 +113,14 @@ internal sealed class KubeletStandIn(IKubernetes client, string space) : IAsyncD
         }
         else if (pod.Spec.NodeName is null)
         {
-            V1Binding binding = new() { Metadata = new() { Name = pod.Name() }, Target = new() { Kind = "Node", Name = Machine } };
-            await client.CoreV1.CreateNamespacedPodBindingAsync(binding, pod.Name(), space);
+            await ScheduleAsync(pod);
         }
         else if (running is null)
         {
-            _pods[pod.Uid()] = await CreateAsync(pod);
+            if (await TryReadVariablesAsync(pod.Spec.Containers.Single()) is { } variables)
+            {
+                _pods[pod.Uid()] = await CreateAsync(pod, variables);
+            }
         }
         else if (running.Update(pod.Status))
         {
@@ -122,7 +128,54 @@ internal sealed class KubeletStandIn(IKubernetes client, string space) : IAsyncD
         }
     }
 
-    private async Task<StandInPod> CreateAsync(V1Pod pod)
+    private async Task ScheduleAsync(V1Pod pod)
+    {
+        if (!_machines.Contains(pod.Name()))
+        {
+            V1Node machine = new() { Metadata = new() { Name = pod.Name() } };
+            machine.SetLabel("topology.kubernetes.io/zone", Zones.GetValueOrDefault(pod.Name()));
+            await client.CoreV1.CreateNodeAsync(machine);
+            _machines.Add(pod.Name());
+        }
+
+        V1ObjectReference target = new() { Kind = "Node", Name = pod.Name() };
+        V1Binding binding = new() { Metadata = new() { Name = pod.Name() }, Target = target };
+        await client.CoreV1.CreateNamespacedPodBindingAsync(binding, pod.Name(), space);
+    }
+
+    /// <returns>Null while a Secret lacks a key that the container needs.</returns>
+    private async Task<Dictionary<string, string>?> TryReadVariablesAsync(V1Container container)
+    {
+        Dictionary<string, string> variables = [];
+        foreach (V1EnvFromSource source in container.EnvFrom)
+        {
+            foreach ((string name, byte[] value) in (await client.CoreV1.ReadNamespacedSecretAsync(source.SecretRef.Name, space)).Data)
+            {
+                variables[name] = Encoding.UTF8.GetString(value);
+            }
+        }
+
+        foreach (V1EnvVar variable in container.Env)
+        {
+            if (variable.ValueFrom?.SecretKeyRef is not { } source)
+            {
+                variables[variable.Name] = variable.Value.Replace("$$", "$", StringComparison.Ordinal);
+                continue;
+            }
+
+            V1Secret secret = await client.CoreV1.ReadNamespacedSecretAsync(source.Name, space);
+            if (secret.Data is null || !secret.Data.TryGetValue(source.Key, out byte[]? value))
+            {
+                return null;
+            }
+
+            variables[variable.Name] = Encoding.UTF8.GetString(value);
+        }
+
+        return variables;
+    }
+
+    private async Task<StandInPod> CreateAsync(V1Pod pod, Dictionary<string, string> variables)
     {
         V1Service service = await client.CoreV1.ReadNamespacedServiceAsync(pod.Spec.Subdomain, space);
         Assert.True(service.Spec is { ClusterIP: "None", PublishNotReadyAddresses: true }, "DNS would not publish the pod's name.");
@@ -138,20 +191,6 @@ internal sealed class KubeletStandIn(IKubernetes client, string space) : IAsyncD
         foreach (V1VolumeMount mount in container.VolumeMounts)
         {
             mounts.Add((await EnsureVolumeAsync(pod, pod.Spec.Volumes.Single(volume => volume.Name == mount.Name)), mount.MountPath));
-        }
-
-        Dictionary<string, string> variables = [];
-        foreach (V1EnvFromSource source in container.EnvFrom)
-        {
-            foreach ((string name, byte[] value) in (await client.CoreV1.ReadNamespacedSecretAsync(source.SecretRef.Name, space)).Data)
-            {
-                variables[name] = System.Text.Encoding.UTF8.GetString(value);
-            }
-        }
-
-        foreach (V1EnvVar variable in container.Env)
-        {
-            variables[variable.Name] = variable.Value.Replace("$$", "$", StringComparison.Ordinal);
         }
 
         int slot = _slots.IndexOf(pod.Name());

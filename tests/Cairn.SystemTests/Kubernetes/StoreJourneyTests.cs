@@ -13,7 +13,7 @@ namespace Cairn.SystemTests.Kubernetes;
 /// <summary>Runs Stores with the real operator, control plane and nodes. See <see cref="KubeletStandIn"/> for what is not real.</summary>
 [Trait("suite", "interop")]
 [Collection(AloneGroup.Name)]
-public sealed class StoreJourneyTests : IAsyncLifetime
+public sealed partial class StoreJourneyTests : IAsyncLifetime
 {
     private const string Space = "storage";
 
@@ -66,7 +66,7 @@ public sealed class StoreJourneyTests : IAsyncLifetime
 
         await StepAsync("image: 'cairn:2'", killAfter: "Replacing the pod of node 2", nodes: 4);
         Assert.Equal(8, Kubelet.Pods.Count());
-        await StepAsync("nodes: 6", killAfter: "Adding nodes 4, 5", nodes: 6);
+        await StepAsync("nodes: 6, erasureCode: keep", killAfter: "Adding nodes 4, 5", nodes: 6);
         string claims = await ReadClaimsAsync();
         await StepAsync("nodes: 5", killAfter: "Draining node 5", nodes: 5);
         await StepAsync("nodes: 6", killAfter: "Configuring node 5", nodes: 6);
@@ -102,9 +102,11 @@ public sealed class StoreJourneyTests : IAsyncLifetime
         using X509Certificate2 certificate = await CreateTlsSecretAsync();
         string store = Store("main", "drivesPerNode: 1, tlsSecret: tls, region: eu-west-1");
         await using LoggedProcess second = StartOperator();
+        LabelMachines("a", "b", "a", "b");
         await _plane.ApplyAsync(store);
         await WaitForAsync("UpToDate");
         S3ClientOptions options = await ReadOptionsAsync("https") with { TrustedAuthorities = [certificate], Region = "eu-west-1" };
+        Assert.Equal(["a", "b", "a", "b"], await ReadZonesAsync(options));
         using S3Client client = new(options);
         await client.CreateBucketAsync(ServiceLoad.Bucket, Token);
         await client.EncryptBucketAsync(ServiceLoad.Bucket, Token);
@@ -162,7 +164,11 @@ public sealed class StoreJourneyTests : IAsyncLifetime
             Assert.Contains(message, await _plane.WaitForAsync("stores", Space, name, reason), StringComparison.Ordinal);
         }
 
-        string[] changes = ["nodes: 3", "drivesPerNode: 2", "driveSize: 1Ti", "storageClass: a", "tlsSecret: a", "region: a"];
+        string[] changes =
+        [
+            "nodes: 3", "drivesPerNode: 2", "erasureCode: big", "driveSize: 1Ti", "storageClass: a", "tlsSecret: a",
+            "region: a",
+        ];
         foreach (string field in changes)
         {
             ProgramResult refused = await _plane.TryApplyAsync(Store("main", field));
@@ -183,9 +189,9 @@ public sealed class StoreJourneyTests : IAsyncLifetime
     // There is no cluster DNS, so the operator gets a hosts file in which the Service's name leads to the first node.
     private LoggedProcess StartOperator() => _plane.StartOperator(hostsEntry: $"{Kubelet.FirstAddress} main.{Space}.svc");
 
-    private async Task<string> WaitForAsync(string reason)
+    private async Task<string> WaitForAsync(string reason, int seconds = 180)
     {
-        Task<string> wait = _plane.WaitForAsync("stores", Space, "main", reason, seconds: 180);
+        Task<string> wait = _plane.WaitForAsync("stores", Space, "main", reason, seconds);
         await await Task.WhenAny(wait, Kubelet.Running);
         return await wait;
     }

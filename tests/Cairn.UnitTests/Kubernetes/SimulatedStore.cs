@@ -5,8 +5,9 @@ namespace Cairn.UnitTests.Kubernetes;
 
 /// <summary>A model of Kubernetes and of a Cairn cluster, which carries out the planner's decisions and checks that each is safe.</summary>
 /// <remarks>
-/// One step is one second. A revision whose name begins with "broken" never becomes ready. The model does not check the calls to
-/// Kubernetes or the server's behavior; StoreJourneyTests does.
+/// One step is one second. A revision whose name begins with "broken" never becomes ready, and each "+" in the name of
+/// a revision adds a drive to every node. The model does not check the calls to Kubernetes or the server's behavior;
+/// StoreJourneyTests does.
 /// </remarks>
 internal sealed class SimulatedStore(int seed, int width = 4)
 {
@@ -27,6 +28,13 @@ internal sealed class SimulatedStore(int seed, int width = 4)
     public int DesiredNodes { get; set; } = width;
 
     public string DesiredRevision { get; set; } = "first";
+
+    public string? DesiredCode { get; set; }
+
+    /// <summary>Whether the image can change its erasure code. This must be set before the store forms.</summary>
+    public bool CanChangeCode { get; init; } = true;
+
+    public ObservedCode Code => _layout!.Code;
 
     /// <summary>Selects further pods that cannot start.</summary>
     public Func<ObservedNode, bool> IsBlocked { get; set; } = _ => false;
@@ -88,6 +96,13 @@ internal sealed class SimulatedStore(int seed, int width = 4)
 
     private static bool IsBroken(NodeTemplate? template) => template?.Revision.StartsWith("broken", StringComparison.Ordinal) == true;
 
+    private static int CountDrives(string revision) => 1 + revision.Count(letter => letter == '+');
+
+    private static int CountWaitingDrives(ObservedNode node) =>
+        node is { Role: NodeRole.Candidate } or { IsReady: true, IsMember: true }
+            ? Math.Max(0, CountDrives(node.Pod?.Revision ?? "") - node.Drives)
+            : 0;
+
     private bool HasMajority() => 2 * Nodes.Count(node => node is { IsVoter: true, IsReady: true }) > Nodes.Count(node => node.IsVoter);
 
     private bool CanRun(ObservedNode node) => node.Health >= PodHealth.NotReady && !IsBroken(node.Pod) && !IsBlocked(node);
@@ -99,6 +114,8 @@ internal sealed class SimulatedStore(int seed, int width = 4)
         {
             DesiredNodes = DesiredNodes,
             DesiredRevision = DesiredRevision,
+            DesiredCode = DesiredCode,
+            DrivesPerNode = CountDrives(Checkpoint.Revision),
             StartTimeout = TimeSpan.FromSeconds(TimeoutSteps),
             Now = _now,
             Checkpoint = Checkpoint,
@@ -106,8 +123,8 @@ internal sealed class SimulatedStore(int seed, int width = 4)
             Nodes =
             [
                 .. Nodes.Select(node => isKnown
-                    ? node with { UsedBytes = FillPercent, SizeBytes = 100 }
-                    : node with { Role = NodeRole.None, IsVoter = false, DrainedDrives = "" }),
+                    ? node with { UsedBytes = FillPercent, SizeBytes = 100, WaitingDrives = CountWaitingDrives(node) }
+                    : node with { Role = NodeRole.None, IsVoter = false, Drives = 0, DrainedDrives = "" }),
             ],
         };
     }
@@ -117,10 +134,11 @@ internal sealed class SimulatedStore(int seed, int width = 4)
         _now += TimeSpan.FromSeconds(1);
         if (_layout is null && Nodes.Take(_width).All(node => CanRun(node) && node.Pod!.Nodes == _width))
         {
-            _layout = new(1, _width, 0, null);
+            _layout = new(1, new(_width - (_width / 2), _width / 2, CanChangeCode ? false : null), 0, null);
             for (int index = 0; index < _width; index++)
             {
-                Nodes[index] = Nodes[index] with { Role = NodeRole.Active, IsVoter = true };
+                int drives = CountDrives(Nodes[index].Pod!.Revision);
+                Nodes[index] = Nodes[index] with { Role = NodeRole.Active, IsVoter = true, Drives = drives };
             }
         }
 
@@ -149,7 +167,7 @@ internal sealed class SimulatedStore(int seed, int width = 4)
         { Health: PodHealth.NotReady } when node.Pod!.ErasedDrives == node.DrainedDrives => node with { Role = NodeRole.Candidate },
         { Health: PodHealth.Ready } => node with { Health = PodHealth.Available },
         { Health: PodHealth.Available, IsHealed: false } => node with { IsHealed = true },
-        _ => node with { CanStop = node.IsHealed },
+        _ => node with { CanStop = node.IsHealed && Code.SpareShards > 0 },
     };
 
     private void AdvanceLayout(ObservedLayout layout)
@@ -160,7 +178,8 @@ internal sealed class SimulatedStore(int seed, int width = 4)
         }
         else if (Nodes.FirstOrDefault(node => node.Role == NodeRole.PartlyLeft) is { } left)
         {
-            Nodes[left.Index] = left with { Role = NodeRole.None, DrainedDrives = left.DrainedDrives + "d" };
+            string drained = left.DrainedDrives + "d";
+            Nodes[left.Index] = left with { Role = NodeRole.None, Drives = 0, DrainedDrives = drained };
             _layout = layout with { DrainedDrives = layout.DrainedDrives + 1 };
         }
         else if (layout.Move is not null)
@@ -185,7 +204,9 @@ internal sealed class SimulatedStore(int seed, int width = 4)
                     Write(node, decision.Template!);
                     break;
                 case StoreAction.ReplacePod:
-                    bool isSafe = node.CanStop && _layout?.Move is null && Members.All(other => other is { IsReady: true, IsHealed: true });
+                    bool canStop = node.CanStop || Members.Count() == 1;
+                    bool isSafe = canStop && _layout?.Move is null
+                        && Members.All(other => other is { IsReady: true, IsHealed: true });
                     Require(!node.IsMember || !node.IsReady || isSafe, "A node was stopped while the quorum needed it.");
                     DeletePod(index);
                     break;
@@ -194,7 +215,10 @@ internal sealed class SimulatedStore(int seed, int width = 4)
                     DeleteStatefulSet(index);
                     break;
                 case StoreAction.AddToLayout:
-                    ChangeRole(node, NodeRole.Candidate, NodeRole.Active);
+                    Require(CountWaitingDrives(node) > 0, "A node without waiting drives was added.");
+                    Require(node.Pod!.Revision == Checkpoint.Revision, "A rollback could remove the drives.");
+                    node = node with { Drives = CountDrives(node.Pod.Revision) };
+                    ChangeRole(node, node.IsMember ? NodeRole.Active : NodeRole.Candidate, NodeRole.Active);
                     break;
                 case StoreAction.CancelDrain:
                     ChangeRole(node, NodeRole.Leaving, NodeRole.Active);
@@ -204,6 +228,20 @@ internal sealed class SimulatedStore(int seed, int width = 4)
                     break;
             }
         }
+
+        if (decision.Code is { } code && CanChangeCode)
+        {
+            ChangeCode(code);
+        }
+    }
+
+    private void ChangeCode(string code)
+    {
+        Require(Nodes.All(node => CountWaitingDrives(node) == 0), "The request would add other drives too.");
+        ObservedCode next = code is [char data, '+', char parity]
+            ? new(data - '0', parity - '0', IsFixed: true)
+            : Code with { IsFixed = code == ObservedCode.Keep };
+        _layout = _layout! with { Code = next, Move = next.Name == Code.Name ? _layout.Move : "Re-encoding." };
     }
 
     private void Write(ObservedNode node, NodeTemplate template)
@@ -224,7 +262,8 @@ internal sealed class SimulatedStore(int seed, int width = 4)
         Require(node.Role == before, "The server would refuse this layout change.");
         Nodes[node.Index] = node with { Role = after };
         _layout = _layout! with { Move = "Moving." };
-        Require(Nodes.Count(other => other.Role == NodeRole.Active) >= _width, "Too few nodes are left for the erasure code.");
+        int drives = Nodes.Where(other => other.Role == NodeRole.Active).Sum(other => other.Drives);
+        Require(drives >= _width, "Too few drives are left for the erasure code.");
     }
 
     private void Require(bool condition, string message)

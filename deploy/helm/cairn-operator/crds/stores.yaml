@@ -14,6 +14,7 @@ spec:
         status: {}
       additionalPrinterColumns:
         - {name: Nodes, type: integer, jsonPath: .status.readyNodes}
+        - {name: Code, type: string, jsonPath: .status.erasureCode}
         - {name: Image, type: string, jsonPath: .status.current.image}
         - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status'}
         - {name: Healthy, type: string, jsonPath: '.status.conditions[?(@.type=="Healthy")].status'}
@@ -24,6 +25,13 @@ spec:
           description: A Cairn cluster that the operator runs.
           type: object
           required: [spec]
+          x-kubernetes-validations:
+            - rule: >-
+                self.spec.drivesPerNode >= oldSelf.spec.drivesPerNode ||
+                (has(oldSelf.status) && has(oldSelf.status.drivesPerNode) &&
+                self.spec.drivesPerNode >= oldSelf.status.drivesPerNode)
+              fieldPath: .spec.drivesPerNode
+              message: This field cannot be lower than status.drivesPerNode, because those drives hold data.
           properties:
             metadata:
               type: object
@@ -48,15 +56,28 @@ spec:
                   message: This field is immutable.
               properties:
                 image: {type: string, pattern: '^\S+$', description: The container image. A change is rolled out node by node.}
-                nodes: {type: integer, minimum: 4, maximum: 64, default: 4, description: The number of nodes.}
+                nodes:
+                  description: The number of nodes, which is either 1 or at least 4.
+                  type: integer
+                  minimum: 1
+                  maximum: 64
+                  default: 4
+                  x-kubernetes-validations:
+                    - rule: self == 1 || self >= 4
+                      message: Specify 1 node, or at least 4, so that a cluster keeps serving while a node restarts.
                 drivesPerNode:
-                  description: The number of data volumes of each node.
+                  description: The number of data volumes of each node. Raising it restarts the nodes one at a time.
                   type: integer
                   minimum: 1
                   maximum: 16
                   default: 4
-                  x-kubernetes-validations:
-                    - {rule: self == oldSelf, message: This field is immutable. Add nodes instead.}
+                erasureCode:
+                  description: >-
+                    The erasure code, as data and parity shards (4+4) or as parity shards alone (EC:4). With auto, the
+                    code follows the size of the store, and with keep, it stays as it is. Without this field, the code
+                    follows the size unless a code has been named or kept before.
+                  type: string
+                  pattern: "^(auto|keep|[1-9][0-9]?[+](0|[1-9][0-9]?)|EC:(0|[1-9][0-9]?))$"
                 driveSize:
                   description: The size of each data volume.
                   type: string
@@ -131,6 +152,20 @@ spec:
                 caSecret: {type: string}
                 region: {type: string}
                 readyNodes: {type: integer}
+                drivesPerNode: {type: integer, description: The number of drives of each node that may hold data.}
+                initialDrivesPerNode: {type: integer, description: The number of drives with which each node began.}
+                erasureCode:
+                  description: The erasure code, as data and parity shards. During a change, this is the old code.
+                  type: string
+                codeChange:
+                  description: The change of the erasure code that is in progress.
+                  type: object
+                  properties:
+                    from: {type: string, description: The old code.}
+                    to: {type: string, description: The new code.}
+                    stage: {type: string, description: "The stage: announced, encoding or joint."}
+                    percent: {type: integer, description: How much of this stage is done.}
+                    paused: {type: boolean, description: Whether an administrator has paused the change.}
                 current:
                   description: The image and settings that last ran on all nodes. A rollback returns to them.
                   type: object

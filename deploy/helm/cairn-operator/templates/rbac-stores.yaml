@@ -14,9 +14,9 @@
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, create, update]
-# The operator never changes or deletes a volume.
+# The operator creates the claims of added drives. It never changes or deletes a volume.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
-  verbs: [get, list]
+  verbs: [get, list, create]
 {{- end -}}
 {{- include "operator.grant" (list . "stores" (include "operator.storeRules" .)) }}

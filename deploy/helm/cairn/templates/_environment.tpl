@@ -16,6 +16,9 @@
     {{- fail (printf "Remove environment.%s, because the chart sets it from tls.secret, init or buckets." $name) }}
   {{- end }}
 {{- end }}
+{{- if and .Values.zoneLabel (hasKey $given "CAIRN_ZONE") }}
+  {{- fail "Remove environment.CAIRN_ZONE, because the chart sets it from zoneLabel." }}
+{{- end }}
 {{- /* By default, share links have the name of a pod, which outside clients cannot resolve and the certificate does not cover. */}}
 {{- if not (or $given.CAIRN_SERVER_URL $given.MINIO_SERVER_URL) }}
   {{- if (.Values.ingress).host }}

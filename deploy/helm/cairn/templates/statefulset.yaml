@@ -81,6 +81,12 @@ spec:
                   fieldPath: metadata.name
             - name: CAIRN_NODE
               value: $(POD_NAME).{{ .Release.Name }}-nodes
+            {{- with .Values.zoneLabel }}
+            - name: CAIRN_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['{{ . }}']
+            {{- end }}
             - name: CAIRN_TABLES
               value: {{ ternary "off" "on" (empty .Values.tables) | quote }}
             {{- if not (hasKey (include "cairn.environment" . | fromJson) "CAIRN_TABLES_POSTGRES_SEMANTICS") }}

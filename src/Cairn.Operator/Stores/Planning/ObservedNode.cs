@@ -21,6 +21,15 @@ internal sealed record ObservedNode(int Index)
 
     public bool IsVoter { get; init; }
 
+    /// <summary>The node's zone in the layout, or null if it has none.</summary>
+    public string? Zone { get; init; }
+
+    /// <summary>The number of the node's drives that are in the layout and have not left it.</summary>
+    public int Drives { get; init; }
+
+    /// <summary>The number of the node's drives that wait to be added to the layout.</summary>
+    public int WaitingDrives { get; init; }
+
     /// <summary>The IDs of the node's drives that have left the layout, separated by commas.</summary>
     public string DrainedDrives { get; init; } = "";
 

@@ -7,6 +7,12 @@ internal sealed record ObservedStore
 
     public required string DesiredRevision { get; init; }
 
+    /// <summary>The value of <c>spec.erasureCode</c>.</summary>
+    public string? DesiredCode { get; init; }
+
+    /// <summary>The number of drives that each pod of the checkpoint's revision has.</summary>
+    public required int DrivesPerNode { get; init; }
+
     public required TimeSpan StartTimeout { get; init; }
 
     public required DateTimeOffset Now { get; init; }

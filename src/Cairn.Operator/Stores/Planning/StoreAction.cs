@@ -14,7 +14,11 @@ internal enum StoreAction
 
     ReplacePod,
     RemoveNode,
+
+    /// <summary>Adds the waiting drives of some nodes, and sets zones and the code in the same change.</summary>
     AddToLayout,
+
+    ChangeCode,
     Drain,
     CancelDrain,
 }

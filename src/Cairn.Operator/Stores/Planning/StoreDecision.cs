@@ -8,6 +8,9 @@ internal sealed record StoreDecision(StoreAction Action, string Reason, string M
 
     public NodeTemplate? Template { get; init; }
 
+    /// <summary>The erasure code to request with a layout change. Null leaves the choice to the store.</summary>
+    public string? Code { get; init; }
+
     public StoreCheckpoint? Checkpoint { get; init; }
 
     public bool IsWarning { get; init; }

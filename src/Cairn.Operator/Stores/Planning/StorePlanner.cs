@@ -4,9 +4,10 @@ namespace Cairn.Operator.Stores.Planning;
 /// <remarks>
 /// Purpose: the decision is pure, so the operator can stop after any action, and a simulation can check it.
 /// Steps, of which the first that applies wins: (1) update the checkpoint; (2) repair nodes that are down; (3) shrink; (4) upgrade or
-/// roll back; (5) grow; (6) restart nodes that still try to reach removed nodes.
-/// Invariants: a ready member is stopped only while all members are available and healed, and no data is moving. A node is removed
-/// only if the layout has neither its drives nor its vote.
+/// roll back; (5) grow; (6) restart nodes that still try to reach removed nodes; (7) change the erasure code.
+/// Invariants: a ready member is stopped only while all members are available and healed, and no data is being moved
+/// or re-encoded. A node is removed only if the layout has neither its drives nor its vote. New drives enter the layout
+/// only after all members have started with them, because a rollback would take them away.
 /// See: docs/design/store-operator.md.
 /// </remarks>
 internal sealed class StorePlanner
@@ -51,7 +52,8 @@ internal sealed class StorePlanner
             ?? Roll(layout, RolloutReason, template => template.Revision != _target) // (4)
             ?? Grow(layout, count) // (5)
             ?? Roll(layout, "Restarting", template => template.Nodes > count || template.DrainedDrives < layout.DrainedDrives) // (6)
-            ?? Finish(refusal);
+            ?? ChangeCode(layout) // (7)
+            ?? Finish(refusal ?? FindCodeRefusal(layout), refusal is null ? "LayoutRefused" : "ShrinkRefused");
     }
 
     private StoreDecision? RecordLayout()
@@ -136,7 +138,8 @@ internal sealed class StorePlanner
         {
             if (node.Template is not { } template)
             {
-                return Write(node, new(_checkpoint.Revision, _checkpoint.Nodes, _store.Layout?.DrainedDrives ?? 0), "Creating");
+                NodeTemplate first = new(_checkpoint.Revision, _checkpoint.Nodes, _store.Layout?.DrainedDrives ?? 0);
+                return Write(node, first with { NeedsZone = !_checkpoint.IsFormed }, "Creating");
             }
 
             // A node that merely restarts keeps its revision. One that stays down gets the target, which may be the fix that it needs.
@@ -163,10 +166,13 @@ internal sealed class StorePlanner
             return null;
         }
 
-        // The server only requires enough drives. With two shards on one node, however, a restart could cost the write quorum.
-        if (count < layout.Width)
+        // The server only requires enough drives. If one node holds too many shards, however, it cannot be restarted.
+        int shardsPerNode = Math.Clamp(layout.Code.SpareShards, 1, _store.DrivesPerNode);
+        int minimum = (layout.Code.Width + shardsPerNode - 1) / shardsPerNode;
+        if (count < minimum)
         {
-            return $"spec.nodes: each object has {layout.Width} shards on different nodes. Specify at least {layout.Width} nodes.";
+            return $"spec.nodes: with the erasure code {layout.Code.Name}, a node can hold at most {shardsPerNode} of "
+                + $"an object's {layout.Code.Width} shards. Specify at least {minimum} nodes.";
         }
 
         // Nodes hold equal shares, so the nodes that report their size stand in for those that are down.
@@ -232,9 +238,13 @@ internal sealed class StorePlanner
             return new(StoreAction.Wait, "Healing", $"Waiting for node {healing.Index} to report that all drives are online and healed.");
         }
 
-        if (!next.CanStop)
+        // A single node cannot restart without an interruption. A cluster may need a stronger code before it can.
+        if (!next.CanStop && _members.Length > 1)
         {
-            return new(StoreAction.Wait, "QuorumAtRisk", $"Node {next.Index} is not restarted, because the write quorum needs it.");
+            string message = $"Node {next.Index} is not restarted, because the write quorum needs it.";
+            StoreDecision blocked = new(StoreAction.Wait, "QuorumAtRisk", message);
+            bool isCodeTooWeak = layout.Code.SpareShards * _members.Length < layout.Code.Width;
+            return isCodeTooWeak ? ChangeCode(layout) ?? blocked : blocked;
         }
 
         if (isOutdated(next.Template!))
@@ -264,13 +274,53 @@ internal sealed class StorePlanner
             }
         }
 
-        // All nodes join in one change, so that the data moves only once.
-        return joining.FirstOrDefault(node => node.Role != NodeRole.Candidate || node.Pod != node.Template) is { } late
-            ? new(StoreAction.Wait, "Growing", $"Waiting for node {late.Index} to ask to join: {late.Problem}.")
-            : Change(StoreAction.AddToLayout, "Growing", "Adding", joining);
+        // All nodes and drives join in one change, so that the data moves only once.
+        if (joining.FirstOrDefault(node => node.Role != NodeRole.Candidate || node.Pod != node.Template) is { } late)
+        {
+            return new(StoreAction.Wait, "Growing", $"Waiting for node {late.Index} to ask to join: {late.Problem}.");
+        }
+
+        ObservedNode[] growing = [.. _members.Where(LacksDrives)];
+        if (growing.FirstOrDefault(node => node.WaitingDrives == 0) is { } silent)
+        {
+            return new(StoreAction.Wait, "Growing", $"Waiting for node {silent.Index} to report its new drives.");
+        }
+
+        string verb = growing.Length == 0 ? "Adding" : "Adding the new drives of";
+        StoreDecision? addition = Change(StoreAction.AddToLayout, "Growing", verb, growing.Concat(joining));
+        return addition is null ? null : addition with { Code = _store.DesiredCode };
     }
 
-    private StoreDecision Finish(string? refusal)
+    // A drive that an administrator has drained is not expected back, unless it has been emptied and is waiting.
+    private bool LacksDrives(ObservedNode node)
+    {
+        int drained = node.DrainedDrives.Split(',', StringSplitOptions.RemoveEmptyEntries).Length;
+        return node.Drives + (node.WaitingDrives > 0 ? 0 : drained) < _store.DrivesPerNode;
+    }
+
+    private StoreDecision? ChangeCode(ObservedLayout layout)
+    {
+        if (layout.Code.Meets(_store.DesiredCode) || layout.Code.IsFixed is null)
+        {
+            return null;
+        }
+
+        // A request that names no node adds everything that is waiting.
+        if (_store.Nodes.FirstOrDefault(node => node.WaitingDrives > 0) is { } waiting)
+        {
+            string reason = $"The erasure code is not changed while drives of node {waiting.Index} wait to be added.";
+            return new(StoreAction.Wait, "ChangingCode", reason);
+        }
+
+        string message = $"Setting the erasure code to '{_store.DesiredCode}'.";
+        return new(StoreAction.ChangeCode, "ChangingCode", message) { Code = _store.DesiredCode };
+    }
+
+    private string? FindCodeRefusal(ObservedLayout layout) => layout.Code.Meets(_store.DesiredCode)
+        ? null
+        : $"spec.erasureCode: this image cannot change the code {layout.Code.Name}. Specify a newer image.";
+
+    private StoreDecision Finish(string? refusal, string refusalReason)
     {
         if (_checkpoint.Failed is { } failed)
         {
@@ -280,7 +330,7 @@ internal sealed class StorePlanner
 
         return refusal is null
             ? new(StoreAction.None, "UpToDate", $"All {_members.Length} nodes match the spec.")
-            : new(StoreAction.None, "ShrinkRefused", refusal) { IsWarning = true };
+            : new(StoreAction.None, refusalReason, refusal) { IsWarning = true };
     }
 
     private Outage? FindOutage(ObservedNode node) =>

@@ -65,7 +65,7 @@ def check(workspace: Workspace) -> None:
 
     refusal = helm(workspace, "upgrade", "cairn", CHART, "--set", "image=cairn:next", exit_codes=(1,))
     assert "would delete pods that hold data" in refusal, refusal
-    helm(workspace, "upgrade", "cairn", CHART, "--reuse-values", "--set", "image=cairn:next")
+    helm(workspace, "upgrade", "cairn", CHART, "--reuse-values", "--set", "image=cairn:next,zoneLabel=example.com/zone")
     manifest = helm(workspace, "get", "manifest", "cairn")
     for expected in ["replicas: 8", "image: cairn:next", 'value: "2000000"', "cpu: 250m"]:
         assert expected in manifest, f"{expected} is missing in:\n{manifest}"
@@ -76,6 +76,7 @@ def check(workspace: Workspace) -> None:
 
 def check_values(workspace: Workspace) -> None:
     for values, expected in {
+        "zoneLabel=topology.kubernetes.io/zone": "fieldPath: metadata.labels['topology.kubernetes.io/zone']",
         "tls.secret=tls": 'value: "https://cairn.default.svc:9000"',
         "ingress.host=s3.test": 'value: "http://s3.test"',
         "ingress.host=s3.test,ingress.tlsSecret=tls": 'value: "https://s3.test"',
@@ -91,6 +92,7 @@ def check_values(workspace: Workspace) -> None:
         "init.keys.app.secret=visible-to-all": "/init/keys/app/secret",
         "ingress.host=https://s3.test": "/ingress/host",
         "ingress.host=s3.test,ingress.consoleHost=s3.test": "must differ",
+        "zoneLabel=zone,environment.CAIRN_ZONE=a": "Remove environment.CAIRN_ZONE",
         "serviceMonitor.enabled=true": "Set serviceMonitor.tokenSecret",
         "tls.secret=tls,environment.CAIRN_CERTS_DIR=/certs": "Remove environment.CAIRN_CERTS_DIR",
     }.items():
