@@ -95,6 +95,8 @@ export const layout: Layout = {
   toDrop: 0,
   moved: { shards: 0, objects: 0, bytes: 0, seconds: 0 },
   voters: ['node1', 'node2', 'node3'],
+  code: '8+8',
+  isCodeFixed: false,
   drives: cluster.nodes.flatMap(n =>
     n.drives.map(d => ({
       id: d.id,
@@ -119,6 +121,7 @@ const joining = layout.candidates[0]!.drives;
 export const plan: LayoutPlan = {
   epoch: 41,
   moves: 8 * 342,
+  changesCode: false,
   drives: [
     ...last,
     ...joining.map(id => ({ id, node: 'node7', zone: 'rack A', weight: 16, duty: 'active' as const, holds: 0, willHold: 342 })),

@@ -35,7 +35,7 @@ export class Node {
 
   constructor(
     readonly port: number,
-    private readonly drives: string[],
+    readonly drives: string[],
   ) {}
 
   get name(): string {

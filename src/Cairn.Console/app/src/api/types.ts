@@ -40,6 +40,8 @@ export type LayoutDrive = Narrow<Responses['GetLayout']['drives'][number], { dut
 export type Layout = Narrow<Responses['GetLayout'], { state: 'at rest' | 'moving' | 'stopped'; drives: LayoutDrive[] }>;
 export type LayoutChange = Narrow<Requests['PlanLayout'], { epoch?: number; weights?: Record<string, number> }>;
 export type LayoutPlan = Narrow<Responses['PlanLayout'], { drives: LayoutDrive[]; mayFail?: 'zone' | 'node' | 'drive' | 'nothing' }>;
+export type LayoutSummary = NonNullable<LayoutPlan['after']>;
+export type CodeChange = NonNullable<Cluster['layout']['codeChange']>;
 
 type HealNode = Narrow<Responses['GetHeal']['nodes'][number], { state: 'running' | 'done' | 'absent' | 'other' }>;
 export type Heal = Narrow<Responses['GetHeal'], { state: 'running' | 'done'; nodes: HealNode[] }>;

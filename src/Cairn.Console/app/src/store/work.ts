@@ -1,6 +1,7 @@
 import type { Cluster, Job, Layout } from '../api/types';
 import { bytes, counted, end, names } from '../format';
 import type { State } from '../parts/State';
+import { codeOf, describeStage, oldCodeOf } from './code';
 import { driveName } from './health';
 
 /** Something that goes on, or that should and does not. */
@@ -60,20 +61,7 @@ export function goingOn(cluster: Cluster | undefined, layout: Layout | undefined
   }
 
   if (layout !== undefined && layout.state !== 'at rest') {
-    const { shards, bytes: size, seconds } = layout.moved;
-    const all = shards + layout.waiting + layout.underWay;
-    going.push({
-      id: 'layout',
-      state: layout.state === 'moving' ? 'work' : 'off',
-      to: '/cluster/layout',
-      title: layout.state === 'moving' ? Deeds['move']! : 'The rebalance is stopped',
-      progress: all === 0 ? null : shards / all,
-      detail:
-        seconds > 0 && size > 0
-          ? `${bytes(size)} moved, ${bytes(size / seconds)}/s`
-          : `${counted(layout.waiting, 'shard')} left to move`,
-      end: layout.state === 'moving' ? left(layout.remainingSeconds) : '',
-    });
+    going.push(describeLayoutChange(layout, cluster.layout));
   }
 
   for (const [name, title] of Object.entries(Deeds)) {
@@ -97,6 +85,35 @@ export function goingOn(cluster: Cluster | undefined, layout: Layout | undefined
   }
 
   return going;
+}
+
+function describeLayoutChange(layout: Layout, codes: Cluster['layout']): Going {
+  const { shards, bytes: size, seconds } = layout.moved;
+  const all = shards + layout.waiting + layout.underWay;
+  const isMoving = layout.state === 'moving';
+  const move: Going = {
+    id: 'layout',
+    state: isMoving ? 'work' : 'off',
+    to: '/cluster/layout',
+    title: isMoving ? Deeds['move']! : 'The rebalance is stopped',
+    progress: all === 0 ? null : shards / all,
+    detail:
+      seconds > 0 && size > 0
+        ? `${bytes(size)} moved, ${bytes(size / seconds)}/s`
+        : `${counted(layout.waiting, 'shard')} left to move`,
+    end: isMoving ? left(layout.remainingSeconds) : '',
+  };
+  const change = codes.codeChange;
+  if (change === undefined) return move;
+
+  const course = `from ${oldCodeOf(change)} to ${codeOf(codes)}`;
+  return {
+    ...move,
+    title: isMoving ? `Changing the erasure code ${course}` : `The change of the erasure code ${course} is paused`,
+    // The first stage consists of the moves, and counts no partitions.
+    progress: change.stage === 'announced' ? move.progress : change.partitionsDone / change.partitions,
+    detail: describeStage(change),
+  };
 }
 
 function whereOf(nodes: string[], cluster: Cluster): string {

@@ -5,40 +5,52 @@ import { Check, TextField } from '../../parts/Field';
 import { Panel } from '../../parts/Panel';
 import { groupBy } from '../../store/group';
 import { driveName, findDrive, nodeStanding } from '../../store/health';
+import { changesDrives, withCodeChoice } from './change';
 import css from './Layout.module.css';
 
 const toggled = (list: string[] | undefined, value: string) =>
   list?.includes(value) ? list.filter(v => v !== value) : [...(list ?? []), value];
 
-interface Choice {
+export interface Choice {
   layout: LayoutState;
   change: LayoutChange;
   set: (next: LayoutChange) => void;
 }
 
-/** Nodes that wait to be part of the store. */
+/** Nodes and drives that wait to be part of the store. */
 export function TakeIn({ layout, change, set }: Choice) {
   const zones = [...new Set(layout.drives.map(d => d.zone).filter(z => z !== undefined))];
+  const isMember = (node: string) => layout.drives.some(d => d.node === node && d.duty !== 'left');
+  const unselected = layout.candidates.filter(c => !change.add?.includes(c.node));
+  const select = (add: string[]) => {
+    // A code alone would select all waiting nodes again.
+    const next = { ...change, add };
+    set(changesDrives(next) ? next : withCodeChoice(next, ''));
+  };
   return (
-    <Panel title="Add nodes">
+    <Panel title="Add nodes and drives">
       {layout.candidates.length === 0 ? (
-        <p className="second">No nodes are waiting to join. Start the new node with the endpoints of all nodes, including itself.</p>
+        <p className="second">
+          Nothing is waiting to join. Restart a node with more drives, or start a new node with the endpoints of all
+          nodes.
+        </p>
       ) : (
         <ul className={css.choices}>
           {layout.candidates.map(c => (
             <li key={c.node}>
               <Check
                 checked={change.add?.includes(c.node) ?? false}
-                onChange={() => set({ ...change, add: toggled(change.add, c.node) })}>
-                <strong className="name-long">{c.node}</strong> with {counted(c.drives.length, 'drive')}
+                onChange={() => select(toggled(change.add, c.node))}>
+                <strong className="name-long">{c.node}</strong> with {counted(c.drives.length, 'new drive')}
+                {c.zone !== undefined && ` in zone ${c.zone}`}
               </Check>
-              {change.add?.includes(c.node) && zones.length > 0 && (
+              {change.add?.includes(c.node) && zones.length > 0 && !isMember(c.node) && (
                 <div className={css.zone}>
                   <TextField
                     label={`Zone of ${c.node}`}
                     isBare
                     list="zones"
-                    placeholder="zone"
+                    placeholder={c.zone ?? 'zone'}
                     defaultValue={change.zones?.[c.node] ?? ''}
                     onBlur={e => set({ ...change, zones: { ...change.zones, [c.node]: e.target.value.trim() } })}
                   />
@@ -48,6 +60,11 @@ export function TakeIn({ layout, change, set }: Choice) {
             </li>
           ))}
         </ul>
+      )}
+      {layout.candidates.length > 1 && unselected.length > 0 && (
+        <button type="button" className={css.more} onClick={() => select(layout.candidates.map(c => c.node))}>
+          Select all
+        </button>
       )}
       <datalist id="zones">
         {zones.map(z => (

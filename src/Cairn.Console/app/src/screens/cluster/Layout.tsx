@@ -8,6 +8,7 @@ import { navigate, useValues } from '../../routes';
 import { useCluster, useLayout } from '../../store/queries';
 import { isEmpty, readChange, writeChange } from './change';
 import { Drain, TakeIn } from './Choices';
+import { CodeChoice } from './CodeChoice';
 import { Moving } from './Moving';
 import { Plan } from './Plan';
 import { useTabs } from './tabs';
@@ -19,7 +20,7 @@ export function Layout() {
   const cluster = useCluster();
   const tabs = useTabs();
   const [values] = useValues();
-  const change = readChange(values);
+  const change = readChange(values, layout.data?.candidates.map(c => c.node));
   const set = (next: LayoutChange) => navigate(`/cluster/layout?${writeChange(next)}`, { replace: true });
   const plan = useQuery({
     queryKey: ['layout', 'plan', writeChange(change), layout.data?.epoch],
@@ -39,6 +40,7 @@ export function Layout() {
           <div className={css.columns}>
             <div className={css.stack}>
               <TakeIn layout={l} change={change} set={set} />
+              {l.code !== undefined && <CodeChoice layout={l} change={change} set={set} />}
               <Drain layout={l} cluster={cluster.data} change={change} set={set} />
             </div>
             <div className={css.stack}>
@@ -47,7 +49,7 @@ export function Layout() {
                 l.state === 'at rest' && (
                   <Panel>
                     <Empty title="Select nodes or drives to add or drain.">
-                      The plan shows how much data moves between nodes, and how much each node stores afterward.
+                      The plan shows the erasure code, the capacity and the tolerated failures, before and after.
                     </Empty>
                   </Panel>
                 )
@@ -59,6 +61,7 @@ export function Layout() {
                       change={change}
                       cluster={cluster.data}
                       madeAt={plan.dataUpdatedAt}
+                      isOutdated={plan.isPlaceholderData}
                       again={() => void plan.refetch()}
                     />
                   )}

@@ -8,6 +8,7 @@ import { Failure } from '../../parts/Answers';
 import { Button, Link } from '../../parts/Button';
 import { Panel } from '../../parts/Panel';
 import { Progress } from '../../parts/State';
+import { describeCode } from '../../store/code';
 import { goingOn } from '../../store/work';
 import css from './Layout.module.css';
 
@@ -18,6 +19,8 @@ export function Moving({ layout, cluster }: { layout: LayoutState; cluster: Clus
   const [error, setError] = useState<unknown>(null);
   const going = goingOn(cluster, layout).find(g => g.id === 'layout');
   const isStopped = layout.state === 'stopped';
+  const isCodeChange = cluster?.layout.codeChange !== undefined;
+  const verbs = isCodeChange ? ['Pause change', 'Resume change'] : ['Stop rebalance', 'Resume rebalance'];
   const turn = async () => {
     setError(null);
     try {
@@ -29,14 +32,19 @@ export function Moving({ layout, cluster }: { layout: LayoutState; cluster: Clus
 
   return (
     <Panel title={going?.title ?? 'Moving data to other drives'} note={going?.end}>
-      <Progress value={going?.progress ?? null} label="Moved" state={isStopped ? 'off' : 'work'} />
+      <Progress
+        value={going?.progress ?? null}
+        label={isCodeChange ? 'Progress of this step' : 'Moved'}
+        state={isStopped ? 'off' : 'work'}
+      />
       <div className={css.begin}>
         <span className="second">
           {going?.detail}
           {layout.toDrop > 0 && ` ${counted(layout.toDrop, 'partition')} to drop`}
         </span>
-        {may('admin:Rebalance') && <Button onClick={() => void turn()}>{isStopped ? 'Resume rebalance' : 'Stop rebalance'}</Button>}
+        {may('admin:Rebalance') && <Button onClick={() => void turn()}>{verbs[isStopped ? 1 : 0]}</Button>}
       </div>
+      {isCodeChange && <p className={css.remark}>{describeCode(cluster.layout)}</p>}
       {error !== null && <Failure error={error} />}
       <p className="note">
         See <Link to="/cluster">other background activity</Link>.

@@ -8,6 +8,7 @@ import { ButtonLink } from '../../parts/Button';
 import { Panel } from '../../parts/Panel';
 import { Mark, Note, type State } from '../../parts/State';
 import { navigate, useValues } from '../../routes';
+import { describeCode } from '../../store/code';
 import { driveStanding, findDrive } from '../../store/health';
 import { useCluster, useLayout } from '../../store/queries';
 import { goingOn } from '../../store/work';
@@ -54,8 +55,8 @@ function Machines({ cluster: c, layout, open }: { cluster: Cluster; layout: Layo
   const may = useMay();
   const standings = c.nodes.flatMap(n => n.drives.map(d => driveStanding(d, n).state));
   const zones = new Set(c.nodes.map(n => n.zone ?? ''));
-  const { width, standardParity: parity } = c.layout;
   const waiting = layout?.candidates ?? [];
+  const newDrives = waiting.flatMap(w => w.drives).length;
   return (
     <div className={css.stack}>
       <header className={css.head}>
@@ -73,13 +74,12 @@ function Machines({ cluster: c, layout, open }: { cluster: Cluster; layout: Layo
         )}
       </header>
       {waiting.length > 0 && (
-        <Note
-          state="work"
-          action={<ButtonLink to="/cluster/layout">{waiting.length === 1 ? 'Add node' : 'Add nodes'}</ButtonLink>}>
+        <Note state="work" action={<ButtonLink to="/cluster/layout?waiting">Review and add</ButtonLink>}>
           <strong>
-            {counted(waiting.length, 'new node')} {waiting.length === 1 ? 'is waiting' : 'are waiting'}
+            {counted(newDrives, 'new drive')} on {counted(waiting.length, 'node')}{' '}
+            {newDrives === 1 ? 'is' : 'are'} waiting
           </strong>{' '}
-          to join the cluster.
+          to join the store.
         </Note>
       )}
       <Panel>
@@ -96,9 +96,7 @@ function Machines({ cluster: c, layout, open }: { cluster: Cluster; layout: Layo
                 </li>
               ))}
           </ul>
-          <span>
-            Each object has {width - parity} data + {parity} parity shards on {width === 1 ? 'one drive' : `${width} drives`}
-          </span>
+          <span>{describeCode(c.layout)}</span>
         </footer>
       </Panel>
       <Panel title="Background activity" isFlush>

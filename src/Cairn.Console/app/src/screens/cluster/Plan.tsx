@@ -4,7 +4,7 @@ import { admin } from '../../api/admin';
 import { ApiError } from '../../api/request';
 import type { Cluster, LayoutChange, LayoutPlan } from '../../api/types';
 import { useMay } from '../../frame/session';
-import { bytes, count, counted, duration, time } from '../../format';
+import { bytes, counted, time } from '../../format';
 import { Command, Failure } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
 import { CellName } from '../../parts/CellName';
@@ -14,10 +14,10 @@ import { Table } from '../../parts/Table';
 import { toast } from '../../parts/toasts';
 import { navigate } from '../../routes';
 import { asCommand, bytesPerShard, flowsOf, sharesOf, type Share } from './change';
+import { compare, type Comparison } from './comparison';
 import { FlowChart } from './FlowChart';
+import { PlanFigures } from './PlanFigures';
 import css from './Layout.module.css';
-
-const MayFail = { zone: 'a whole zone', node: 'a whole node', drive: 'one drive', nothing: 'no drive' };
 
 /** What a change would do, and the button that does it. */
 export function Plan({
@@ -25,12 +25,15 @@ export function Plan({
   change,
   cluster,
   madeAt,
+  isOutdated,
   again,
 }: {
   plan: LayoutPlan;
   change: LayoutChange;
   cluster: Cluster | undefined;
   madeAt: number;
+  /** The plan belongs to an earlier selection, and the new one is still being computed. */
+  isOutdated: boolean;
   again: () => void;
 }) {
   const may = useMay();
@@ -38,7 +41,9 @@ export function Plan({
   const [error, setError] = useState<unknown>(null);
   const [isBusy, setBusy] = useState(false);
   const size = bytesPerShard(cluster, plan);
-  const figure = (shards: number) => (size === null ? counted(shards, 'shard') : bytes(shards * size));
+  // A new code changes the size of a shard, so the present average does not apply.
+  const figure = (shards: number) =>
+    size === null || plan.changesCode ? counted(shards, 'shard') : bytes(shards * size);
   const shares = sharesOf(plan);
   const most = Math.max(...shares.map(s => Math.max(s.before, s.after)), 1);
   const begin = async () => {
@@ -46,14 +51,14 @@ export function Plan({
     setError(null);
     try {
       await admin.applyLayout({ ...change, epoch: plan.epoch });
-      toast('The rebalance has started.');
+      toast(plan.changesCode ? 'The change of the erasure code has started.' : 'The rebalance has started.');
       navigate('/cluster/layout');
     } catch (e) {
       setError(e);
     }
 
     setBusy(false);
-    await client.invalidateQueries({ queryKey: ['layout'] });
+    await Promise.all(['cluster', 'layout'].map(key => client.invalidateQueries({ queryKey: [key] })));
   };
 
   return (
@@ -64,39 +69,33 @@ export function Plan({
           For layout {plan.epoch}, created at {time(new Date(madeAt))}
         </>
       }>
-      {plan.moves === 0 ? (
-        <p className="second">This change does not move any data.</p>
-      ) : (
-        <div className={css.figures}>
-          <div>
-            <strong>{size === null ? count(plan.moves) : `about ${plan.estimate ? bytes(plan.estimate.bytes) : figure(plan.moves)}`}</strong>
-            <span>{counted(plan.moves, 'partition shard')} to move</span>
-          </div>
-          {plan.estimate && (
-            <div>
-              <strong>{duration(plan.estimate.seconds)}</strong>
-              <span>{plan.estimate.isPaceMeasured ? 'at the speed of the last rebalance' : 'assuming 50 MB/s per drive'}</span>
-            </div>
-          )}
-          <div>
-            <strong>no downtime</strong>
-            <span>reads and writes continue</span>
-          </div>
-          {plan.mayFail && (
-            <div>
-              <strong>{MayFail[plan.mayFail]}</strong>
-              <span>can fail during the move without stopping writes</span>
-            </div>
-          )}
+      <PlanFigures plan={plan} shardBytes={size} />
+      {plan.before && plan.after && (
+        <div className={`${css.table} ${css.comparison}`}>
+          <Table<Comparison>
+            label="The store before and after"
+            rows={compare(plan.before, plan.after)}
+            rowKey={row => row.name}
+            columns={[
+              { name: 'Store', cell: row => row.name },
+              { name: 'Before', cell: row => <span className="second">{row.before}</span> },
+              { name: 'After', cell: row => (row.after === row.before ? row.after : <strong>{row.after}</strong>) },
+            ]}
+          />
         </div>
       )}
+      {plan.notes?.map(note => (
+        <p key={note} className={css.remark}>
+          {note}
+        </p>
+      ))}
       {plan.warning && (
-        <p role="alert">
+        <p role="alert" className={css.remark}>
           <strong>Warning:</strong> {plan.warning}
         </p>
       )}
       <FlowChart flows={flowsOf(plan)} figure={figure} />
-      <div className={css.table}>
+      <div className={css.table} hidden={plan.changesCode && shares.length === 1}>
         <Table<Share>
           label="Data on each node before and after"
           rows={shares}
@@ -143,11 +142,15 @@ export function Plan({
         ))}
       <footer className={css.begin}>
         {may('admin:Rebalance') && (
-          <Button kind="main" isBusy={isBusy} onClick={() => void begin()}>
-            Start rebalance
+          <Button kind="main" isBusy={isBusy} disabled={isOutdated} onClick={() => void begin()}>
+            {plan.changesCode ? `Start and change the code to ${plan.after?.code}` : 'Start rebalance'}
           </Button>
         )}
-        <span className="note">You can stop the rebalance at any time and resume it later.</span>
+        <span className="note">
+          {plan.changesCode
+            ? 'You can pause and resume the change, but you cannot cancel it.'
+            : 'You can stop the rebalance at any time and resume it later.'}
+        </span>
       </footer>
       <Command>{asCommand(change, plan.epoch)}</Command>
     </Panel>

@@ -21,8 +21,8 @@ it('leads to the drive, the node or the plan that it is about', () => {
   );
   expect(deedOf(advice('nodeAway', 'node3'), cluster, true).to).toBe('/cluster?node=node3');
   expect(deedOf(advice('drivesWait', 'node7:9000'), cluster, true)).toMatchObject({
-    button: 'Add node',
-    to: '/cluster/layout?add=node7%3A9000',
+    button: 'Review and add',
+    to: '/cluster/layout?waiting',
   });
   expect(deedOf(advice('drivesWait', 'node7:9000'), cluster, false).button).toBe('View');
 });

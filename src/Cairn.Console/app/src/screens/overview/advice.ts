@@ -61,10 +61,16 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
       return show(`A background job is failing on ${nodeName}`);
     case 'drivesWait':
       return {
-        title: `${subject} is waiting to join`,
-        button: mayChange ? 'Add node' : 'View',
-        to: `/cluster/layout?add=${encodeURIComponent(subject)}`,
+        title: `New drives of ${subject} are waiting to join`,
+        button: mayChange ? 'Review and add' : 'View',
+        to: '/cluster/layout?waiting',
       };
+    case 'codeChanging':
+      return { title: 'The erasure code is changing', button: 'View', to: '/cluster/layout' };
+    case 'codeChangePaused':
+      return { title: 'The change of the erasure code is paused', button: 'View', to: '/cluster/layout' };
+    case 'codeChangeStuck':
+      return { title: 'The change of the erasure code cannot continue', button: 'View', to: '/cluster/layout' };
     default:
       return show(subject);
   }
