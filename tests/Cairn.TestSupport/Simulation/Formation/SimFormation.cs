@@ -60,6 +60,8 @@ internal sealed class SimFormation
 
     public void Heal() => _network.Heal();
 
+    public AgreementAcceptor AcceptorOf(int node) => _network.AcceptorOf(node);
+
     /// <summary>A node that was started answers no more.</summary>
     public void Stop(int node) => _isUp[node] = false;
 
@@ -171,7 +173,10 @@ internal sealed class SimFormation
             }
 
             AcceptorState? state = await formation._network.AcceptorOf(node).GetStateAsync(cancellationToken);
-            return state is { Document.Version: > 0 } ? LayoutCodec.Decode(state.Document.Content).Voters : [];
+            StoreLayout? layout = state is { Document.Version: > 0 } ? LayoutCodec.Decode(state.Document.Content) : null;
+            return layout is null || SingleNodeStart.FindFormerName(layout, formation._descriptions[node]) is not null
+                ? []
+                : layout.Voters;
         }
 
         public ValueTask IntroduceAsync(int node, CancellationToken cancellationToken)
