@@ -60,6 +60,18 @@ public sealed class PathStatusTests : IDisposable
         Assert.Null(SharedDevices.Describe([folders[0], "/proc"]));
     }
 
+    // Otherwise a node whose first drive is not mounted would form a new store on it and on the added drives.
+    [Fact]
+    public void Remembered_drives_are_found_after_an_added_drive_has_changed_the_common_folder()
+    {
+        string[] paths = [At("srv/data"), At("mnt/drive2"), At("mnt/drive3")];
+        RememberedDrive drive = new(new DeploymentId(Guid.NewGuid()), new DriveId(Guid.NewGuid()), paths[0]);
+        Assert.Empty(RememberedDriveFile.ReadAbove(paths).ByPath);
+        new RememberedDriveFile(RememberedDriveFile.FolderAbove(paths[..1]))
+            .Put(drive.Deployment, paths[..1], new Dictionary<string, RememberedDrive> { [paths[0]] = drive });
+        Assert.Equal(drive, RememberedDriveFile.ReadAbove(paths).ByPath[paths[0]]);
+    }
+
     [Fact]
     public void Remembered_drives_are_read_back_and_those_of_other_nodes_stay()
     {

@@ -98,6 +98,51 @@ public sealed class DriveAcceptorStoreTests
         });
     }
 
+    // A crash in the middle of a save leaves the same drives behind as writes that fail.
+    [Theory]
+    [InlineData(1, 4)]
+    [InlineData(1, 9)]
+    [InlineData(2, 8)]
+    public void Vote_is_found_whichever_added_drives_miss_the_layout_that_adds_them(int before, int after)
+    {
+        for (ulong seed = 0; seed < 20; seed++)
+        {
+            World world = new(seed);
+            world.Run(async () =>
+            {
+                SimDisk[] disks = [.. Enumerable.Range(0, after).Select(i => new SimDisk(world, "disk " + i))];
+                SimDriveSet set = await OpenSetAsync(world, disks[..before]);
+                AcceptorState first = StateOf(set, version: 1);
+                await new DriveAcceptorStore(set.Bays).SaveAsync(first, CancellationToken.None);
+                Array.ForEach(disks, disk => disk.LosePower());
+
+                set = await OpenSetAsync(world, disks);
+                AcceptorState grown = StateOf(set, version: 2);
+                Array.ForEach(disks[before..], disk => disk.Faults.WriteErrorChance = world.Random.Chance(0.6) ? 1 : 0);
+                DriveAcceptorStore store = new(set.Bays);
+                Assert.Equal(first, await store.LoadAsync(CancellationToken.None));
+                Exception? failure = await Record.ExceptionAsync(
+                    async () => await store.SaveAsync(grown, CancellationToken.None));
+                Array.ForEach(disks, disk => disk.Faults.Clear());
+                Array.ForEach(disks, disk => disk.LosePower());
+                if (failure is null)
+                {
+                    disks[0] = new SimDisk(world, "replacement");
+                }
+
+                AcceptorState? found = await (await OpenAsync(world, disks)).LoadAsync(CancellationToken.None);
+                Assert.Contains(found, (AcceptorState?[])(failure is IOException ? [first, grown] : [grown]));
+            });
+        }
+
+        static AcceptorState StateOf(SimDriveSet set, int version)
+        {
+            StoreLayout layout = LayoutPlanner.PlanFirst([.. set.Bays.Select(bay => new LayoutDrive(bay.Id, "node"))]);
+            Ballot ballot = Ballot.At(DateTimeOffset.UnixEpoch + TimeSpan.FromDays(20_000 + version));
+            return new(ballot, ballot, new AgreedDocument(default, version, LayoutCodec.Encode(layout)));
+        }
+    }
+
     [Fact]
     public void Vote_is_not_lost_with_drives_that_cannot_be_read()
     {
