@@ -63,9 +63,9 @@ internal sealed class SingleNodeStart(
 
     public Electorate ElectorateOf(AgreedDocument document) => new([nodes.Names[nodes.Self]]);
 
-    public ValueTask<AgreementReply?> AskAsync(
+    public async ValueTask<AgreementReply?> AskAsync(
         string voter, AgreementRequest request, CancellationToken cancellationToken) =>
-        nodes.AskAsync(nodes.Self, request, cancellationToken);
+        await acceptor.HandleAsync(request, cancellationToken);
 
     // A store that has ever had another node is excluded, because that node may still know this one by its name.
     private static bool IsSingle(StoreLayout layout) =>
@@ -109,7 +109,10 @@ internal sealed class SingleNodeStart(
         AgreementReply?[] replies = await Task.WhenAll(others.Select(
             node => nodes.AskAsync(node, AgreementRequest.Peek(default), cancellationToken).AsTask())); // (1)
         string[] silent =
-            [.. others.Where((node, index) => known[node] is null || replies[index] is null).Select(node => nodes.Names[node])];
+        [
+            .. others.Where((node, index) => known[node] is null || replies[index] is null)
+                .Select(node => nodes.Names[node]),
+        ];
         if (FindFormerName(layout, self) is null)
         {
             if (replies.Any(reply => reply?.State.Document.Version > 0))
@@ -152,7 +155,8 @@ internal sealed class SingleNodeStart(
         }
 
         DocumentAgreement agreement = new(this, clock, environment.Time, environment.Entropy, held.Deployment);
-        AgreedDocument next = new(held.Deployment, held.Version + 1, LayoutCodec.Encode(layout.WithSingleNode(self.Name, zone)));
+        byte[] content = LayoutCodec.Encode(layout.WithSingleNode(self.Name, zone));
+        AgreedDocument next = new(held.Deployment, held.Version + 1, content);
         return (await agreement.TryChangeAsync(next, cancellationToken)).Outcome == ChangeOutcome.Changed;
     }
 }

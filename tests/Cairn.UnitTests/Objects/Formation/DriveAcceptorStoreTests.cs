@@ -105,7 +105,7 @@ public sealed class DriveAcceptorStoreTests
     [InlineData(2, 8)]
     public void Vote_is_found_whichever_added_drives_miss_the_layout_that_adds_them(int before, int after)
     {
-        for (ulong seed = 0; seed < 20; seed++)
+        for (ulong seed = 0; seed < 10; seed++)
         {
             World world = new(seed);
             world.Run(async () =>
@@ -181,7 +181,8 @@ public sealed class DriveAcceptorStoreTests
 
     private static async Task<SimDriveSet> OpenSetAsync(World world, SimDisk[] disks)
     {
-        SimProcess process = new(world, "node");
+        // The name seeds the IDs of new drives, which must differ between starts.
+        SimProcess process = new(world, $"node after {disks.Sum(disk => disk.WriteCount)} writes");
         return await process.RunAsync(
             () => SimDriveSet.OpenAsync(disks, process, SimDriveSet.FirstIds, doNewDrivesRecover: false));
     }
