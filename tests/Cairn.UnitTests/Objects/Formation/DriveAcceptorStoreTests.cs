@@ -101,7 +101,7 @@ public sealed class DriveAcceptorStoreTests
     // A crash in the middle of a save leaves the same drives behind as writes that fail.
     [Theory]
     [InlineData(1, 4)]
-    [InlineData(1, 9)]
+    [InlineData(1, 8)]
     [InlineData(2, 8)]
     public void Vote_is_found_whichever_added_drives_miss_the_layout_that_adds_them(int before, int after)
     {
