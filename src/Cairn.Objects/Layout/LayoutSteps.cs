@@ -132,7 +132,7 @@ internal static class LayoutSteps
         if (VoterSpread.Choose(layout, candidates, Math.Max(MostVoters, staying.Length)) is { } spread)
         {
             bool isBetter = gone is not null || spread.Count > voters.Count || !VoterSpread.SurvivesZone(layout, voters);
-            return isBetter ? layout.ElectVoters(spread) : null;
+            return isBetter && 2 * spread.Count(isReady) > spread.Count ? layout.ElectVoters(spread) : null;
         }
 
         // Two voters both have to be there, which is worse than one: a second one comes with a third, or for one that left.

@@ -41,6 +41,11 @@ public sealed class VoterSpreadTests
     public void Voter_that_is_offline_keeps_its_vote_while_the_spread_is_right() =>
         Assert.Null(LayoutSteps.NextVoters(LayoutOf("aabbcc", founders: 6), static node => node != "a0"));
 
+    // The election would fail again and again, and would hold up the moves that replace those nodes.
+    [Fact]
+    public void Voters_without_a_responding_majority_are_not_elected() =>
+        Assert.Null(LayoutSteps.NextVoters(LayoutOf("aaaabc", founders: 6), static node => node[0] == 'a'));
+
     private static StoreLayout LayoutOf(string zones, int founders)
     {
         LayoutDrive[] drives =
