@@ -4,9 +4,9 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Clusters;
 
-/// <summary>Six nodes in three zones, each in its own network namespace. The nodes of a zone that is cut off keep running.</summary>
+/// <summary>Six nodes in three zones, each in its own network namespace. Nodes that are cut off keep running.</summary>
 [Collection(AloneGroup.Name)]
-[Trait("suite", "system")]
+[Trait("suite", "interop")]
 public sealed class ZoneCutTests
 {
     private const int NodeCount = 6;
@@ -45,7 +45,8 @@ public sealed class ZoneCutTests
         StoredObjects objects = new(nodes[0]);
         await objects.CreateBucketAsync();
         await objects.WriteAsync("before", 1);
-        await using SteadyLoad load = await SteadyLoad.StartAsync([.. others.Select(TestEndpoint.Of)], workers: 4, size: 16_000);
+        await using SteadyLoad load = await SteadyLoad.StartAsync(
+            [.. others.Select(TestEndpoint.Of)], workers: 4, size: 16_000);
 
         ChangeLinks(network.Cut);
         objects.Via = others[0];
