@@ -17,7 +17,8 @@ namespace Cairn.Objects.Formation;
 /// drive that took another one's place knows nothing: when all can be read and fewer hold a state than a save leaves behind,
 /// the node has never voted, or has lost its vote with its drives, and enters as a new one.
 /// Before a state gives the node further drives, the previous state is written to more than half of them. Otherwise a crash
-/// could leave the new state on too few of its drives, which would look like a lost vote.
+/// could leave the new state on too few of its drives, which would look like a lost vote. The new state reaches an added
+/// drive only after more than half of the previous drives, so that those can never again supply the previous state.
 /// Failure: a save that reached too few drives may be found by one start and missed by the next; so what is found is
 /// brought to enough drives before anybody hears of it.
 /// </remarks>
@@ -44,7 +45,7 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
             }
         }
 
-        AcceptorState? newest = answers.Values.MaxBy(state => (state?.Promised ?? default, state?.Accepted ?? default));
+        AcceptorState? newest = FindNewest(answers.Values);
         HashSet<DriveId> voting = VotingIn(newest);
         int holders = CountPlaces(voting, [.. answers.Where(answer => answer.Value is not null).Select(answer => answer.Key)]);
         int needed = voting.Count - MajorityOf(voting) + 1;
@@ -56,7 +57,12 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
                 : throw Missing(holders, needed, voting.Count, answers);
         }
 
-        _voting = voting;
+        // If no added drive has the newest state, it may not have reached more than half of the previous drives yet.
+        AcceptorState? previous = FindNewest(answers.Values.Where(state => !newest.Equals(state)));
+        HashSet<DriveId> before = previous is null ? voting : VotingIn(previous);
+        bool isGrowing = before.IsProperSubsetOf(voting)
+            && answers.All(answer => before.Contains(answer.Key) || !newest.Equals(answer.Value));
+        _voting = isGrowing ? before : voting;
         _last = newest;
         if (answers.Values.Any(state => !newest.Equals(state)))
         {
@@ -102,32 +108,45 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
     {
         byte[] bytes = AgreementCodec.Encode(state);
         HashSet<DriveId> saved = [];
-        foreach (DriveBay bay in bays)
-        {
-            if (bay.Drive is { } drive && await drive.WriteDocumentAsync(Document, bytes, cancellationToken) == DriveFault.None)
-            {
-                saved.Add(bay.Id);
-            }
-        }
+        await WriteToAsync(bays.Where(bay => _voting.Contains(bay.Id)));
+        RequireMajority(_voting, saved.Count + CountGone(_voting));
+        await WriteToAsync(bays.Where(bay => !_voting.Contains(bay.Id)));
+        RequireMajority(_voting, CountPlaces(_voting, saved));
+        RequireMajority(voting, CountPlaces(voting, saved));
 
-        foreach (HashSet<DriveId> set in (HashSet<DriveId>[])[_voting, voting])
+        async ValueTask WriteToAsync(IEnumerable<DriveBay> targets)
         {
-            int reached = CountPlaces(set, saved);
-            if (set.Count > 0 && reached < MajorityOf(set))
+            foreach (DriveBay bay in targets)
             {
-                throw new IOException(
-                    $"Only {reached} of {set.Count} drives of this node are writable; {MajorityOf(set)} are needed to agree on "
-                    + "a layout.");
+                if (bay.Drive is { } drive
+                    && await drive.WriteDocumentAsync(Document, bytes, cancellationToken) == DriveFault.None)
+                {
+                    saved.Add(bay.Id);
+                }
             }
         }
     }
 
+    private static void RequireMajority(HashSet<DriveId> voting, int reached)
+    {
+        if (voting.Count > 0 && reached < MajorityOf(voting))
+        {
+            throw new IOException(
+                $"Only {reached} of {voting.Count} drives of this node are writable; {MajorityOf(voting)} are needed to "
+                + "agree on a layout.");
+        }
+    }
+
+    private static AcceptorState? FindNewest(IEnumerable<AcceptorState?> states) =>
+        states.OfType<AcceptorState>().MaxBy(state => (state.Promised, state.Accepted));
+
+    private int CountGone(HashSet<DriveId> voting) => voting.Count(id => bays.All(bay => bay.Id != id));
+
     // A new drive stands in for one that is gone, since it will have its place in the layout.
     private int CountPlaces(HashSet<DriveId> voting, HashSet<DriveId> having)
     {
-        int gone = voting.Count(id => bays.All(bay => bay.Id != id));
         int voters = having.Count(voting.Contains);
-        return voters + Math.Min(gone, having.Count - voters);
+        return voters + Math.Min(CountGone(voting), having.Count - voters);
     }
 
     private static int MajorityOf(HashSet<DriveId> voting) => (voting.Count / 2) + 1;

@@ -71,8 +71,18 @@ internal sealed class SingleNodeStart(
     private static bool IsSingle(StoreLayout layout) =>
         layout is { Voters: [var voter], FormerVoters: [] } && layout.Drives.All(drive => drive.Node == voter);
 
-    private static void RefuseUsedNode(NodeDescription self, NodeDescription other, AgreementReply reply)
+    private static void RefuseUsedNode(
+        NodeDescription self, NodeDescription other, AgreedDocument held, AgreementReply reply)
     {
+        AgreedDocument theirs = reply.State.Document;
+        if (theirs.Deployment == held.Deployment && !IsSingle(LayoutFormation.Decode(theirs)))
+        {
+            throw new FormationException(
+                $"The drives of {self.Name} are an outdated copy from before this store became a cluster, and "
+                + $"{other.Name} has the current layout. Leave the other nodes as they are. Start this node with its "
+                + "current drives, or with empty drives, which the cluster then rebuilds.");
+        }
+
         if (other.Drives.Intersect(self.Drives).Any())
         {
             throw new FormationException(
@@ -128,7 +138,7 @@ internal sealed class SingleNodeStart(
         {
             if (known[node] is { } other && reply is not null)
             {
-                RefuseUsedNode(self, other, reply); // (2)
+                RefuseUsedNode(self, other, held, reply); // (2)
             }
         }
 

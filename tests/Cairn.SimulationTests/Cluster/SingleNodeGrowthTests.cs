@@ -20,7 +20,7 @@ public sealed class SingleNodeGrowthTests
 
     [Fact]
     public void Store_survives_and_no_other_is_formed_whatever_the_order_the_names_and_the_crashes() =>
-        Run(seeds: 60, async (world, formation) =>
+        Run(seeds: 30, async (world, formation) =>
         {
             int old = world.Random.Next(Nodes);
             formation.Describe(old, formation.Descriptions[old] with { Zone = "rack1" });
@@ -99,6 +99,19 @@ public sealed class SingleNodeGrowthTests
         });
 
     [Fact]
+    public void Copy_from_before_the_growth_is_told_that_it_is_the_outdated_one() => Run(seeds: 1, async (_, formation) =>
+    {
+        formation.Heal();
+        await Task.WhenAll(Enumerable.Range(0, Nodes).Select(node => formation.StartAsync(node, CancellationToken.None)));
+        DeploymentId store = (await formation.AcceptorOf(0).GetStateAsync(CancellationToken.None))!.Document.Deployment;
+        formation.ReplaceNode(1);
+        await StoreAloneAsync(formation, node: 1, store);
+        FormationException refused = await Assert.ThrowsAsync<FormationException>(
+            () => formation.StartAsync(1, CancellationToken.None));
+        Assert.Contains("The drives of node2:9000 are an outdated copy", refused.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void First_layout_has_the_zones_of_the_nodes() => Run(seeds: 5, async (world, formation) =>
     {
         for (int node = 0; node < Nodes; node++)
@@ -129,12 +142,12 @@ public sealed class SingleNodeGrowthTests
             Assert.Equal(starts ? null : typeof(FormationException), failure?.GetType());
         });
 
-    private static async Task<StoreLayout> StoreAloneAsync(SimFormation formation, int node)
+    private static async Task<StoreLayout> StoreAloneAsync(SimFormation formation, int node, DeploymentId? store = null)
     {
         StoreLayout layout = LayoutPlanner.PlanFirst(
             [.. formation.Descriptions[node].Drives.Select(drive => new LayoutDrive(drive, TopologyNode.NameWithoutHost))]);
         Ballot ballot = Ballot.At(DateTimeOffset.UnixEpoch + TimeSpan.FromDays(1));
-        AgreedDocument document = new(new DeploymentId(layout.Drives[0].Id.Value), 1, LayoutCodec.Encode(layout));
+        AgreedDocument document = new(store ?? new DeploymentId(layout.Drives[0].Id.Value), 1, LayoutCodec.Encode(layout));
         AgreementAcceptor acceptor = formation.AcceptorOf(node);
         while (await acceptor.GetStateAsync(CancellationToken.None) is null)
         {

@@ -103,44 +103,49 @@ public sealed class DriveAcceptorStoreTests
     [InlineData(1, 4)]
     [InlineData(1, 8)]
     [InlineData(2, 8)]
-    public void Vote_is_found_whichever_added_drives_miss_the_layout_that_adds_them(int before, int after)
+    public void Vote_is_found_however_many_added_drives_miss_the_layout_that_adds_them(int before, int after)
     {
-        for (ulong seed = 0; seed < 10; seed++)
+        for (int writable = before; writable <= after; writable++)
         {
-            World world = new(seed);
+            World world = new(6);
             world.Run(async () =>
             {
                 SimDisk[] disks = [.. Enumerable.Range(0, after).Select(i => new SimDisk(world, "disk " + i))];
-                SimDriveSet set = await OpenSetAsync(world, disks[..before]);
-                AcceptorState first = StateOf(set, version: 1);
-                await new DriveAcceptorStore(set.Bays).SaveAsync(first, CancellationToken.None);
-                Array.ForEach(disks, disk => disk.LosePower());
-
-                set = await OpenSetAsync(world, disks);
-                AcceptorState grown = StateOf(set, version: 2);
-                Array.ForEach(disks[before..], disk => disk.Faults.WriteErrorChance = world.Random.Chance(0.6) ? 1 : 0);
-                DriveAcceptorStore store = new(set.Bays);
+                (DriveAcceptorStore store, AcceptorState first, AcceptorState grown) = await AddAsync(world, disks, before);
+                Array.ForEach(disks[writable..], disk => disk.Faults.WriteErrorChance = 1);
                 Assert.Equal(first, await store.LoadAsync(CancellationToken.None));
-                Exception? failure = await Record.ExceptionAsync(
-                    async () => await store.SaveAsync(grown, CancellationToken.None));
-                Array.ForEach(disks, disk => disk.Faults.Clear());
-                Array.ForEach(disks, disk => disk.LosePower());
-                if (failure is null)
+                bool isSaved = await TrySaveAsync(store, grown, disks);
+                Assert.Equal(2 * writable > after, isSaved);
+                if (isSaved)
                 {
                     disks[0] = new SimDisk(world, "replacement");
                 }
 
-                AcceptorState? found = await (await OpenAsync(world, disks)).LoadAsync(CancellationToken.None);
-                Assert.Contains(found, (AcceptorState?[])(failure is IOException ? [first, grown] : [grown]));
+                store = await OpenAsync(world, disks);
+                Assert.Equal(isSaved ? grown : first, await store.LoadAsync(CancellationToken.None));
             });
         }
+    }
 
-        static AcceptorState StateOf(SimDriveSet set, int version)
+    // Otherwise the node could vote on without those drives, and forget these votes when it later finds only them.
+    [Theory]
+    [InlineData(1, 4, 1)]
+    [InlineData(3, 8, 2)]
+    public void Added_drives_do_not_vote_alone_until_most_previous_drives_have_their_layout(int before, int after, int failing)
+    {
+        World world = new(7);
+        world.Run(async () =>
         {
-            StoreLayout layout = LayoutPlanner.PlanFirst([.. set.Bays.Select(bay => new LayoutDrive(bay.Id, "node"))]);
-            Ballot ballot = Ballot.At(DateTimeOffset.UnixEpoch + TimeSpan.FromDays(20_000 + version));
-            return new(ballot, ballot, new AgreedDocument(default, version, LayoutCodec.Encode(layout)));
-        }
+            SimDisk[] disks = [.. Enumerable.Range(0, after).Select(i => new SimDisk(world, "disk " + i))];
+            (DriveAcceptorStore store, _, AcceptorState grown) = await AddAsync(world, disks, before);
+            await store.LoadAsync(CancellationToken.None);
+            Array.ForEach(disks[..failing], disk => disk.Faults.WriteErrorChance = 1);
+            Assert.False(await TrySaveAsync(store, grown, disks));
+
+            store = await OpenAsync(world, disks);
+            Array.ForEach(disks[..failing], disk => disk.Remove());
+            await Assert.ThrowsAnyAsync<IOException>(async () => await store.LoadAsync(CancellationToken.None));
+        });
     }
 
     [Fact]
@@ -174,6 +179,34 @@ public sealed class DriveAcceptorStoreTests
             Assert.True((await Expect.Ok(set.Bays[1].AcceptAsync(accept, CancellationToken.None))).IsAccepted);
             Assert.True(await store.HasServedAsync(CancellationToken.None));
         });
+    }
+
+    /// <summary>Votes for a layout of the first drives, and starts again with all drives.</summary>
+    private static async Task<(DriveAcceptorStore Store, AcceptorState First, AcceptorState Grown)> AddAsync(
+        World world, SimDisk[] disks, int before)
+    {
+        SimDriveSet set = await OpenSetAsync(world, disks[..before]);
+        AcceptorState first = StateOf(version: 1);
+        Assert.True(await TrySaveAsync(new DriveAcceptorStore(set.Bays), first, disks));
+        set = await OpenSetAsync(world, disks);
+        return (new DriveAcceptorStore(set.Bays), first, StateOf(version: 2));
+
+        AcceptorState StateOf(int version)
+        {
+            StoreLayout layout = LayoutPlanner.PlanFirst([.. set.Bays.Select(bay => new LayoutDrive(bay.Id, "node"))]);
+            Ballot ballot = Ballot.At(DateTimeOffset.UnixEpoch + TimeSpan.FromDays(20_000 + version));
+            return new(ballot, ballot, new AgreedDocument(default, version, LayoutCodec.Encode(layout)));
+        }
+    }
+
+    /// <summary>Saves a state, and then cuts the power and ends all faults.</summary>
+    private static async Task<bool> TrySaveAsync(DriveAcceptorStore store, AcceptorState state, SimDisk[] disks)
+    {
+        Exception? failure = await Record.ExceptionAsync(async () => await store.SaveAsync(state, CancellationToken.None));
+        Assert.True(failure is null or IOException, failure?.ToString());
+        Array.ForEach(disks, disk => disk.Faults.Clear());
+        Array.ForEach(disks, disk => disk.LosePower());
+        return failure is null;
     }
 
     private static async Task<DriveAcceptorStore> OpenAsync(World world, SimDisk[] disks) =>
