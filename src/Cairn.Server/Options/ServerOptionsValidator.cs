@@ -46,7 +46,6 @@ internal sealed class ServerOptionsValidator
         ListenAddress? cluster = _options[ServerSettings.ClusterAddress] is null ? null : ReadAddress(ServerSettings.ClusterAddress);
         ClusterTopology? topology = ReadTopology(address.Port, cluster?.Port);
         string[] drives = [.. topology?.AsGiven.Select(endpoint => endpoint.Path) ?? []];
-        RefuseUnprotected(topology);
         (int? standard, int? reduced) = ReadParities(drives.Length);
         string credentials = ReadCredentialsFile(drives);
         SiteModel? site = SiteSettings.Read(_options, address, Refuse);
@@ -125,6 +124,7 @@ internal sealed class ServerOptionsValidator
         _problems.AddRange(problems
             .Concat(_options.DrivePatterns.Where(IsLikeAnOption).Select(path => $"'{path}' looks like an option; write ./{path}"))
             .Select(problem => $"{ServerSettings.Drives.Key}: {problem}"));
+        RefuseUnprotected(topology);
         return topology;
     }
 
