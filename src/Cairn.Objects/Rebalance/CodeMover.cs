@@ -77,6 +77,12 @@ internal sealed class CodeMover(
             return _time.GetElapsedTime(_stageSeenAt) > pace.Patience ? Wait(unfenced) : MoveStep.Waiting;
         }
 
+        // Added drives are rebuilt if their node restarts right after the change begins. The new code needs them.
+        if (layout.CodeChange.Stage == CodeChangeStage.Announced && obstacles.FindUnusableDrive() is { } unusable)
+        {
+            return Wait(unusable);
+        }
+
         if (CodeSteps.CanAdvance(layout))
         {
             progress.Wait(null);
