@@ -21,7 +21,10 @@ internal static class ChangeNoteCopy
 
     /// <returns>Whether the drive has noted all that every one of the sources had when the copy began.</returns>
     public static ValueTask<bool> TryBringAsync(
-        StoreEngine engine, IEnumerable<DriveHandle> sources, DriveHandle target, CancellationToken cancellationToken) =>
+        StoreEngine engine,
+        IEnumerable<DriveHandle> sources,
+        DriveHandle target,
+        CancellationToken cancellationToken) =>
         TryCopyAsync(engine, sources, _ => [target], cancellationToken);
 
     /// <summary>Copies the notes of some partitions to all of their positions.</summary>

@@ -117,7 +117,7 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
         }
     }
 
-    /// <returns>The outcome of the first position that fails, which is null if it has promised a higher ballot.</returns>
+    /// <returns>The outcome of the first position that fails: null if it has promised a higher ballot.</returns>
     private async ValueTask<HealOutcome?> BringAsync(
         Partition partition, Proposal chosen, CancellationToken cancellationToken)
     {
@@ -184,7 +184,8 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
         RestoredShards restored = await _restorer.RestoreAsync(partition, value, lacking, cancellationToken);
         foreach (int position in restored.IsLost ? lacking : default)
         {
-            _ = await _restorer.TryGiveUpAsync(partition, value, partition.Drives[position].Members[0], cancellationToken);
+            DriveReplica drive = partition.Drives[position].Members[0];
+            _ = await _restorer.TryGiveUpAsync(partition, value, drive, cancellationToken);
         }
 
         return value with { InlineShards = restored.Inline, InlinePositions = restored.Positions };

@@ -28,7 +28,7 @@ internal sealed class CodeMover(
     /// <summary>Several nodes record their work at the same time.</summary>
     private const int MaxAttempts = 10;
 
-    /// <summary>Each retry scans the drives, so the pause between failures grows to this multiple of the rest.</summary>
+    /// <summary>Each retry scans the drives, so the backoff grows to this multiple of MovePace.Rest.</summary>
     private const int MaxRests = 16;
 
     /// <summary>The time that a batch should take. Each batch costs a scan, and each record costs an epoch.</summary>
@@ -239,7 +239,10 @@ internal sealed class CodeMover(
 
     // (3) The notes come after the values, because committing a value may add one.
     private async ValueTask<bool> TryCopyGatesAndNotesAsync(
-        StorePlacement placement, IReadOnlyList<DriveHandle> drives, List<int> done, CancellationToken cancellationToken)
+        StorePlacement placement,
+        IReadOnlyList<DriveHandle> drives,
+        List<int> done,
+        CancellationToken cancellationToken)
     {
         // One drive collects the gates and passes them on, which takes 3n listings instead of n times n.
         DriveHandle collector = drives[0];

@@ -4,7 +4,7 @@ using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Rebalance;
 
-/// <summary>Finds what holds up a change of the erasure code, and names it in words that follow "waiting for".</summary>
+/// <summary>Names what holds up a change of the erasure code, in words that follow "waiting for".</summary>
 internal sealed class CodeObstacles
 {
     private readonly StoreLayout _layout;

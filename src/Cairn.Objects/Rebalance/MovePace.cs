@@ -17,9 +17,10 @@ public sealed record MovePace
 
     /// <summary>
     /// How many values a code change works on at a time, on average, while this node serves clients. It must be above
-    /// 0. Without clients, the work runs at full speed.
+    /// 0. It is lower than for a rebuild, because each value is written to every drive. Without clients, the work runs
+    /// at full speed.
     /// </summary>
-    public double BesideClients { get; init; } = 0.4;
+    public double BesideClients { get; init; } = 0.15;
 
     /// <summary>Values that are brought at once.</summary>
     public int Concurrency { get; init; } = 8;

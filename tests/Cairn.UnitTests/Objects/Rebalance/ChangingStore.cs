@@ -55,13 +55,13 @@ internal sealed class ChangingStore : ILayoutRegister, ILogger
     public RecodeCounts Counts => RecodeCounts.Sum(Nodes.Select(node => node.Layouts.MoveCounts.Recoding));
 
     /// <summary>Runs a scenario on a store that uses the first drives, and has a versioned bucket.</summary>
-    public static void Run(int used, int drives, Func<ChangingStore, Task> scenario, int nodes = 1) => QuorumFixture.Run(
+    public static void Run(int used, int drives, Func<ChangingStore, Task> test, int nodes = 1) => QuorumFixture.Run(
         drives,
         async disks =>
         {
             ChangingStore store = new(disks, used, nodes);
             await store.OpenAsync(used);
-            await scenario(store);
+            await test(store);
             foreach (ObjectStore node in store.Nodes)
             {
                 await node.DisposeAsync();
@@ -142,7 +142,7 @@ internal sealed class ChangingStore : ILayoutRegister, ILogger
         return [.. from row in reply.Rows from entry in row.Entries select (Convert.ToHexString(row.Name.Span), entry)];
     }
 
-    /// <summary>Checks that the drives hold the same committed entries, and that all data has the layout's code.</summary>
+    /// <summary>Checks that the drives hold the same committed entries, all in the layout's code.</summary>
     public async Task AssertAlikeAsync(params int[] drives)
     {
         foreach (RegisterSpaceModel space in RegisterSpaces.All)
@@ -206,13 +206,19 @@ internal sealed class ChangingStore : ILayoutRegister, ILogger
 
     public ValueTask<IReadOnlyList<NodeStanding>> AskAsync(CancellationToken cancellationToken) => new(
     [
-        .. Layout.Drives.Select(drive => drive.Node).Distinct().Select(StandingOf).Select(Report).OfType<NodeStanding>(),
+        .. Layout.Drives.Select(drive => drive.Node).Distinct()
+            .Select(name => Report(StandingOf(name)))
+            .OfType<NodeStanding>(),
     ]);
 
     public ValueTask<bool> HasEnteredAsync(string node, CancellationToken cancellationToken) => new(false);
 
     public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter)
     {
         Lines.Add(formatter(state, exception));
         if (exception is not null)

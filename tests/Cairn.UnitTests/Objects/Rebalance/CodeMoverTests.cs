@@ -246,7 +246,8 @@ public sealed class CodeMoverTests
             Assert.Equal(1, store.Store.Healing.GetStatus().QueuedRepairs);
             for (int drive = 0; drive < 8; drive++)
             {
-                Assert.Contains(await store.ListAsync(drive), held => held.Entry.Slot == lost && held.Entry.IsCommitted);
+                Assert.Contains(
+                    await store.ListAsync(drive), held => held.Entry.Slot == lost && held.Entry.IsCommitted);
             }
         });
 
@@ -254,7 +255,7 @@ public sealed class CodeMoverTests
     [Theory]
     [InlineData(4)]
     [InlineData(7)]
-    public void Value_that_the_old_drives_refused_does_not_appear(int firstHolder) => ChangingStore.Run(4, 8, async store =>
+    public void Value_that_the_old_drives_refused_is_cleared(int firstHolder) => ChangingStore.Run(4, 8, async store =>
     {
         await store.PutAsync("other", 0);
         await store.BeginAsync(8);
