@@ -2,6 +2,7 @@ using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Drives;
 using Cairn.TestSupport.Simulation.Members;
+using Cairn.TestSupport.Simulation.Recoding;
 using Cairn.TestSupport.Simulation.Safety;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.TestSupport.Simulation.Stores;
@@ -40,6 +41,10 @@ public sealed class WorkloadTests
     [Fact]
     public void A_store_whose_layout_changes_passes() =>
         Sweep.Pass(2, seed => StoreRun.Run(new World(seed), StoreMutation.None, isElastic: true));
+
+    [Fact]
+    public void A_store_whose_code_changes_passes() =>
+        Sweep.Pass(8, seed => RecodeRun.Run(new World(seed), StoreMutation.None));
 
     [Fact]
     public void A_cluster_passes() => Sweep.Pass(4, seed => ClusterRun.Run(new World(seed), StoreMutation.None));

@@ -1,0 +1,40 @@
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Recoding;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
+using Xunit;
+
+namespace Cairn.SimulationTests.Stores;
+
+/// <summary>Random histories of a store whose erasure code changes.</summary>
+[Trait("suite", "sim")]
+public sealed class RecodeHistoryTests
+{
+    private const ulong Seeds = 300;
+
+    [Fact]
+    public void Store_whose_code_changes_is_linearizable_and_durable_under_faults() =>
+        Sweep.Pass(Seeds, seed => RecodeRun.Run(new World(seed), StoreMutation.None));
+
+    [Theory]
+    [InlineData("skip-copy")]
+    [InlineData("early-quorums")]
+    [InlineData("late-quorums")]
+    [InlineData("no-fence")]
+    public void Broken_change_of_the_code_is_caught(string mutation)
+    {
+        StoreMutation broken = StoreMutation.Find(mutation)!;
+        Sweep.Catch(seed => RecodeRun.Run(new World(seed), broken));
+    }
+
+    // Runs share their plans, so the first run computes a plan that the second one finds.
+    [Fact]
+    public void A_seed_replays_exactly()
+    {
+        for (ulong seed = 0; seed < 10; seed++)
+        {
+            World[] worlds = [new(seed), new(seed)];
+            Array.ForEach(worlds, world => RecodeRun.Run(world, StoreMutation.None));
+            Assert.Equal(worlds[0].Trace.Hash, worlds[1].Trace.Hash);
+        }
+    }
+}
