@@ -42,6 +42,7 @@ internal static class SeedRunner
             OutcomeCounts outcomes = arguments.Workload switch
             {
                 "recode" => RecodeRun.Run(world, arguments.Mutation),
+                "recode-cluster" => ClusterRun.Run(world, arguments.Mutation, changesCode: true),
                 "safety" => SafetyRun.Run(world, arguments.Mutation),
                 "cluster" or "elastic-cluster" or "documents" => ClusterRun.Run(
                     world,

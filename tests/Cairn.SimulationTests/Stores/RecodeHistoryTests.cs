@@ -1,4 +1,5 @@
 using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Recoding;
 using Cairn.TestSupport.Simulation.Stores.Mutations;
 using Xunit;
@@ -10,10 +11,15 @@ namespace Cairn.SimulationTests.Stores;
 public sealed class RecodeHistoryTests
 {
     private const ulong Seeds = 300;
+    private const ulong ClusterSeeds = 20;
 
     [Fact]
     public void Store_whose_code_changes_is_linearizable_and_durable_under_faults() =>
         Sweep.Pass(Seeds, seed => RecodeRun.Run(new World(seed), StoreMutation.None));
+
+    [Fact]
+    public void Cluster_whose_code_changes_is_linearizable_and_durable_under_faults() =>
+        Sweep.Pass(ClusterSeeds, seed => ClusterRun.Run(new World(seed), StoreMutation.None, changesCode: true));
 
     [Theory]
     [InlineData("skip-copy")]

@@ -19,13 +19,20 @@ internal sealed class ClusterLayout(SimCluster cluster)
     private readonly World _world = cluster.World;
     private readonly SimRandom _random = SimRandom.Named(cluster.World.Seed, "layout");
 
+    /// <summary>The erasure code to which the store changes before any other change is planned, or null.</summary>
+    public ErasureCode? Code { get; init; }
+
+    private StoreLayout? Newest => cluster.Nodes.Select(node => node.Layout).MaxBy(known => known?.Epoch);
+
+    private bool IsCodeDue => Code is not null && Newest?.Standard != Code;
+
     /// <summary>Changes, stops and resumes until the work is done.</summary>
     public async Task DisturbAsync(Task work)
     {
         int plans = _random.Between(1, MostPlans);
         while (!work.IsCompleted)
         {
-            bool isPlan = plans > 0 && _random.Chance(0.7);
+            bool isPlan = IsCodeDue || (plans > 0 && _random.Chance(0.7));
             plans -= isPlan ? 1 : 0;
             bool isStopped = _random.Chance(0.3);
             await TryAsync(administration => isPlan
@@ -44,6 +51,17 @@ internal sealed class ClusterLayout(SimCluster cluster)
             await _world.DelayAsync(TimeSpan.FromSeconds(1));
         }
 
+        while (IsCodeDue)
+        {
+            if (!await TryAsync(administration => administration.ApplyAsync(DrawWish(), null, CancellationToken.None))
+                && _world.Now > end)
+            {
+                throw _world.Fail($"The change to the code {Code} is refused although all faults are over.");
+            }
+
+            await _world.DelayAsync(TimeSpan.FromSeconds(5));
+        }
+
         if (!await cluster.TryAwaitAsync(IsAtRest, RestLimit))
         {
             throw _world.Fail("The layout does not come to rest: " + string.Join(
@@ -54,7 +72,8 @@ internal sealed class ClusterLayout(SimCluster cluster)
     private static string Describe(StoreLayout? layout) => layout is null
         ? "is down"
         : $"epoch {layout.Epoch}, floor {layout.Progress.Floor}, {layout.Progress.Joints.Count} joint, "
-            + $"{layout.Progress.Leftovers.Count} left over, {(layout.Progress.Target.IsEmpty ? "no target" : "a target")}";
+            + $"{layout.Progress.Leftovers.Count} left over, {(layout.Progress.Target.IsEmpty ? "no target" : "a target")}, "
+            + $"code change: {layout.CodeChange?.Stage}";
 
     private bool IsAtRest() =>
         cluster.Nodes.All(node => node.Layout is { IsChanging: false })
@@ -62,7 +81,12 @@ internal sealed class ClusterLayout(SimCluster cluster)
 
     private LayoutWish DrawWish()
     {
-        StoreLayout layout = cluster.Nodes.Select(node => node.Layout).OfType<StoreLayout>().MaxBy(known => known.Epoch)!;
+        if (IsCodeDue)
+        {
+            return new LayoutWish { Code = Code.ToString() };
+        }
+
+        StoreLayout layout = Newest!;
         LayoutDrive[] present = [.. layout.Drives.Where(drive => drive.Duty != LayoutDuty.Left)];
         LayoutDrive chosen = _random.Pick(present);
         bool isSpare = present.Count(drive => drive.Node == chosen.Node && drive.Duty == LayoutDuty.Active) > 1;

@@ -1,3 +1,4 @@
+using Cairn.Objects.Layout;
 using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Drives;
 
@@ -25,7 +26,10 @@ internal sealed class ClusterNemesis
     private int _lost;
     private Task _work = Task.CompletedTask;
 
-    public ClusterNemesis(SimCluster cluster, ClusterFaults plan)
+    /// <param name="cluster">The nodes, which must be up.</param>
+    /// <param name="plan">The kinds of faults.</param>
+    /// <param name="nextCode">The code to which the store changes, if any. The weaker code sets the budget.</param>
+    public ClusterNemesis(SimCluster cluster, ClusterFaults plan, ErasureCode? nextCode = null)
     {
         _cluster = cluster;
         _world = cluster.World;
@@ -34,6 +38,13 @@ internal sealed class ClusterNemesis
         _lanes = plan.Lanes;
         _freshParity = cluster.FreshParity;
         _nodeParity = cluster.NodeParity;
+        if (nextCode is { } code)
+        {
+            // A node may then hold two shards of a piece, so its disks are lost only one at a time.
+            _freshParity = Math.Min(_freshParity, WidthTable.WriteQuorumFor(code) - code.DataShards);
+            _nodeParity = Math.Min(_nodeParity, 1);
+        }
+
         Add(plan.Kills, 2, () => RestartAsync(losesPower: false));
         Add(plan.PowerLosses, 2, () => RestartAsync(losesPower: true));
         Add(plan.Blackouts, 1, BlackOutAsync);

@@ -1,4 +1,5 @@
 using Cairn.Objects;
+using Cairn.Objects.Layout;
 using Cairn.TestSupport.Histories;
 using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Drives;
@@ -32,7 +33,7 @@ internal sealed class ClusterRun
     private readonly DocumentWorkload? _documents;
     private ClusterNemesis? _nemesis;
 
-    private ClusterRun(World world, StoreMutation mutation, bool isElastic, bool hasDocuments)
+    private ClusterRun(World world, StoreMutation mutation, bool isElastic, bool hasDocuments, bool changesCode)
     {
         _world = world;
         _random = SimRandom.Named(world.Seed, "run");
@@ -40,7 +41,7 @@ internal sealed class ClusterRun
             ? _random.Pick([(3, 2), (4, 2), (4, 2), (5, 1), (5, 2)])
             : _random.Pick([(3, 1), (3, 2), (4, 1), (4, 1), (4, 2), (5, 1)]);
         _cluster = new SimCluster(world, nodes, drives, mutation);
-        _changes = isElastic ? new ClusterLayout(_cluster) : null;
+        _changes = isElastic ? new ClusterLayout(_cluster) { Code = changesCode ? DrawCode(nodes, drives) : null } : null;
         _faults = ClusterFaults.Draw(_random);
         if (mutation != StoreMutation.None)
         {
@@ -74,13 +75,21 @@ internal sealed class ClusterRun
     /// <param name="mutation">A fault of the protocol, or none.</param>
     /// <param name="isElastic">The layout changes meanwhile.</param>
     /// <param name="hasDocuments">Clients use documents of the system, too.</param>
+    /// <param name="changesCode">The layout changes, and so does the erasure code.</param>
     /// <exception cref="SimulationFailure">A rule was broken.</exception>
-    public static OutcomeCounts Run(World world, StoreMutation mutation, bool isElastic = false, bool hasDocuments = false)
+    public static OutcomeCounts Run(
+        World world, StoreMutation mutation, bool isElastic = false, bool hasDocuments = false, bool changesCode = false)
     {
-        ClusterRun run = new(world, mutation, isElastic, hasDocuments);
+        ClusterRun run = new(world, mutation, isElastic || changesCode, hasDocuments, changesCode);
         world.Run(run.RunAsync);
         return run._workload.Outcomes;
     }
+
+    // Three nodes start with 3+3, and larger clusters with 2+2.
+    private ErasureCode DrawCode(int nodes, int drives) =>
+        nodes == 3 ? new ErasureCode(4, 2)
+        : drives == 1 ? new ErasureCode(3, 2)
+        : _random.Pick<ErasureCode>([new(4, 4), new(4, 4), new(3, 3), new(6, 2)]);
 
     private async Task RunAsync()
     {
@@ -88,7 +97,7 @@ internal sealed class ClusterRun
         await _audit.CreateBucketAsync();
         await _follower.FollowAsync();
         await MakeDocumentAsync();
-        _nemesis = new ClusterNemesis(_cluster, _faults);
+        _nemesis = new ClusterNemesis(_cluster, _faults, _changes?.Code);
         int clients = _random.Between(2, 5);
         Task[] users = _documents is null ? [] : [.. Enumerable.Range(1, 4).Select(i => RunDocumentClientAsync("user " + i))];
         Task work = Task.WhenAll([.. Enumerable.Range(1, clients).Select(i => RunClientAsync("client " + i)), .. users]);
@@ -149,7 +158,7 @@ internal sealed class ClusterRun
     private Task RunClientAsync(string name)
     {
         ClusterAccess access = new(_cluster, name, favourite: _random.Chance(0.5) ? _random.Pick(_cluster.Nodes) : null);
-        return new StoreClient(_workload, name, access).RunAsync(_random.Between(5, 20));
+        return new StoreClient(_workload, name, access).RunAsync(_random.Between(5, _changes?.Code is null ? 20 : 40));
     }
 
     // The first document needs all nodes, which only the beginning of a run is sure to have.

@@ -1,5 +1,6 @@
 using Cairn.Objects.Changes;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Encryption;
 using Cairn.TestSupport.Histories;
@@ -105,18 +106,26 @@ internal sealed class RecodeRun
         ChangeAudit changes = new(_workload, _store) { OtherChange = OnArchiveChange };
         await _store.StartAsync();
         await audit.CreateBucketAsync();
+        await _store.CallAsync(store => store.RequireAsync(StoreFeature.Encryption, CancellationToken.None));
         await changes.FollowAsync();
         await archive.FillAsync();
         await _world.DelayAsync(TimeSpan.FromSeconds(5));
         _archived = pieces.HighestBallot;
 
+        T("setup");
         await ChangeCodeAsync(changes);
+        T("change");
         FinalChecks checks = new(_store, _nemesis, audit, changes, _random) { ReadMoreAsync = archive.CheckAsync };
         await checks.AwaitQuiescenceAsync();
         await pieces.CheckAsync(_workload.Outcomes);
         await archive.CompleteUploadAsync();
+        T("quiesce");
         await checks.RunAsync();
+        T("final");
     }
+
+    long _s; TimeSpan _t; long _a = GC.GetAllocatedBytesForCurrentThread(); //TMP
+    void T(string n) { var o = _workload.Outcomes; o.Count("~steps", n, _world.Scheduler.Steps - _s); o.Count("~secs", n, (long)(_world.Now - _t).TotalSeconds); o.Count("~kb", n, (GC.GetAllocatedBytesForCurrentThread() - _a) >> 10); _a = GC.GetAllocatedBytesForCurrentThread(); _s = _world.Scheduler.Steps; _t = _world.Now; } //TMP
 
     private async Task ChangeCodeAsync(ChangeAudit changes)
     {

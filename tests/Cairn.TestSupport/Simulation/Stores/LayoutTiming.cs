@@ -6,7 +6,7 @@ namespace Cairn.TestSupport.Simulation.Stores;
 /// <param name="DriveDeadline">A long deadline lets calls succeed although their coordinator slept in between.</param>
 internal sealed record LayoutTiming(TimeSpan Slowest, TimeSpan LongestNap, TimeSpan DriveDeadline)
 {
-    /// <summary>The numbers of positions from which a mover draws the size of its batches.</summary>
+    /// <summary>The numbers of positions or partitions from which a mover draws the size of its batches.</summary>
     public IReadOnlyList<int> Batches { get; init; } = [64, 300, 1024];
 
     /// <summary>The pause of a mover that has nothing to do.</summary>

@@ -230,6 +230,7 @@ internal sealed class SimElasticity : ILayoutRegister
         node.Store!.Layouts.StartMoving(node.Name, new MovePace
         {
             Batch = _random.Pick(Timing.Batches),
+            CodeBatch = _random.Pick(Timing.Batches),
             Share = 1,
             Pause = Timing.Slowest,
             Rest = Timing.Rest,
