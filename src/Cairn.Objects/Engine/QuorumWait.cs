@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Os;
 using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Engine;
 
@@ -31,19 +32,21 @@ internal sealed class QuorumWait(StoreEngine engine)
         }
 
         (DriveState, bool)[] drives = [.. placement.Drives.Select(StateOf)];
-        QuorumStatus status = QuorumCount.Of(engine, withoutOwn: false);
-        string? outage = null;
-        if (!status.CanRead)
-        {
-            outage = "waiting for a read quorum";
-        }
-        else if (status.Unwritable > status.WithoutRoom)
-        {
-            outage = "waiting for a write quorum";
-        }
-
+        bool areAllOnline = placement.Layout.Drives.Zip(drives)
+            .All(drive => drive.First.Duty == LayoutDuty.Left || drive.Second == (DriveState.Online, true));
+        string? outage = areAllOnline ? null : Describe(QuorumCount.Of(engine, withoutOwn: false));
         _last = new Count(placement, drives, outage);
         return outage;
+    }
+
+    private static string? Describe(QuorumStatus status)
+    {
+        if (!status.CanRead)
+        {
+            return "waiting for a read quorum";
+        }
+
+        return status.Unwritable > status.WithoutRoom ? "waiting for a write quorum" : null;
     }
 
     private static (DriveState State, bool IsResponding) StateOf(DriveHandle drive) =>

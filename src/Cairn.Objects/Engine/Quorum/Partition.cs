@@ -187,6 +187,22 @@ internal sealed class Partition
         return acceptors;
     }
 
+    /// <summary>Returns the positions all of whose drives are marked. The marks are indexed by the number of the drive.</summary>
+    public PositionSet FindMarked(ReadOnlySpan<bool> isMarked)
+    {
+        PositionSet marked = default;
+        for (int position = 0; position < Drives.Length; position++)
+        {
+            Replica replica = Drives[position];
+            bool areMarked = replica is DriveReplica only
+                ? isMarked[only.Drive.Index]
+                : isMarked[replica.Members[0].Drive.Index] && isMarked[replica.Members[1].Drive.Index];
+            marked = areMarked ? marked.With(position) : marked;
+        }
+
+        return marked;
+    }
+
     /// <summary>Returns the positions that meet a condition.</summary>
     public PositionSet Find(Func<Replica, bool> isUsable)
     {

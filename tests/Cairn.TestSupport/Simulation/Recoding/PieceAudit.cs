@@ -1,10 +1,12 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Registers;
+using Cairn.Drives.Shards;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Stores;
 
 namespace Cairn.TestSupport.Simulation.Recoding;
@@ -65,6 +67,22 @@ internal sealed class PieceAudit
                 }
 
                 outcomes.Count("piece at the end", isNew ? "new code" : "old code, after a late upload");
+            }
+        }
+    }
+
+    /// <summary>Fails the run if a drive keeps a shard file to which no live value refers, such as a re-encoded one.</summary>
+    public async Task CheckSpaceAsync()
+    {
+        foreach ((DriveBay bay, SimDisk disk) in _store.Bays.Zip(_store.Disks))
+        {
+            HashSet<string> used =
+                [.. (await ListLiveAsync(bay)).SelectMany(live => live.Entry.Data).Select(ShardFiles.PathOf)];
+            string? unused = disk.Names.Files().Select(file => file.Path)
+                .FirstOrDefault(path => path.StartsWith("shards/", StringComparison.Ordinal) && !used.Contains(path));
+            if (unused is not null && !_store.Elasticity!.HasLeft(bay.Id))
+            {
+                throw _store.World.Fail($"{disk.Name} keeps {unused}, to which no value refers.");
             }
         }
     }

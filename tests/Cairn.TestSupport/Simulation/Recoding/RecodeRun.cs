@@ -115,12 +115,17 @@ internal sealed class RecodeRun
         T("setup");
         await ChangeCodeAsync(changes);
         T("change");
-        FinalChecks checks = new(_store, _nemesis, audit, changes, _random) { ReadMoreAsync = archive.CheckAsync };
+        FinalChecks checks = new(_store, _nemesis, audit, changes, _random)
+        {
+            ReadMoreAsync = archive.CheckAsync,
+            ShortestWait = TimeSpan.FromSeconds(5),
+        };
         await checks.AwaitQuiescenceAsync();
         await pieces.CheckAsync(_workload.Outcomes);
         await archive.CompleteUploadAsync();
         T("quiesce");
         await checks.RunAsync();
+        await pieces.CheckSpaceAsync();
         T("final");
     }
 

@@ -7,7 +7,12 @@ namespace Cairn.TestSupport.Simulation.Stores;
 internal sealed class FinalChecks(
     SimStore store, Nemesis nemesis, StoreAudit audit, ChangeAudit changes, SimRandom random)
 {
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(2);
+
     private readonly World _world = store.World;
+
+    /// <summary>The least time for which the store is left alone. A shorter time makes a run cheaper.</summary>
+    public TimeSpan ShortestWait { get; init; } = LongestWait;
 
     /// <summary>Reads further objects whenever the keys of the clients are read.</summary>
     public Func<Task> ReadMoreAsync { get; init; } = static () => Task.CompletedTask;
@@ -16,7 +21,7 @@ internal sealed class FinalChecks(
     public async Task AwaitQuiescenceAsync()
     {
         // Drives that kept silent are asked again from time to time; commits and repairs on their way arrive.
-        await _world.DelayAsync(TimeSpan.FromMinutes(2));
+        await WaitAsync(IsSettled);
         if (!await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30)) && !nemesis.HasRotted)
         {
             throw _world.Fail("The store does not become whole: " + store.Condition());
@@ -28,7 +33,7 @@ internal sealed class FinalChecks(
         }
 
         // What dead or impatient writers have left is settled without a client.
-        if (!nemesis.HasRotted && store.FindHalfDone() is { } bay)
+        if (!nemesis.HasRotted && store.FindHalfDone(TimeSpan.FromMinutes(1)) is { } bay)
         {
             throw _world.Fail($"{bay.Name} still holds a value that waits for its commit.");
         }
@@ -48,6 +53,18 @@ internal sealed class FinalChecks(
         audit.Conclude();
     }
 
+    private bool IsSettled() => store.IsEveryoneIdle && store.FindHalfDone(TimeSpan.Zero) is null;
+
+    private async Task WaitAsync(Func<bool> isDone)
+    {
+        TimeSpan end = _world.Now + LongestWait;
+        do
+        {
+            await _world.DelayAsync(ShortestWait);
+        }
+        while (_world.Now < end && !isDone());
+    }
+
     private async Task ReadAllAsync(string name)
     {
         await audit.ReadAllAsync(name);
@@ -64,7 +81,7 @@ internal sealed class FinalChecks(
         }
 
         // The start before this one was not clean: writes whose coordinator died are being finished.
-        await _world.DelayAsync(TimeSpan.FromMinutes(2));
+        await WaitAsync(IsSettled);
         await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30));
         var places = Enumerable.Range(0, store.Disks.Count).ToList();
         for (int count = store.Layout.StandardParity; count > 0; count--)
@@ -99,7 +116,7 @@ internal sealed class FinalChecks(
         }
 
         await store.StartAsync();
-        await _world.DelayAsync(TimeSpan.FromMinutes(2));
+        await WaitAsync(() => store.Disks.All(disk => SimDrive.FindOrphan(disk) is null));
         foreach (SimDisk disk in store.Disks)
         {
             if (SimDrive.FindOrphan(disk) is { } orphan)

@@ -78,6 +78,10 @@ internal sealed class SimStore : StoreAccess
     /// <summary>Every drive is there, and nothing is known to be missing on any.</summary>
     public bool IsWhole => IsUp && _store!.Healing.GetStatus().IsWhole;
 
+    /// <summary>No coordinator has anything to heal, or avoids a drive.</summary>
+    public bool IsEveryoneIdle => _stores.Select(store => store.Healing.GetStatus()).All(status =>
+        status is { IsWhole: true, QueuedRepairs: 0 } && status.Drives.All(drive => drive.Aside == AsideReason.None));
+
     public override async Task<T> CallAsync<T>(Func<ObjectStore, Task<T>> call)
     {
         await _isUp.Task;
@@ -171,8 +175,8 @@ internal sealed class SimStore : StoreAccess
 
     /// <summary>A drive that holds a value whose commit nobody cares for any more; null when there is none.</summary>
     /// <remarks>What is on a drive that has left the layout is nobody's business.</remarks>
-    public DriveBay? FindHalfDone() => _bays.FirstOrDefault(bay =>
-        Elasticity?.HasLeft(bay.Id) is not true && bay.FindPending(TimeSpan.FromMinutes(1)).Count > 0);
+    public DriveBay? FindHalfDone(TimeSpan age) => _bays.FirstOrDefault(bay =>
+        Elasticity?.HasLeft(bay.Id) is not true && bay.FindPending(age).Count > 0);
 
     private async Task<ObjectStore> OpenAsync(SimProcess process)
     {
