@@ -35,6 +35,7 @@ internal sealed class LayoutMover
     private readonly CodeMover _code;
     private long _heldUpSince;
     private long _heldUpAt;
+    private StoreLayout? _restingAt;
     private StoreLayout? _stuckAt;
     private long _stuckSince;
 
@@ -69,7 +70,9 @@ internal sealed class LayoutMover
             return _pace.Pause;
         }
 
-        bool hasWork = known.IsChanging || LayoutSteps.NextVoters(known, static _ => true) is not null;
+        bool hasWork = known != _restingAt
+            && (known.IsChanging || LayoutSteps.NextVoters(known, static _ => true) is not null);
+        _restingAt = hasWork ? null : known;
         MoveStep step = hasWork ? await StepAsync(stopping) : MoveStep.Idle;
         if (step == MoveStep.Idle)
         {

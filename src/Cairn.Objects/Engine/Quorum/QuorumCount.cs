@@ -51,9 +51,9 @@ internal static class QuorumCount
         int writeTolerance = layout.Width;
         foreach (Partition partition in placement.Partitions)
         {
-            PositionSet voting = Find(partition, isVoting);
+            PositionSet voting = partition.FindMarked(isVoting);
             int spareReaders = CountSpare(voting, reads);
-            int spareWriters = CountSpare(Find(partition, hasRoom), writes);
+            int spareWriters = CountSpare(partition.FindMarked(hasRoom), writes);
             fewest = Math.Min(fewest, (voting & inUse).Count);
             readTolerance = Math.Min(readTolerance, spareReaders);
             writeTolerance = Math.Min(writeTolerance, CountSpare(voting, writes));
@@ -65,8 +65,8 @@ internal static class QuorumCount
             else
             {
                 unwritable++;
-                withoutRoom += CountSpare(Find(partition, isThereOrFull), writes) >= 0
-                    && CountSpare(Find(partition, isVotingOrFull), reads) >= 0 ? 1 : 0;
+                withoutRoom += CountSpare(partition.FindMarked(isThereOrFull), writes) >= 0
+                    && CountSpare(partition.FindMarked(isVotingOrFull), reads) >= 0 ? 1 : 0;
             }
         }
 
@@ -97,9 +97,6 @@ internal static class QuorumCount
 
         return spare;
     }
-
-    private static PositionSet Find(Partition partition, bool[] isCounted) =>
-        partition.Find(replica => replica.Members.All(member => isCounted[member.Drive.Index]));
 
     private static bool IsThere(DriveHandle drive) =>
         drive.State is DriveState.Online or DriveState.Recovering && drive.Timing is { IsDoubted: false, IsSilent: false };
