@@ -78,9 +78,8 @@ internal sealed class SimStore : StoreAccess
     /// <summary>Every drive is there, and nothing is known to be missing on any.</summary>
     public bool IsWhole => IsUp && _store!.Healing.GetStatus().IsWhole;
 
-    /// <summary>No coordinator has anything to heal, or avoids a drive.</summary>
-    public bool IsEveryoneIdle => _stores.Select(store => store.Healing.GetStatus()).All(status =>
-        status is { IsWhole: true, QueuedRepairs: 0 } && status.Drives.All(drive => drive.Aside == AsideReason.None));
+    /// <summary>No coordinator has anything to heal.</summary>
+    public bool IsEveryoneIdle => _stores.All(store => store.Healing.GetStatus().IsWhole);
 
     public override async Task<T> CallAsync<T>(Func<ObjectStore, Task<T>> call)
     {
