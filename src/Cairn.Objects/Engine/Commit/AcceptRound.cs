@@ -1,7 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
-using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
@@ -17,26 +16,23 @@ namespace Cairn.Objects.Engine.Commit;
 internal sealed class AcceptRound : DriveRound<AcceptReply>
 {
     private readonly CommitSender _commits;
-    private readonly int _leastHolders;
     private bool _isCommitSent;
 
     public AcceptRound(Partition partition, Proposal proposal, CommitSender commits, StoreEngine engine)
         : base(partition, engine)
     {
         _commits = commits;
-        _leastHolders = proposal.LeastHolders;
-        if (partition.IsWidening)
-        {
-            IEnumerable<ErasureCode> codes =
-                engine.PiecesOf(proposal.Key, proposal.Body, proposal.Data).Select(piece => piece.Code);
-            _leastHolders = Math.Max(_leastHolders, partition.CountHoldersFor(codes));
-        }
-
+        RequiredHolders = partition.IsWidening
+            ? partition.CountHoldersFor(engine.PiecesOf(proposal.Key, proposal.Body, proposal.Data).Select(piece => piece.Code))
+            : proposal.DataShards;
         Proposal = proposal;
         Began = engine.Environment.Time.GetTimestamp();
     }
 
     public Proposal Proposal { get; }
+
+    /// <summary>No coordinator can choose the value with fewer accepts than this, whatever its quorum.</summary>
+    public int RequiredHolders { get; }
 
     /// <summary>The timestamp at which this round began.</summary>
     public long Began { get; }
@@ -165,7 +161,8 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     protected override void OnAnswer(int position, DriveResult<AcceptReply> reply) => TellLate(position, reply);
 
-    private bool IsEnough(PositionSet votes) => Partition.Quorums.CanWrite(votes, _leastHolders);
+    private bool IsEnough(PositionSet votes) =>
+        Partition.Quorums.CanWrite(votes, Math.Max(RequiredHolders, Proposal.LeastHolders));
 
     private bool IsSurelyNotTaken(int position) => Replies[position].Fault switch
     {

@@ -12,7 +12,8 @@ namespace Cairn.Objects.Engine.Commit;
 /// (1) Prepare with a higher ballot. If the proposal changes an existing version, first settle the open versions that
 /// are younger.
 /// (2) If the proposal is the winning value, have the drives accept it again. The outcome is Chosen. This requires that
-/// no younger version exists that may have been acknowledged before this write began.
+/// no younger version exists that may have been acknowledged before this write began. The outcome is
+/// also Chosen if the winning value is a later change of the version that the proposal created.
 /// (3) If the proposal was certainly not chosen, have the drives choose the winning value under the new ballot, or a
 /// tombstone if there is no winning value. No coordinator can then settle the proposal, so the outcome is Dead. A
 /// tombstone is also written if the proposal is the winning value, but a younger version exists and the proposal has
@@ -133,6 +134,11 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
                     cancellationToken);
         }
 
+        if (winner is not null && IsAmendmentOf(proposal, winner.Entry) && views.HighestBirth() <= proposal.Birth)
+        {
+            return (ProposalFate.Chosen, default);
+        }
+
         // If the slot has no winner and a drive still shows the proposal, the proposal cannot have been chosen under a
         // higher ballot and then removed: that drive would have dropped it. If there is a winner, it records the
         // ballots under which no other value was chosen. That says nothing about the same value under another ballot.
@@ -146,6 +152,11 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             ? (ProposalFate.Dead, default)
             : await SupersedeAsync(proposal, views, winner, ballot, cancellationToken);
     }
+
+    // Only this proposal can have created a version whose birth is its ballot. Another value with that birth, such as
+    // one with re-encoded pieces, was derived from the proposal by a coordinator that knew it to be chosen.
+    private static bool IsAmendmentOf(Proposal proposal, RegisterEntry entry) =>
+        !proposal.IsRemoved && !entry.IsRemoved && proposal.Birth == proposal.Ballot && entry.Birth == proposal.Birth;
 
     /// <summary>
     /// Whether the winning value proves that the proposal was not chosen. See argument 7 of the proof.
@@ -214,7 +225,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         && !MayHaveChosen(attempt, attempt.Partition.All - attempt.Without - without);
 
     private static bool MayHaveChosen(AcceptRound attempt, PositionSet holders) =>
-        attempt.Partition.Quorums.MayHaveChosen(holders, attempt.Proposal.DataShards);
+        attempt.Partition.Quorums.MayHaveChosen(holders, attempt.RequiredHolders);
 
     // Returns, for each drive that refused the proposal, a lower bound on the ballots that it has accepted since. The
     // bound is normally just above the promise that caused the refusal. However, the coordinator that holds that

@@ -24,7 +24,7 @@ internal sealed class RecodeRun
 
     private readonly World _world;
     private readonly SimRandom _random;
-    private readonly bool _isCalm;
+    private readonly RunKind _kind;
     private readonly SimElasticity _layouts;
     private readonly SimStore _store;
     private readonly CodeAdministrator _administrator;
@@ -38,13 +38,13 @@ internal sealed class RecodeRun
     {
         _world = world;
         _random = SimRandom.Named(world.Seed, "run");
-        _isCalm = _random.Chance(0.15) && mutation == StoreMutation.None;
+        _kind = mutation == StoreMutation.None ? (RunKind)_random.PickWeighted([15, 10, 75]) : RunKind.Faults;
         CodeScript script = CodeScript.Draw(_random);
         _layouts = new SimElasticity(world, script.Shape, mutation, DrawTiming());
         _store = new SimStore(world, script.Shape, mutation)
         {
             Elasticity = _layouts,
-            HasLateReads = !_isCalm && _random.Chance(0.2),
+            HasLateReads = HasFaults && _random.Chance(0.2),
             MasterKeys = new TestMasterKeys("simulation", "key"),
         };
         _administrator = new CodeAdministrator(_store, script);
@@ -56,21 +56,32 @@ internal sealed class RecodeRun
             History = new ObjectHistory { OnEvent = text => world.Record("clients", text) },
             Store = _store,
             IsVersioned = _random.Chance(0.4),
-            Keys = [.. new[] { "a", "a/b", "b" }.Take(_isCalm ? 3 : _random.Between(1, 3))],
+            Keys = [.. new[] { "a", "a/b", "b" }.Take(IsCalm ? 3 : _random.Between(1, 3))],
             IsHot = true,
             HasEncryption = true,
-            MustServe = _isCalm,
+            MustServe = IsCalm,
             StallAsync = StallAsync,
 
             // The shards of 3,000 bytes move from files into records, or back, in most changes.
             Sizes = [0, Contents.SmallestSize, 900, 3_000, 14_000],
             PartSizes = [Contents.SmallestSize, 3_000, 14_000],
             PartCounts = [1, 2, 2],
-            IsLossExcused = () => !_isCalm && !_nemesis.IsOver,
+            IsLossExcused = () => !IsCalm && !_nemesis.IsOver,
         };
         _workload.Outcomes.Count("runs", script.ToString());
-        world.Record("run", script.ToString(), _isCalm ? "without faults" : "with faults");
+        world.Record("run", script.ToString(), _kind.ToString());
     }
+
+    private enum RunKind
+    {
+        Calm,
+        InterruptedSwap,
+        Faults,
+    }
+
+    private bool IsCalm => _kind == RunKind.Calm;
+
+    private bool HasFaults => _kind == RunKind.Faults;
 
     /// <param name="world">Its seed decides the run.</param>
     /// <param name="mutation">A fault of the protocol, or none.</param>
@@ -90,11 +101,11 @@ internal sealed class RecodeRun
         Batches = [StoreLayout.PartitionCount / 2, StoreLayout.PartitionCount],
         Rest = TimeSpan.FromSeconds(1),
         DoAllSleep = false,
-        HasStraggler = !_isCalm,
+        HasStraggler = HasFaults,
     };
 
     // A swap needs a layout that the coordinators agree on, and rot would excuse most of the final checks.
-    private FaultPlan DrawFaults() => _isCalm
+    private FaultPlan DrawFaults() => !HasFaults
         ? new FaultPlan()
         : FaultPlan.Draw(_random) with { Swaps = false, Rot = false, SpaceShortages = _random.Chance(0.25) };
 
@@ -104,6 +115,7 @@ internal sealed class RecodeRun
         StoreAudit audit = new(_workload);
         Archive archive = new(_workload);
         ChangeAudit changes = new(_workload, _store) { OtherChange = OnArchiveChange };
+        _layouts.Calls.AreLate = false;
         await _store.StartAsync();
         await audit.CreateBucketAsync();
         await _store.CallAsync(store => store.RequireAsync(StoreFeature.Encryption, CancellationToken.None));
@@ -113,7 +125,7 @@ internal sealed class RecodeRun
         _archived = pieces.HighestBallot;
 
         T("setup");
-        await ChangeCodeAsync(changes);
+        await ChangeCodeAsync(changes, archive);
         T("change");
         FinalChecks checks = new(_store, _nemesis, audit, changes, _random)
         {
@@ -121,6 +133,7 @@ internal sealed class RecodeRun
             ShortestWait = TimeSpan.FromSeconds(5),
         };
         await checks.AwaitQuiescenceAsync();
+        await _store.TryAwaitAsync(() => _store.IsEveryoneIdle, ChangeLimit);
         await pieces.CheckAsync(_workload.Outcomes);
         await archive.CompleteUploadAsync();
         T("quiesce");
@@ -132,15 +145,20 @@ internal sealed class RecodeRun
     long _s; TimeSpan _t; long _a = GC.GetAllocatedBytesForCurrentThread(); //TMP
     void T(string n) { var o = _workload.Outcomes; o.Count("~steps", n, _world.Scheduler.Steps - _s); o.Count("~secs", n, (long)(_world.Now - _t).TotalSeconds); o.Count("~kb", n, (GC.GetAllocatedBytesForCurrentThread() - _a) >> 10); _a = GC.GetAllocatedBytesForCurrentThread(); _s = _world.Scheduler.Steps; _t = _world.Now; } //TMP
 
-    private async Task ChangeCodeAsync(ChangeAudit changes)
+    private async Task ChangeCodeAsync(ChangeAudit changes, Archive archive)
     {
         _world.Root.Work.Start(_moments.WatchAsync);
-        _layouts.IsCalm = _isCalm;
+        _layouts.IsCalm = !HasFaults;
+        _layouts.Calls.AreLate = _random.Chance(0.5);
         _change = Task.WhenAny(ChangeLaterAsync(), _world.DelayAsync(ChangeLimit)).Unwrap();
-        int clients = _isCalm ? _workload.Keys.Count : _random.Between(2, 4);
+        int clients = IsCalm ? _workload.Keys.Count : _random.Between(2, 4);
         Task work = Task.WhenAll(Enumerable.Range(0, clients).Select(RunClientAsync));
-        await Task.WhenAll(work, changes.RunAsync(work), StrikeAsync(), CutAsync(), _change);
+        Task faults = _kind == RunKind.InterruptedSwap
+            ? new SwapInterruption(_store, archive, _administrator.CodesLeft).RunAsync(_archived!.Value, _change)
+            : StrikeAsync();
+        await Task.WhenAll(work, changes.RunAsync(work), faults, CutAsync(), _change);
         _layouts.IsCalm = true;
+        _layouts.Calls.AreLate = false;
         await _nemesis.HealAsync();
         if (_administrator.CodesLeft.Count() > 1)
         {
@@ -159,7 +177,7 @@ internal sealed class RecodeRun
     {
         StoreClient client = new(_workload, "client " + number)
         {
-            Keys = _isCalm ? [_workload.Keys[number]] : _workload.Keys,
+            Keys = IsCalm ? [_workload.Keys[number]] : _workload.Keys,
         };
         Task moment = Task.CompletedTask;
         while (moment.IsCompleted)
@@ -219,7 +237,7 @@ internal sealed class RecodeRun
     private async Task CutAsync()
     {
         LinkCuts cuts = new(_store);
-        double chance = _isCalm ? 0 : _random.Pick([0, 0.3, 0.7]);
+        double chance = !HasFaults ? 0 : _random.Pick([0, 0.3, 0.7]);
         while (!_change.IsCompleted)
         {
             await Task.WhenAny(_moments.Next, _change);
@@ -239,7 +257,7 @@ internal sealed class RecodeRun
         }
 
         _workload.Outcomes.Count("archive", "reported again");
-        if (_isCalm)
+        if (IsCalm)
         {
             throw _world.Fail($"The change log reports {change.Key} {change.Version}, which no client has changed.");
         }

@@ -82,7 +82,7 @@ internal sealed class SimCall(IDrive inner, SimLayoutNode node, CallWatch watch,
     void V(RegisterKey k, FormattableString t) { if (IsV && k.Space is RegisterSpace.Objects or RegisterSpace.Parts or RegisterSpace.Uploads && IsV) process.World.Record(node.Name, $"@{Id.ToString()[..4]} [{System.Text.Encoding.UTF8.GetString(k.Name.Span)}] {t}"); } //TMP
     private async ValueTask TravelAsync()
     {
-        if (random.Chance(LateChance))
+        if (watch.AreLate && random.Chance(LateChance))
         {
             await Task.Delay(random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(random.Pick([5, 50, 2_000]))), process.Time);
         }

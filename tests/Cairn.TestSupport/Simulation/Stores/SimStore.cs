@@ -157,15 +157,17 @@ internal sealed class SimStore : StoreAccess
     }
 
     /// <summary>Waits until all drives are whole.</summary>
-    public async Task<bool> TryAwaitWholeAsync(TimeSpan limit)
+    public Task<bool> TryAwaitWholeAsync(TimeSpan limit) => TryAwaitAsync(() => IsWhole, limit);
+
+    public async Task<bool> TryAwaitAsync(Func<bool> holds, TimeSpan limit)
     {
         TimeSpan end = World.Now + limit;
-        while (!IsWhole && World.Now < end)
+        while (!holds() && World.Now < end)
         {
             await World.DelayAsync(TimeSpan.FromSeconds(1));
         }
 
-        return IsWhole;
+        return holds();
     }
 
     /// <summary>How healing stands, for a failure report.</summary>
