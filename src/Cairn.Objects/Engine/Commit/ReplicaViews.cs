@@ -522,6 +522,7 @@ internal sealed class ReplicaViews(
         Proposal.Again(key, group.Entry, DataShardsOf(group.Entry), ballot) with
         {
             ExcludesYounger = HasNothingYounger(group.Entry.Birth),
+            IsNoted = IsCommittedByQuorum(group),
             AloneSince = group.Entry.AloneSince ?? (group.Entry.IsRemoved ? null : group.Ballot.Next),
             IsKept = group.Entry is { IsRemoved: true, Slot.IsNull: true } && _held.Exists(held =>
                 held.Entry is { IsRemoved: false, Slot.IsNull: true } && held.Entry.Birth > group.Entry.Birth),
@@ -549,6 +550,22 @@ internal sealed class ReplicaViews(
         }
 
         return RegisterValue.Of(entry) with { InlineShards = shards ?? [] };
+    }
+
+    // The notes of a write quorum survive whenever the value does. Added positions copy the value without a note.
+    private bool IsCommittedByQuorum(ValueGroup group)
+    {
+        PositionSet committed = default;
+        foreach ((int position, _, _, RegisterEntry entry) in _held)
+        {
+            if (entry.IsCommitted && entry.Slot == group.Entry.Slot && entry.Ballot >= group.LowestBallot
+                && entry.Ballot <= group.Ballot)
+            {
+                committed = committed.With(position);
+            }
+        }
+
+        return (committed & partition.Quorums.Established).Count >= partition.Quorums.Rules[0].Write;
     }
 
     private int CountHoldersFor(RegisterEntry entry) => entry.Data.Count == 0
