@@ -8,7 +8,6 @@ return args switch
     ["replay", string seed, .. string[] rest]
         when ulong.TryParse(seed, NumberStyles.None, CultureInfo.InvariantCulture, out ulong number)
             && SwarmArguments.TryParse(rest, out SwarmArguments? arguments) => ReplayCommand.Run(number, arguments!),
-    ["x", string w, .. string[] seeds] => seeds.Sum(s => { try { SeedRunner.Run(ulong.Parse(s), new() { Workload = w }, 30000); } catch (Cairn.TestSupport.Simulation.SimulationFailure f) { File.WriteAllText("/tmp/sim-x" + s, f.Message); Console.WriteLine(s + " " + f.Reason.Split((char)10)[0]); } return 0; }), //TMP
     _ => Usage(),
 };
 

@@ -23,7 +23,8 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     {
         _commits = commits;
         RequiredHolders = partition.IsWidening
-            ? partition.CountHoldersFor(engine.PiecesOf(proposal.Key, proposal.Body, proposal.Data).Select(piece => piece.Code))
+            ? partition.CountHoldersFor(
+                engine.PiecesOf(proposal.Key, proposal.Body, proposal.Data).Select(piece => piece.Code))
             : proposal.DataShards;
         Proposal = proposal;
         Began = engine.Environment.Time.GetTimestamp();

@@ -132,7 +132,7 @@ internal sealed class Partition
     /// Returns how many positions must accept a value with these codes, in addition to forming a write quorum.
     /// </summary>
     /// <remarks>
-    /// An old quorum and k shards are not enough for data of a wider code, because the loss of a single drive could then
+    /// An old quorum and k shards are not enough for data of a wider code, because the loss of one drive could then
     /// destroy it. Such data needs as many holders as the write quorum of its own code, in every stage.
     /// </remarks>
     public int CountHoldersFor(IEnumerable<ErasureCode> codes)
@@ -187,7 +187,7 @@ internal sealed class Partition
         return acceptors;
     }
 
-    /// <summary>Returns the positions all of whose drives are marked. The marks are indexed by the number of the drive.</summary>
+    /// <summary>Returns the positions all of whose drives are marked, by their numbers in the layout.</summary>
     public PositionSet FindMarked(ReadOnlySpan<bool> isMarked)
     {
         PositionSet marked = default;

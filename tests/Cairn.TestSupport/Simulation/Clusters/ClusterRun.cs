@@ -41,7 +41,8 @@ internal sealed class ClusterRun
             ? _random.Pick([(3, 2), (4, 2), (4, 2), (5, 1), (5, 2)])
             : _random.Pick([(3, 1), (3, 2), (4, 1), (4, 1), (4, 2), (5, 1)]);
         _cluster = new SimCluster(world, nodes, drives, mutation);
-        _changes = isElastic ? new ClusterLayout(_cluster) { Code = changesCode ? DrawCode(nodes, drives) : null } : null;
+        ErasureCode? code = changesCode ? DrawCode(nodes, drives) : null;
+        _changes = isElastic ? new ClusterLayout(_cluster) { Code = code } : null;
         _faults = ClusterFaults.Draw(_random);
         if (mutation != StoreMutation.None)
         {
@@ -78,7 +79,11 @@ internal sealed class ClusterRun
     /// <param name="changesCode">The layout changes, and so does the erasure code.</param>
     /// <exception cref="SimulationFailure">A rule was broken.</exception>
     public static OutcomeCounts Run(
-        World world, StoreMutation mutation, bool isElastic = false, bool hasDocuments = false, bool changesCode = false)
+        World world,
+        StoreMutation mutation,
+        bool isElastic = false,
+        bool hasDocuments = false,
+        bool changesCode = false)
     {
         ClusterRun run = new(world, mutation, isElastic || changesCode, hasDocuments, changesCode);
         world.Run(run.RunAsync);

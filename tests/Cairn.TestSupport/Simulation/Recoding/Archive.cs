@@ -8,8 +8,8 @@ using Cairn.TestSupport.Simulation.Stores;
 
 namespace Cairn.TestSupport.Simulation.Recoding;
 
-/// <summary>Versions that are written before the code changes and that no client touches, and one open upload.</summary>
-/// <remarks>Purpose: only the mover can bring these to the new code, and it must change nothing else about them.</remarks>
+/// <summary>Holds an open upload, and versions that no client touches after the code has begun to change.</summary>
+/// <remarks>Purpose: only the mover can bring these to the new code, and it must change nothing else.</remarks>
 internal sealed class Archive(StoreWorkload workload)
 {
     public const string OpenKey = "open";
@@ -102,7 +102,8 @@ internal sealed class Archive(StoreWorkload workload)
             named.Add(new CompletedPart(number, stored.ETag, null));
         }
 
-        CompleteRequest complete = new() { Bucket = Bucket, Key = request.Key, UploadId = upload.UploadId, Parts = named };
+        CompleteRequest complete =
+            new() { Bucket = Bucket, Key = request.Key, UploadId = upload.UploadId, Parts = named };
         return async () => Keep(
             request,
             await DemandAsync(store => store.CompleteUploadAsync(complete, CancellationToken.None)),

@@ -2,7 +2,7 @@ using Cairn.TestSupport.Simulation.Stores;
 
 namespace Cairn.TestSupport.Simulation.Recoding;
 
-/// <summary>Cuts each coordinator off from other drives for a short time, so that their quorums overlap least.</summary>
+/// <summary>Briefly cuts each coordinator off from different drives, so that their quorums overlap least.</summary>
 internal sealed class LinkCuts(SimStore store)
 {
     private readonly SimRandom _random = SimRandom.Named(store.World.Seed, "cuts");

@@ -11,7 +11,7 @@ using Cairn.TestSupport.Simulation.Stores;
 
 namespace Cairn.TestSupport.Simulation.Recoding;
 
-/// <summary>Examines the drives after a code change: each value must be on every position, and have the new code.</summary>
+/// <summary>Checks that a code change has left each value on every position, with the new code.</summary>
 /// <remarks>
 /// A piece may keep an older code only if it arrived after the re-encoding had begun, because its upload outlasted a
 /// stage. A piece may have more parity than the code, because a write adds parity while drives are offline.
@@ -57,7 +57,8 @@ internal sealed class PieceAudit
                 throw _store.World.Fail($"A value is not on every position: {name} is on {holders}.");
             }
 
-            IReadOnlyList<DataPiece> pieces = entry.Data.Count == 0 ? [] : new RecordPieces().GetPieces(key.Space, entry.Body);
+            IReadOnlyList<DataPiece> pieces =
+                entry.Data.Count == 0 ? [] : new RecordPieces().GetPieces(key.Space, entry.Body);
             foreach ((DataPiece piece, DataId id) in pieces.Zip(entry.Data))
             {
                 bool isNew = piece.Code.Total == layout.Width && piece.Code.DataShards <= layout.Standard.DataShards;
@@ -71,7 +72,7 @@ internal sealed class PieceAudit
         }
     }
 
-    /// <summary>Fails the run if a drive keeps a shard file to which no live value refers, such as a re-encoded one.</summary>
+    /// <summary>Fails the run if a drive keeps a shard file to which no live value refers.</summary>
     public async Task CheckSpaceAsync()
     {
         foreach ((DriveBay bay, SimDisk disk) in _store.Bays.Zip(_store.Disks))

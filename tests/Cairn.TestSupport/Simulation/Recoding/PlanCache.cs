@@ -7,7 +7,7 @@ using Cairn.TestSupport.Simulation.Stores;
 
 namespace Cairn.TestSupport.Simulation.Recoding;
 
-/// <summary>Shares the tables of the product's planner between runs, because a plan costs more than a whole run.</summary>
+/// <summary>Shares the tables of the product's planner between runs, because planning is expensive.</summary>
 /// <remarks>
 /// Invariants: the planner always sees the first IDs of the drives, so a plan does not depend on the run that needed it
 /// first. Concurrency: any thread.
@@ -39,7 +39,8 @@ internal static class PlanCache
     private static StoreLayout WithFirstIds(StoreShape shape, StoreLayout layout)
     {
         LayoutDrive[] drives = [.. layout.Drives.Select(drive => drive with { Id = shape.GetFirst(drive.Node).Id })];
-        return new(layout.Epoch, drives, layout.Width, layout.StandardParity, layout.ReducedParity, [.. layout.Table.Span])
+        ushort[] table = [.. layout.Table.Span];
+        return new(layout.Epoch, drives, layout.Width, layout.StandardParity, layout.ReducedParity, table)
         {
             LeastVersion = layout.LeastVersion,
             Progress = layout.Progress,

@@ -9,7 +9,7 @@ using Cairn.TestSupport.Simulation.Stores.Mutations;
 
 namespace Cairn.TestSupport.Simulation.Recoding;
 
-/// <summary>One run in which the erasure code changes once or twice, under three coordinators, clients and faults.</summary>
+/// <summary>Changes the erasure code once or twice, under three coordinators, clients and faults.</summary>
 /// <remarks>
 /// What must hold: everything that StoreRun checks, with as many drives missing as the last code covers. The change
 /// ends, and leaves every value on every position with the new code. Archived versions stay as they were. In a run
@@ -124,9 +124,7 @@ internal sealed class RecodeRun
         await _world.DelayAsync(TimeSpan.FromSeconds(5));
         _archived = pieces.HighestBallot;
 
-        T("setup");
         await ChangeCodeAsync(changes, archive);
-        T("change");
         FinalChecks checks = new(_store, _nemesis, audit, changes, _random)
         {
             ReadMoreAsync = archive.CheckAsync,
@@ -136,14 +134,9 @@ internal sealed class RecodeRun
         await _store.TryAwaitAsync(() => _store.IsEveryoneIdle, ChangeLimit);
         await pieces.CheckAsync(_workload.Outcomes);
         await archive.CompleteUploadAsync();
-        T("quiesce");
         await checks.RunAsync();
         await pieces.CheckSpaceAsync();
-        T("final");
     }
-
-    long _s; TimeSpan _t; long _a = GC.GetAllocatedBytesForCurrentThread(); //TMP
-    void T(string n) { var o = _workload.Outcomes; o.Count("~steps", n, _world.Scheduler.Steps - _s); o.Count("~secs", n, (long)(_world.Now - _t).TotalSeconds); o.Count("~kb", n, (GC.GetAllocatedBytesForCurrentThread() - _a) >> 10); _a = GC.GetAllocatedBytesForCurrentThread(); _s = _world.Scheduler.Steps; _t = _world.Now; } //TMP
 
     private async Task ChangeCodeAsync(ChangeAudit changes, Archive archive)
     {
@@ -197,7 +190,8 @@ internal sealed class RecodeRun
     }
 
     private string DescribeStage() =>
-        _layouts.Agreed.CodeChange?.Stage.ToString() ?? (_layouts.Agreed.Progress.CodeEpoch == 0 ? "Before" : "Complete");
+        _layouts.Agreed.CodeChange?.Stage.ToString()
+        ?? (_layouts.Agreed.Progress.CodeEpoch == 0 ? "Before" : "Complete");
 
     private async Task StallAsync()
     {

@@ -198,7 +198,8 @@ internal sealed class ChangeAudit(StoreWorkload workload, StoreAccess access)
             {
                 OtherChange(change);
             }
-            else if (!_last.TryGetValue((change.Key, change.Version), out ObjectChange? known) || known.Ballot < change.Ballot)
+            else if (!_last.TryGetValue((change.Key, change.Version), out ObjectChange? known)
+                || known.Ballot < change.Ballot)
             {
                 _last[(change.Key, change.Version)] = change;
             }

@@ -31,7 +31,6 @@ internal sealed class SimCall(IDrive inner, SimLayoutNode node, CallWatch watch,
         }
 
         DriveResult<AcceptReply> reply = await Inner.AcceptAsync(request, CancellationToken.None);
-        V(request.Key, $"accept {request.Entry.Ballot} birth {request.Entry.Birth} rm {request.Entry.IsRemoved} data {string.Join(',', request.Entry.Data)} pos {request.Entry.ShardIndex} alone {request.Entry.AloneSince} -> {reply.Fault} {reply.Value}"); //TMP
         if (reply is { IsOk: true, Value.IsAccepted: true })
         {
             watch.Accepted(request);
@@ -44,14 +43,12 @@ internal sealed class SimCall(IDrive inner, SimLayoutNode node, CallWatch watch,
         RegisterKey key, Ballot ballot, VersionId? slot, CancellationToken cancellationToken)
     {
         await TravelAsync();
-        V(key, $"prepare {ballot} cut {IsCutOff}"); //TMP
         return IsCutOff ? DriveFault.Offline : await Inner.PrepareAsync(key, ballot, slot, CancellationToken.None);
     }
 
     public override async ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken)
     {
         await TravelAsync();
-        V(request.Key, $"commit {request.Ballot} missed {request.Missed.Count} cut {IsCutOff}"); //TMP
         return IsCutOff ? DriveFault.Offline : await Inner.CommitAsync(request, CancellationToken.None);
     }
 
@@ -78,8 +75,6 @@ internal sealed class SimCall(IDrive inner, SimLayoutNode node, CallWatch watch,
     public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
 #pragma warning restore CA2215
 
-    static readonly bool IsV = Environment.GetEnvironmentVariable("SIMV") is not null; //TMP
-    void V(RegisterKey k, FormattableString t) { if (IsV && k.Space is RegisterSpace.Objects or RegisterSpace.Parts or RegisterSpace.Uploads && IsV) process.World.Record(node.Name, $"@{Id.ToString()[..4]} [{System.Text.Encoding.UTF8.GetString(k.Name.Span)}] {t}"); } //TMP
     private async ValueTask TravelAsync()
     {
         if (watch.AreLate && random.Chance(LateChance))

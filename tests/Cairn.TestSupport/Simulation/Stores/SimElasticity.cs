@@ -81,7 +81,8 @@ internal sealed class SimElasticity : ILayoutRegister
     {
         _ids = [.. drives.Select(drive => drive.Id)];
         TakeReplacements();
-        _nodes = [.. drives.Select((_, index) => new SimLayoutNode(StoreShape.NodeAt(index), new EpochFence(), Agreed.Epoch))];
+        _nodes = [.. drives.Select((_, index) =>
+            new SimLayoutNode(StoreShape.NodeAt(index), new EpochFence(), Agreed.Epoch))];
         foreach (SimLayoutNode node in _nodes)
         {
             node.Fence.Know(Agreed.CallEpoch);

@@ -28,7 +28,7 @@ internal sealed class SimLayoutNode(string name, EpochFence fence, long epoch)
 
     public bool HasMover { get; set; }
 
-    /// <summary>The drives on which this coordinator's calls for registers fail, although they serve the others.</summary>
+    /// <summary>The drives on which this coordinator's calls for registers fail, while others reach them.</summary>
     public HashSet<DriveId> CutOff { get; } = [];
 
     /// <summary>The coordinator sees those drives as offline, so it prefers other drives.</summary>

@@ -41,10 +41,10 @@ internal sealed class StoreWorkload
     /// <summary>Some versions are encrypted with SSE-S3.</summary>
     public bool HasEncryption { get; init; }
 
-    /// <summary>Nothing is wrong and no two clients share a key, so a request that is not served fails the run.</summary>
+    /// <summary>Nothing is wrong and no two clients share a key, so every request must be served.</summary>
     public bool MustServe { get; init; }
 
-    /// <summary>May hold up a client in the middle of an upload or a download, and between the parts of an upload.</summary>
+    /// <summary>May hold up a client during an upload or a download, and between the parts of an upload.</summary>
     public Func<Task> StallAsync { get; init; } = static () => Task.CompletedTask;
 
     /// <summary>Body sizes in bytes, small (inline) and large (shard files).</summary>

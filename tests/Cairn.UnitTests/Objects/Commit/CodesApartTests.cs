@@ -69,7 +69,7 @@ public sealed class CodesApartTests
     [Theory]
     [InlineData(4, false)]
     [InlineData(5, true)]
-    public void Data_of_the_wider_code_is_chosen_only_by_as_many_holders_as_its_own_write_quorum(int holders, bool isChosen) =>
+    public void Data_of_the_wider_code_needs_as_many_holders_as_its_own_write_quorum(int holders, bool isChosen) =>
         Run(async store =>
         {
             await using StoreEngine engine = Compose(store, Stage.Encoding, await FenceAsync(store));
@@ -88,7 +88,7 @@ public sealed class CodesApartTests
             Assert.Equal(isChosen, round.IsChosen);
         });
 
-    // Argument 5. A conditional write reaches five positions, but only one old position, and after the scan of the copy.
+    // Argument 5. A conditional write reaches five positions, but only one old position, and after the copy's scan.
     // An old quorum has meanwhile settled a rival, which the copy brings to every position.
     [Fact]
     public void A_version_that_an_old_quorum_ruled_out_does_not_appear_although_a_new_quorum_holds_it() =>
@@ -151,7 +151,8 @@ public sealed class CodesApartTests
 
     private static StoreLayout[] PlanStages()
     {
-        LayoutDrive[] drives = [.. Enumerable.Range(0, NewWidth).Select(at => new LayoutDrive(QuorumFixture.IdOf(at), "node"))];
+        LayoutDrive[] drives =
+            [.. Enumerable.Range(0, NewWidth).Select(at => new LayoutDrive(QuorumFixture.IdOf(at), "node"))];
         List<StoreLayout> layouts = [new StoreLayout(1, drives, OldWidth, 2, 1, TableOf(OldWidth))];
         layouts.Add(CodeSteps.Begin(layouts[0], drives, new CodeChoice(NewWidth, 4, 2), TableOf(NewWidth), default));
         while (layouts[^1].CodeChange is not null)
@@ -205,7 +206,8 @@ public sealed class CodesApartTests
     private static ValueTask<ObjectResult<RegisterValue>> WriteAsync(StoreEngine engine, string? text)
     {
         RegisterDraft draft = new() { Slot = VersionId.Null, IsRemoval = text is null };
-        return engine.Quorum.WriteAsync(Key, text is null ? draft : draft with { Body = PlainRecords.Encode(text) }, default);
+        draft = text is null ? draft : draft with { Body = PlainRecords.Encode(text) };
+        return engine.Quorum.WriteAsync(Key, draft, default);
     }
 
     private static async Task<string?> ReadAsync(StoreEngine engine)
@@ -214,8 +216,13 @@ public sealed class CodesApartTests
         return state.Current is null ? null : PlainRecords.TextOf(state.Current.Body);
     }
 
-    private static RegisterEntry Version(ulong birth) =>
-        new() { Slot = new VersionId(At(birth)), Birth = At(birth), Ballot = At(birth), Body = PlainRecords.Encode("v" + birth) };
+    private static RegisterEntry Version(ulong birth) => new()
+    {
+        Slot = new VersionId(At(birth)),
+        Birth = At(birth),
+        Ballot = At(birth),
+        Body = PlainRecords.Encode("v" + birth),
+    };
 
     private static Ballot At(ulong clock) => new(clock, 1);
 }

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Cairn.UnitTests.Objects.Quorum;
 
-/// <summary>Examines every set of positions, for every change between codes of up to eight shards and for 12+4.</summary>
+/// <summary>Examines every set of positions, for changes between codes of up to eight shards and for 12+4.</summary>
 public sealed class QuorumsTests
 {
     private static readonly ErasureCode[] Codes =
@@ -17,7 +17,8 @@ public sealed class QuorumsTests
     // Two quorums are disjoint exactly if one of them lies in the complement of the other.
     [Fact]
     public void A_write_quorum_overlaps_every_quorum_of_its_own_stage_and_of_the_neighboring_stages() =>
-        ForEachSet((writer, other, set, rest) => !writer.CanWrite(set) || !(other.CanRead(rest) || other.CanWrite(rest)));
+        ForEachSet((writer, other, set, rest) =>
+            !writer.CanWrite(set) || !(other.CanRead(rest) || other.CanWrite(rest)));
 
     [Fact]
     public void No_stage_rules_out_a_value_that_a_neighboring_stage_has_chosen_with_its_own_quorum() =>

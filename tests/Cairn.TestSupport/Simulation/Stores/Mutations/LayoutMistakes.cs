@@ -2,7 +2,7 @@ using Cairn.Objects.Layout;
 
 namespace Cairn.TestSupport.Simulation.Stores.Mutations;
 
-/// <summary>Deliberate mistakes in the steps of a layout change, and in what coordinators conclude from a layout.</summary>
+/// <summary>Deliberate mistakes in the steps of a layout change, and in how coordinators read a layout.</summary>
 internal static class LayoutMistakes
 {
     // This coordinator has no mover while the code changes, so the mistake affects only the requests of clients.
@@ -29,7 +29,8 @@ internal static class LayoutMistakes
     {
         int[] ready =
         [
-            .. layout.Progress.Joints.Where(joint => joint.Value.Since <= layout.Progress.Floor).Select(joint => joint.Key),
+            .. layout.Progress.Joints.Where(joint => joint.Value.Since <= layout.Progress.Floor)
+                .Select(joint => joint.Key),
         ];
         return ready.Length > 0 ? LayoutSteps.Finish(layout, ready) : layout;
     }
