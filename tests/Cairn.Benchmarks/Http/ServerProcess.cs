@@ -76,14 +76,16 @@ internal sealed class ServerProcess : IAsyncDisposable
         return StartAsync(program, [.. SingleNode(port, folder), .. flags], port, folder: null);
     }
 
-    /// <summary>Starts four nodes with a drive each, which form one store.</summary>
+    /// <summary>Starts nodes that form one store, optionally with a parity such as EC:4.</summary>
     /// <returns>The nodes; each is to be disposed.</returns>
-    public static Task<ServerProcess[]> StartClusterAsync(string folder, int count = ClusterNodes)
+    public static Task<ServerProcess[]> StartClusterAsync(
+        string folder, int count = ClusterNodes, int drivesPerNode = 1, string? parity = null)
     {
         int[] ports = [.. Enumerable.Range(0, count).Select(_ => FindPort())];
-        string[] drives = [.. ports.Select((port, node) => $"http://127.0.0.1:{Text(port)}{FolderOf(node)}/drive")];
+        string names = drivesPerNode == 1 ? "drive" : $"drive{{1...{Text(drivesPerNode)}}}";
+        string[] drives = [.. ports.Select((port, node) => $"http://127.0.0.1:{Text(port)}{FolderOf(node)}/{names}")];
         return Task.WhenAll(ports.Select((port, node) => StartAsync(
-            Cairn, ["server", "--address", $"127.0.0.1:{Text(port)}", .. drives], port, FolderOf(node))));
+            Cairn, ["server", "--address", $"127.0.0.1:{Text(port)}", .. drives], port, FolderOf(node), parity)));
 
         string FolderOf(int node) => $"{folder}-node{Text(node + 1)}";
     }
@@ -204,7 +206,8 @@ internal sealed class ServerProcess : IAsyncDisposable
     private static string[] SingleNode(int port, string folder) =>
         ["server", "--address", $"127.0.0.1:{Text(port)}", Path.Combine(folder, "drive{1...4}")];
 
-    private static async Task<ServerProcess> StartAsync(string program, string[] arguments, int port, string? folder)
+    private static async Task<ServerProcess> StartAsync(
+        string program, string[] arguments, int port, string? folder, string? parity = null)
     {
         if (folder is not null)
         {
@@ -216,6 +219,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         start.Environment["CAIRN_ROOT_USER"] = AccessKey;
         start.Environment["CAIRN_ROOT_PASSWORD"] = SecretKey;
         start.Environment["CAIRN_CLUSTER_SECRET"] = "a secret of benchmarks";
+        start.Environment["CAIRN_STORAGE_CLASS_STANDARD"] = parity;
         // A node makes none itself where its drives lie beside it.
         start.Environment["MINIO_KMS_SECRET_KEY"] = "bench:" + Convert.ToBase64String(new byte[32]);
         long began = Stopwatch.GetTimestamp();
