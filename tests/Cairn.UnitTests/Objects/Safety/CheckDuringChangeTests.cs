@@ -1,6 +1,8 @@
 using Cairn.Drives;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Records;
+using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
@@ -19,7 +21,7 @@ public sealed class CheckDuringChangeTests
     public void Values_that_added_positions_do_not_hold_yet_are_neither_reported_nor_copied(CodeChangeStage stage) =>
         Run(async fixture =>
         {
-            await fixture.SetVersioningAsync(Cairn.Objects.BucketVersioning.Enabled);
+            await fixture.SetVersioningAsync(BucketVersioning.Enabled);
             await PutAsync(fixture, 1);
             await fixture.PutAsync("small");
             await fixture.DeleteAsync("small");
@@ -37,10 +39,10 @@ public sealed class CheckDuringChangeTests
         await TakeAsync(fixture, Widen(fixture, CodeChangeStage.Encoding));
 
         // Each drive in turn misses a write, so one of them is at the added position.
-        foreach (var drive in fixture.OtherDrives)
+        foreach (FaultyDrive drive in fixture.OtherDrives)
         {
             drive.Refuse = operation => operation == "Accept" ? DriveFault.Busy : DriveFault.None;
-            var twin = fixture.Drives.Single(other => other.Id == drive.Id);
+            FaultyDrive twin = fixture.Drives.Single(other => other.Id == drive.Id);
             twin.Refuse = drive.Refuse;
             await PutAsync(fixture, 1);
             Assert.Equal(1, (await CheckAsync(fixture)).Unrepaired);
@@ -58,7 +60,7 @@ public sealed class CheckDuringChangeTests
         {
             Run(async fixture =>
             {
-                await fixture.SetVersioningAsync(Cairn.Objects.BucketVersioning.Enabled);
+                await fixture.SetVersioningAsync(BucketVersioning.Enabled);
                 await PutAsync(fixture, 1);
                 await PutAsync(fixture, 2);
                 StoreLayout joint = Widen(fixture, CodeChangeStage.Joint);
@@ -83,7 +85,7 @@ public sealed class CheckDuringChangeTests
             {
                 await PutAsync(fixture, 1);
                 Task? replacing = null;
-                foreach (var drive in fixture.Drives)
+                foreach (FaultyDrive drive in fixture.Drives)
                 {
                     drive.Travel = () =>
                     {
