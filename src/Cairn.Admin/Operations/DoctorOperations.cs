@@ -1,6 +1,7 @@
 using Cairn.Admin.Calls;
 using Cairn.Admin.Doctor;
 using Cairn.Admin.Live;
+using Cairn.Admin.Status;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
 using Cairn.Http.Errors;
@@ -50,7 +51,8 @@ internal static class DoctorOperations
         MachineReport[] machines = [.. answers.Given.Select(given => given.Answer)];
         MissingNode[] missing = [.. answers.Missing.UnionBy(settings.Missing, node => node.Node)];
         VerdictReport verdict = await judging;
-        DoctorCheck[] checks = Diagnosis.Compute(machines, [.. settings.Given.Select(given => given.Answer)], missing, verdict.Advice);
+        Advice[] advice = [.. verdict.Advice, .. SafetyAdvice.FindOutgrownCode(call.Services.Cluster.Layout)];
+        DoctorCheck[] checks = Diagnosis.Compute(machines, [.. settings.Given.Select(given => given.Answer)], missing, advice);
         if (await TablesBucketAdvice.FindAsync(call) is { Length: > 0 } open)
         {
             checks = [.. checks, new DoctorCheck("tables", open)];

@@ -80,6 +80,25 @@ internal static class SafetyAdvice
         }
     }
 
+    /// <summary>Advises a wider code if the store has grown since its code was chosen automatically.</summary>
+    /// <remarks>This plans whole layouts, which is too costly for the verdict. The doctor reports it.</remarks>
+    public static IEnumerable<Advice> FindOutgrownCode(StoreLayout layout)
+    {
+        // The verdict already names the remedy for a store that one lost drive would damage.
+        bool isCandidate = !layout.IsChanging
+            && AutomaticCode.IsAutomatic(layout)
+            && WeakPoint.Find(layout) is not { Unit: FailureUnit.Drive };
+        if (isCandidate && AutomaticCode.Find(layout, layout.Drives) is { } code)
+        {
+            yield return new Advice(
+                "codeOutgrown",
+                "Erasure code",
+                $"The store has outgrown its erasure code {layout.Standard}, and a store of its size gets {code}. "
+                + "Change the code with 'cairn admin layout apply --code auto', or keep it with '--keep-code'.",
+                ClusterAdvice.Warn);
+        }
+    }
+
     /// <returns>Null if the layout survives the loss of any one of its drives, nodes and zones, or has only one.</returns>
     public static string? DescribeWeakPoint(StoreLayout layout) => WeakPoint.Find(layout) switch
     {

@@ -24,6 +24,8 @@ internal sealed class DriveReplica : Replica
 
     public override DriveTiming Timing => Drive.Timing;
 
+    public override int Distance => Drive.Distance;
+
     public override bool IsAside => Drive.Timing.IsAside;
 
     public override bool IsAcceptor => Drive.IsAcceptor;

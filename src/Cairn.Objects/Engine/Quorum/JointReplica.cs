@@ -28,6 +28,8 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
 
     public override DriveTiming Timing => leaving.Timing;
 
+    public override int Distance => Math.Max(leaving.Distance, arriving.Distance);
+
     public override bool IsAside => leaving.IsAside || arriving.IsAside;
 
     public override bool IsAcceptor => leaving.IsAcceptor && arriving.IsAcceptor;

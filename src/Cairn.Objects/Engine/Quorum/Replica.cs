@@ -22,19 +22,7 @@ internal abstract class Replica
     public abstract DriveTiming Timing { get; }
 
     /// <summary>The distance of the farthest drive. It is 0 if a call needs no message to another node.</summary>
-    public int Distance
-    {
-        get
-        {
-            int farthest = 0;
-            foreach (DriveReplica member in Members)
-            {
-                farthest = Math.Max(farthest, member.Drive.Distance);
-            }
-
-            return farthest;
-        }
-    }
+    public abstract int Distance { get; }
 
     /// <summary>
     /// The position is quarantined: it is asked only if the others are too few (DriveTiming.IsAside).

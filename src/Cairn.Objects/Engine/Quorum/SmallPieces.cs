@@ -20,21 +20,32 @@ internal static class SmallPieces
     /// <summary>A small piece occupies at most this multiple of its size.</summary>
     private const int MaxSpaceFactor = 4;
 
+    /// <summary>A drive keeps shards of this size in packs, where they are cheaper to read than in its index.</summary>
+    private const int PackedShardBytes = 1024;
+
     /// <summary>Returns the code for a piece that would otherwise get the given code.</summary>
     public static ErasureCode GetCode(StoreLayout layout, ErasureCode code, long sizeBytes)
     {
         int dataShards = GetDataShards(layout);
-        bool isNarrowed = sizeBytes <= MaxBytes
-            && code.Total == layout.Width
-            && dataShards < Math.Min(code.DataShards, layout.Standard.DataShards);
-        return isNarrowed ? new ErasureCode((byte)dataShards, (byte)(code.Total - dataShards)) : code;
+        if (sizeBytes > MaxBytes || code.Total != layout.Width || dataShards == layout.Standard.DataShards)
+        {
+            return code;
+        }
+
+        int packedShards = (int)(sizeBytes / PackedShardBytes);
+        if (packedShards >= GetFewestDataShards(layout))
+        {
+            dataShards = Math.Min(dataShards, packedShards);
+        }
+
+        return dataShards < code.DataShards ? new ErasureCode((byte)dataShards, (byte)(code.Total - dataShards)) : code;
     }
 
     /// <summary>Returns whether a piece with the first code is as it would be written with the second one.</summary>
     public static bool HasCode(StoreLayout layout, ErasureCode present, ErasureCode code, long sizeBytes) =>
         present == code || present == GetCode(layout, code, sizeBytes);
 
-    /// <summary>Returns the number of data shards of a small piece of the class STANDARD.</summary>
+    /// <summary>Returns the most data shards of a small piece of the class STANDARD.</summary>
     public static int GetDataShards(StoreLayout layout)
     {
         bool sharesNodes = layout.NodeCount >= WidthTable.MinNodesAsDomains && layout.NodeCount < layout.Width;
@@ -43,6 +54,8 @@ internal static class SmallPieces
             return layout.Standard.DataShards;
         }
 
-        return Math.Max(layout.ReadQuorum, (layout.Width + MaxSpaceFactor - 1) / MaxSpaceFactor);
+        return Math.Max(layout.ReadQuorum, GetFewestDataShards(layout));
     }
+
+    private static int GetFewestDataShards(StoreLayout layout) => (layout.Width + MaxSpaceFactor - 1) / MaxSpaceFactor;
 }

@@ -63,6 +63,16 @@ public sealed class CodeChangeReportTests
         Assert.Equal(expected, text.ToString().Split('\n').Where(line => line.StartsWith('c')));
     }
 
+    [Fact]
+    public void Doctor_advises_a_wider_code_unless_an_administrator_has_chosen_the_present_one()
+    {
+        StoreLayout layout = SafetyLayouts.Create(4, 2, [.. Enumerable.Range(0, 8).Select(node => $"node{node}")]);
+        Advice advice = Assert.Single(SafetyAdvice.FindOutgrownCode(layout));
+        Assert.Contains("4+4. Change the code with 'cairn admin layout apply --code auto'", advice.Message, StringComparison.Ordinal);
+        Assert.Empty(SafetyAdvice.FindOutgrownCode(layout.WithCodeFixed(true)));
+        Assert.Empty(SafetyAdvice.FindOutgrownCode(Grown));
+    }
+
     private static LayoutStatus Describe(StoreLayout layout, string driveState)
     {
         DriveStatus drive = new() { Id = layout.Drives[3].Id.ToString(), State = driveState, Healing = "idle" };

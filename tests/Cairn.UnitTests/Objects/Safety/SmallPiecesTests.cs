@@ -11,6 +11,8 @@ public sealed class SmallPiecesTests
     [Theory]
     [InlineData(4, 4, 4, SmallPieces.MaxBytes, "5+11")]
     [InlineData(4, 4, 4, SmallPieces.MaxBytes + 1, "12+4")]
+    [InlineData(4, 4, 4, 4_096, "4+12")]
+    [InlineData(4, 4, 4, 4_095, "5+11")]
     [InlineData(8, 2, 2, 1, "4+12")]
     [InlineData(4, 4, 8, 1, "8+8")]
     [InlineData(4, 2, 2, 1, "6+2")]
