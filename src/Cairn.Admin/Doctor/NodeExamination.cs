@@ -17,6 +17,7 @@ internal static class NodeExamination
         return new NodeAdvice(advice, paths)
         {
             DrivesOnOneDevice = reading.Devices.CountBy(drive => drive.Value).Select(device => device.Value).DefaultIfEmpty().Max(),
+            CodeChangeWaitsFor = reading.Cluster.Layout.CodeChange?.WaitsFor,
             CanEncrypt = services.Store.MasterKeys?.GetReport().Keys.Count > 0,
             CanDecrypt = reading.Keys is { Missing.Count: 0, Unknown: not null } ? null : reading.Keys.Missing.Count == 0,
         };

@@ -54,7 +54,7 @@ public sealed class ClusterReport(ClusterSources sources, ObjectStore store, Ser
             QueuedRepairs = healing.QueuedRepairs,
             Layout = new LayoutStatus(layout.Epoch, layout.Width, layout.StandardParity, layout.ReducedParity)
             {
-                CodeChange = CodeChangeReports.Describe(layout, nodes),
+                CodeChange = CodeChangeReports.Describe(layout, nodes, store.Layouts.MoveCounts.Recoding.WaitsFor),
             },
             Nodes = nodes,
         };

@@ -47,8 +47,8 @@ internal static class ClusterVerdict
             .. SafetyAdvice.Find(facts, missing),
             .. silent.SelectMany(ClusterAdvice.FindInDrives),
             .. facts.StoreAdvice,
+            .. CodeChangeReports.FindAdvice(facts),
         ];
-        found = found.Concat(CodeChangeReports.FindAdvice(facts, found));
         Advice[] advice = [.. found.Distinct().OrderBy(one => one.Urgency, StringComparer.Ordinal)];
         double? silence = away.Max(node => node.SilentSeconds);
         int shared = facts.Nodes.Given.Select(given => given.Answer.DrivesOnOneDevice).DefaultIfEmpty().Max();

@@ -12,8 +12,11 @@ internal static class CodeChangeReports
     /// <summary>The background job that does the work of a change.</summary>
     private const string Job = "move";
 
+    /// <param name="layout">The layout.</param>
+    /// <param name="nodes">The nodes with their drives and jobs.</param>
+    /// <param name="obstacle">The value of RecodeCounts.WaitsFor, as far as it is known.</param>
     /// <returns>Null if the code is not changing.</returns>
-    public static CodeChangeStatus? Describe(StoreLayout layout, IReadOnlyList<NodeStatus> nodes)
+    public static CodeChangeStatus? Describe(StoreLayout layout, IReadOnlyList<NodeStatus> nodes, string? obstacle = null)
     {
         if (layout.CodeChange is not { } change)
         {
@@ -31,7 +34,8 @@ internal static class CodeChangeReports
             PartitionsDone = change.Done.Count,
             Partitions = StoreLayout.PartitionCount,
             IsPaused = layout.IsStopped,
-            WaitsFor = nodes.SelectMany(node => FindObstacles(node, layout)).FirstOrDefault(),
+            WaitsFor = nodes.SelectMany(node => FindObstacles(node, layout)).FirstOrDefault()
+                ?? (obstacle is null ? null : $"The work is waiting for {obstacle.TrimEnd('.')}."),
         };
     }
 
@@ -70,9 +74,7 @@ internal static class CodeChangeReports
     }
 
     /// <summary>Returns the verdict's advice about the change, or nothing if the code is not changing.</summary>
-    /// <param name="facts">The reports of the nodes.</param>
-    /// <param name="others">The rest of the verdict's advice, which names the causes of a delay.</param>
-    public static IEnumerable<Advice> FindAdvice(VerdictFacts facts, IEnumerable<Advice> others)
+    public static IEnumerable<Advice> FindAdvice(VerdictFacts facts)
     {
         StoreLayout layout = facts.Safety.Layout;
         if (layout.CodeChange is not { } change)
@@ -80,13 +82,13 @@ internal static class CodeChangeReports
             return [];
         }
 
-        bool isStuck = facts.Safety.Quorum is { AbsentDrives: > 0 } or { FullDrives: > 0 }
-            || others.Any(advice =>
-                advice.Code == "jobFailing" && advice.Subject.EndsWith($" {Job}", StringComparison.Ordinal));
-        (string code, string remedy) = (layout.IsStopped, isStuck) switch
+        string? obstacle = facts.Nodes.Given.OrderBy(given => given.Node, StringComparer.Ordinal)
+            .Select(given => given.Answer.CodeChangeWaitsFor)
+            .FirstOrDefault(known => known is not null);
+        (string code, string remedy) = (layout.IsStopped, obstacle) switch
         {
             (true, _) => ("codeChangePaused", "Continue it with 'cairn admin layout resume'."),
-            (_, true) => ("codeChangeStuck", "It cannot finish at present, and 'cairn admin status' says why."),
+            (_, not null) => ("codeChangeStuck", $"It cannot finish at present. {obstacle}"),
             _ => ("codeChanging", "The margins are those of the weaker code until it ends."),
         };
         return [new Advice(code, "Erasure code", $"{Summarize(layout, change)} {remedy}", ClusterAdvice.Warn)];

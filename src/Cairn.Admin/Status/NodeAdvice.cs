@@ -12,6 +12,9 @@ internal sealed record NodeAdvice(
     /// <summary>The largest number of the node's drives on one device.</summary>
     public int DrivesOnOneDevice { get; init; }
 
+    /// <summary>What keeps a change of the erasure code from finishing, as far as the node knows, or null.</summary>
+    public string? CodeChangeWaitsFor { get; init; }
+
     /// <summary>The node has a master key for new objects.</summary>
     public bool CanEncrypt { get; init; }
 

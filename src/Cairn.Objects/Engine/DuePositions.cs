@@ -25,7 +25,7 @@ internal static class DuePositions
 
         // A value without data does not show whether it is older than the added positions.
         IEnumerable<int> widths = engine.PiecesOf(key, value.Body, value.Data).Select(piece => piece.Code.Total);
-        return widths.DefaultIfEmpty().Min() == partition.Width ? partition.All : partition.Quorums.Established;
+        return widths.DefaultIfEmpty().Max() == partition.Width ? partition.All : partition.Quorums.Established;
     }
 
     /// <summary>Returns whether a drive has committed a value in the slot. A drive that cannot say may have one.</summary>

@@ -33,6 +33,18 @@ internal sealed class RepairQueue
         }
     }
 
+    /// <summary>The number of those versions that are damaged. The others only have an outdated erasure code.</summary>
+    public int DamagedCount
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _failures.Keys.Count(ticket => !ticket.NeedsRecoding);
+            }
+        }
+    }
+
     /// <summary>A ticket can be taken. Tickets that have failed do not count until Retry queues them again.</summary>
     public bool IsReady
     {

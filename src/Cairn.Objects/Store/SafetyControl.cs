@@ -76,7 +76,9 @@ public sealed class SafetyControl
             drives[drive.Id.ToString()] = view with { IsComplete = complete.Contains(drive.Id) };
         }
 
-        bool hasDamage = healing.QueuedRepairs > 0 || healing.Drives.Any(drive => drive is { Unhealed: not null, Failed: 0 });
+        // Once a change is complete, the margins no longer allow for a late write that still has the old code.
+        int weakened = placement.Layout.CodeChange is null ? _engine.Repairs.Count : _engine.Repairs.DamagedCount;
+        bool hasDamage = weakened > 0 || healing.Drives.Any(drive => drive is { Unhealed: not null, Failed: 0 });
         return new NodeView(drives, stalled, hasDamage, _pending.HasAbandonedWrites);
     }
 }

@@ -21,22 +21,22 @@ public sealed class CodeChangeReportTests
     public void Store_that_grows_from_one_drive_has_no_redundancy_until_the_change_ends(CodeChangeStage stage)
     {
         StoreLayout layout = Grown.From(new(1, 0), stage);
-        VerdictReport verdict = Judge(layout, absentDrives: 0);
+        VerdictReport verdict = Judge(layout);
         Assert.Equal("noRedundancy", verdict.Code);
         Assert.Equal(["noRedundancy", "codeChanging"], verdict.Advice.Select(advice => advice.Code));
         Assert.Equal(0, CodeChangeReports.GetStandardParity(Describe(layout, "online")));
-        Assert.Equal("well", Judge(Grown, absentDrives: 0).Code);
+        Assert.Equal("well", Judge(Grown).Code);
     }
 
     [Theory]
-    [InlineData(false, 0, "codeChanging")]
-    [InlineData(false, 1, "codeChangeStuck")]
-    [InlineData(true, 1, "codeChangePaused")]
-    public void Verdict_says_whether_the_change_is_running(bool isPaused, int absentDrives, string code)
+    [InlineData(false, null, "codeChanging")]
+    [InlineData(false, "A drive is full.", "codeChangeStuck")]
+    [InlineData(true, "A drive is full.", "codeChangePaused")]
+    public void Verdict_says_whether_the_change_is_running(bool isPaused, string? obstacle, string code)
     {
         StoreLayout layout = Grown.From(new(3, 1), CodeChangeStage.Encoding);
         layout = CodeSteps.MarkDone(layout.With(layout.Progress with { IsStopped = isPaused }), [1, 2, 3]);
-        Advice advice = Assert.Single(Judge(layout, absentDrives).Advice);
+        Advice advice = Assert.Single(Judge(layout, obstacle).Advice);
         Assert.Equal(code, advice.Code);
         Assert.Contains("from 3+1 to 2+2", advice.Message, StringComparison.Ordinal);
         Assert.Contains("3 of 1024 partitions", advice.Message, StringComparison.Ordinal);
@@ -82,14 +82,15 @@ public sealed class CodeChangeReportTests
         };
     }
 
-    private static VerdictReport Judge(StoreLayout layout, int absentDrives)
+    private static VerdictReport Judge(StoreLayout layout, string? obstacle = null)
     {
         StoreSafety safety = new()
         {
             Layout = layout,
-            Quorum = new QuorumStatus(2, 3, StoreLayout.PartitionCount, 0, 0) { AbsentDrives = absentDrives },
-            IsComplete = absentDrives == 0,
+            Quorum = new QuorumStatus(2, 3, StoreLayout.PartitionCount, 0, 0),
+            IsComplete = true,
         };
-        return ClusterVerdict.Of(new VerdictFacts(safety, new([], []), []), DateTimeOffset.UnixEpoch);
+        NodeAdvice node = new([], new Dictionary<string, string>()) { CodeChangeWaitsFor = obstacle };
+        return ClusterVerdict.Of(new VerdictFacts(safety, new([("node", node)], []), []), DateTimeOffset.UnixEpoch);
     }
 }
