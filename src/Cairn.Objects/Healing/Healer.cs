@@ -80,7 +80,7 @@ internal sealed class Healer
         DriveHealStatus[] drives = [.. present.Select(StatusOf)];
         // A version that cannot be repaired is reported, but does not hold up anybody who waits for the drives.
         bool isWhole = !_engine.Repairs.IsReady && drives.All(drive => drive.IsComplete);
-        return new HealStatus(drives, _engine.Repairs.Count, Interlocked.Read(ref _repaired), isWhole);
+        return new HealStatus(drives, _engine.Repairs.DamagedCount, Interlocked.Read(ref _repaired), isWhole);
     }
 
     private DriveHealStatus StatusOf(DriveHealing drive)
