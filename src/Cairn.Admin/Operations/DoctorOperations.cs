@@ -52,7 +52,8 @@ internal static class DoctorOperations
         MissingNode[] missing = [.. answers.Missing.UnionBy(settings.Missing, node => node.Node)];
         VerdictReport verdict = await judging;
         Advice[] advice = [.. verdict.Advice, .. SafetyAdvice.FindOutgrownCode(call.Services.Cluster.Layout)];
-        DoctorCheck[] checks = Diagnosis.Compute(machines, [.. settings.Given.Select(given => given.Answer)], missing, advice);
+        DoctorCheck[] checks =
+            Diagnosis.Compute(machines, [.. settings.Given.Select(given => given.Answer)], missing, advice);
         if (await TablesBucketAdvice.FindAsync(call) is { Length: > 0 } open)
         {
             checks = [.. checks, new DoctorCheck("tables", open)];

@@ -41,7 +41,8 @@ public sealed class ClusterReport(ClusterSources sources, ObjectStore store, Ser
             .Order(StringComparer.Ordinal);
         NodeStatus[] nodes =
         [
-            .. names.Select(name => Describe(name, layout, drives, members, told.FirstOrDefault(node => node.Node == name))),
+            .. names.Select(
+                name => Describe(name, layout, drives, members, told.FirstOrDefault(node => node.Node == name))),
         ];
         return new ClusterStatus
         {

@@ -16,7 +16,8 @@ internal static class CodeChangeReports
     /// <param name="nodes">The nodes with their drives and jobs.</param>
     /// <param name="obstacle">The value of RecodeCounts.WaitsFor, as far as it is known.</param>
     /// <returns>Null if the code is not changing.</returns>
-    public static CodeChangeStatus? Describe(StoreLayout layout, IReadOnlyList<NodeStatus> nodes, string? obstacle = null)
+    public static CodeChangeStatus? Describe(
+        StoreLayout layout, IReadOnlyList<NodeStatus> nodes, string? obstacle = null)
     {
         if (layout.CodeChange is not { } change)
         {
@@ -98,7 +99,8 @@ internal static class CodeChangeReports
     {
         // A drive that has been drained is no longer needed, whatever its state.
         IEnumerable<DriveStatus> needed = node.Drives.Where(drive => layout.Drives.Any(known =>
-            known.Id.ToString() == drive.Id && (known.Duty == LayoutDuty.Active || layout.CountPartitions(known.Id) > 0)));
+            known.Id.ToString() == drive.Id
+                && (known.Duty == LayoutDuty.Active || layout.CountPartitions(known.Id) > 0)));
         foreach (DriveStatus drive in needed)
         {
             string name = $"Drive {drive.Path ?? drive.Id} of {node.Name}";

@@ -13,7 +13,8 @@ internal static class StatusText
         string codes = DescribeCodes(layout.Width, layout.StandardParity, layout.ReducedParity);
         if (layout.CodeChange is { } change)
         {
-            codes = $"{DescribeCodes(change.OldWidth, change.OldStandardParity, change.OldReducedParity)}, changing to {codes}";
+            string old = DescribeCodes(change.OldWidth, change.OldStandardParity, change.OldReducedParity);
+            codes = $"{old}, changing to {codes}";
         }
 
         output.WriteLine(string.Create(

@@ -15,7 +15,9 @@ public sealed record CodeChangeStatus
     /// <summary>The fewest parity shards that an object of the class STANDARD may have in this stage.</summary>
     public required int WeakestStandardParity { get; init; }
 
-    /// <summary>The fewest parity shards that an object of the class REDUCED_REDUNDANCY may have in this stage.</summary>
+    /// <summary>
+    /// The fewest parity shards that an object of the class REDUCED_REDUNDANCY may have in this stage.
+    /// </summary>
     public required int WeakestReducedParity { get; init; }
 
     /// <summary>
@@ -33,6 +35,8 @@ public sealed record CodeChangeStatus
     /// <summary>An administrator has paused the change.</summary>
     public required bool IsPaused { get; init; }
 
-    /// <summary>What keeps the change from finishing, as a sentence; null if the answering node knows of nothing.</summary>
+    /// <summary>
+    /// What keeps the change from finishing, as a sentence; null if the answering node knows of nothing.
+    /// </summary>
     public string? WaitsFor { get; init; }
 }

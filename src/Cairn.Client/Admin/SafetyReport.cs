@@ -24,6 +24,8 @@ public sealed record SafetyReport
     /// <summary>The number of zones; 1 if the store has no zones.</summary>
     public required int Zones { get; init; }
 
-    /// <summary>The zones in the order of their names; null if the store has no zones, and from older releases.</summary>
+    /// <summary>
+    /// The zones in the order of their names; null if the store has no zones, and from older releases.
+    /// </summary>
     public IReadOnlyList<ZoneReport>? ByZone { get; init; }
 }

@@ -18,7 +18,9 @@ public sealed record VerdictReport
     /// <summary>How many drives of the weakest partition may fail for good without losing data.</summary>
     public required int SpareShards { get; init; }
 
-    /// <summary>The same while every drive is healthy. During a change of the code, it is that of the weakest code in use.</summary>
+    /// <summary>
+    /// The same while every drive is healthy. During a change of the code, it is that of the weakest code in use.
+    /// </summary>
     public required int ParityShards { get; init; }
 
     /// <summary>The largest number of a node's drives on one device, which fail together; null if each has its own.</summary>

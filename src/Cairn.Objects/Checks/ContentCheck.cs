@@ -20,7 +20,9 @@ namespace Cairn.Objects.Checks;
 /// <param name="keys">Finds the data keys of encrypted versions.</param>
 internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
 {
-    /// <summary>A version is re-encoded once in each change of the code, so a second replacement is already rare.</summary>
+    /// <summary>
+    /// A version is re-encoded once in each change of the code, so a second replacement is already rare.
+    /// </summary>
     private const int MaxAttempts = 3;
 
     private readonly RecordNames _names = new(new BucketWalk(engine.Quorum));

@@ -354,6 +354,8 @@ internal sealed class StoreCheck
         return isWhole;
     }
 
-    /// <summary>One version on one drive. If the version is not due there, it is checked only if the drive has it.</summary>
+    /// <summary>
+    /// One version on one drive. If the version is not due there, it is checked only if the drive has it.
+    /// </summary>
     private readonly record struct CheckItem(RegisterKey Key, RegisterValue Value, DriveReplica Drive, bool IsDue);
 }

@@ -28,7 +28,9 @@ internal static class DuePositions
         return widths.DefaultIfEmpty().Max() == partition.Width ? partition.All : partition.Quorums.Established;
     }
 
-    /// <summary>Returns whether a drive has committed a value in the slot. A drive that cannot say may have one.</summary>
+    /// <summary>
+    /// Returns whether a drive has committed a value in the slot. A drive that cannot say may have one.
+    /// </summary>
     public static async ValueTask<bool> HasRecordAsync(DriveReplica drive, RegisterKey key, VersionId slot)
     {
         DriveResult<RegisterView> view = await drive.ReadAsync(key, slot, withInline: false);

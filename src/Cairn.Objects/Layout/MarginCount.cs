@@ -29,7 +29,7 @@ internal sealed class MarginCount
     public static MarginCount OfPresent(StoreLayout layout) => new(layout);
 
     /// <param name="isCounted">By the number of a drive in the layout.</param>
-    /// <param name="needs">The counted positions that each partition must keep. There must be at least one need.</param>
+    /// <param name="needs">The counted positions that each partition must keep. It is not empty.</param>
     /// <returns>Null if a partition already has too few.</returns>
     public Margin? Compute(bool[] isCounted, MarginNeed[] needs) =>
         needs.GroupBy(need => need.Among)

@@ -27,7 +27,9 @@ public sealed record MarginsOfLayout(Margin Reads, Margin Writes, IReadOnlyList<
         }
     }
 
-    /// <summary>Computes the margins that the layout will have when its moves and its change of code have ended.</summary>
+    /// <summary>
+    /// Computes the margins that the layout will have when its moves and its change of code have ended.
+    /// </summary>
     public static MarginsOfLayout ComputeTarget(StoreLayout layout)
     {
         ArgumentNullException.ThrowIfNull(layout);

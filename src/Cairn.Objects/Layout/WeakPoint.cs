@@ -13,7 +13,9 @@ public sealed record WeakPoint(FailureUnit Unit, string Name)
         return Find(MarginsOfLayout.GetTarget(layout), layout.Standard);
     }
 
-    /// <summary>Finds the smallest such unit for the data that still has the old code while the code is changing.</summary>
+    /// <summary>
+    /// Finds the smallest such unit for the data that still has the old code while the code is changing.
+    /// </summary>
     /// <returns>Null if there is none, or if the code is not changing.</returns>
     public static WeakPoint? FindInOldCode(StoreLayout layout)
     {

@@ -114,7 +114,8 @@ internal sealed class SafetyModel
             ReducedReads = ComputeReads(sure, StorageClasses.ReducedRedundancy),
             Writes = writes,
             ReducedWrites = ComputeWrites(sure, StorageClasses.ReducedRedundancy),
-            Deletes = Margin.Min(ComputeReadsOfWriters(sure), _margins.Compute(responds, MarginNeeds.ToDelete(_layout))),
+            Deletes =
+                Margin.Min(ComputeReadsOfWriters(sure), _margins.Compute(responds, MarginNeeds.ToDelete(_layout))),
             Zones = [.. MarginOfZone.FindZones(_layout).Select(zone => LoseZone(sure, zone, reads, writes))],
             IsComplete = isEveryDriveHealthy && !HasDamage && !HasAbandonedWrites,
         };
@@ -139,7 +140,8 @@ internal sealed class SafetyModel
 
     // Every write also reads: the record of its bucket, and often the previous version.
     private Margin? ComputeReadsOfWriters(DriveView[] drives) =>
-        _margins.Compute([.. drives.Select(drive => drive.Votes)], MarginNeeds.ToRead(_layout, StorageClasses.Standard));
+        _margins.Compute(
+            [.. drives.Select(drive => drive.Votes)], MarginNeeds.ToRead(_layout, StorageClasses.Standard));
 
     // (3)
     private Margin? ComputeReads(DriveView[] drives, string storageClass)

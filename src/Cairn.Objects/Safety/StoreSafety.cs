@@ -28,7 +28,9 @@ public sealed record StoreSafety
     /// <summary>The same for deletes, which full drives accept too.</summary>
     public Margin? Deletes { get; init; }
 
-    /// <summary>The effect of the loss of each zone, in addition to the present failures. It is empty without zones.</summary>
+    /// <summary>
+    /// The effect of the loss of each zone, in addition to the present failures. It is empty without zones.
+    /// </summary>
     public IReadOnlyList<MarginOfZone> Zones { get; init; } = [];
 
     /// <summary>Every drive accepts writes and holds all of its data, and no damage is waiting for repair.</summary>

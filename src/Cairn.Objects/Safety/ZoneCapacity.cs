@@ -12,7 +12,9 @@ public static class ZoneCapacity
     /// <summary>Zones that fill up within this factor of each other count as equal, since shares are rounded.</summary>
     private const double Tolerance = 1.05;
 
-    /// <summary>Returns the limiting zones of the present table. There are none if all zones fill up together.</summary>
+    /// <summary>
+    /// Returns the limiting zones of the present table. There are none if all zones fill up together.
+    /// </summary>
     /// <param name="layout">The layout.</param>
     /// <param name="sizeOf">The size of a drive in bytes, or null. If a size is unknown, the weights are used.</param>
     public static IReadOnlyList<string> FindPresentLimits(StoreLayout layout, Func<LayoutDrive, long?> sizeOf)

@@ -146,7 +146,8 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
                 {
                     if (page.Rows.Any(row => NeedsMoreShards(layout, page, row, sources)))
                     {
-                        return "objects of the class REDUCED_REDUNDANCY or of an older code cannot be restored from the other drives";
+                        return "objects of the class REDUCED_REDUNDANCY or of an older code "
+                            + "cannot be restored from the other drives";
                     }
                 }
             }
@@ -167,6 +168,7 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
                 .Any(piece => piece.Code.DataShards > (positions & GetHolders(piece.Code)).Count);
 
         // Added positions have their shards of an older piece only when the change is complete.
-        PositionSet GetHolders(ErasureCode code) => PositionSet.First(layout.CodeChange is null ? layout.Width : code.Total);
+        PositionSet GetHolders(ErasureCode code) =>
+            PositionSet.First(layout.CodeChange is null ? layout.Width : code.Total);
     }
 }

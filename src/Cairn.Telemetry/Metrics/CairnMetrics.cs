@@ -77,13 +77,16 @@ public static class CairnMetrics
 
     public static readonly MetricFamily LayoutParity = Gauge(
         "cairn_layout_parity",
-        "Number of parity shards of the weakest code in use, by storage class. An object survives the loss of this many drives.");
+        "Number of parity shards of the weakest code in use, by storage class. "
+        + "An object survives the loss of this many drives.");
 
     public static readonly MetricFamily CodeChangeCodes = Gauge(
-        "cairn_code_change_info", "The old and the new erasure code of a change in progress, as labels. The value is always 1.");
+        "cairn_code_change_info",
+        "The old and the new erasure code of a change in progress, as labels. The value is always 1.");
 
     public static readonly MetricFamily CodeChangeStage = Gauge(
-        "cairn_code_change_stage", "1 for the current stage of a change of the erasure code: announced, encoding or joint.");
+        "cairn_code_change_stage",
+        "1 for the current stage of a change of the erasure code: announced, encoding or joint.");
 
     public static readonly MetricFamily CodeChangePartitionsDone = Gauge(
         "cairn_code_change_partitions_done", "Partitions for which the current stage of the change is complete.");

@@ -71,8 +71,9 @@ internal static class QuorumCount
         }
 
         int[] present = [.. Enumerable.Range(0, drives.Length).Where(index => layout.Drives[index].Duty != LayoutDuty.Left)];
-        return new QuorumStatus(
-            reads.Max(need => need.Count), writes.Max(need => need.Count), placement.Partitions.Count, unreadable, unwritable)
+        int readQuorum = reads.Max(need => need.Count);
+        int writeQuorum = writes.Max(need => need.Count);
+        return new QuorumStatus(readQuorum, writeQuorum, placement.Partitions.Count, unreadable, unwritable)
         {
             WithoutRoom = withoutRoom,
             AtRisk = atRisk,
@@ -86,7 +87,9 @@ internal static class QuorumCount
         };
     }
 
-    /// <summary>Returns how many of the positions can fail while all needs are met. It is negative if one is unmet.</summary>
+    /// <summary>
+    /// Returns how many of the positions can fail while all needs are met. It is negative if one is unmet.
+    /// </summary>
     public static int CountSpare(PositionSet positions, MarginNeed[] needs)
     {
         int spare = int.MaxValue;

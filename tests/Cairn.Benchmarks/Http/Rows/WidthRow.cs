@@ -25,7 +25,8 @@ internal sealed class WidthRow : IHttpRow
             foreach (string parity in (string[])["EC:4", "EC:2"])
             {
                 string folder = ServerProcess.PickFolder(settings, isInMemory: false);
-                clusters.Add(await ServerProcess.StartClusterAsync(folder, drivesPerNode: DrivesPerNode, parity: parity));
+                clusters.Add(
+                    await ServerProcess.StartClusterAsync(folder, drivesPerNode: DrivesPerNode, parity: parity));
                 await LoadGenerator.RunAsync(
                     clusters[^1][0], $"--op put --size 4KiB --clients 64 --objects {Objects} --duration 5m --keep");
             }
@@ -44,10 +45,10 @@ internal sealed class WidthRow : IHttpRow
     private static async Task<double> MeasureAsync(ServerProcess[] nodes, string operation, string prefix, int seconds)
     {
         string keys = operation == "put" ? $"--prefix {prefix}/" : $"--objects {Objects} --reuse";
+        string duration = $"--warmup 0s --duration {LoadGenerator.Seconds(seconds)}";
         double before = nodes.Sum(node => node.ReadProcessorTime().TotalMicroseconds);
         LoadReport report = await LoadGenerator.RunAsync(
-            nodes[0],
-            $"--op {operation} --size 4KiB --clients 64 {keys} --keep --warmup 0s --duration {LoadGenerator.Seconds(seconds)}");
+            nodes[0], $"--op {operation} --size 4KiB --clients 64 {keys} --keep {duration}");
         return (nodes.Sum(node => node.ReadProcessorTime().TotalMicroseconds) - before) / report.Operations;
     }
 

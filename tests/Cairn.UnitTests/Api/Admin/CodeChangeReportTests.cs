@@ -12,7 +12,8 @@ namespace Cairn.UnitTests.Api.Admin;
 
 public sealed class CodeChangeReportTests
 {
-    private static readonly StoreLayout Grown = SafetyLayouts.Create(width: 4, parity: 2, "node", "node", "node", "node");
+    private static readonly StoreLayout Grown =
+        SafetyLayouts.Create(width: 4, parity: 2, "node", "node", "node", "node");
 
     [Theory]
     [InlineData(CodeChangeStage.Announced)]
@@ -68,7 +69,8 @@ public sealed class CodeChangeReportTests
     {
         StoreLayout layout = SafetyLayouts.Create(4, 2, [.. Enumerable.Range(0, 8).Select(node => $"node{node}")]);
         Advice advice = Assert.Single(SafetyAdvice.FindOutgrownCode(layout));
-        Assert.Contains("4+4. Change the code with 'cairn admin layout apply --code auto'", advice.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "4+4. Change the code with 'cairn admin layout apply --code auto'", advice.Message, StringComparison.Ordinal);
         Assert.Empty(SafetyAdvice.FindOutgrownCode(layout.WithCodeFixed(true)));
         Assert.Empty(SafetyAdvice.FindOutgrownCode(Grown));
     }
@@ -78,7 +80,8 @@ public sealed class CodeChangeReportTests
         DriveStatus drive = new() { Id = layout.Drives[3].Id.ToString(), State = driveState, Healing = "idle" };
         return new LayoutStatus(layout.Epoch, layout.Width, layout.StandardParity, layout.ReducedParity)
         {
-            CodeChange = CodeChangeReports.Describe(layout, [new NodeStatus { Name = "node", State = "active", Drives = [drive] }]),
+            CodeChange = CodeChangeReports.Describe(
+                layout, [new NodeStatus { Name = "node", State = "active", Drives = [drive] }]),
         };
     }
 

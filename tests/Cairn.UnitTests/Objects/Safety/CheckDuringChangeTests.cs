@@ -112,7 +112,8 @@ public sealed class CheckDuringChangeTests
 
     private static StoreLayout Widen(StoreFixture fixture, CodeChangeStage stage)
     {
-        StoreLayout first = LayoutPlanner.PlanFirst([.. fixture.Drives.Select(drive => new LayoutDrive(drive.Id, "node"))]);
+        StoreLayout first =
+            LayoutPlanner.PlanFirst([.. fixture.Drives.Select(drive => new LayoutDrive(drive.Id, "node"))]);
         ushort[] table =
         [
             .. first.Table.ToArray().Chunk(first.Width).SelectMany(row => row.Union<ushort>([0, 1, 2, 3, 4])),

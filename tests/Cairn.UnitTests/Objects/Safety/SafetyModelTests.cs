@@ -29,7 +29,8 @@ public sealed class SafetyModelTests
             Assert.Equal(Search(placement, isUp, CanRead), safety.Reads);
             Assert.Equal(Search(placement, isUp, CanWrite), safety.Writes);
             Assert.Equal(Search(placement, isUp, CanDelete), safety.Deletes);
-            Assert.Equal((safety.Reads is not null, safety.Writes is not null), (safety.Quorum.CanRead, safety.Quorum.CanWrite));
+            Assert.Equal(
+                (safety.Reads is not null, safety.Writes is not null), (safety.Quorum.CanRead, safety.Quorum.CanWrite));
             Assert.Equal(safety.Reads?.Drives ?? -1, Math.Max(-1, safety.Quorum.ReadTolerance));
             foreach (MarginOfZone zone in safety.Zones)
             {
@@ -70,7 +71,8 @@ public sealed class SafetyModelTests
     [Fact]
     public void Zone_with_two_of_four_shards_is_needed_for_writes_but_not_for_reads()
     {
-        MarginsOfLayout margins = MarginsOfLayout.ComputePresent(SafetyLayouts.Create(4, 2, "n1/a", "n2/a", "n3/b", "n4/c"));
+        MarginsOfLayout margins =
+            MarginsOfLayout.ComputePresent(SafetyLayouts.Create(4, 2, "n1/a", "n2/a", "n3/b", "n4/c"));
         Assert.Equal([new("a", true, false), new("b", true, true), new("c", true, true)], margins.Zones);
     }
 
@@ -99,13 +101,15 @@ public sealed class SafetyModelTests
         int width = random.Between(1, 7);
         string[] drives =
         [
-            .. Enumerable.Range(0, random.Between(width, 7)).Select(_ => random.Next(5)).Select(node => $"n{node}/z{node % 3}"),
+            .. Enumerable.Range(0, random.Between(width, 7)).Select(_ => random.Next(5))
+                .Select(node => $"n{node}/z{node % 3}"),
         ];
         StoreLayout layout = SafetyLayouts.Create(width, random.Next((width / 2) + 1), drives);
         int oldWidth = 1 + random.Next(width);
         int oldParity = random.Chance(0.5) ? oldWidth / 2 : random.Next((oldWidth / 2) + 1);
         int stage = random.Next(4);
-        return stage == 0 ? layout : layout.From(new((byte)(oldWidth - oldParity), (byte)oldParity), (CodeChangeStage)stage);
+        ErasureCode old = new((byte)(oldWidth - oldParity), (byte)oldParity);
+        return stage == 0 ? layout : layout.From(old, (CodeChangeStage)stage);
     }
 
     // The model uses nothing of a drive but its number.
@@ -160,7 +164,10 @@ public sealed class SafetyModelTests
     private static Margin? Search(StorePlacement placement, bool[] isUp, Func<Partition, PositionSet, bool> works)
     {
         return Holds(placement, isUp, works)
-            ? new Margin(CountSpare(drive => drive.Id.ToString()), CountSpare(drive => drive.Node), CountSpare(drive => drive.Zone))
+            ? new Margin(
+                CountSpare(drive => drive.Id.ToString()),
+                CountSpare(drive => drive.Node),
+                CountSpare(drive => drive.Zone))
             : null;
 
         int CountSpare(Func<LayoutDrive, string> unitOf)
@@ -168,7 +175,8 @@ public sealed class SafetyModelTests
             List<string> units = [.. placement.Layout.Drives.Select(unitOf).Distinct()];
             int[] bits = [.. placement.Layout.Drives.Select(drive => 1 << units.IndexOf(unitOf(drive)))];
             return Enumerable.Range(0, 1 << units.Count)
-                .Where(failed => !Holds(placement, [.. isUp.Select((up, drive) => up && (bits[drive] & failed) == 0)], works))
+                .Where(failed =>
+                    !Holds(placement, [.. isUp.Select((up, drive) => up && (bits[drive] & failed) == 0)], works))
                 .Min(failed => BitOperations.PopCount((uint)failed)) - 1;
         }
     }

@@ -29,7 +29,8 @@ public sealed class SmallPiecesTests
     [Fact]
     public void Read_asks_five_drives_for_a_small_object_and_twelve_for_a_larger_one() => Run(async fixture =>
     {
-        foreach ((int size, int expected) in new[] { (1, 5), (SmallPieces.MaxBytes, 5), (SmallPieces.MaxBytes + 1, 12) })
+        (int Size, int Reads)[] cases = [(1, 5), (4_096, 5), (SmallPieces.MaxBytes, 5), (SmallPieces.MaxBytes + 1, 12)];
+        foreach ((int size, int expected) in cases)
         {
             byte[] bytes = await PutAsync(fixture, size);
             await fixture.ReadAsync($"{size}");
@@ -61,7 +62,8 @@ public sealed class SmallPiecesTests
         async fixture =>
         {
             await fixture.SettleAsync();
-            StoreLayout first = LayoutPlanner.PlanFirst([.. fixture.Drives.Select(drive => new LayoutDrive(drive.Id, "node"))]);
+            StoreLayout first =
+                LayoutPlanner.PlanFirst([.. fixture.Drives.Select(drive => new LayoutDrive(drive.Id, "node"))]);
             LayoutDrive[] drives = [.. first.Drives.Select((drive, number) => drive with { Node = $"n{number % 4}" })];
             await fixture.Store.Layouts.TakeLayoutAsync(
                 first.WithCode(drives, new CodeChoice(16, 4, 2), first.Table.ToArray(), first.Progress, 0), []);
