@@ -56,7 +56,8 @@ internal static class LayoutOperations
         LayoutWish wish = await ReadWishAsync(call, request);
         LayoutAnswer answer = await LayoutOf(call).ApplyAsync(wish, request.Epoch, call.Cancellation);
         return ErrorOf(answer)
-            ?? await call.AnswerAsync(LayoutReports.Of(answer.Plan!, LayoutOf(call)), AdminJson.Default.LayoutPlanReport);
+            ?? await call.AnswerAsync(
+                LayoutReports.Of(answer.Plan!, LayoutOf(call)), AdminJson.Default.LayoutPlanReport);
     }
 
     public static Task<S3Error?> StopAsync(AdminCall call) => StopAsync(call, isStopped: true);

@@ -133,7 +133,8 @@ internal static class LayoutReports
     private static LayoutSummary Summarize(StoreLayout layout, StoreSpace? space, LayoutAdministration administration)
     {
         MarginsOfLayout margins = MarginsOfLayout.ComputeTarget(layout);
-        IReadOnlyList<string> limits = ZoneCapacity.FindTargetLimits(layout, drive => FindSpace(space, drive)?.TotalBytes);
+        IReadOnlyList<string> limits =
+            ZoneCapacity.FindTargetLimits(layout, drive => FindSpace(space, drive)?.TotalBytes);
         return new LayoutSummary
         {
             Code = layout.Standard.ToString(),

@@ -26,7 +26,8 @@ internal static class LayoutSpace
             Devices = devices.ToDictionary(pair => new DriveId(Guid.Parse(pair.Key)), pair => pair.Value),
             Drives = services.Store.Healing.GetStatus().Drives
                 .Where(drive => drive is { TotalBytes: > 0, FreeBytes: not null })
-                .ToDictionary(drive => drive.Drive, drive => new DriveSpace(drive.TotalBytes!.Value, drive.FreeBytes!.Value)),
+                .ToDictionary(drive => drive.Drive, drive =>
+                    new DriveSpace(drive.TotalBytes!.Value, drive.FreeBytes!.Value)),
         };
     }
 

@@ -16,7 +16,8 @@ internal static class LayoutComparisonText
         IEnumerable<string> zones = (before.Zones ?? []).Concat(after.Zones ?? []).Select(zone => zone.Name).Distinct();
         foreach (string name in zones.Order(StringComparer.Ordinal))
         {
-            Add($"Without zone {NameOf(name)}", side => Describe(side.Zones?.FirstOrDefault(zone => zone.Name == name)));
+            Add($"Without zone {NameOf(name)}",
+                side => Describe(side.Zones?.FirstOrDefault(zone => zone.Name == name)));
         }
 
         if (DescribeLimits(before) != "-" || DescribeLimits(after) != "-")
@@ -51,7 +52,8 @@ internal static class LayoutComparisonText
         (int Count, string Unit)[] units = [(margin.Drives, "drive"), (margin.Nodes, "node"), (margin.Zones, "zone")];
         string[] parts =
         [
-            .. units.Where(part => part.Count > 0).Select(part => $"{part.Count} {part.Unit}{(part.Count == 1 ? "" : "s")}"),
+            .. units.Where(part => part.Count > 0)
+                .Select(part => $"{part.Count} {part.Unit}{(part.Count == 1 ? "" : "s")}"),
         ];
         return parts.Length == 0 ? "no failure" : string.Join(" or ", parts);
     }

@@ -35,7 +35,8 @@ internal static class LayoutText
             {
                 string zone = candidate.Zone is null ? "" : $" in zone {SafeText.Of(candidate.Zone)}";
                 output.WriteLine(
-                    $"{candidate.Node}{zone} with {candidate.Drives.Count} drives is waiting to join; see cairn admin layout plan");
+                    $"{candidate.Node}{zone} with {candidate.Drives.Count} drives is waiting to join; "
+                    + "see cairn admin layout plan");
             }
         }
     }

@@ -23,12 +23,15 @@ public sealed record LayoutChangeRequest
     public IReadOnlyDictionary<string, string> Zones { get => field ?? new Dictionary<string, string>(); init; }
 
     /// <summary>
-    /// The erasure code: data and parity shards ("4+4"), a parity ("EC:4"), or "auto" for the code that suits the size of
-    /// the store. If it is null, an automatic code follows the store's growth. A request that names no node or drive adds
-    /// all waiting nodes, whatever its code. A server whose <see cref="LayoutReport.Code"/> is null ignores this field.
+    /// The erasure code: data and parity shards ("4+4"), a parity ("EC:4"), or "auto" for the code that suits the size
+    /// of the store. If it is null, an automatic code follows the store's growth. A request that names no node or drive
+    /// adds all waiting nodes, whatever its code. A server whose <see cref="LayoutReport.Code"/> is null ignores this
+    /// field.
     /// </summary>
     public string? Code { get; init; }
 
-    /// <summary>Keeps the present erasure code, now and when the store grows later. It excludes <see cref="Code"/>.</summary>
+    /// <summary>
+    /// Keeps the present erasure code, now and when the store grows later. It excludes <see cref="Code"/>.
+    /// </summary>
     public bool KeepCode { get; init; }
 }

@@ -25,7 +25,9 @@ public sealed record LayoutDriveReport
     /// <summary>Its fair share by weight, as far as the spread over nodes and zones allows; of plans only.</summary>
     public int? Fair { get; init; }
 
-    /// <summary>An estimate of the additional bytes that the drive needs during the change. Only plans have it.</summary>
+    /// <summary>
+    /// An estimate of the additional bytes that the drive needs during the change. Only plans have it.
+    /// </summary>
     public long? NeededBytes { get; init; }
 
     /// <summary>The free bytes of the drive's file system, or null if they are unknown. Only plans have it.</summary>

@@ -16,8 +16,8 @@ public sealed record LayoutPlanReport
     public required IReadOnlyList<LayoutTransfer> Transfers { get; init; }
 
     /// <summary>
-    /// The largest part that may fail at any moment of the change while reads and writes of the class STANDARD go on: zone, node, drive
-    /// or nothing. It assumes that all other drives are well. Null from older releases.
+    /// The largest part that may fail at any moment of the change while reads and writes of the class STANDARD go on:
+    /// zone, node, drive or nothing. It assumes that all other drives are well. Null from older releases.
     /// </summary>
     public string? MayFail { get; init; }
 
@@ -42,6 +42,8 @@ public sealed record LayoutPlanReport
     /// <summary>The sum of the additional bytes that the drives need at their peaks; null if that is unknown.</summary>
     public long? NeededBytes { get; init; }
 
-    /// <summary>Sentences for the administrator, such as the reason why the code stays. Null from older releases.</summary>
+    /// <summary>
+    /// Sentences for the administrator, such as the reason why the code stays. Null from older releases.
+    /// </summary>
     public IReadOnlyList<string>? Notes { get; init; }
 }

@@ -36,7 +36,9 @@ public sealed record LayoutReport
     /// <summary>Nodes that were started with the store's endpoints and their own, and wait to be taken in.</summary>
     public required IReadOnlyList<LayoutCandidate> Candidates { get; init; }
 
-    /// <summary>The erasure code of the class STANDARD, such as "4+4"; during a change, the new one. Null from older releases.</summary>
+    /// <summary>
+    /// The erasure code of the class STANDARD, such as "4+4"; during a change, the new one. Null from older releases.
+    /// </summary>
     public string? Code { get; init; }
 
     /// <summary>The same for the class REDUCED_REDUNDANCY.</summary>

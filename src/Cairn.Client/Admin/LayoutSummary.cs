@@ -12,7 +12,9 @@ public sealed record LayoutSummary
     /// <summary>True if an administrator has chosen the code, which then stays when the store grows.</summary>
     public required bool IsCodeFixed { get; init; }
 
-    /// <summary>The bytes of STANDARD objects that fit before a drive is full; null if a drive's size is unknown.</summary>
+    /// <summary>
+    /// The bytes of STANDARD objects that fit before a drive is full; null if a drive's size is unknown.
+    /// </summary>
     public long? UsableBytes { get; init; }
 
     /// <summary>What can fail before reading an object of the class STANDARD fails.</summary>

@@ -148,7 +148,9 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
         layout.Drives.Where(drive => drive.Duty != LayoutDuty.Left).Select(drive => drive.Node)
             .Union(layout.Voters).Order(StringComparer.Ordinal);
 
-    /// <summary>Returns a sentence about a node of the layout that is not known to support the version, or null.</summary>
+    /// <summary>
+    /// Returns a sentence about a node of the layout that is not known to support the version, or null.
+    /// </summary>
     public static string? FindObstacle(StoreLayout layout, IReadOnlyList<NodeStanding> standings, byte version)
     {
         Dictionary<string, byte> known = standings.ToDictionary(standing => standing.Node, standing => standing.Version);

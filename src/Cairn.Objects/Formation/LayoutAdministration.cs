@@ -26,7 +26,8 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     public (int? Standard, int? Reduced) ParitySettings { get; init; }
 
     /// <summary>Whether the erasure code of a layout stays when the store grows.</summary>
-    public bool IsCodeFixed(StoreLayout layout) => ParitySettings.Standard is not null || !AutomaticCode.IsAutomatic(layout);
+    public bool IsCodeFixed(StoreLayout layout) =>
+        ParitySettings.Standard is not null || !AutomaticCode.IsAutomatic(layout);
 
     /// <returns>Null without a majority.</returns>
     public async ValueTask<LayoutState?> GetAsync(CancellationToken cancellationToken)
@@ -147,7 +148,8 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
             .Where(node => node.Drives.Count > 0),
     ];
 
-    private async ValueTask<LayoutAnswer> PlanAsync(StoreLayout layout, LayoutWish wish, CancellationToken cancellationToken)
+    private async ValueTask<LayoutAnswer> PlanAsync(
+        StoreLayout layout, LayoutWish wish, CancellationToken cancellationToken)
     {
         try
         {
@@ -206,7 +208,8 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
         {
             Added =
             [
-                .. added.SelectMany(node => node.Drives.Select(drive => new LayoutDrive(drive, node.Name, ZoneOf(layout, node)))),
+                .. added.SelectMany(node => node.Drives.Select(
+                    drive => new LayoutDrive(drive, node.Name, ZoneOf(layout, node)))),
             ],
             Drained = [.. wish.Drained.SelectMany(name => DrivesOf(layout, name))],
             Kept = [.. wish.Kept.SelectMany(name => DrivesOf(layout, name))],

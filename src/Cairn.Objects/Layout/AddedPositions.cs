@@ -36,7 +36,8 @@ internal static class AddedPositions
         int[,] timesAtPosition = new int[drives.Count, width];
         for (int first = 0; first < target.Length; first += width)
         {
-            ILookup<bool, int> byKept = Enumerable.Range(first, width).ToLookup(index => present[index] == target[index]);
+            ILookup<bool, int> byKept =
+                Enumerable.Range(first, width).ToLookup(index => present[index] == target[index]);
             List<LayoutDrive> oldHolders = [.. byKept[true].Select(index => drives[target[index]])];
             List<ushort> arriving = [.. byKept[false].Select(index => target[index])];
             foreach (int index in byKept[false])

@@ -6,12 +6,12 @@ namespace Cairn.Objects.Layout;
 /// <summary>Plans what a change of the layout moves where: as little as leads to fair shares.</summary>
 /// <remarks>
 /// Purpose: pure, so that a dry run and the real one come to the same.
-/// Steps: (1) the drives as they are to be; (2) their fair shares; (3) positions go from drives that hold too much to drives
-/// that hold too little, one at a time, each time the one that helps the spread over zones and nodes most; (4) where the
-/// spread is in the way of every such move, through a third drive; (5) if the erasure code changes, the drives that are
-/// new to a partition are put in order, and the added positions start on their final drives.
-/// Invariants: drives of a partition are distinct; no partition is spread worse than it was, unless its drive leaves and
-/// nothing better is there; a drive never gets a partition that it has yet to drop.
+/// Steps: (1) the drives as they are to be; (2) their fair shares; (3) positions go from drives that hold too much to
+/// drives that hold too little, one at a time, each time the one that helps the spread over zones and nodes most; (4)
+/// where the spread is in the way of every such move, through a third drive; (5) if the erasure code changes, the
+/// drives that are new to a partition are put in order, and the added positions start on their final drives.
+/// Invariants: drives of a partition are distinct; no partition is spread worse than it was, unless its drive leaves
+/// and nothing better is there; a drive never gets a partition that it has yet to drop.
 /// </remarks>
 public static class ChangePlanner
 {

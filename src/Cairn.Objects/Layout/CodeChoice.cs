@@ -13,7 +13,9 @@ public readonly record struct CodeChoice(int Width, int StandardParity, int Redu
         return new CodeChoice(layout.Width, layout.StandardParity, layout.ReducedParity);
     }
 
-    /// <summary>Returns other codes. The reduced parity follows the standard one, unless a person has chosen it.</summary>
+    /// <summary>
+    /// Returns other codes. The reduced parity follows the standard one, unless a person has chosen it.
+    /// </summary>
     internal CodeChoice ChangeTo(int width, int standardParity)
     {
         int reduced = ReducedParity == WidthTable.ReducedParityFor(StandardParity)

@@ -46,7 +46,8 @@ internal static class CodeWidths
     {
         List<int> row = LayoutPlanner.Choose(drives, code.Width, new long[drives.Count], partition: 0);
         ushort[] table =
-            [.. Enumerable.Range(0, StoreLayout.PartitionCount * code.Width).Select(index => (ushort)row[index % code.Width])];
+            [.. Enumerable.Range(0, StoreLayout.PartitionCount * code.Width)
+                .Select(index => (ushort)row[index % code.Width])];
         return MarginsOfLayout.ComputePresent(
             new StoreLayout(epoch: 1, drives, code.Width, code.StandardParity, code.ReducedParity, table));
     }

@@ -3,9 +3,9 @@ namespace Cairn.Objects.Layout;
 /// <summary>How many positions each drive is to hold: by weight, as far as partitions can be spread so.</summary>
 /// <remarks>
 /// A zone holds no more of a partition than its share among the zones, a node no more than its share among the nodes, a
-/// drive one position. So where one node has most of the drives, it gets less than their weight says. Shares that do not
-/// fit are divided among the others (water filling), from zones down to drives. Where every partition has to have a node,
-/// the node gets that much, whatever its weight.
+/// drive one position. So where one node has most of the drives, it gets less than their weight says. Shares that do
+/// not fit are divided among the others (water filling), from zones down to drives. Where every partition has to have a
+/// node, the node gets that much, whatever its weight.
 /// </remarks>
 internal static class FairShares
 {
@@ -44,7 +44,9 @@ internal static class FairShares
     private static int[][] Group(int[] drives, Func<int, string> keyOf) =>
         [.. drives.GroupBy(keyOf, StringComparer.Ordinal).Select(group => group.ToArray())];
 
-    /// <summary>Divides a total by weight, none above its cap while others have room, none below what falls to each.</summary>
+    /// <summary>
+    /// Divides a total by weight, none above its cap while others have room, none below what falls to each.
+    /// </summary>
     private static long[] Fill(int[][] groups, int positionsOfPartition, IReadOnlyList<LayoutDrive> drives, long total)
     {
         long[] weights = [.. groups.Select(group => group.Sum(index => (long)drives[index].Weight))];

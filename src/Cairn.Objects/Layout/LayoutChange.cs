@@ -23,6 +23,8 @@ public sealed record LayoutChange
     /// <summary>The erasure codes that the store is to have. Null keeps the present ones.</summary>
     public CodeChoice? Code { get; init; }
 
-    /// <summary>Whether the code is to stay as it is when the store grows later. Null keeps the present setting.</summary>
+    /// <summary>
+    /// Whether the code is to stay as it is when the store grows later. Null keeps the present setting.
+    /// </summary>
     public bool? IsCodeFixed { get; init; }
 }

@@ -10,8 +10,8 @@ public enum LayoutDuty
     Leaving = 1,
 
     /// <summary>
-    /// Holds nothing and is asked nothing. Its number stays taken; the drive may only come back under another id, after it
-    /// was formatted anew, since nobody knows what it still has.
+    /// Holds nothing and is asked nothing. Its number stays taken; the drive may only come back under another id, after
+    /// it was formatted anew, since nobody knows what it still has.
     /// </summary>
     Left = 2,
 }

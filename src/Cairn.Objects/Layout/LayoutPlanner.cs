@@ -14,7 +14,9 @@ namespace Cairn.Objects.Layout;
 /// </remarks>
 public static class LayoutPlanner
 {
-    /// <summary>MinIO's default from eight drives on. It applies if the reduced parity exceeds Cairn's default.</summary>
+    /// <summary>
+    /// MinIO's default from eight drives on. It applies if the reduced parity exceeds Cairn's default.
+    /// </summary>
     private const int MinioStandardParity = 4;
 
     /// <summary>Plans the first layout of a store.</summary>
@@ -35,7 +37,8 @@ public static class LayoutPlanner
         }
 
         int reduced = reducedParity ?? WidthTable.ReducedParityFor(standard);
-        return PlanFirst(drives, new CodeChoice(CodeWidths.Choose(drives, standard, minWidth: 1), standard, reduced), isNew);
+        return PlanFirst(
+            drives, new CodeChoice(CodeWidths.Choose(drives, standard, minWidth: 1), standard, reduced), isNew);
     }
 
     /// <summary>Plans the first layout of a store for the given codes, which must fit the drives.</summary>

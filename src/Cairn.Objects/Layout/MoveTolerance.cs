@@ -2,9 +2,9 @@ namespace Cairn.Objects.Layout;
 
 /// <summary>Says what may fail while partitions move or the erasure code changes.</summary>
 /// <remarks>
-/// Positions move in any order, and a joint position needs both of its drives. So a failure counts against every position
-/// that is on one of the failed drives at any time of the move. The later stages of a code change begin after the moves,
-/// and the joint stage needs everything that the others need.
+/// Positions move in any order, and a joint position needs both of its drives. So a failure counts against every
+/// position that is on one of the failed drives at any time of the move. The later stages of a code change begin after
+/// the moves, and the joint stage needs everything that the others need.
 /// </remarks>
 public static class MoveTolerance
 {
@@ -29,7 +29,8 @@ public static class MoveTolerance
     {
         MarginNeed[] needs =
         [
-            .. MarginNeeds.ToRead(layout, StorageClasses.Standard).Union(MarginNeeds.ToWrite(layout, StorageClasses.Standard))
+            .. MarginNeeds.ToRead(layout, StorageClasses.Standard)
+                .Union(MarginNeeds.ToWrite(layout, StorageClasses.Standard))
                 .GroupBy(need => need.Among, (_, alike) => alike.MaxBy(need => need.Count)),
         ];
         if (needs.Any(need => need.Count == need.Among))

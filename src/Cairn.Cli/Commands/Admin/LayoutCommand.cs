@@ -13,7 +13,8 @@ internal static class LayoutCommand
     public static Command Build()
     {
         var command = new Command(
-            "layout", "Shows how data is distributed, and changes drives, nodes and the erasure code while the store is online.");
+            "layout",
+            "Shows how data is distributed, and changes drives, nodes and the erasure code while the store is online.");
         command.Add(BuildShow());
         command.Add(BuildPlan());
         command.Add(BuildApply());
@@ -93,8 +94,8 @@ internal static class LayoutCommand
             Notes = """
                 Each partition is copied, and the copy is verified, before the original is deleted. You can shut a node down
                 permanently once layout show reports that its drives have left. A node failure during a move leaves nothing half done.
-                An automatic erasure code changes when the store grows. A change of the code can be paused, but not canceled,
-                and the number of shards can never be reduced.
+                An automatic erasure code changes when the store grows. A change of the code can be paused,
+                but not canceled, and the number of shards can never be reduced.
                 """,
         };
         var change = new LayoutChangeOptions(command);
@@ -135,7 +136,8 @@ internal static class LayoutCommand
     {
         if (request.Code is not null && (await client.GetLayoutAsync(cancellationToken)).Code is null)
         {
-            throw new IOException("This node runs a release that cannot change the erasure code. Update all nodes first.");
+            throw new IOException(
+                "This node runs a release that cannot change the erasure code. Update all nodes first.");
         }
     }
 
