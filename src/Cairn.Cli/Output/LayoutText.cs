@@ -6,6 +6,9 @@ namespace Cairn.Cli.Output;
 /// <summary>The layout and plans for people.</summary>
 internal static class LayoutText
 {
+    private const string OldProtection =
+        "Until the change has ended, the store survives no more than with the old code";
+
     public static void Write(LayoutReport report, TextWriter output)
     {
         output.WriteLine($"Layout {report.Epoch}, {report.State}");
@@ -62,6 +65,7 @@ internal static class LayoutText
             output.WriteLine(plan.ReencodeBytes is { } bytes
                 ? $"About {ByteSize.Format(bytes)} of objects to re-encode"
                 : "All objects are re-encoded; their size is unknown");
+            output.WriteLine(OldProtection);
         }
 
         if (plan.NeededBytes is > 0 and long needed)
@@ -125,6 +129,7 @@ internal static class LayoutText
             "encoding" => $"Stage 2 of 3: re-encoding; {done}",
             _ => $"Stage 3 of 3: copying records to all drives; {done}",
         });
+        output.WriteLine(OldProtection);
         if (report.Reencoded is { Objects: > 0 } work)
         {
             output.WriteLine($"{work.Objects} versions and parts have been re-encoded ({ByteSize.Format(work.Bytes)})");

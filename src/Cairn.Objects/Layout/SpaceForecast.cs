@@ -5,18 +5,25 @@ namespace Cairn.Objects.Layout;
 /// <summary>An estimate of the space that a planned change needs on each drive.</summary>
 /// <remarks>
 /// The peak of a drive is the larger of two states. During the moves, it may receive all its new positions before it
-/// drops any. During re-encoding, its use goes evenly from the old shards to the new ones, because partitions are alike.
+/// drops any. During re-encoding, its use goes evenly from the old shards to the new ones, because partitions are
+/// alike.
 /// Limits: all data counts as STANDARD, and as evenly spread over the partitions.
 /// </remarks>
 /// <param name="ObjectBytes">The size of the stored objects without parity.</param>
 /// <param name="StoredBytes">The size of the shards that each drive holds now, by the number of the drive.</param>
-/// <param name="NeededBytes">The additional space that each drive needs at its peak, by the number of the drive.</param>
+/// <param name="NeededBytes">
+/// The additional space that each drive needs at its peak, by the number of the drive.
+/// </param>
 public sealed record SpaceForecast(long ObjectBytes, IReadOnlyList<long> StoredBytes, IReadOnlyList<long> NeededBytes)
 {
-    /// <summary>An allowance for the record that each position keeps of a version, and for partly used blocks.</summary>
+    /// <summary>
+    /// An allowance for the record that each position keeps of a version, and for partly used blocks.
+    /// </summary>
     private const int OverheadBytesPerEntry = 1024;
 
-    /// <summary>The share of the new shards that may exist before the old ones are freed, with a margin for skew.</summary>
+    /// <summary>
+    /// The share of the new shards that may exist before the old ones are freed, with a margin for skew.
+    /// </summary>
     private const double WorkingShare = 0.1;
 
     private const long Mebibyte = 1 << 20;
@@ -54,7 +61,9 @@ public sealed record SpaceForecast(long ObjectBytes, IReadOnlyList<long> StoredB
         }
 
         return new SpaceForecast(
-            objectBytes, [.. stored.Select(bytes => (long)bytes)], [.. stored.Select((_, drive) => ComputeNeed(drive))]);
+            objectBytes,
+            [.. stored.Select(bytes => (long)bytes)],
+            [.. stored.Select((_, drive) => ComputeNeed(drive))]);
 
         double BytesPerPosition(ErasureCode code)
         {

@@ -17,7 +17,9 @@ public sealed record StoreSpace
     /// <summary>The devices of the drives, as far as they are known. Drives on one device share its space.</summary>
     public IReadOnlyDictionary<DriveId, string> Devices { get; init; } = new Dictionary<DriveId, string>();
 
-    /// <summary>Computes how many bytes of objects a layout can hold after its change, before a drive is full.</summary>
+    /// <summary>
+    /// Computes how many bytes of objects a layout can hold after its change, before a drive is full.
+    /// </summary>
     /// <returns>Null if the size of a drive is unknown.</returns>
     public long? ComputeUsableBytes(StoreLayout layout)
     {
@@ -48,7 +50,9 @@ public sealed record StoreSpace
         .GroupBy(drive => Devices.GetValueOrDefault(drive.Item.Id, drive.Item.Id.ToString()), drive => drive.Index)
         .Select(sharing => sharing.ToArray());
 
-    /// <summary>Returns the space of the file system that the drives share, or null if none of them reports it.</summary>
+    /// <summary>
+    /// Returns the space of the file system that the drives share, or null if none of them reports it.
+    /// </summary>
     internal DriveSpace? Find(StoreLayout layout, int[] sharing) => sharing
         .Select(drive => Drives.TryGetValue(layout.Drives[drive].Id, out DriveSpace space) ? space : (DriveSpace?)null)
         .FirstOrDefault(space => space is not null);

@@ -32,12 +32,15 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
 
     /// <param name="code">A code such as "4+4", a parity such as "EC:4", "auto", or null.</param>
     /// <param name="keepsCode">The present code is to stay, now and when the store grows later.</param>
-    /// <exception cref="ArgumentException">The change is refused. The message names the cause and the remedy.</exception>
+    /// <exception cref="ArgumentException">
+    /// The change is refused. The message names the cause and the remedy.
+    /// </exception>
     public LayoutPlan Plan(string? code, bool keepsCode)
     {
         if (keepsCode && code is not null)
         {
-            throw new ArgumentException("A request cannot both name a code and keep the present one. Omit one of the two.");
+            throw new ArgumentException(
+                "A request cannot both name a code and keep the present one. Omit one of the two.");
         }
 
         if (keepsCode || _active.Length == 0)
@@ -77,7 +80,8 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
         {
             return Keep(
                 isFixed: null,
-                $"The code stays {_present}, because an administrator has chosen it. To change it to {code}, {CatchUp}.");
+                $"The code stays {_present}, because an administrator has chosen it. "
+                + $"To change it to {code}, {CatchUp}.");
         }
 
         try
@@ -177,8 +181,8 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
     {
         if (plan.Layout.Width > layout.Width && plan.Layout.Width > _active.DistinctBy(drive => drive.Node).Count())
         {
-            yield return $"A node will hold several shards of each object, and each write will go to {plan.Layout.Width} "
-                + $"drives instead of {layout.Width}, so small writes will cost more.";
+            yield return "A node will hold several shards of each object, and each write will "
+                + $"go to {plan.Layout.Width} drives instead of {layout.Width}, so small writes will cost more.";
         }
 
         if (Space is not null && _active.FirstOrDefault(drive => !Space.Drives.ContainsKey(drive.Id)) is { } unknown)
@@ -201,13 +205,15 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
             return _present.ChangeTo(CodeWidths.Choose(_active, parity, layout.Width), parity);
         }
 
-        if (code.Split('+') is [var first, var second] && TryParseCount(first, out byte data) && TryParseCount(second, out parity))
+        if (code.Split('+') is [var first, var second]
+            && TryParseCount(first, out byte data) && TryParseCount(second, out parity))
         {
             return _present.ChangeTo(data + parity, parity);
         }
 
         throw new ArgumentException(
-            "The erasure code is not valid. Give the data and parity shards (4+4), the parity alone (EC:4), or 'auto'.");
+            "The erasure code is not valid. "
+            + "Give the data and parity shards (4+4), the parity alone (EC:4), or 'auto'.");
     }
 
     private static bool TryParseCount(string text, out byte count) =>

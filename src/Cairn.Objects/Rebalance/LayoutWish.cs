@@ -21,7 +21,9 @@ public sealed record LayoutWish
     /// <summary>By node: what fails together with it.</summary>
     public IReadOnlyDictionary<string, string> Zones { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>An erasure code such as "4+4", a parity such as "EC:4", or "auto". Null leaves the choice to the store.</summary>
+    /// <summary>
+    /// An erasure code such as "4+4", a parity such as "EC:4", or "auto". Null leaves the choice to the store.
+    /// </summary>
     public string? Code { get; init; }
 
     /// <summary>The present erasure code is to stay, now and when the store grows later.</summary>

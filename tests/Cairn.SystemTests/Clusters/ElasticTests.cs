@@ -138,7 +138,9 @@ public sealed class ElasticTests
         Assert.False((await admin.PlanLayoutAsync(new LayoutChangeRequest { KeepCode = true }, default)).ChangesCode);
 
         LayoutPlanReport plan = await admin.ApplyLayoutAsync(new LayoutChangeRequest(), default);
-        Assert.Equal(("2+2", 2, "3+3", 3), (plan.Before!.Code, plan.Before.Reads.Drives, plan.After!.Code, plan.After.Reads.Drives));
+        Assert.Equal(
+            ("2+2", 2, "3+3", 3),
+            (plan.Before!.Code, plan.Before.Reads.Drives, plan.After!.Code, plan.After.Reads.Drives));
         Assert.All([plan.ReencodeBytes, plan.NeededBytes, plan.After.UsableBytes], bytes => Assert.True(bytes > 0));
         LayoutReport grown = await WaitAsync(admin, report => report.State == "at rest");
         Assert.Equal(("3+3", false, null), (grown.Code, grown.IsCodeFixed, grown.CodeChange));

@@ -4,7 +4,10 @@ using static Cairn.UnitTests.Objects.Layout.PlannedLayouts;
 
 namespace Cairn.UnitTests.Objects.Layout;
 
-/// <summary>Plans that change the erasure code are as fair and as well spread as a first layout, and move little.</summary>
+/// <summary>
+/// Plans that change the erasure code are as fair and as well spread as a first layout, and move little.
+/// </summary>
+[Trait("suite", "slow")]
 public sealed class CodePlanTests
 {
     private const int Samples = 24;
@@ -17,7 +20,8 @@ public sealed class CodePlanTests
         Assert.Empty(plan.Moves);
         Assert.False(plan.Layout.IsMoving);
         Assert.Equal(new ErasureCode(2, 2), plan.Layout.CodeChange!.OldStandard);
-        Assert.All(FinalRows(plan.Layout), row => Assert.Equal([4, 4, 4, 4], Shape(plan.Layout, row, drive => drive.Node)));
+        Assert.All(
+            FinalRows(plan.Layout), row => Assert.Equal([4, 4, 4, 4], Shape(plan.Layout, row, drive => drive.Node)));
     }
 
     [Theory]
@@ -30,7 +34,8 @@ public sealed class CodePlanTests
         int nodes, int drives, int addedNodes, int addedDrives, int width, int moves)
     {
         StoreLayout layout = LayoutPlanner.PlanFirst(NewDrives("a", nodes, drives));
-        LayoutChange change = new() { Added = NewDrives("b", addedNodes, addedDrives), Code = new(width, width / 2 - 1, 1) };
+        LayoutChange change =
+            new() { Added = NewDrives("b", addedNodes, addedDrives), Code = new(width, (width / 2) - 1, 1) };
         LayoutPlan plan = ChangePlanner.Plan(layout, change);
         Assert.Equal(moves, plan.Moves.Count);
         AssertSound(layout, plan, "");
@@ -62,7 +67,8 @@ public sealed class CodePlanTests
     {
         StoreLayout first = LayoutPlanner.PlanFirst(NewDrives("a", 4, 1));
         CodeChoice code = new(8, 4, 2);
-        StoreLayout layout = ChangePlanner.Plan(first, new LayoutChange { Added = NewDrives("b", 4, 1), Code = code }).Layout;
+        StoreLayout layout =
+            ChangePlanner.Plan(first, new LayoutChange { Added = NewDrives("b", 4, 1), Code = code }).Layout;
         LayoutChange swap = new() { Added = NewDrives("c", 1, 1), Drained = [layout.Drives[5].Id] };
         LayoutPlan plan = ChangePlanner.Plan(layout, swap with { Code = code });
         Assert.Equal(layout.CodeChange, plan.Layout.CodeChange);
@@ -107,10 +113,12 @@ public sealed class CodePlanTests
         Assert.All(plan.Moves, move => Assert.InRange(move.Position, 0, before.Width - 1));
         int fullest = plan.Shares.Max(share => share.WillHold);
         int freshFullest = active.Max(drive => fresh.CountPartitions(drive.Id));
-        Assert.True(fullest <= freshFullest * 1.02, $"{what}: {fullest} positions on a drive instead of {freshFullest}");
+        Assert.True(
+            fullest <= freshFullest * 1.02, $"{what}: {fullest} positions on a drive instead of {freshFullest}");
         int surplus = plan.Shares.Sum(share => Math.Max(0, share.Holds - share.WillHold));
         int crowded = FinalRows(before).Sum(row => row.Length - Shape(before, row, drive => drive.Node).Length);
-        Assert.True(plan.Moves.Count <= (surplus * 1.05) + crowded + 8, $"{what}: {plan.Moves.Count} moves for {surplus}");
+        Assert.True(
+            plan.Moves.Count <= (surplus * 1.05) + crowded + 8, $"{what}: {plan.Moves.Count} moves for {surplus}");
         Assert.Equal(rows, FinalRows(Finish(after)));
     }
 

@@ -60,7 +60,8 @@ public sealed class FirstCodeTests
     [Fact]
     public void Too_much_parity_is_refused_with_the_greatest_that_fits()
     {
-        ArgumentException refusal = Assert.Throws<ArgumentException>(() => LayoutPlanner.PlanFirst(NewDrives("a", 4, 2), 5));
+        ArgumentException refusal =
+            Assert.Throws<ArgumentException>(() => LayoutPlanner.PlanFirst(NewDrives("a", 4, 2), 5));
         Assert.Contains("use EC:0 to EC:4", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -71,6 +72,7 @@ public sealed class FirstCodeTests
     public void Six_nodes_in_three_zones_read_and_write_without_any_one_zone(int perNode, int? parity)
     {
         StoreLayout layout = LayoutPlanner.PlanFirst(NewDrives("a", 6, perNode, zones: 3), parity);
-        Assert.Equal(3, MarginsOfLayout.ComputePresent(layout).Zones.Count(zone => zone.ReadsSurvive && zone.WritesSurvive));
+        Assert.Equal(
+            3, MarginsOfLayout.ComputePresent(layout).Zones.Count(zone => zone.ReadsSurvive && zone.WritesSurvive));
     }
 }

@@ -6,7 +6,9 @@ namespace Cairn.UnitTests.Objects.Layout;
 /// <summary>Drives for tests of planning, and views of the tables that a plan leads to.</summary>
 internal static class PlannedLayouts
 {
-    /// <summary>Creates nodes that are named by the prefix and a number, and deals them out to the zones in turn.</summary>
+    /// <summary>
+    /// Creates nodes that are named by the prefix and a number, and deals them out to the zones in turn.
+    /// </summary>
     public static LayoutDrive[] NewDrives(string prefix, int nodes, int drivesPerNode, int zones = 0) =>
     [
         .. Enumerable.Range(0, nodes * drivesPerNode).Select(number => new LayoutDrive(

@@ -31,10 +31,12 @@ public sealed class SpaceForecastTests
     {
         StoreLayout layout = LayoutPlanner.PlanFirst(NewDrives("a", 4, 1), standardParity: 1);
         Assert.True(Plan(55).ChangesCode);
-        Assert.Contains("MiB are available", Assert.Throws<ArgumentException>(() => Plan(65)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "MiB are available", Assert.Throws<ArgumentException>(() => Plan(65)).Message, StringComparison.Ordinal);
 
         LayoutPlan Plan(int percent) =>
-            new CodePlanner(layout, new LayoutChange()) { Space = Fill(layout, [], percent, isCounted) }.Plan("2+2", false);
+            new CodePlanner(layout, new LayoutChange()) { Space = Fill(layout, [], percent, isCounted) }
+                .Plan("2+2", false);
     }
 
     [Fact]
@@ -42,7 +44,8 @@ public sealed class SpaceForecastTests
     {
         StoreLayout layout = LayoutPlanner.PlanFirst(NewDrives("a", 4, 4));
         StoreSpace space = Fill(layout, [], 60);
-        CodePlanner planner = new(layout, new LayoutChange()) { Space = space with { Entries = space.ObjectBytes!.Value / 16_000 } };
+        CodePlanner planner =
+            new(layout, new LayoutChange()) { Space = space with { Entries = space.ObjectBytes!.Value / 16_000 } };
         Assert.Throws<ArgumentException>(() => planner.Plan("12+4", false));
     }
 
@@ -68,18 +71,22 @@ public sealed class SpaceForecastTests
         StoreSpace shared = separate with { Devices = separate.Drives.Keys.ToDictionary(drive => drive, _ => "sda") };
         LayoutPlan plan = new CodePlanner(layout, change) { Space = shared }.Plan(null, false);
         Assert.False(plan.ChangesCode);
-        Assert.Contains("stays 1+0 instead of changing to 2+2. The file system", plan.Notes[0], StringComparison.Ordinal);
+        Assert.Contains(
+            "stays 1+0 instead of changing to 2+2. The file system", plan.Notes[0], StringComparison.Ordinal);
         Assert.Equal(DriveBytes, shared.ComputeUsableBytes(plan.Layout));
     }
 
-    private static StoreSpace Fill(StoreLayout layout, IReadOnlyList<LayoutDrive> added, int percent, bool isCounted = true)
+    private static StoreSpace Fill(
+        StoreLayout layout, IReadOnlyList<LayoutDrive> added, int percent, bool isCounted = true)
     {
         long usedBytes = DriveBytes / 100 * percent;
         return new StoreSpace
         {
-            ObjectBytes = isCounted ? usedBytes * layout.Drives.Count * layout.Standard.DataShards / layout.Width : null,
+            ObjectBytes =
+                isCounted ? usedBytes * layout.Drives.Count * layout.Standard.DataShards / layout.Width : null,
             Drives = layout.Drives.Concat(added).ToDictionary(
-                drive => drive.Id, drive => new DriveSpace(DriveBytes, DriveBytes - (added.Contains(drive) ? 0 : usedBytes))),
+                drive => drive.Id,
+                drive => new DriveSpace(DriveBytes, DriveBytes - (added.Contains(drive) ? 0 : usedBytes))),
         };
     }
 }
