@@ -1,11 +1,12 @@
 using Cairn.Admin.Calls;
+using Cairn.Admin.Status;
 using Cairn.Client.Admin;
 using Cairn.Objects;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Usage;
 using Cairn.Primitives.Ids;
 
-namespace Cairn.Admin.Status;
+namespace Cairn.Admin.Operations;
 
 /// <summary>Collects the sizes that the plan of a layout change needs.</summary>
 internal static class LayoutSpace
