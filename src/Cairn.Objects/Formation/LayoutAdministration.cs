@@ -26,8 +26,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     public (int? Standard, int? Reduced) ParitySettings { get; init; }
 
     /// <summary>Whether the erasure code of a layout stays when the store grows.</summary>
-    public bool IsCodeFixed(StoreLayout layout) =>
-        ParitySettings.Standard is not null || !AutomaticCode.IsAutomatic(layout);
+    public bool IsCodeFixed(StoreLayout layout) => !AutomaticCode.IsAutomatic(layout, ParitySettings.Standard);
 
     /// <returns>Null without a majority.</returns>
     public async ValueTask<LayoutState?> GetAsync(CancellationToken cancellationToken)
@@ -155,7 +154,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
         {
             NodeDescription[] added = FindAdded(layout, wish);
             string? obstacle = null;
-            if (wish.Code is not null || (added.Length > 0 && !wish.KeepsCode))
+            if (wish.Code is not null || wish.KeepsCode || added.Length > 0)
             {
                 obstacle = await FindNodeObstacleAsync(layout, added, cancellationToken);
             }

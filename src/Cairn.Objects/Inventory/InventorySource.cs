@@ -93,14 +93,15 @@ public sealed class InventorySource
             : Convert.ToBase64String(RegisterNames.After(last.Name.Span)));
     }
 
-    private static ObservedVersion Describe(string key, RegisterValue value)
+    private ObservedVersion Describe(string key, RegisterValue value)
     {
         VersionRecord record = VersionRecordCodec.Decode(value, withParts: false);
         FoundVersion found = new(value, record)
         {
             Encryption = record.Fields.Encryption is { } sealedKey ? ObjectEncryption.Describe(sealedKey) : null,
         };
-        long digest = unchecked((long)XxHash3.HashToUInt64(value.Body.Span));
+        byte[] body = RecordPieces.EncodeWithoutCodes(RegisterNames.OfObject(Bucket, key), value.Body.Span, value.Data);
+        long digest = unchecked((long)XxHash3.HashToUInt64(body));
         Ballot written = VersionRecordCodec.GetWritten(value);
         return new ObservedVersion(Descriptions.Of(key, found, !value.Slot.IsNull), written, value.Birth, digest);
     }

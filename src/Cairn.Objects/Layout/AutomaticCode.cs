@@ -9,10 +9,14 @@ public static class AutomaticCode
 {
     /// <summary>Whether the layout allows its code to follow the size of the store.</summary>
     /// <remarks>The first layout does not record who chose its code, but only a person chooses less parity.</remarks>
-    public static bool IsAutomatic(StoreLayout layout)
+    /// <param name="layout">The layout.</param>
+    /// <param name="paritySetting">The standard parity that this node's settings name, if any.</param>
+    public static bool IsAutomatic(StoreLayout layout, int? paritySetting = null)
     {
         ArgumentNullException.ThrowIfNull(layout);
-        return !layout.Progress.IsCodeFixed && layout.StandardParity == WidthTable.StandardParityFor(layout.Width);
+        return paritySetting is null
+            && !layout.Progress.IsCodeFixed
+            && layout.StandardParity == WidthTable.StandardParityFor(layout.Width);
     }
 
     /// <summary>Returns the code for the size of the store, or null if the present code is to stay.</summary>

@@ -14,13 +14,19 @@ public readonly record struct CodeChoice(int Width, int StandardParity, int Redu
     }
 
     /// <summary>
-    /// Returns other codes. The reduced parity follows the standard one, unless a person has chosen it.
+    /// Returns other codes. The reduced parity follows the standard one, unless a person has lowered it. If it was
+    /// raised, it stays as high as the standard parity allows.
     /// </summary>
     internal CodeChoice ChangeTo(int width, int standardParity)
     {
-        int reduced = ReducedParity == WidthTable.ReducedParityFor(StandardParity)
-            ? WidthTable.ReducedParityFor(standardParity)
-            : Math.Min(ReducedParity, standardParity);
+        int kept = Math.Min(ReducedParity, standardParity);
+        int usual = WidthTable.ReducedParityFor(standardParity);
+        int reduced = (ReducedParity - WidthTable.ReducedParityFor(StandardParity)) switch
+        {
+            < 0 => kept,
+            0 => usual,
+            > 0 => Math.Max(kept, usual),
+        };
         bool isSame = width == Width && standardParity == StandardParity;
         return isSame ? this : new CodeChoice(width, standardParity, reduced);
     }

@@ -40,6 +40,35 @@ internal static class CodeWidths
         });
     }
 
+    /// <summary>
+    /// Raises the reduced parity until it survives the loss of a node or zone, as far as the standard parity does.
+    /// </summary>
+    /// <param name="drives">The active drives.</param>
+    /// <param name="code">The codes with the lowest reduced parity that is acceptable.</param>
+    /// <param name="wanted">Only the units for which this margin is not zero count.</param>
+    public static CodeChoice RaiseReducedParity(IReadOnlyList<LayoutDrive> drives, CodeChoice code, Margin wanted)
+    {
+        Margin standard = ComputeMargins(drives, code).Reads;
+        int nodes = Math.Min(1, Math.Min(wanted.Nodes, standard.Nodes));
+        int zones = Math.Min(1, Math.Min(wanted.Zones, standard.Zones));
+        while (code.ReducedParity < code.StandardParity)
+        {
+            Margin reduced = ComputeReducedReads(drives, code);
+            if (reduced.Nodes >= nodes && reduced.Zones >= zones)
+            {
+                break;
+            }
+
+            code = code with { ReducedParity = code.ReducedParity + 1 };
+        }
+
+        return code;
+    }
+
+    /// <summary>Computes what can fail before data of the class REDUCED_REDUNDANCY cannot be read.</summary>
+    public static Margin ComputeReducedReads(IReadOnlyList<LayoutDrive> drives, CodeChoice code) =>
+        ComputeMargins(drives, code with { StandardParity = code.ReducedParity }).Reads;
+
     /// <summary>Computes what a code would survive on the drives, without planning a whole table.</summary>
     /// <remarks>Every partition is spread as well as possible, so one partition stands for all of them.</remarks>
     public static MarginsOfLayout ComputeMargins(IReadOnlyList<LayoutDrive> drives, CodeChoice code)

@@ -22,7 +22,10 @@ public static class LayoutPlanner
     /// <summary>Plans the first layout of a store.</summary>
     /// <param name="drives">All drives; their order does not matter.</param>
     /// <param name="standardParity">Parity shards of STANDARD (EC:m); null: by the width table.</param>
-    /// <param name="reducedParity">Parity shards of REDUCED_REDUNDANCY; null: half of STANDARD's.</param>
+    /// <param name="reducedParity">
+    /// The parity shards of REDUCED_REDUNDANCY. The default is half of STANDARD's, or enough to survive the loss of a
+    /// node if the standard parity needs a code that is wider than usual.
+    /// </param>
     /// <param name="isNew">The value of <see cref="StoreLayout.IsNew"/>.</param>
     /// <exception cref="ArgumentException">No or repeated drives, or more parity than the drives allow.</exception>
     public static StoreLayout PlanFirst(
@@ -37,8 +40,13 @@ public static class LayoutPlanner
         }
 
         int reduced = reducedParity ?? WidthTable.ReducedParityFor(standard);
-        return PlanFirst(
-            drives, new CodeChoice(CodeWidths.Choose(drives, standard, minWidth: 1), standard, reduced), isNew);
+        CodeChoice code = new(CodeWidths.Choose(drives, standard, minWidth: 1), standard, reduced);
+        if (reducedParity is null && code.Width > width)
+        {
+            code = CodeWidths.RaiseReducedParity(drives, code, new Margin(Drives: 1, Nodes: 1, Zones: 0));
+        }
+
+        return PlanFirst(drives, code, isNew);
     }
 
     /// <summary>Plans the first layout of a store for the given codes, which must fit the drives.</summary>

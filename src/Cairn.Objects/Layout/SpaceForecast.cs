@@ -1,5 +1,3 @@
-using Cairn.Drives;
-
 namespace Cairn.Objects.Layout;
 
 /// <summary>An estimate of the space that a planned change needs on each drive.</summary>
@@ -92,7 +90,7 @@ public sealed record SpaceForecast(long ObjectBytes, IReadOnlyList<long> StoredB
                 continue;
             }
 
-            long available = Math.Max(0, known.FreeBytes - new LocalDriveOptions().ReserveOf(known.TotalBytes));
+            long available = known.AvailableBytes;
             if (needed - available > worstLack)
             {
                 LayoutDrive drive = next.Drives[sharing[0]];
@@ -110,6 +108,31 @@ public sealed record SpaceForecast(long ObjectBytes, IReadOnlyList<long> StoredB
         }
 
         return worst;
+    }
+
+    /// <summary>
+    /// Returns a sentence about the largest object that fits on the drives in both codes, or null if any object does.
+    /// </summary>
+    internal string? FindObjectLimit(StoreLayout next, StoreSpace space)
+    {
+        long largest = ObjectBytes;
+        foreach (int[] sharing in space.GroupByDevice(next))
+        {
+            int shards = Math.Min(next.Width, sharing.Count(drive => next.Drives[drive].Duty == LayoutDuty.Active));
+            if (shards > 0 && space.Find(next, sharing) is { } known)
+            {
+                long spare = Math.Max(0, known.AvailableBytes - sharing.Sum(drive => NeededBytes[drive]));
+                largest = Math.Min(largest, spare / shards * next.Standard.DataShards);
+            }
+        }
+
+        if (largest == ObjectBytes)
+        {
+            return null;
+        }
+
+        return "An object needs space in both codes while it is re-encoded. If one is larger than about "
+            + $"{largest / Mebibyte} MiB, the change may wait until you delete data or enlarge the drives.";
     }
 
     private static ErasureCode GetStoredCode(StoreLayout layout, int partition) =>

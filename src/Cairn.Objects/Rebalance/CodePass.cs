@@ -96,9 +96,10 @@ internal sealed class CodePass
                 }
 
                 worker.Pace.Begin();
-                if (slot.IsOutdated && !await TryRecodeAsync(worker, register.Key, slot, isJoint, cancellationToken))
+                if (slot.IsOutdated
+                    && await RecodeAsync(worker, register.Key, slot, isJoint, cancellationToken) is { } reason)
                 {
-                    _failures.Enqueue((register.Key, "could not be re-encoded"));
+                    _failures.Enqueue((register.Key, reason));
                 }
                 else if (isJoint && !await TryCopyAsync(worker, register.Key, slot, cancellationToken))
                 {
@@ -114,8 +115,8 @@ internal sealed class CodePass
         }
     }
 
-    // (2)
-    private async ValueTask<bool> TryRecodeAsync(
+    // (2) Returns the reason for a failure, or null.
+    private async ValueTask<string?> RecodeAsync(
         Worker worker, RegisterKey key, ScannedSlot slot, bool isJoint, CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
@@ -134,13 +135,13 @@ internal sealed class CodePass
                 _progress.CountLost(await _engine.Jobs.DescribeAsync(key));
             }
 
-            if (outcome.Verdict != RecodeVerdict.Unavailable)
+            if (outcome.Verdict != RecodeVerdict.Unavailable || outcome.Reason is not null)
             {
-                return true;
+                return outcome.Reason;
             }
         }
 
-        return false;
+        return "could not be re-encoded";
     }
 
     // (3)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cairn.Cluster.Transport;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
 
@@ -45,7 +46,7 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
 
         if (keepsCode || _active.Length == 0)
         {
-            return Keep(isFixed: true);
+            return FixPresentCode();
         }
 
         if (code is null)
@@ -59,7 +60,7 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
         }
 
         CodeChoice named = Parse(code);
-        return named == _present ? Keep(isFixed: true) : Recode(named, isFixed: true);
+        return named == _present ? FixPresentCode() : Recode(named, isFixed: true);
     }
 
     private LayoutPlan PlanUnasked()
@@ -70,7 +71,7 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
             return Keep(isFixed: null);
         }
 
-        bool isAutomatic = AutomaticCode.IsAutomatic(layout) && ParitySettings.Standard is null;
+        bool isAutomatic = AutomaticCode.IsAutomatic(layout, ParitySettings.Standard);
         if (AutomaticCode.Find(layout, _active) is not { } code)
         {
             return Keep(isFixed: null, isAutomatic ? ExplainKeptCode() : null);
@@ -124,6 +125,19 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
         return $"The code stays {_present}, because the default for a store of this size, {usual}, {flaw}.";
     }
 
+    private LayoutPlan FixPresentCode()
+    {
+        if (NodeObstacle is null || layout.LeastVersion >= ProtocolRange.WithCodeChanges)
+        {
+            return Keep(isFixed: true);
+        }
+
+        return Keep(
+            isFixed: true,
+            $"An older node can forget that the code is fixed. {NodeObstacle} "
+            + "After the update, run 'cairn admin layout apply --keep-code' again.");
+    }
+
     private LayoutPlan Keep(bool? isFixed, string? note = null)
     {
         (LayoutPlan plan, string? shortage) = Forecast(change with { IsCodeFixed = isFixed });
@@ -143,7 +157,22 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
             throw new ArgumentException(obstacle);
         }
 
-        return plan with { Notes = [.. DescribeRecoding(plan)] };
+        CodeChoice safe =
+            CodeWidths.RaiseReducedParity(_active, code, CodeWidths.ComputeReducedReads(_active, _present));
+        if (safe == code)
+        {
+            return plan with { Notes = [.. DescribeRecoding(plan)] };
+        }
+
+        if (ParitySettings.Reduced is not null)
+        {
+            throw new ArgumentException(
+                $"With the code {code}, REDUCED_REDUNDANCY objects would no longer survive the loss of a node or zone, "
+                + $"because the nodes are started with EC:{ParitySettings.Reduced} for that class. "
+                + $"Remove that setting, or raise it to EC:{safe.ReducedParity}.");
+        }
+
+        return Recode(safe, isFixed);
     }
 
     private (LayoutPlan Plan, string? Shortage) Forecast(LayoutChange complete)
@@ -179,6 +208,12 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
 
     private IEnumerable<string> DescribeRecoding(LayoutPlan plan)
     {
+        if (plan.Layout.Width > layout.Width)
+        {
+            yield return $"The store can never again have fewer than {plan.Layout.Width} drives. If the new drives "
+                + "are to replace others, use --keep-code, or add and drain them in one request.";
+        }
+
         if (plan.Layout.Width > layout.Width && plan.Layout.Width > _active.DistinctBy(drive => drive.Node).Count())
         {
             yield return "A node will hold several shards of each object, and each write will "
@@ -189,6 +224,11 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
         {
             yield return $"The free space of drive {unknown.Id} on {unknown.Node} is unknown, so it was not checked. "
                 + "The change waits while a drive is offline or full.";
+        }
+
+        if (Space is not null && plan.Forecast?.FindObjectLimit(plan.Layout, Space) is { } limit)
+        {
+            yield return limit;
         }
 
         if (layout.IsStopped)

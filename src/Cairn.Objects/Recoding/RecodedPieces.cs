@@ -39,6 +39,9 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
     /// <summary>Whether a piece has another code.</summary>
     public bool IsOutdated => FindOutdated().Length > 0;
 
+    /// <summary>The space that staging needs on each drive, without checksums.</summary>
+    public long NeededBytesPerDrive => FindOutdated().Sum(index => _pieces[index].Size) / code.DataShards;
+
     /// <summary>Whether every position of the code accepts writes.</summary>
     public bool HasEveryDrive => (PositionSet.First(code.Total) - _partition.Writable()).IsEmpty;
 

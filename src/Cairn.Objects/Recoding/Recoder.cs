@@ -1,3 +1,4 @@
+using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
@@ -26,6 +27,11 @@ namespace Cairn.Objects.Recoding;
 /// <param name="pace">Throttles the work in favor of clients. If null, the work is not throttled.</param>
 internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
 {
+    private const long Mebibyte = 1 << 20;
+
+    // Smaller shards cannot keep a drive full for long, so they are staged without a check of the free space.
+    private const long LargeShardBytes = 4 * Mebibyte;
+
     // Clients get memory first. The caller tries again later if they have needed all of it for this long.
     private static readonly TimeSpan MemoryTimeout = TimeSpan.FromSeconds(30);
 
@@ -122,11 +128,9 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
 
     private static byte[] EncodeVersion(RegisterKey key, RegisterValue present, IReadOnlyList<DataPiece> pieces)
     {
-        VersionRecord record = VersionRecordCodec.Decode(present, withParts: true);
-        RecordFields fields = record.Fields
-            .WithWritten(VersionRecordCodec.GetWritten(present))
-            .WithEncryption(record.Fields.Encryption?.WithHome(key, present.Data));
-        return VersionRecordCodec.Encode(record with { Pieces = pieces, Fields = fields });
+        Ballot written = VersionRecordCodec.GetWritten(present);
+        VersionRecord record = RecordPieces.DecodeForRecoding(key, present.Body.Span, present.Data, written);
+        return VersionRecordCodec.Encode(record with { Pieces = pieces });
     }
 
     private ErasureCode CodeOf(string storageClass) =>
@@ -212,6 +216,11 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
         if (!recoded.HasEveryDrive)
         {
             return new RecodeOutcome(RecodeVerdict.Unavailable);
+        }
+
+        if (await FindShortageAsync(key, recoded.NeededBytesPerDrive, cancellationToken) is { } shortage)
+        {
+            return new RecodeOutcome(RecodeVerdict.Unavailable) { Reason = shortage };
         }
 
         using MemoryLease? memory = await ReserveAsync(recoded.Pieces, cancellationToken);
@@ -321,7 +330,25 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
     }
 
     // A full drive would refuse its inline shard only in the swap, which the other drives would choose without it.
-    private async ValueTask<bool> IsAnyDriveFullAsync(RegisterKey key, CancellationToken cancellationToken)
+    private async ValueTask<bool> IsAnyDriveFullAsync(RegisterKey key, CancellationToken cancellationToken) =>
+        await FindDriveAsync(key, usage => usage.IsFull, cancellationToken) is not null;
+
+    // A value exists in both codes until its swap. If it does not fit, every attempt would fill a drive in vain.
+    private async ValueTask<string?> FindShortageAsync(RegisterKey key, long bytes, CancellationToken cancellationToken)
+    {
+        if (bytes < LargeShardBytes || await FindDriveAsync(key, IsTooSmall, cancellationToken) is not { } drive)
+        {
+            return null;
+        }
+
+        return $"needs {bytes / Mebibyte} MiB of available space on drive {drive.Id} to be re-encoded; "
+            + "delete data, or enlarge the drive";
+
+        bool IsTooSmall(DriveUsage usage) => new DriveSpace(usage.TotalBytes, usage.FreeBytes).AvailableBytes < bytes;
+    }
+
+    private async ValueTask<DriveHandle?> FindDriveAsync(
+        RegisterKey key, Func<DriveUsage, bool> matches, CancellationToken cancellationToken)
     {
         TimeProvider time = engine.Environment.Time;
         if (_surveyed is not { } surveyed || time.GetElapsedTime(surveyed) > UsageLifetime)
@@ -332,6 +359,7 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
 
         return engine.PartitionOf(key).Drives
             .SelectMany(replica => replica.Members)
-            .Any(member => engine.Usages.Find(member.Drive) is { IsFull: true });
+            .Select(member => member.Drive)
+            .FirstOrDefault(drive => engine.Usages.Find(drive) is { } usage && matches(usage));
     }
 }

@@ -42,16 +42,23 @@ internal sealed class RecordPieces : IRecordPieces
 
         // Re-encoding is the only change of a part that keeps its birth.
         return key.Space == RegisterSpace.Parts || (key.Space == RegisterSpace.Objects
-            && EncodeWithoutCodes(key, first).AsSpan().SequenceEqual(EncodeWithoutCodes(key, second)));
+            && EncodeWithoutCodes(key, first.Body.Span, first.Data).AsSpan()
+                .SequenceEqual(EncodeWithoutCodes(key, second.Body.Span, second.Data)));
     }
 
-    private static byte[] EncodeWithoutCodes(RegisterKey key, RegisterEntry entry)
+    /// <summary>Returns a form of a version's record that re-encoding does not change. It must not be stored.</summary>
+    public static byte[] EncodeWithoutCodes(RegisterKey key, ReadOnlySpan<byte> body, IReadOnlyList<DataId> data) =>
+        VersionRecordCodec.EncodeWithoutCodes(DecodeForRecoding(key, body, data, written: null));
+
+    /// <summary>Decodes a version's record, and sets the fields that allow its pieces to be replaced.</summary>
+    public static VersionRecord DecodeForRecoding(
+        RegisterKey key, ReadOnlySpan<byte> body, IReadOnlyList<DataId> data, Ballot? written)
     {
-        VersionRecord record = VersionRecordCodec.Decode(entry.Body.Span, entry.Data, withParts: true);
+        VersionRecord record = VersionRecordCodec.Decode(body, data, withParts: true);
         RecordFields fields = record.Fields
-            .WithWritten(null)
-            .WithEncryption(record.Fields.Encryption?.WithHome(key, entry.Data));
-        return VersionRecordCodec.EncodeWithoutCodes(record with { Fields = fields });
+            .WithWritten(written)
+            .WithEncryption(record.Fields.Encryption?.WithHome(key, data));
+        return record with { Fields = fields };
     }
 
     private static IReadOnlyList<DataId> SealedIdsOf(VersionRecord record, RegisterValue value) =>

@@ -19,7 +19,8 @@ internal sealed class LayoutChangeOptions
     {
         HelpName = "k+m, EC:m or auto",
         Description = "Change the erasure code and re-encode the stored data. Give the data and parity shards (4+4), "
-            + "the parity alone (EC:4), or auto for the code that suits the size of the store.",
+            + "the parity alone (EC:4), or auto for the code that suits the size of the store. "
+            + "Unless you name nodes or drives, this also adds all that are waiting to join.",
     };
 
     private readonly Option<bool> _keepCode = new("--keep-code")

@@ -134,10 +134,11 @@ internal static class LayoutCommand
     private static async Task CheckSupportAsync(
         AdminClient client, LayoutChangeRequest request, CancellationToken cancellationToken)
     {
-        if (request.Code is not null && (await client.GetLayoutAsync(cancellationToken)).Code is null)
+        bool concernsCode = request.Code is not null || request.KeepCode;
+        if (concernsCode && (await client.GetLayoutAsync(cancellationToken)).Code is null)
         {
             throw new IOException(
-                "This node runs a release that cannot change the erasure code. Update all nodes first.");
+                "This node runs a release that cannot change or fix the erasure code. Update all nodes first.");
         }
     }
 

@@ -25,6 +25,9 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
 
     public bool IsOffline { get; set; }
 
+    /// <summary>The usage to report instead of the real one.</summary>
+    public DriveUsage? Usage { get; set; }
+
     /// <summary>By name of the operation (without Async): the fault to answer instead of doing anything.</summary>
     public Func<string, DriveFault>? Refuse { get; set; }
 
@@ -162,7 +165,7 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
         CallAsync("EndRecovery", () => Inner.EndRecoveryAsync(cancellationToken), cancellationToken);
 
     public ValueTask<DriveResult<DriveUsage>> StatAsync(CancellationToken cancellationToken) =>
-        CallAsync("Stat", () => Inner.StatAsync(cancellationToken), cancellationToken);
+        CallAsync("Stat", async () => Usage ?? await Inner.StatAsync(cancellationToken), cancellationToken);
 
     public ValueTask DisposeAsync() => Inner.DisposeAsync();
 

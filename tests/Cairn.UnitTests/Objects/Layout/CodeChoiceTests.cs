@@ -52,6 +52,32 @@ public sealed class CodeChoiceTests
     }
 
     [Fact]
+    public void Reduced_redundancy_keeps_surviving_the_loss_of_a_node()
+    {
+        StoreLayout three = LayoutPlanner.PlanFirst(NewDrives("a", 3, 1));
+        LayoutChange second = new()
+        {
+            Added = [.. NewDrives("b", 3, 1).Zip(three.Drives, (added, old) => added with { Node = old.Node })],
+        };
+        Assert.Equal(new CodeChoice(6, 3, 2), CodeChoice.Of(Plan(three, second).Layout));
+        Assert.Equal(new CodeChoice(16, 8, 4), new CodeChoice(6, 3, 2).ChangeTo(16, 8));
+
+        StoreLayout four = LayoutPlanner.PlanFirst(NewDrives("a", 4, 4));
+        Assert.Equal(new CodeChoice(16, 4, 4), CodeChoice.Of(Plan(four, new LayoutChange(), "12+4").Layout));
+        CodePlanner planner = new(four, new LayoutChange()) { ParitySettings = (null, 1) };
+        Assert.Contains("raise it to EC:4", Refusal(() => planner.Plan("12+4", false)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("2+2", false)]
+    public void Fixing_the_code_beside_an_older_node_must_be_repeated(string? code, bool keepsCode)
+    {
+        CodePlanner planner = new(FourNodes, Doubling) { NodeObstacle = "a1 runs an older version." };
+        AssertNote(planner.Plan(code, keepsCode), "--keep-code' again");
+    }
+
+    [Fact]
     public void Draining_and_replacing_never_change_the_code()
     {
         StoreLayout outgrown = Finish(ChangePlanner.Plan(FourNodes, Doubling).Layout);
@@ -117,13 +143,20 @@ public sealed class CodeChoiceTests
 
     private static void AssertNote(LayoutPlan plan, string? note)
     {
+        IEnumerable<string> notes = plan.Notes;
+        if (plan.ChangesCode && plan.Layout.Width > plan.Layout.CodeChange!.OldStandard.Total)
+        {
+            Assert.Contains($"fewer than {plan.Layout.Width} drives", plan.Notes[0], StringComparison.Ordinal);
+            notes = notes.Skip(1);
+        }
+
         if (note is null)
         {
-            Assert.Empty(plan.Notes);
+            Assert.Empty(notes);
         }
         else
         {
-            Assert.Contains(note, Assert.Single(plan.Notes), StringComparison.Ordinal);
+            Assert.Contains(note, Assert.Single(notes), StringComparison.Ordinal);
         }
     }
 }

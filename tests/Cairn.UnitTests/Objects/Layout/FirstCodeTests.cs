@@ -44,8 +44,8 @@ public sealed class FirstCodeTests
     }
 
     [Theory]
-    [InlineData(0, 4, null, "12+4", "14+2")]
-    [InlineData(0, 3, null, "9+3", "11+1")]
+    [InlineData(0, 4, null, "12+4", "12+4")]
+    [InlineData(0, 3, null, "9+3", "9+3")]
     [InlineData(0, null, 3, "12+4", "13+3")]
     [InlineData(0, null, 2, "2+2", "2+2")]
     [InlineData(2, 4, null, "4+4", "6+2")]

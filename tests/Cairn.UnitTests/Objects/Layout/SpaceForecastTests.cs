@@ -76,6 +76,18 @@ public sealed class SpaceForecastTests
         Assert.Equal(DriveBytes, shared.ComputeUsableBytes(plan.Layout));
     }
 
+    [Theory]
+    [InlineData(30, false)]
+    [InlineData(70, true)]
+    public void Plan_says_if_a_large_object_might_not_fit_in_both_codes(int percent, bool isNoted)
+    {
+        StoreLayout layout = LayoutPlanner.PlanFirst(NewDrives("a", 1, 1));
+        LayoutChange change = new() { Added = NewDrives("b", 3, 1) };
+        CodePlanner planner = new(layout, change) { Space = Fill(layout, change.Added, percent) };
+        LayoutPlan plan = planner.Plan("2+2", false);
+        Assert.Equal(isNoted, plan.Notes.Any(note => note.Contains("in both codes", StringComparison.Ordinal)));
+    }
+
     private static StoreSpace Fill(
         StoreLayout layout, IReadOnlyList<LayoutDrive> added, int percent, bool isCounted = true)
     {

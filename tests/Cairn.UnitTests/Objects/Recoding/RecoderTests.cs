@@ -127,6 +127,23 @@ public sealed class RecoderTests
         });
 
     [Fact]
+    public void Large_object_is_not_staged_until_it_fits() => CodeChangeRig.Run("1+0", "1+1", async rig =>
+    {
+        await rig.PutAsync("a", StoreFixture.Bytes(4 << 20));
+        await rig.AdvanceAsync();
+        FaultyDrive drive = rig.Fixture.OtherDrives[1];
+        long reserve = new LocalDriveOptions().ReserveOf(1L << 40);
+        drive.Usage = new DriveUsage(1L << 40, reserve + (3 << 20));
+
+        RecodeOutcome outcome = await rig.Recoder.RecodeAsync(rig.KeyOf("a"), VersionId.Null, default);
+
+        Assert.Equal((RecodeVerdict.Unavailable, 0), (outcome.Verdict, drive.CallsOf("CreateShard")));
+        Assert.Contains($"4 MiB of available space on drive {drive.Id}", outcome.Reason, StringComparison.Ordinal);
+        drive.Usage = new DriveUsage(1L << 40, reserve + (5 << 20));
+        Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync("a"));
+    });
+
+    [Fact]
     public void Small_object_waits_for_a_missing_drive() => CodeChangeRig.Run("2+2", "4+4", async rig =>
     {
         await rig.PutAsync("a", [1]);
