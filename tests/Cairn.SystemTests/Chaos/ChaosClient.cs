@@ -29,37 +29,46 @@ internal sealed class ChaosClient(
     private readonly Random _random = new(seed);
     private readonly Queue<(string Key, string Upload)> _abandoned = new();
     private readonly AmazonS3Client[] _clients = [.. nodes.Select(node => S3Clients.Create(TestEndpoint.Of(node)))];
-    private string _lastFailure = "";
+    private readonly long _started = TimeProvider.System.GetTimestamp();
+    private string? _lastFailure;
 
     public async Task RunAsync(int maxPauseMs, CancellationToken stop)
     {
-        long started = TimeProvider.System.GetTimestamp();
         while (!stop.IsCancellationRequested)
         {
-            int age = (int)(TimeProvider.System.GetElapsedTime(started) / KeyLife);
-            string prefix = string.Create(CultureInfo.InvariantCulture, $"{age:D4}/");
-            string key = string.Create(CultureInfo.InvariantCulture, $"{prefix}{_random.Next(KeysAtATime)}");
-            string oldPrefix = string.Create(CultureInfo.InvariantCulture, $"{_random.Next(age + 1):D4}/");
-            string old = string.Create(CultureInfo.InvariantCulture, $"{oldPrefix}{_random.Next(KeysAtATime)}");
-            AmazonS3Client client = _clients[_random.Next(_clients.Length)];
-            Task work = _random.Next(40) switch
-            {
-                < 12 => PutAsync(client, key, null),
-                < 15 => PutAsync(client, key, 0),
-                < 18 => PutIfMatchAsync(client, key),
-                < 21 => DeleteAsync(client, key),
-                < 22 => UploadAsync(client, key),
-                < 25 => ListAsync(client, prefix),
-                < 29 => ReadAsync(client, old),
-                < 30 => ListAsync(client, oldPrefix),
-                < 31 => DeleteAsync(client, oldPrefix + "0"),
-                _ => ReadAsync(client, key),
-            };
-            await work;
-            await AbortOneAsync(client);
+            await StepAsync(_random.Next(_clients.Length));
             // Leaves room between operations, as people do; other clients are in the middle of theirs.
             await Task.Delay(_random.Next(maxPauseMs), CancellationToken.None);
         }
+    }
+
+    /// <summary>Performs one random operation through the node with the given index.</summary>
+    /// <returns>Why a request failed, or null if all succeeded.</returns>
+    public async Task<string?> StepAsync(int node)
+    {
+        int age = (int)(TimeProvider.System.GetElapsedTime(_started) / KeyLife);
+        string prefix = string.Create(CultureInfo.InvariantCulture, $"{age:D4}/");
+        string key = string.Create(CultureInfo.InvariantCulture, $"{prefix}{_random.Next(KeysAtATime)}");
+        string oldPrefix = string.Create(CultureInfo.InvariantCulture, $"{_random.Next(age + 1):D4}/");
+        string old = string.Create(CultureInfo.InvariantCulture, $"{oldPrefix}{_random.Next(KeysAtATime)}");
+        AmazonS3Client client = _clients[node];
+        _lastFailure = null;
+        Task work = _random.Next(40) switch
+        {
+            < 12 => PutAsync(client, key, null),
+            < 15 => PutAsync(client, key, 0),
+            < 18 => PutIfMatchAsync(client, key),
+            < 21 => DeleteAsync(client, key),
+            < 22 => UploadAsync(client, key),
+            < 25 => ListAsync(client, prefix),
+            < 29 => ReadAsync(client, old),
+            < 30 => ListAsync(client, oldPrefix),
+            < 31 => DeleteAsync(client, oldPrefix + "0"),
+            _ => ReadAsync(client, key),
+        };
+        await work;
+        await AbortOneAsync(client);
+        return _lastFailure;
     }
 
     /// <summary>Reads and lists every key through one node. Every request must succeed.</summary>
@@ -325,7 +334,7 @@ internal sealed class ChaosClient(
         }
         catch (AmazonS3Exception refusal) when (refusal.StatusCode is not 0)
         {
-            _lastFailure = $"{refusal.ErrorCode}: {refusal.Message}";
+            _lastFailure = $"{kind}: {refusal.ErrorCode}: {refusal.Message}";
             bool isOpen = isWrite && IsOpen(refusal);
             EndWithout($"{kind}:{(isOpen ? "unknown" : "refused-" + refusal.ErrorCode)}", operation, isOpen);
         }
@@ -335,7 +344,7 @@ internal sealed class ChaosClient(
             // A connection that was refused may have been the HTTP client's second attempt, after a first one whose
             // connection broke with the request under way.
             EndWithout(kind + ":no-answer", operation, isOpen: isWrite);
-            _lastFailure = failure.Message;
+            _lastFailure = $"{kind}: {failure.Message}";
         }
 
         return false;

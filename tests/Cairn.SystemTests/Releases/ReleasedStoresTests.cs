@@ -11,6 +11,19 @@ namespace Cairn.SystemTests.Releases;
 [Trait("suite", "release")]
 public sealed class ReleasedStoresTests
 {
+    /// <summary>The samples of this repository, and those in the directory that CAIRN_MORE_SAMPLES names.</summary>
+    public static TheoryData<string, string> Samples()
+    {
+        string? more = Environment.GetEnvironmentVariable("CAIRN_MORE_SAMPLES");
+        string[] roots = [RepositoryFolder.Source("Releases"), .. string.IsNullOrEmpty(more) ? [] : (string[])[more]];
+        IEnumerable<(string Folder, string Kind)> samples =
+            from folder in roots.SelectMany(Directory.GetDirectories)
+            from kind in (string[])["node", "cluster", "log", "grown"]
+            where File.Exists(Path.Combine(folder, $"{kind}.tar.xz"))
+            select (Path.GetFullPath(folder), kind);
+        return [.. samples.DistinctBy(sample => (Path.GetFileName(sample.Folder), sample.Kind))];
+    }
+
     [Theory]
     [InlineData("acf2481", "node")]
     [InlineData("acf2481", "cluster")]
@@ -18,12 +31,23 @@ public sealed class ReleasedStoresTests
     [InlineData("acf2481", "grown")]
     public async Task Store_of_a_release_is_read_back_without_a_difference(string release, string kind)
     {
-        using ScratchFolder home = new();
-        ForeignProgram check = new(RepositoryFolder.Source("Releases", "check.sh"), home.Location, new Dictionary<string, string>
-        {
-            ["PATH"] = $"{InstalledPrograms.CurrentFolder}:/usr/bin:/bin",
-        });
-        ProgramResult result = await check.CallAsync(CairnExecutable.FilePath, release, kind);
+        ProgramResult result = await RunAsync("check.sh", release, kind);
         Assert.Contains($"{release} {kind}: ok: 24 versions read back, 0 differences", result.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [MemberData(nameof(Samples))]
+    public async Task Store_of_a_release_grows_to_eight_shards_and_survives_the_loss_of_four(string folder, string kind)
+    {
+        ProgramResult result = await RunAsync("grow.sh", folder, kind);
+        Assert.Equal(3, result.Lines.Count(line => line == "ok: 24 versions read back, 0 differences"));
+    }
+
+    private static async Task<ProgramResult> RunAsync(string script, string sample, string kind)
+    {
+        using ScratchFolder home = new();
+        Dictionary<string, string> environment = new() { ["PATH"] = $"{InstalledPrograms.CurrentFolder}:/usr/bin:/bin" };
+        ForeignProgram program = new(RepositoryFolder.Source("Releases", script), home.Location, environment);
+        return await program.CallAsync(CairnExecutable.FilePath, sample, kind);
     }
 }

@@ -1,4 +1,4 @@
-# Sourced by make.sh and check.sh: the kinds of stores that a sample is made of, and how each is started.
+# Sourced by make.sh, check.sh and grow.sh: the kinds of stores that a sample is made of, and how each is started.
 # Drives remember their folder, and nodes of a cluster their address, so both are the same in every run.
 work=/tmp/cairn-sample
 node=127.0.0.1:23410
@@ -29,25 +29,30 @@ wait_ready() {
   done
 }
 
-# start KIND: starts the store and sets `endpoint`.
+# launch_members COUNT NUMBER...: starts the given nodes of a cluster that has COUNT nodes.
+launch_members() {
+  local n endpoints=()
+  for n in $(seq "$1"); do
+    endpoints+=("http://127.0.0.1$n:23420$work/cluster/n$n")
+  done
+  shift
+  for n; do
+    launch "n$n" --node "127.0.0.1$n:23420" --address "127.0.0.1$n:23420" \
+      --cluster-address "127.0.0.1$n:23422" "${endpoints[@]}"
+  done
+}
+
+# start KIND [DRIVES]: starts the store and sets `endpoint`. DRIVES gives a single node more drives than its sample has.
 start() {
   endpoint=http://$node
   case $1 in
-    node) launch node --address $node "$work/node/d{1...4}" ;;
-    log) launch log --address $node --wal-dir "$work/log/wal" "$work/log/d{1...4}" ;;
-    grown) launch grown --address $node "$work/grown/d{1...6}" ;;
+    node) launch node --address $node "$work/node/d{1...${2:-4}}" ;;
+    log) launch log --address $node --wal-dir "$work/log/wal" "$work/log/d{1...${2:-4}}" ;;
+    grown) launch grown --address $node "$work/grown/d{1...${2:-6}}" ;;
     cluster)
-      local n endpoints=() addresses=()
-      for n in 1 2 3 4; do
-        endpoints+=("http://127.0.0.1$n:23420$work/cluster/n$n")
-        addresses+=("127.0.0.1$n:23420")
-      done
-      for n in 1 2 3 4; do
-        launch "n$n" --node "127.0.0.1$n:23420" --address "127.0.0.1$n:23420" \
-          --cluster-address "127.0.0.1$n:23422" "${endpoints[@]}"
-      done
+      launch_members 4 1 2 3 4
       endpoint=http://127.0.0.13:23420
-      wait_ready "${addresses[@]}"
+      wait_ready 127.0.0.1{1..4}:23420
       return
       ;;
   esac

@@ -1,0 +1,89 @@
+#!/bin/bash
+# Grows the sample of a release from 2+2 to 4+4: grow.sh CAIRN_EXECUTABLE FOLDER KIND
+# It reads everything back after the change, after the loss of four of the sample's drives or nodes, and after healing.
+# It needs a python3 with boto3 on the path.
+set -euo pipefail
+here=$(dirname "$(readlink -f "$0")")
+. "$here/stores.sh"
+cairn=$1
+folder=$2
+kind=$3
+
+finish() {
+  local code=$?
+  if [ $code -ne 0 ]; then
+    tail -n 15 "$work"/*.log >&2 || true
+  fi
+  stop -KILL 2>/dev/null || true
+  rm -rf "$work"
+  exit $code
+}
+
+# Waits up to 90 seconds for a command to succeed.
+eventually() {
+  local deadline=$((SECONDS + 90))
+  until "$@"; do
+    if [ $SECONDS -ge $deadline ]; then
+      echo "This never succeeded: $*" >&2
+      "$cairn" admin layout show --endpoint "$endpoint" >&2
+      return 1
+    fi
+    sleep 0.5
+  done
+}
+
+# Succeeds if a Python expression is true of the layout.
+layout_has() {
+  "$cairn" admin layout show --json --endpoint "$endpoint" |
+    python3 -c "import json, sys; layout = json.load(sys.stdin); sys.exit(not ($1))"
+}
+
+is_whole() { curl -fs "$endpoint/health/whole" >/dev/null; }
+
+list_shards() { find "$work/$kind" -path '*/shards/*' -type f -printf '%f\n' | sort; }
+
+# Re-encoded data has new IDs, and each piece has one file on every drive.
+has_only_new_shards() {
+  [ -z "$(list_shards | comm -12 - "$work/old-shards")" ] && [ "$(list_shards | uniq -c | awk '{ print $1 }' | sort -u)" = 8 ]
+}
+
+check() { python3 "$here/check.py" "$endpoint" "$folder/$kind.json" "$@"; }
+
+rm -rf "$work"
+mkdir -p "$work"
+trap finish EXIT
+tar -C "$work" -xf "$folder/$kind.tar.xz"
+list_shards >"$work/old-shards"
+[ -s "$work/old-shards" ]
+
+start "$kind" 8
+waiting=1
+if [ "$kind" = cluster ]; then
+  launch_members 8 5 6 7 8
+  waiting=4
+fi
+eventually layout_has "layout['code'] == '2+2' and len(layout['candidates']) == $waiting"
+"$cairn" admin layout apply --endpoint "$endpoint"
+eventually layout_has "layout['code'] == '4+4' and layout['state'] == 'at rest'"
+eventually is_whole
+eventually has_only_new_shards
+check --read-only
+
+# The sample has an object of the class REDUCED_REDUNDANCY, which 6+2 does not protect from four losses.
+if [ "$kind" = cluster ]; then
+  endpoint=http://127.0.0.18:23420
+  wait_ready 127.0.0.1{5..8}:23420
+  kill -KILL "${pids[@]:0:4}"
+  wait "${pids[@]:0:4}" 2>/dev/null || true
+  pids=("${pids[@]:4}")
+  check --read-only
+  launch_members 8 1 2 3 4
+  wait_ready 127.0.0.1{1..8}:23420
+else
+  stop -KILL 2>/dev/null
+  rm -rf "$work/$kind"/d{1..4}
+  start "$kind" 8
+  check --read-only
+fi
+eventually is_whole
+check
