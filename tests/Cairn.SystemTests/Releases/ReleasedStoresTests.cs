@@ -40,7 +40,9 @@ public sealed class ReleasedStoresTests
     public async Task Store_of_a_release_grows_to_eight_shards_and_survives_the_loss_of_four(string folder, string kind)
     {
         ProgramResult result = await RunAsync("grow.sh", folder, kind);
-        Assert.Equal(3, result.Lines.Count(line => line == "ok: 24 versions read back, 0 differences"));
+        Assert.Equal(
+            ((int[])[24, 24, 23, 24]).Select(versions => $"ok: {versions} versions read back, 0 differences"),
+            result.Lines.Where(line => line.StartsWith("ok:", StringComparison.Ordinal)));
     }
 
     private static async Task<ProgramResult> RunAsync(string script, string sample, string kind)

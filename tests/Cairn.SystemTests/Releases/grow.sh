@@ -1,6 +1,6 @@
 #!/bin/bash
 # Grows the sample of a release from 2+2 to 4+4: grow.sh CAIRN_EXECUTABLE FOLDER KIND
-# It reads everything back after the change, after the loss of four of the sample's drives or nodes, and after healing.
+# It reads everything back after the change, without two and then four of the sample's drives, and when they are back.
 # It needs a python3 with boto3 on the path.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
@@ -47,6 +47,35 @@ has_only_new_shards() {
   [ -z "$(list_shards | comm -12 - "$work/old-shards")" ] && [ "$(list_shards | uniq -c | awk '{ print $1 }' | sort -u)" = 8 ]
 }
 
+# Kills two of the sample's nodes, which are the oldest processes, or restarts the single node without two of its drives.
+lose() {
+  if [ "$kind" = cluster ]; then
+    kill -KILL "${pids[@]:0:2}"
+    wait "${pids[@]:0:2}" 2>/dev/null || true
+    pids=("${pids[@]:2}")
+    return
+  fi
+  stop -KILL 2>/dev/null
+  mkdir -p "$work/lost"
+  mv "$work/$kind/d$1" "$work/$kind/d$2" "$work/lost"
+
+  # A file takes the place of each drive, so that the node cannot rebuild it there.
+  touch "$work/$kind/d$1" "$work/$kind/d$2"
+  start "$kind" 8
+}
+
+bring_back() {
+  if [ "$kind" = cluster ]; then
+    launch_members 8 1 2 3 4
+    wait_ready 127.0.0.1{1..8}:23420
+    return
+  fi
+  stop
+  rm "$work/$kind"/d{1..4}
+  mv "$work"/lost/* "$work/$kind"
+  start "$kind" 8
+}
+
 check() { python3 "$here/check.py" "$endpoint" "$folder/$kind.json" "$@"; }
 
 rm -rf "$work"
@@ -69,21 +98,16 @@ eventually is_whole
 eventually has_only_new_shards
 check --read-only
 
-# The sample has an object of the class REDUCED_REDUNDANCY, which 6+2 does not protect from four losses.
 if [ "$kind" = cluster ]; then
   endpoint=http://127.0.0.18:23420
   wait_ready 127.0.0.1{5..8}:23420
-  kill -KILL "${pids[@]:0:4}"
-  wait "${pids[@]:0:4}" 2>/dev/null || true
-  pids=("${pids[@]:4}")
-  check --read-only
-  launch_members 8 1 2 3 4
-  wait_ready 127.0.0.1{1..8}:23420
-else
-  stop -KILL 2>/dev/null
-  rm -rf "$work/$kind"/d{1..4}
-  start "$kind" 8
-  check --read-only
 fi
+
+# The sample's one object of the class REDUCED_REDUNDANCY has 6+2, which survives only two losses.
+lose 1 2
+check --read-only
+lose 3 4
+check --read-only --standard-only
+bring_back
 eventually is_whole
 check
