@@ -42,6 +42,20 @@ internal sealed class UploadRegisters(RegisterQuorum registers)
             DataShards = VersionDrafts.MostDataShards(next.Pieces),
         };
         ObjectResult<RegisterValue?> moved = await ChangeAsync(upload, draft, cancellationToken);
+        if (moved.Error == ObjectError.OutcomeUnknown && next.State == UploadState.Completing)
+        {
+            // A reader, such as the re-encoding, may have settled the value under its own ballot. The record names the
+            // attempt, so finding the same record shows that the attempt has taken this step.
+            ObjectResult<HeldUpload> found =
+                await ReadAsync(upload.Bucket, upload.Key, upload.UploadId, cancellationToken);
+            if (found.IsOk
+                && found.Value.Value.Body.Span.SequenceEqual(draft.Body.Span)
+                && found.Value.Value.Data.SequenceEqual(draft.Data))
+            {
+                return upload with { Value = found.Value.Value, Record = next };
+            }
+        }
+
         return moved.Error == ObjectError.None ? upload with { Value = moved.Value!, Record = next } : moved.Error;
     }
 

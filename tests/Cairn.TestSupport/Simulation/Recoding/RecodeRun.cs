@@ -1,3 +1,4 @@
+using Cairn.Cluster.Transport;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Store;
@@ -118,7 +119,10 @@ internal sealed class RecodeRun
         _layouts.Calls.AreLate = false;
         await _store.StartAsync();
         await audit.CreateBucketAsync();
-        await _store.CallAsync(store => store.RequireAsync(StoreFeature.Encryption, CancellationToken.None));
+
+        // Features are enabled first, because a node that confirms one must use it at once, and the straggler does not.
+        const StoreFeature All = (StoreFeature)ProtocolRange.WithCodeChanges;
+        await _store.CallAsync(store => store.RequireAsync(All, CancellationToken.None));
         await changes.FollowAsync();
         await archive.FillAsync();
         await _world.DelayAsync(TimeSpan.FromSeconds(5));

@@ -50,7 +50,7 @@ internal sealed partial class StoreClient
     private async Task EndUploadAsync(
         string key, string upload, int write, List<(int Number, Content Content)> parts)
     {
-        switch (_random.PickWeighted([7, 1, 1]))
+        switch (_random.PickWeighted([7, 1, workload.MustServe ? 0 : 1]))
         {
             case 0:
                 await CompleteAsync(key, upload, write, parts);
