@@ -49,6 +49,7 @@ internal sealed class CommandLinePage
         _groups =
         [
             ("connection", ReadOptions("admin status", "--endpoint", "--insecure")),
+            ("JSON", ReadOptions("admin drive", "--json", "--json")),
             ("S3 connection", ReadOptions("cp", "--endpoint", "--cli-connect-timeout")),
             ("progress", ReadOptions("cp", "--dry-run", "--no-progress")),
             ("transfer", ReadOptions("cp", "--no-follow-symlinks", "--target-virtual-host")),
@@ -82,6 +83,7 @@ internal sealed class CommandLinePage
     {
         bool hasSettings = words is [string name] && NodeCommandNames.Contains(name);
         IEnumerable<string> paragraphs = ReadHelp(words)
+            .Where(paragraph => !IsPlainExample(paragraph))
             .SelectMany(paragraph => IsOptionList(paragraph) ? Shorten(paragraph, hasSettings) : [paragraph]);
         string title = string.Join(' ', words.Prepend("cairn"));
         _page.Append(null, $"\n## `{title}`\n\n```text\n{string.Join("\n\n", paragraphs)}\n```\n");
@@ -90,6 +92,10 @@ internal sealed class CommandLinePage
             AppendCommand(inner, [.. words, inner.Name]);
         }
     }
+
+    /// <summary>Whether the paragraph is a single example that only adds an endpoint to the usage line.</summary>
+    private static bool IsPlainExample(string paragraph) =>
+        paragraph.Split('\n') is ["Examples:", "  # Through any node", _];
 
     /// <summary>Returns the paragraphs that replace a command's list of options.</summary>
     private IEnumerable<string> Shorten(string optionList, bool hasSettings)

@@ -97,7 +97,7 @@ public sealed class CodesApartTests
             RegisterEntry rival = Version(10) with { Ballot = At(30), ExcludesYounger = true };
             for (int position = 0; position < NewWidth; position++)
             {
-                IDrive drive = store.Drives[position];
+                FaultyDrive drive = store.Drives[position];
                 RegisterEntry[] entries = position >= OldWidth - 1 ? [Version(20), rival] : [rival];
                 foreach (RegisterEntry entry in entries)
                 {
