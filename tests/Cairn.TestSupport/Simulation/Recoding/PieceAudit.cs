@@ -2,6 +2,7 @@ using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;
+using Cairn.Objects;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
@@ -49,6 +50,13 @@ internal sealed class PieceAudit
 
         foreach (((RegisterKey key, VersionId slot), List<RegisterEntry> entries) in values)
         {
+            if (key.Space == RegisterSpace.Parts && !values.ContainsKey((UploadOf(key), VersionId.Null)))
+            {
+                // The upload has ended, so nothing can use the part, and the next sweep removes it.
+                outcomes.Count("piece at the end", "part without an upload");
+                continue;
+            }
+
             RegisterEntry entry = entries[0];
             string name = $"{RegisterSpaces.Find(key.Space)!.Describe("", key.Name)} ({slot})";
             if (entries.Count(other => other.Data.SequenceEqual(entry.Data)) != layout.Width)
@@ -87,6 +95,9 @@ internal sealed class PieceAudit
             }
         }
     }
+
+    private static RegisterKey UploadOf(RegisterKey part) =>
+        RegisterKey.Of(RegisterSpace.Uploads, part.Bucket, part.Name.Span[..^RegisterNames.PartNumberSize]);
 
     private async Task<List<(RegisterKey Key, RegisterEntry Entry)>> ListLiveAsync(DriveBay bay)
     {

@@ -120,7 +120,10 @@ internal sealed class SimElasticity : ILayoutRegister
         StoreLayout present, StoreLayout successor, CancellationToken cancellationToken)
     {
         await _world.DelayAsync(_random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(50)));
-        if (present.Epoch != Agreed.Epoch)
+
+        // A spare disk may have been replaced since the change was planned.
+        if (present.Epoch != Agreed.Epoch
+            || successor.Drives.Skip(present.Drives.Count).Any(added => !_ids.Contains(added.Id)))
         {
             return false;
         }
