@@ -52,9 +52,17 @@ public sealed class DocumentAgreement(
             List<AcceptorState>? states = await AskAsync(
                 electorate, AgreementRequest.Peek(_deployment), AcceptorVote.Refused, cancellationToken);
             AcceptorState? newest = states?.MaxBy(state => state.Accepted);
-            if (newest is null || !electorate.Covers(peers.ElectorateOf(newest.Document)))
+            if (newest is null)
             {
                 break;
+            }
+
+            // The voters have changed, so the new ones are asked as well. Every node notices this at the same time, and
+            // if each of them settled the document, they would keep outbidding each other and the next change.
+            if (!electorate.Covers(peers.ElectorateOf(newest.Document)))
+            {
+                electorate = electorate.With(peers.ElectorateOf(newest.Document));
+                continue;
             }
 
             // If a majority accepted the document under the same ballot, it is agreed, and nothing has to be written.
