@@ -32,6 +32,9 @@ internal sealed class ChaosClient(
     private readonly long _started = TimeProvider.System.GetTimestamp();
     private string? _lastFailure;
 
+    /// <summary>The number of the only key under each prefix that this client writes, or null for all keys.</summary>
+    public int? OwnKey { get; init; }
+
     public async Task RunAsync(int maxPauseMs, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -51,19 +54,21 @@ internal sealed class ChaosClient(
         string key = string.Create(CultureInfo.InvariantCulture, $"{prefix}{_random.Next(KeysAtATime)}");
         string oldPrefix = string.Create(CultureInfo.InvariantCulture, $"{_random.Next(age + 1):D4}/");
         string old = string.Create(CultureInfo.InvariantCulture, $"{oldPrefix}{_random.Next(KeysAtATime)}");
+        string written = OwnKey is null ? key : string.Create(CultureInfo.InvariantCulture, $"{prefix}{OwnKey}");
+        string expired = string.Create(CultureInfo.InvariantCulture, $"{oldPrefix}{OwnKey ?? 0}");
         AmazonS3Client client = _clients[node];
         _lastFailure = null;
         Task work = _random.Next(40) switch
         {
-            < 12 => PutAsync(client, key, null),
-            < 15 => PutAsync(client, key, 0),
-            < 18 => PutIfMatchAsync(client, key),
-            < 21 => DeleteAsync(client, key),
-            < 22 => UploadAsync(client, key),
+            < 12 => PutAsync(client, written, null),
+            < 15 => PutAsync(client, written, 0),
+            < 18 => PutIfMatchAsync(client, written),
+            < 21 => DeleteAsync(client, written),
+            < 22 => UploadAsync(client, written),
             < 25 => ListAsync(client, prefix),
             < 29 => ReadAsync(client, old),
             < 30 => ListAsync(client, oldPrefix),
-            < 31 => DeleteAsync(client, oldPrefix + "0"),
+            < 31 => DeleteAsync(client, expired),
             _ => ReadAsync(client, key),
         };
         await work;

@@ -4,7 +4,7 @@ using Cairn.SystemTests.Tables;
 
 namespace Cairn.SystemTests.Growth;
 
-/// <summary>Eight real nodes that join one store over time. The first has four drives, and the others have one.</summary>
+/// <summary>Eight real nodes that join one store. The first has four drives, and the others have one.</summary>
 /// <remarks>
 /// Invariants: a node serves from the moment that it reports readiness until just before the test ends its process.
 /// Concurrency: one task starts and ends a given node, while any number of clients ask which nodes serve.

@@ -20,7 +20,10 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
 
     // A step passes through several states within seconds, and the test must not miss the one that it waits for.
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan WatchLimit = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan RestInterval = TimeSpan.FromMilliseconds(500);
+
+    // On a busy machine, re-encoding waits for drives that were quarantined, each time for twice as long.
+    private static readonly TimeSpan WatchLimit = TimeSpan.FromMinutes(5);
 
     private readonly GrowingStore _store = new();
     private readonly ChaosHistory _history = new();
@@ -94,7 +97,7 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
         await _store.StartAsync(0);
         await _store.ApplyAsync(candidates: 3);
         Task admission = _store.AdmitAsync([1, 2]);
-        await WatchAsync(layout => layout.UnderWay > 0 && layout.Drives.Any(
+        await WatchAsync(WatchInterval, layout => layout.UnderWay > 0 && layout.Drives.Any(
             drive => drive.Node == _store.Nodes[3].Endpoint.Authority && drive.Holds > 0));
         await InterruptAsync(victim: 3, witness: 0, "four-nodes");
         await admission;
@@ -108,7 +111,7 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
         ILookup<string, int> old = ShardCensus.ListFiles(_store.Nodes);
         await _store.ApplyAsync(candidates: 4);
         Task admission = _store.AdmitAsync([4, 5, 6, 7]);
-        await WatchAsync(layout => layout is { CodeChange.Stage: "encoding", Reencoded.Objects: > 0 });
+        await WatchAsync(WatchInterval, layout => layout is { CodeChange.Stage: "encoding", Reencoded.Objects: > 0 });
         await InterruptAsync(victim: 0, witness: 1, "eight-nodes");
         await admission;
         await ExpectRestAsync("4+4", nodes: 8);
@@ -116,14 +119,18 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
     }
 
     /// <summary>Waits until the step that is in progress has reached the given state.</summary>
-    private async Task WatchAsync(Func<LayoutReport, bool> isReached)
+    private async Task<LayoutReport> WatchAsync(TimeSpan interval, Func<LayoutReport, bool> isReached)
     {
         Stopwatch clock = Stopwatch.StartNew();
-        for (LayoutReport layout = await _store.GetLayoutAsync(0); !isReached(layout); layout = await _store.GetLayoutAsync(0))
+        LayoutReport layout = await _store.GetLayoutAsync(0);
+        while (!isReached(layout))
         {
             Assert.True(layout.State == "moving" && clock.Elapsed < WatchLimit, $"The state was not reached: {layout}");
-            await Task.Delay(WatchInterval);
+            await Task.Delay(interval);
+            layout = await _store.GetLayoutAsync(0);
         }
+
+        return layout;
     }
 
     /// <summary>Kills a node in the middle of a step, uses the store without it, and starts it again.</summary>
@@ -142,8 +149,7 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
 
     private async Task ExpectRestAsync(string code, int nodes)
     {
-        await Eventually.HoldsAsync(async () => (await _store.GetLayoutAsync(0)).State == "at rest");
-        LayoutReport layout = await _store.GetLayoutAsync(0);
+        LayoutReport layout = await WatchAsync(RestInterval, layout => layout.State == "at rest");
         Assert.Equal(code, layout.Code);
         Assert.Equal(nodes, layout.Drives.Where(drive => drive.Holds > 0).DistinctBy(drive => drive.Node).Count());
         _history.Remark($"The store is at rest with {code} on {layout.Drives.Count} drives.");
@@ -187,8 +193,8 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
             ["RESTIC_REPOSITORY"] = $"s3:{node.Endpoint}restic",
             ["RESTIC_PASSWORD"] = "password",
         };
-        ProgramResult result = await new ForeignProgram(InstalledPrograms.Current("restic"), _scratch.Location, environment)
-            .CallAsync([.. arguments, "--no-cache"]);
+        ForeignProgram restic = new(InstalledPrograms.Current("restic"), _scratch.Location, environment);
+        ProgramResult result = await restic.CallAsync([.. arguments, "--no-cache"]);
         Assert.DoesNotContain("retrying", result.Errors, StringComparison.Ordinal);
     }
 }

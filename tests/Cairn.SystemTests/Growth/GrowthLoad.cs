@@ -7,9 +7,11 @@ using Xunit.Sdk;
 
 namespace Cairn.SystemTests.Growth;
 
-/// <summary>Clients that contend for objects, and one that adds rows to a table, through the nodes that serve.</summary>
+/// <summary>Clients that use objects, and one that adds rows to a table, through the nodes that serve.</summary>
 /// <remarks>
 /// Invariants: nothing is retried. A request may fail only if the test ended its node before the response arrived.
+/// Each key has one writer, and all clients read it. Writers do not race here, because the outcome of the losing write
+/// may be unknown while a drive is slow or offline, even in a store at rest. ChaosTests covers such races.
 /// </remarks>
 internal sealed class GrowthLoad(GrowingStore store, ChaosHistory history) : IAsyncDisposable
 {
@@ -35,7 +37,8 @@ internal sealed class GrowthLoad(GrowingStore store, ChaosHistory history) : IAs
         _workers =
         [
             RunAsync(AddRowAsync, MaxRowPauseMs),
-            .. Enumerable.Range(1, ObjectClients).Select(number => RunAsync(CreateClient(number).StepAsync, MaxPauseMs)),
+            .. Enumerable.Range(1, ObjectClients)
+                .Select(number => RunAsync(CreateClient(number).StepAsync, MaxPauseMs)),
         ];
     }
 
@@ -43,11 +46,12 @@ internal sealed class GrowthLoad(GrowingStore store, ChaosHistory history) : IAs
     public async Task ExpectProgressAsync(int operations)
     {
         int goal = Volatile.Read(ref _successes) + operations;
-        await Eventually.HoldsAsync(() => Volatile.Read(ref _successes) >= goal || _workers.Any(task => task.IsFaulted));
+        await Eventually.HoldsAsync(
+            () => Volatile.Read(ref _successes) >= goal || _workers.Any(task => task.IsFaulted));
         await Task.WhenAll(_workers.Where(task => task.IsFaulted));
     }
 
-    /// <summary>Ends the load, aborts the uploads that it left, and checks that no running node failed a request.</summary>
+    /// <summary>Ends the load, aborts its uploads, and checks that no running node failed a request.</summary>
     public async Task StopAsync()
     {
         await _stop.CancelAsync();
@@ -77,7 +81,8 @@ internal sealed class GrowthLoad(GrowingStore store, ChaosHistory history) : IAs
         _stop.Dispose();
     }
 
-    private ChaosClient CreateClient(int number) => new($"client {number}", number, store.Nodes, _contents, history);
+    private ChaosClient CreateClient(int number) =>
+        new($"client {number}", number, store.Nodes, _contents, history) { OwnKey = number };
 
     private async Task RunAsync(Func<int, Task<string?>> operate, int maxPauseMs)
     {

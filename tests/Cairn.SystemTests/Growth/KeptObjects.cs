@@ -43,7 +43,7 @@ internal sealed class KeptObjects
         _open = await BeginAsync(client, OpenKey);
     }
 
-    /// <summary>Writes versions, a delete marker and locked objects under a new prefix, and extends the open upload.</summary>
+    /// <summary>Writes versions, a delete marker and locked objects, and extends the open upload.</summary>
     public async Task WriteAsync(ProcessNode node, string prefix)
     {
         using AmazonS3Client client = Connect(node);
@@ -63,7 +63,11 @@ internal sealed class KeptObjects
             ObjectLockRetainUntilDate = DateTime.UtcNow.AddDays(1),
         };
         await PutAsync(client, retained, 300_000);
-        PutObjectRequest held = new() { Key = $"{prefix}/locked/held", ObjectLockLegalHoldStatus = ObjectLockLegalHoldStatus.On };
+        PutObjectRequest held = new()
+        {
+            Key = $"{prefix}/locked/held",
+            ObjectLockLegalHoldStatus = ObjectLockLegalHoldStatus.On,
+        };
         await PutAsync(client, held, 3_000);
         await AddPartAsync(client, _open!, PartSize);
         _descriptions.AddRange(await DescribeAsync(client, $"{prefix}/"));
@@ -83,7 +87,7 @@ internal sealed class KeptObjects
         using AmazonS3Client client = Connect(node);
         List<string> found = await DescribeAsync(client, "");
         Assert.Equal(_descriptions.Order(StringComparer.Ordinal), found.Order(StringComparer.Ordinal));
-        Assert.Equal(_hashes.Count, found.Count(description => description.Contains("ContentLength", StringComparison.Ordinal)));
+        Assert.Equal(_hashes.Count, found.Count(text => text.Contains("ContentLength", StringComparison.Ordinal)));
         if (_open is not null)
         {
             ListPartsResponse listed = await client.ListPartsAsync(Bucket, OpenKey, _open.Id);
@@ -122,7 +126,7 @@ internal sealed class KeptObjects
 
     private static async Task<Upload> BeginAsync(AmazonS3Client client, string key)
     {
-        InitiateMultipartUploadResponse begun = await client.InitiateMultipartUploadAsync(new InitiateMultipartUploadRequest
+        InitiateMultipartUploadResponse begun = await client.InitiateMultipartUploadAsync(new()
         {
             BucketName = Bucket,
             Key = key,
@@ -154,7 +158,7 @@ internal sealed class KeptObjects
 
     private async Task CompleteAsync(AmazonS3Client client, Upload upload)
     {
-        CompleteMultipartUploadResponse done = await client.CompleteMultipartUploadAsync(new CompleteMultipartUploadRequest
+        CompleteMultipartUploadResponse done = await client.CompleteMultipartUploadAsync(new()
         {
             BucketName = Bucket,
             Key = upload.Key,
@@ -185,8 +189,8 @@ internal sealed class KeptObjects
         List<string> descriptions = [];
         foreach (S3ObjectVersion version in (await client.ListVersionsAsync(Bucket, prefix)).Versions)
         {
-            string listed = JsonSerializer.Serialize(
-                new { version.Key, version.VersionId, version.IsLatest, version.LastModified, version.ETag, version.Size });
+            string listed = JsonSerializer.Serialize<object?[]>(
+                [version.Key, version.VersionId, version.IsLatest, version.LastModified, version.ETag, version.Size]);
             if (version.IsDeleteMarker != true)
             {
                 listed += await ReadAsync(client, version);

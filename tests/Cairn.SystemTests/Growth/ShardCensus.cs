@@ -11,7 +11,7 @@ internal static class ShardCensus
     // The store keeps a few documents of its own, and encryption and padding add to each piece.
     private const long SlackBytes = 512 << 10;
 
-    /// <summary>Lists the data IDs that have a shard file, each with the index of the node of every such file.</summary>
+    /// <summary>Lists the data IDs that have a shard file, each with the nodes of its files.</summary>
     public static ILookup<string, int> ListFiles(IEnumerable<ProcessNode> nodes) => nodes
         .SelectMany((node, index) => node.DriveFolders
             .Select(drive => Path.Combine(drive, "shards"))
@@ -51,7 +51,7 @@ internal static class ShardCensus
         return sizeBytes;
     }
 
-    /// <summary>Inspects a stopped node. Its drives must be intact, and hold the given bytes of shards and no more.</summary>
+    /// <summary>Inspects a stopped node. Its drives must be intact, and hold the given bytes of shards.</summary>
     public static async Task AssertHoldsAsync(ProcessNode node, long shareBytes)
     {
         ProgramResult result = (await node.InspectAsync("--json")).EnsureSuccess();
