@@ -40,19 +40,24 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
     {
         await BeginWithOneDriveAsync();
         await GrowToFourDrivesAsync();
+
+        // A running drive may also hold shards of writes that it has missed. A clean stop removes those.
+        await _store.StopAsync(0);
+        ILookup<string, int> old = ShardCensus.ListFiles(_store.Nodes);
         await GrowToFourNodesAsync();
         await GrowToEightNodesAsync();
+        await ShardCensus.ExpectGoneAsync(_store.Nodes, old);
 
         await _load.StopAsync();
         await _kept.CompleteOpenUploadAsync(First);
         await KeptObjects.VerifyLocksAsync(First);
         await Task.WhenAll(_store.Nodes.Select(Healing.WaitAsync));
-        await ShardCensus.ExpectOneShardOnEachAsync(_store.Nodes);
         await LoseAsync([0, 1, 2, 3], witness: 7);
         await LoseAsync([0, 4, 5, 7], witness: 2);
 
         long shareBytes = await ShardCensus.MeasureObjectsAsync(First) / FinalDataShards;
         await Task.WhenAll(Enumerable.Range(0, GrowingStore.NodeCount).Select(_store.StopAsync));
+        ShardCensus.AssertOneShardOnEach(_store.Nodes);
         await Task.WhenAll(_store.Nodes.Select(node => ShardCensus.AssertHoldsAsync(node, shareBytes)));
         _history.Remark($"Each node holds a quarter of the data, which is {shareBytes} bytes.");
     }
@@ -91,7 +96,6 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
     // The victim is a new node, because the first one still holds several shards of each object.
     private async Task GrowToFourNodesAsync()
     {
-        await _store.StopAsync(0);
         _store.ListNodes(4);
         Array.ForEach([1, 2, 3], node => _store.Nodes[node].Launch());
         await _store.StartAsync(0);
@@ -108,14 +112,12 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
     {
         _store.ListNodes(8);
         Array.ForEach([4, 5, 6, 7], node => _store.Nodes[node].Launch());
-        ILookup<string, int> old = ShardCensus.ListFiles(_store.Nodes);
         await _store.ApplyAsync(candidates: 4);
         Task admission = _store.AdmitAsync([4, 5, 6, 7]);
         await WatchAsync(WatchInterval, layout => layout is { CodeChange.Stage: "encoding", Reencoded.Objects: > 0 });
         await InterruptAsync(victim: 0, witness: 1, "eight-nodes");
         await admission;
         await ExpectRestAsync("4+4", nodes: 8);
-        await ShardCensus.ExpectGoneAsync(_store.Nodes, old);
     }
 
     /// <summary>Waits until the step that is in progress has reached the given state.</summary>

@@ -20,11 +20,15 @@ internal static class ShardCensus
             .Select(file => (Id: Path.GetFileName(file), Node: index)))
         .ToLookup(file => file.Id, file => file.Node);
 
-    /// <summary>Waits until every piece that is stored in files has exactly one shard on each of the nodes.</summary>
-    public static Task ExpectOneShardOnEachAsync(IReadOnlyList<ProcessNode> nodes) => Eventually.HoldsAsync(
-        () => ListFiles(nodes) is { Count: > 0 } files
-            && files.All(holders => holders.SequenceEqual(Enumerable.Range(0, nodes.Count))),
-        "every piece has one shard on each node");
+    /// <summary>Checks that every piece that is stored in files has exactly one shard on each stopped node.</summary>
+    public static void AssertOneShardOnEach(IReadOnlyList<ProcessNode> nodes)
+    {
+        ILookup<string, int> files = ListFiles(nodes);
+        Assert.NotEmpty(files);
+        Assert.Empty(files
+            .Where(holders => !holders.SequenceEqual(Enumerable.Range(0, nodes.Count)))
+            .Select(holders => $"{holders.Key} is on the nodes {string.Join(", ", holders)}"));
+    }
 
     /// <summary>Waits until none of the given data IDs has a file.</summary>
     public static Task ExpectGoneAsync(IReadOnlyList<ProcessNode> nodes, ILookup<string, int> old)
