@@ -126,7 +126,7 @@ internal sealed class CodeMover(
         return MoveStep.Stuck;
     }
 
-    // Free space and quarantines matter only after a failure, because there may be nothing left to write.
+    // Free space matters only after a failure, because there may be nothing left to write.
     private async ValueTask<string?> FindObstacleAsync(CodeObstacles obstacles)
     {
         string? unusable = obstacles.FindUnusableDrive();
@@ -135,7 +135,7 @@ internal sealed class CodeMover(
             return unusable;
         }
 
-        return await obstacles.FindFullDriveAsync() ?? obstacles.FindQuarantinedDrive();
+        return await obstacles.FindFullDriveAsync();
     }
 
     /// <summary>Lists the partitions to work on. Those that were tried most recently come last.</summary>

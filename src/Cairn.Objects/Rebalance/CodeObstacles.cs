@@ -41,12 +41,6 @@ internal sealed class CodeObstacles
         DriveHandle drive => $"{NameOf(drive)}, which is offline or has failed; bring it back, replace it or drain it",
     };
 
-    /// <summary>Finds a drive that writes avoid. Re-encoding waits for it, because it writes every shard.</summary>
-    public string? FindQuarantinedDrive() => _drives
-        .Where(drive => drive.Timing.IsAside)
-        .Select(drive => $"{NameOf(drive)}, which is quarantined because it was slow; the quarantine ends by itself")
-        .FirstOrDefault();
-
     public async ValueTask<string?> FindFullDriveAsync()
     {
         DriveResult<DriveUsage>[] usages = await Task.WhenAll(_drives.Select(drive => drive.StatAsync().AsTask()));

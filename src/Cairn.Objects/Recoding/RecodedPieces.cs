@@ -43,7 +43,8 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
     public long NeededBytesPerDrive => FindOutdated().Sum(index => _pieces[index].Size) / code.DataShards;
 
     /// <summary>Whether every position of the code accepts writes.</summary>
-    public bool HasEveryDrive => (PositionSet.First(code.Total) - _partition.Writable()).IsEmpty;
+    /// <remarks>A quarantined drive counts. One that stalls now and then could otherwise block a change forever.</remarks>
+    public bool HasEveryDrive => (PositionSet.First(code.Total) - _partition.WritableAtAll()).IsEmpty;
 
     /// <summary>Whether the data is inline, so that no drive has been asked to store it yet.</summary>
     public bool IsInline => _staged is [{ InlineShards: not null }];
@@ -85,6 +86,7 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
     {
         Slot = value.Slot,
         KeepsBirth = true,
+        AsksEveryDrive = true,
         Body = body,
         Staged = _pieces.Length == 1 ? _staged[0] : null,
         Data = _pieces.Length == 1 ? [] : [.. _pieces.Select(piece => piece.Id)],

@@ -22,7 +22,7 @@ public sealed class GrowthJourneyTests : IAsyncDisposable
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RestInterval = TimeSpan.FromMilliseconds(500);
 
-    // On a busy machine, re-encoding waits for drives that were quarantined, each time for twice as long.
+    // Eight nodes of a development build compile their code on two processors while they move the data.
     private static readonly TimeSpan WatchLimit = TimeSpan.FromMinutes(5);
 
     private readonly GrowingStore _store = new();

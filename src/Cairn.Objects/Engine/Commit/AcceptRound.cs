@@ -101,7 +101,8 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     public void Start()
     {
         PositionSet preferred = Proposal.Positions & Partition.Writable();
-        Ask(IsEnough(preferred) ? preferred : Proposal.Positions & Partition.WritableAtAll());
+        bool asksAll = Proposal.AsksEveryDrive || !IsEnough(preferred);
+        Ask(asksAll ? Proposal.Positions & Partition.WritableAtAll() : preferred);
     }
 
     protected override DriveStep Step => DriveStep.WriteRecord;

@@ -44,6 +44,9 @@ internal sealed record Proposal
     /// </summary>
     public bool IsKept { get; init; }
 
+    /// <inheritdoc cref="RegisterDraft.AsksEveryDrive"/>
+    public bool AsksEveryDrive { get; init; }
+
     public ReadOnlyMemory<byte> Body { get; init; }
 
     public IReadOnlyList<DataId> Data { get; init; } = [];
@@ -87,6 +90,7 @@ internal sealed record Proposal
             Ballot = ballot,
             IsNewVersion = birth == ballot,
             IsRemoved = draft.IsRemoval,
+            AsksEveryDrive = draft.AsksEveryDrive,
             Body = draft.Body,
             Data = draft.AllData,
             DataShards = dataShards,

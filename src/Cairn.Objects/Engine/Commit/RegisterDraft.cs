@@ -30,6 +30,9 @@ internal sealed record RegisterDraft
     /// </summary>
     public Ballot? OwnBirth { get; init; }
 
+    /// <summary>Quarantined drives are asked too, even if the others form a quorum.</summary>
+    public bool AsksEveryDrive { get; init; }
+
     public ReadOnlyMemory<byte> Body { get; init; }
 
     /// <summary>Newly staged data that the value will own.</summary>

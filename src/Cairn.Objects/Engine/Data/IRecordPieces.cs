@@ -24,8 +24,8 @@ internal interface IRecordPieces
     /// <summary>
     /// Whether two values are known to be one version with the same stored bytes, under any data IDs.
     /// </summary>
-    bool HaveSameBytes(RegisterKey key, RegisterValue first, RegisterValue second) => false;
+    bool HaveSameBytes(RegisterKey key, RegisterValue first, RegisterValue second);
 
     /// <summary>Whether two entries are known to differ only in how their data is encoded.</summary>
-    bool DifferOnlyInPieces(RegisterKey key, RegisterEntry first, RegisterEntry second) => false;
+    bool DifferOnlyInPieces(RegisterKey key, RegisterEntry first, RegisterEntry second);
 }

@@ -52,4 +52,8 @@ internal sealed class PlainRecords : IRecordPieces
     }
 
     public IReadOnlyList<int> GetPartNumbers(RegisterValue version) => [];
+
+    public bool HaveSameBytes(RegisterKey key, RegisterValue first, RegisterValue second) => false;
+
+    public bool DifferOnlyInPieces(RegisterKey key, RegisterEntry first, RegisterEntry second) => false;
 }
