@@ -405,11 +405,10 @@ internal sealed class ReplicaViews(
     }
 
     /// <summary>
-    /// Whether a drive shows the proposal under its own ballot, and an entry of another version proves that it was not
-    /// chosen.
+    /// Whether a drive shows the proposal, and an entry of another version proves that it was not chosen.
     /// </summary>
-    public bool Excludes(Proposal proposal) => _held.Exists(held =>
-        held.Entry.Slot == proposal.Slot && held.Entry.Ballot == proposal.Ballot && IsExcluded(held.Entry));
+    public bool Excludes(Proposal proposal) =>
+        _held.Exists(held => proposal.IsHeldAs(held.Entry) && IsExcluded(held.Entry));
 
     // The excluding entry was proposed under a higher ballot, with promises from a read quorum. If this entry had been
     // chosen, one of those drives would have reported it.

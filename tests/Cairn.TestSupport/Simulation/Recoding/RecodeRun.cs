@@ -61,6 +61,7 @@ internal sealed class RecodeRun
             IsHot = true,
             HasEncryption = true,
             MustServe = IsCalm,
+            IsRecoding = true,
             StallAsync = StallAsync,
 
             // The shards of 3,000 bytes move from files into records, or back, in most changes.
