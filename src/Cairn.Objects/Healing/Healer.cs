@@ -3,6 +3,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Recoding;
+using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Healing;
@@ -211,8 +212,15 @@ internal sealed class Healer
     {
         if (ticket.NeedsRecoding)
         {
+            Ballot began = _engine.Clock.Next();
             RecodeOutcome outcome = await new Recoder(_engine).RecodeAsync(ticket.Key, ticket.Slot, stopping);
-            return outcome.Verdict != RecodeVerdict.Unavailable;
+            if (outcome.Verdict == RecodeVerdict.Unavailable)
+            {
+                return false;
+            }
+
+            await new LateWrites(_engine).ForgetAsync(ticket.Key, ticket.Slot, began);
+            return true;
         }
 
         (int repaired, bool isWhole) = await _repair.RunAsync(ticket, stopping);

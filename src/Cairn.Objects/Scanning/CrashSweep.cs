@@ -6,7 +6,10 @@ using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Scanning;
 
-/// <summary>Ends what a crash has left unfinished: deletions of buckets, and parts whose upload has ended.</summary>
+/// <summary>
+/// Ends what a crash has left unfinished: deletions of buckets, parts whose upload has ended, and the re-encoding of
+/// late writes.
+/// </summary>
 /// <remarks>
 /// Runs at every start, bucket by bucket, beside clients. Failure: with too few drives it waits and begins again, which
 /// repeats little; a bucket that cannot be read is set aside.
@@ -28,7 +31,7 @@ internal sealed class CrashSweep(StoreEngine engine, BucketRemoval removal, Uplo
             return false;
         }
 
-        bool isWhole = true;
+        bool isWhole = await new LateWrites(engine).TryRecallAsync(stopping);
         foreach (BucketEntry bucket in buckets)
         {
             await _job.TryAsync(

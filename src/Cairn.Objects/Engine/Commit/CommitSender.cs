@@ -75,9 +75,15 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     public void Send(Partition partition, Proposal proposal, PositionSet holders)
     {
         PositionSet missing = partition.All - holders;
+        DriveId[] missed = Tell(partition, missing);
+        if (proposal.IsOutdated)
+        {
+            missed = [.. missed, LateWrites.Mark];
+        }
+
         Start(
             partition,
-            new CommitRequest(proposal.Key, proposal.Slot, proposal.Ballot, Tell(partition, missing)),
+            new CommitRequest(proposal.Key, proposal.Slot, proposal.Ballot, missed),
             ChangeOf(proposal),
             holders,
             proposal is { IsRemoved: true, IsKept: false } && missing.IsEmpty);

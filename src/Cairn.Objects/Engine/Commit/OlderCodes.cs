@@ -11,7 +11,6 @@ namespace Cairn.Objects.Engine.Commit;
 /// Purpose: an upload can outlast any stage of a change. If the quorum then needs added positions, their shards are
 /// computed before the write is proposed. A proposal that waited for them would outlive its promises, and PendingWatch
 /// would take it for abandoned. The written value is queued for re-encoding, because the scan may have passed its key.
-/// Failure: the queue is in memory. A value that it loses stays valid in its old code.
 /// See: docs/design/code-change.md.
 /// </remarks>
 internal sealed class OlderCodes(StoreEngine engine)
@@ -50,13 +49,16 @@ internal sealed class OlderCodes(StoreEngine engine)
         }
     }
 
+    /// <summary>Whether the draft's data may have an older code than the layout gives to new data.</summary>
+    public bool IsOutdated(StoreLayout layout, RegisterKey key, RegisterDraft draft) =>
+        layout.Progress.CodeEpoch > 0 && HasOlderCode(layout, key, draft);
+
     /// <summary>Queues a value that was just written for re-encoding, if its data may have an older code.</summary>
     public void NoteWritten(RegisterKey key, VersionId slot, RegisterDraft draft)
     {
-        StoreLayout layout = engine.Layout;
-        if (layout.Progress.CodeEpoch > 0 && IsOutdated(layout, key, draft))
+        if (IsOutdated(engine.Layout, key, draft))
         {
-            engine.Repairs.Add(new RepairTicket(key, slot) { NeedsRecoding = true });
+            new LateWrites(engine).Queue(key, slot);
         }
     }
 
@@ -64,7 +66,7 @@ internal sealed class OlderCodes(StoreEngine engine)
         pieces.Count == 0 ? partition.All : PositionSet.First(pieces.Min(piece => piece.Code.Total));
 
     // Data that has extra parity because a drive was missing is not outdated. It would flood the queue in an outage.
-    private bool IsOutdated(StoreLayout layout, RegisterKey key, RegisterDraft draft)
+    private bool HasOlderCode(StoreLayout layout, RegisterKey key, RegisterDraft draft)
     {
         if (draft.Staged is { Partition.Layout: var staged })
         {

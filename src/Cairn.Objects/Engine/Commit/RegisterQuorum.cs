@@ -84,7 +84,7 @@ internal sealed class RegisterQuorum
 
             using StorePlacement.Use use = _engine.Enter();
             Partition partition = use.Placement.PartitionOf(key);
-            Proposal proposal = Proposal.Of(key, draft, _engine.Clock.Next());
+            Proposal proposal = MarkIfOutdated(Proposal.Of(key, draft, _engine.Clock.Next()), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
                 return ObjectError.WriteQuorumLost;
@@ -165,7 +165,7 @@ internal sealed class RegisterQuorum
 
             // Use the partition that gave the promises. A later layout may assign other drives, which promised nothing.
             Partition partition = prepared.Views!.Partition;
-            Proposal proposal = ProposalOf(key, draft, prepared);
+            Proposal proposal = MarkIfOutdated(ProposalOf(key, draft, prepared), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
                 return ObjectError.WriteQuorumLost;
@@ -263,6 +263,9 @@ internal sealed class RegisterQuorum
             AloneSince = draft is { IsRemoval: false, Slot: { } slot } ? prepared.Views.NothingChosenSince(slot) : null,
         };
     }
+
+    private Proposal MarkIfOutdated(Proposal proposal, RegisterDraft draft, Partition partition) =>
+        _olderCodes.IsOutdated(partition.Layout, proposal.Key, draft) ? proposal with { IsOutdated = true } : proposal;
 
     // Whether the draft refers to other data than its slot has now.
     private static bool BringsData(RegisterDraft draft, PreparedRegister prepared)

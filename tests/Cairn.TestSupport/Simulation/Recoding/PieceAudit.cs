@@ -48,8 +48,16 @@ internal sealed class PieceAudit
             }
         }
 
-        foreach (((RegisterKey key, VersionId slot), List<RegisterEntry> entries) in values)
+        foreach (((RegisterKey key, VersionId slot), List<RegisterEntry> held) in values)
         {
+            // A drive whose commit has failed still holds the value, under the ballot that others have committed.
+            List<RegisterEntry> entries =
+                held.FindAll(entry => held.Exists(other => other.IsCommitted && other.Ballot == entry.Ballot));
+            if (entries.Count == 0)
+            {
+                continue;
+            }
+
             if (key.Space == RegisterSpace.Parts && !values.ContainsKey((UploadOf(key), VersionId.Null)))
             {
                 // The upload has ended, so nothing can use the part, and the next sweep removes it.
@@ -59,9 +67,9 @@ internal sealed class PieceAudit
 
             RegisterEntry entry = entries[0];
             string name = $"{RegisterSpaces.Find(key.Space)!.Describe("", key.Name)} ({slot})";
-            if (entries.Count(other => other.Data.SequenceEqual(entry.Data)) != layout.Width)
+            if (CountPositions(entries, entry) != layout.Width)
             {
-                string holders = string.Join(", ", entries.Select(held => $"{held.ShardIndex} under {held.Ballot}"));
+                string holders = string.Join(", ", entries.Select(one => $"{one.ShardIndex} under {one.Ballot}"));
                 throw _store.World.Fail($"A value is not on every position: {name} is on {holders}.");
             }
 
@@ -86,7 +94,10 @@ internal sealed class PieceAudit
         foreach ((DriveBay bay, SimDisk disk) in _store.Bays.Zip(_store.Disks))
         {
             HashSet<string> used =
-                [.. (await ListLiveAsync(bay)).SelectMany(live => live.Entry.Data).Select(ShardFiles.PathOf)];
+            [
+                .. (await ListLiveAsync(bay)).Where(live => live.Entry.IsCommitted)
+                    .SelectMany(live => live.Entry.Data).Select(ShardFiles.PathOf),
+            ];
             string? unused = disk.Names.Files().Select(file => file.Path)
                 .FirstOrDefault(path => path.StartsWith("shards/", StringComparison.Ordinal) && !used.Contains(path));
             if (unused is not null && !_store.Elasticity!.HasLeft(bay.Id))
@@ -95,6 +106,9 @@ internal sealed class PieceAudit
             }
         }
     }
+
+    private static int CountPositions(List<RegisterEntry> entries, RegisterEntry value) =>
+        entries.Where(other => other.Data.SequenceEqual(value.Data)).DistinctBy(other => other.ShardIndex).Count();
 
     private static RegisterKey UploadOf(RegisterKey part) =>
         RegisterKey.Of(RegisterSpace.Uploads, part.Bucket, part.Name.Span[..^RegisterNames.PartNumberSize]);
@@ -114,7 +128,7 @@ internal sealed class PieceAudit
             live.AddRange(
                 from row in reply.Value.Rows
                 from entry in row.Entries
-                where entry is { IsCommitted: true, IsRemoved: false }
+                where !entry.IsRemoved
                 select (RegisterKey.Of(space, bucket, row.Name.Span), entry));
         }
 

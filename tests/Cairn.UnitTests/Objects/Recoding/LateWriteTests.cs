@@ -1,5 +1,7 @@
+using Cairn.Drives;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Versions;
@@ -51,6 +53,32 @@ public sealed class LateWriteTests
 
             TestBody BodyOf() => new(content) { WaitsFor = end.Task };
         });
+
+    [Fact]
+    public void Late_write_is_recoded_although_its_node_crashes_first() => CodeChangeRig.Run("3+1", "2+2", async rig =>
+    {
+        byte[] content = StoreFixture.Bytes(1_500_000);
+        TaskCompletionSource end = new();
+        ValueTask<ObjectResult<PutReceipt>> put =
+            rig.Store.PutAsync(StoreFixture.Request("a"), new TestBody(content) { WaitsFor = end.Task }, default);
+        await rig.Fixture.SettleAsync();
+        await rig.AdvanceAsync(stage: null);
+        rig.Fixture.Drives[0].Refuse = operation => operation == "CreateShard" ? DriveFault.Busy : DriveFault.None;
+        end.SetResult();
+        Assert.Equal(ObjectError.None, (await put).Error);
+        await rig.Fixture.SettleAsync();
+        Assert.Equal([new ErasureCode(3, 1)], await rig.ReadCodesAsync(rig.KeyOf("a")));
+
+        await rig.Fixture.CrashAsync();
+        await rig.Fixture.DelayAsync(TimeSpan.FromSeconds(10));
+
+        Assert.Equal([rig.Code], await rig.ReadCodesAsync(rig.KeyOf("a")));
+        await rig.AssertContentAsync("a", content);
+        foreach (FaultyDrive drive in rig.Fixture.Drives)
+        {
+            Assert.Empty((await drive.ListMissedAsync(LateWrites.Mark, null, 10, default)).Value!);
+        }
+    });
 
     [Fact]
     public void Write_succeeds_although_its_added_shards_take_longer_than_any_promise_lasts() =>

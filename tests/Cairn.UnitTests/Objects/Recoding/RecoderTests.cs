@@ -3,6 +3,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Recoding;
@@ -60,6 +61,27 @@ public sealed class RecoderTests
                 await rig.AssertContentAsync($"{size}", StoreFixture.Bytes(size));
             }
         });
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(1_200_001)]
+    public void Quarantined_drive_takes_its_shard_at_once(int size) => CodeChangeRig.Run("3+1", "2+2", async rig =>
+    {
+        await rig.PutAsync("a", StoreFixture.Bytes(size));
+        await rig.AdvanceAsync();
+        DriveTiming timing = rig.Engine.Drives[0].Timing;
+        for (int look = 0; look < 100 && !timing.IsAside; look++)
+        {
+            timing.Ejection.NoteLate(isWrite: true);
+            await rig.Fixture.DelayAsync(TimeSpan.FromMilliseconds(200));
+        }
+
+        int accepts = rig.Fixture.OtherDrives[0].CallsOf("Accept");
+        Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync("a"));
+
+        Assert.True(timing.IsAside);
+        Assert.Equal(accepts + 1, rig.Fixture.OtherDrives[0].CallsOf("Accept"));
+    });
 
     [Fact]
     public void Noncurrent_and_null_versions_keep_their_order_and_each_class_gets_its_own_code() =>
