@@ -13,14 +13,10 @@ namespace Cairn.TestSupport.Simulation.Stores;
 /// </remarks>
 internal sealed partial class StoreClient(StoreWorkload workload, string name, StoreAccess? access = null)
 {
-    /// <summary>PendingWatch settles a write that is pending for this long, as if its coordinator had died.</summary>
-    private static readonly TimeSpan AbandonedAfter = TimeSpan.FromSeconds(2);
-
     private readonly World _world = workload.World;
     private readonly StoreAccess _store = access ?? workload.Store;
     private readonly ObjectHistory _history = workload.History;
     private readonly SimRandom _random = SimRandom.Named(workload.World.Seed, "client " + name);
-    private long _began;
 
     /// <summary>The keys that this client uses.</summary>
     public IReadOnlyList<string> Keys { get; init; } = workload.Keys;
@@ -30,7 +26,6 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
         for (int i = 0; i < operations; i++)
         {
             await PauseAsync();
-            _began = _world.Root.Time.GetTimestamp();
             try
             {
                 await RunOneAsync();
@@ -141,9 +136,7 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
     {
         workload.Outcomes.Count(kind, error.ToString());
 
-        // Re-encoding may overwrite the record of how such a write was settled. See docs/design/code-change.md.
-        bool isSlow = _world.Root.Time.GetElapsedTime(_began) > AbandonedAfter;
-        if (workload.IsRecoding && isSlow && error == ObjectError.OutcomeUnknown)
+        if (workload.HasLateRivals && error == ObjectError.OutcomeUnknown)
         {
             return;
         }

@@ -44,8 +44,11 @@ internal sealed class StoreWorkload
     /// <summary>Nothing is wrong and no two clients share a key, so every request must be served.</summary>
     public bool MustServe { get; init; }
 
-    /// <summary>The erasure code changes during the run.</summary>
-    public bool IsRecoding { get; init; }
+    /// <summary>
+    /// Calls are delayed while re-encoding writes to the clients' keys. As in any race between writers, the outcome of
+    /// a delayed write may then be unknown.
+    /// </summary>
+    public bool HasLateRivals { get; set; }
 
     /// <summary>May hold up a client during an upload or a download, and between the parts of an upload.</summary>
     public Func<Task> StallAsync { get; init; } = static () => Task.CompletedTask;
