@@ -38,6 +38,9 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
     // Within this time, inline shards cannot use up the space that a full drive still keeps free.
     private static readonly TimeSpan UsageLifetime = TimeSpan.FromSeconds(1);
 
+    // This is about the processor time of a swap, which is most of the work for a small value.
+    private static readonly TimeSpan SwapCost = TimeSpan.FromMilliseconds(2);
+
     private readonly UploadRegisters _uploads = new(engine.Quorum);
     private long? _surveyed;
 
@@ -246,10 +249,11 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
             return new RecodeOutcome(RecodeVerdict.Unavailable);
         }
 
-        // (3) As in a rebuild, the time that is spent waiting for syncs does not count against the worker's share.
+        // (3) The time that is spent waiting for syncs does not count against the worker's share.
         TimeSpan began = engine.Clients.Served;
         verdict = await SwapAsync(key, value, recoded, describe, cancellationToken);
-        pace?.Excuse(engine.Clients.Served - began);
+        TimeSpan swapping = engine.Clients.Served - began;
+        pace?.Excuse(swapping > SwapCost ? swapping - SwapCost : TimeSpan.Zero);
         return new RecodeOutcome(verdict, verdict == RecodeVerdict.Recoded ? recoded.StagedBytes : 0);
     }
 
