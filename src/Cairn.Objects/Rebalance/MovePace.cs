@@ -20,7 +20,7 @@ public sealed record MovePace
     /// 0. It is lower than for a rebuild, because each value is written to every drive. Without clients, the work runs
     /// at full speed.
     /// </summary>
-    public double BesideClients { get; init; } = 0.15;
+    public double BesideClients { get; init; } = 0.07;
 
     /// <summary>Values that are brought at once.</summary>
     public int Concurrency { get; init; } = 8;

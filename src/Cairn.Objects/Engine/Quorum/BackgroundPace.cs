@@ -17,6 +17,7 @@ internal sealed class BackgroundPace(StoreEngine engine, Func<double> busyShare)
     // With shorter stretches of work, the timers would cost more than the work.
     private static readonly TimeSpan Stretch = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan LongestStretch = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LongRest = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
 
     private TimeSpan _worked;
@@ -36,13 +37,15 @@ internal sealed class BackgroundPace(StoreEngine engine, Func<double> busyShare)
         TimeSpan served = engine.Clients.Served;
         _worked += served - _since;
         _since = served;
-        if (_worked < Stretch)
+        double share = Math.Min(1, busyShare());
+        TimeSpan left = (_worked < LongestStretch ? _worked : LongestStretch) * ((1 - share) / share);
+
+        // Many workers with tiny shares rest early. Otherwise their first stretches would add up to seconds.
+        if (_worked < Stretch && left < LongRest)
         {
             return;
         }
 
-        double share = Math.Min(1, busyShare());
-        TimeSpan left = (_worked < LongestStretch ? _worked : LongestStretch) * ((1 - share) / share);
         while (left > TimeSpan.Zero)
         {
             TimeSpan before = engine.Clients.Served;
