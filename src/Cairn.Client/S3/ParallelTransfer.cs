@@ -228,7 +228,7 @@ public sealed class ParallelTransfer(Transfer transfer, int maxBuffers, Action<l
             return md5;
         }
 
-        using Md5Stream hash = _hashes.OpenStream();
+        using HashStream hash = _hashes.OpenStream();
         for (int offset = 0; offset < content.Length; offset += MaxSmallBytes)
         {
             await hash.AppendAsync(content.Slice(offset, Math.Min(MaxSmallBytes, content.Length - offset)));

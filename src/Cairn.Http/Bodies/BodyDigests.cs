@@ -17,8 +17,9 @@ public sealed class BodyDigests : IDisposable
     private readonly ChecksumHash? _claimed;
     private readonly ChecksumHash? _kept;
     private readonly bool _needsSha256;
-    private Md5Stream? _md5;
+    private HashStream? _md5;
     private IncrementalHash? _sha256;
+    private HashStream? _sharedSha256;
 
     /// <param name="combiner">Hashes bodies together that come in at the same time.</param>
     /// <param name="length">Announced size of the payload, or null.</param>
@@ -46,6 +47,9 @@ public sealed class BodyDigests : IDisposable
         _kept = keptAlgorithm == claimed ? _claimed : ChecksumHash.Start(keptAlgorithm);
     }
 
+    /// <summary>If set, the SHA-256 shares the lanes of a core with those of other bodies, as the MD5 does.</summary>
+    public Sha256Combiner? Sha256Combiner { get; init; }
+
     public byte[] Md5 { get; } = new byte[MD5.HashSizeInBytes];
 
     /// <summary>Only when it was asked for.</summary>
@@ -68,6 +72,11 @@ public sealed class BodyDigests : IDisposable
         if (_kept != _claimed)
         {
             _kept?.Append(bytes.Span);
+        }
+
+        if (_needsSha256 && Sha256Combiner is { } lanes)
+        {
+            return AppendInLanesAsync(lanes, bytes);
         }
 
         if (bytes.Length == _length)
@@ -100,6 +109,7 @@ public sealed class BodyDigests : IDisposable
 
         _md5?.WriteDigest(Md5);
         _sha256?.GetHashAndReset(Sha256);
+        _sharedSha256?.WriteDigest(Sha256);
         Claimed = _claimed?.Finish();
         if (_kept is not null)
         {
@@ -112,8 +122,25 @@ public sealed class BodyDigests : IDisposable
     {
         _md5?.Dispose();
         _sha256?.Dispose();
+        _sharedSha256?.Dispose();
         _claimed?.Dispose();
         _kept?.Dispose();
+    }
+
+    // Both hashes may wait for their turn, so they wait at the same time.
+    private async ValueTask AppendInLanesAsync(Sha256Combiner lanes, ReadOnlyMemory<byte> bytes)
+    {
+        _md5 ??= _combiner.OpenStream();
+        _sharedSha256 ??= lanes.OpenStream();
+        Task sha256 = _sharedSha256.AppendAsync(bytes).AsTask();
+        try
+        {
+            await _md5.AppendAsync(bytes);
+        }
+        finally
+        {
+            await sha256;
+        }
     }
 
     private void HashNothing()

@@ -60,7 +60,10 @@ public sealed class RequestBody : IObjectBody, IDisposable
             claims.Length,
             payload.Mode == PayloadMode.Hash,
             claims.Checksum.Kind?.Algorithm,
-            kept);
+            kept)
+        {
+            Sha256Combiner = call.FindSha256(claims.Length),
+        };
         return new RequestBody(call, pipe, framing, digests, claims);
     }
 

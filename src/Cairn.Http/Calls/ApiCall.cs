@@ -127,6 +127,9 @@ public abstract class ApiCall(HttpContext http, string requestId, TimeProvider t
     /// <summary>Returns the MD5 combiner for a body of this length.</summary>
     public abstract Md5Combiner GetMd5(long? length);
 
+    /// <summary>Returns the SHA-256 combiner for a body of this length, or null if it is hashed alone.</summary>
+    public abstract Sha256Combiner? FindSha256(long length);
+
     /// <summary>Waits until the request's bandwidth limits, if any, allow this many bytes.</summary>
     public ValueTask PaceAsync(long bytes) => Throttle?.PaceAsync(bytes, Cancellation) ?? ValueTask.CompletedTask;
 

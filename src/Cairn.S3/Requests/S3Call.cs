@@ -37,6 +37,8 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
 
     public override Md5Combiner GetMd5(long? length) => services.GetMd5(length);
 
+    public override Sha256Combiner? FindSha256(long length) => services.FindSha256(length);
+
     public Authenticator Authenticator => services.Authenticator;
 
     public BucketListeners Listeners => services.Listeners;

@@ -14,7 +14,7 @@ internal sealed class ContentCheck : IDisposable
 
     private readonly PartDownload _first;
     private readonly ChecksumVerifier? _verifier;
-    private readonly Md5Stream?[] _hashes = [];
+    private readonly HashStream?[] _hashes = [];
     private readonly byte[] _digests = [];
 
     /// <param name="first">The first part.</param>
@@ -32,7 +32,7 @@ internal sealed class ContentCheck : IDisposable
             && first.Response.FindHeader("x-amz-server-side-encryption") is null or "AES256"
             && first.Response.FindHeader("x-amz-server-side-encryption-customer-algorithm") is null)
         {
-            _hashes = new Md5Stream?[count];
+            _hashes = new HashStream?[count];
             _digests = new byte[count * Md5.DigestSize];
         }
     }
@@ -51,7 +51,7 @@ internal sealed class ContentCheck : IDisposable
             return;
         }
 
-        Md5Stream hash = _hashes[index] ??=
+        HashStream hash = _hashes[index] ??=
             (_first.ObjectSize < MinCombinedBytes ? new Md5Combiner() : Combiner).OpenStream();
         await hash.AppendAsync(bytes);
         if (endsPart)

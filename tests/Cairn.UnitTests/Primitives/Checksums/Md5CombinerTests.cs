@@ -137,7 +137,7 @@ public sealed class Md5CombinerTests
         return bytes;
     }
 
-    private static void AssertDigest(byte[] message, Md5Stream stream)
+    private static void AssertDigest(byte[] message, HashStream stream)
     {
         var digest = new byte[Md5.DigestSize];
         stream.WriteDigest(digest);

@@ -3,19 +3,23 @@ using System.Threading.Tasks.Sources;
 namespace Cairn.Primitives.Checksums;
 
 /// <summary>One message whose pieces are hashed together with those of other streams.</summary>
-/// <remarks>Concurrency: one call at a time per stream. See <see cref="Md5Combiner"/>.</remarks>
-public sealed class Md5Stream : IValueTaskSource<bool>, IDisposable
+/// <remarks>Concurrency: one call at a time per stream. See <see cref="HashCombiner"/>.</remarks>
+public sealed class HashStream : IValueTaskSource<bool>, IDisposable
 {
     // Below this, hashing alone is over before another stream could be asked.
     private const int SmallestShared = 2048;
 
-    private readonly Md5Combiner _combiner;
+    private readonly HashCombiner _combiner;
     private ManualResetValueTaskSourceCore<bool> _turn = new() { RunContinuationsAsynchronously = true };
     private bool _isDisposed;
 
-    internal Md5Stream(Md5Combiner combiner) => _combiner = combiner;
+    internal HashStream(HashCombiner combiner, BlockHash message)
+    {
+        _combiner = combiner;
+        Message = message;
+    }
 
-    internal Md5 Message { get; } = new();
+    internal BlockHash Message { get; }
 
     internal ReadOnlyMemory<byte> Piece { get; private set; }
 
@@ -36,7 +40,7 @@ public sealed class Md5Stream : IValueTaskSource<bool>, IDisposable
         return AppendTogetherAsync(source);
     }
 
-    /// <summary>Writes the 16 bytes of the digest of everything appended so far.</summary>
+    /// <summary>Writes the digest of everything appended so far.</summary>
     public void WriteDigest(Span<byte> digest) => Message.WriteDigest(digest);
 
     /// <summary>Ends the message; not while an append is under way.</summary>
