@@ -28,6 +28,10 @@ internal static class SettingRules
             value => value == "0",
             "Damaged data is detected only when a client reads it. Unset this variable to check all data weekly."),
         (
+            "CAIRN_CLUSTER_PLAIN_SHARDS",
+            IsOn,
+            "Object data travels between nodes unencrypted. Unset this variable unless the network is private."),
+        (
             "CAIRN_IDENTITY_LDAP_INSECURE",
             IsOn,
             "Passwords are sent to the LDAP server unencrypted. Enable TLS on that server, and unset this variable."),

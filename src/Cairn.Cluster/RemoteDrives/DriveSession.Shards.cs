@@ -130,6 +130,7 @@ internal sealed partial class DriveSession
         }
 
         Frame frame = Frame.Rent(FrameKind.Response, DriveReplyCodec.HeaderSize + length);
+        frame.IsShardData = true;
         DriveFault fault = DriveFault.Io;
         try
         {

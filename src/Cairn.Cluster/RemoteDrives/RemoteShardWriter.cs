@@ -147,6 +147,7 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
     private void Send(IReadOnlyList<ReadOnlyMemory<byte>> runs, int start, int size)
     {
         Frame frame = handle.Request(DriveCallKind.WriteShard, size);
+        frame.IsShardData = true;
         ByteWriter writer = new(frame);
         writer.Number(_sent);
         foreach (ReadOnlyMemory<byte> run in runs)

@@ -31,6 +31,18 @@ internal sealed class FrameSeal(ReadOnlySpan<byte> key) : IDisposable
         _cipher.Encrypt(nonce, payload, target[..payload.Length], target.Slice(payload.Length, TagSize), header);
     }
 
+    /// <summary>Authenticates a frame without encrypting it. Its last bytes receive the tag.</summary>
+    public void Sign(Span<byte> frameAndTag)
+    {
+        Span<byte> nonce = stackalloc byte[NonceSize];
+        NextNonce(nonce);
+        _cipher.Encrypt(nonce, plaintext: [], ciphertext: [], frameAndTag[^TagSize..], frameAndTag[..^TagSize]);
+    }
+
+    /// <returns>False if this is not the next frame from the other node, as <see cref="Sign"/> left it.</returns>
+    public bool TryVerify(ReadOnlySpan<byte> frameAndTag) =>
+        TryOpen(frameAndTag[..^TagSize], frameAndTag[^TagSize..], payload: []);
+
     /// <param name="header">The header as it was received.</param>
     /// <param name="sealedPayload">The encrypted payload, followed by the tag.</param>
     /// <param name="payload">

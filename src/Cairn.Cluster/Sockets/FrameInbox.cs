@@ -161,7 +161,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
         }
     }
 
-    private void Open(ReadOnlySpan<byte> bytes, Frame frame)
+    private void Open(Span<byte> bytes, Frame frame)
     {
         Span<byte> target = frame.Bytes.Span;
         if (seal is null)
@@ -170,15 +170,35 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
             return;
         }
 
+        if (Frame.IsPlain(bytes))
+        {
+            OpenInPlace(bytes);
+            bytes[..target.Length].CopyTo(target);
+            return;
+        }
+
         bytes[..Frame.HeaderSize].CopyTo(target);
-        Open(bytes, target[Frame.HeaderSize..]);
+        RequireAuthentic(
+            seal.TryOpen(bytes[..Frame.HeaderSize], bytes[Frame.HeaderSize..], target[Frame.HeaderSize..]));
     }
 
-    private void OpenInPlace(Span<byte> bytes) => Open(bytes, bytes[Frame.HeaderSize..^_tagSize]);
-
-    private void Open(ReadOnlySpan<byte> bytes, Span<byte> payload)
+    private void OpenInPlace(Span<byte> bytes)
     {
-        if (seal?.TryOpen(bytes[..Frame.HeaderSize], bytes[Frame.HeaderSize..], payload) == false)
+        if (seal is null)
+        {
+            return;
+        }
+
+        Span<byte> rest = bytes[Frame.HeaderSize..];
+        RequireAuthentic(Frame.IsPlain(bytes)
+            ? seal.TryVerify(bytes)
+            : seal.TryOpen(bytes[..Frame.HeaderSize], rest, rest[..^_tagSize]));
+        Frame.MarkPlain(bytes, isPlain: false);
+    }
+
+    private static void RequireAuthentic(bool isAuthentic)
+    {
+        if (!isAuthentic)
         {
             throw Malformed("sent a frame that was altered, replayed or reordered");
         }

@@ -34,6 +34,9 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     private bool _isWriting;
     private bool _isEnded;
     private volatile bool _isBundling;
+    private volatile bool _hasPlainShards;
+
+    private int TagSize => seal is null ? 0 : FrameSeal.TagSize;
 
     /// <summary>Called when a write fails.</summary>
     public required Action OnFailed { get; init; }
@@ -97,6 +100,9 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     /// <summary>Enables bundles, once the peer is known to support them.</summary>
     public void BeginBundles() => _isBundling = seal is not null;
 
+    /// <summary>Stops encrypting shard data, once the peer is known to accept that.</summary>
+    public void BeginPlainShards() => _hasPlainShards = true;
+
     /// <summary>Stops sending, and drops the queued frames.</summary>
     public void End()
     {
@@ -152,9 +158,16 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
             do
             {
                 await Task.Yield();
+                int atMost = Take();
+                if (_taken is [{ PayloadLength: > LargestBundled } only])
+                {
+                    _taken.Clear();
+                    await WriteInPlaceAsync(only);
+                    continue;
+                }
 
                 // Fill the batch before reading _batch, because filling may replace it with a larger buffer.
-                int length = FillBatch(Take());
+                int length = FillBatch(atMost);
                 await stream.WriteAsync(_batch.Memory[..length], CancellationToken.None);
                 LinkTraffic.CountSent(length);
             }
@@ -164,6 +177,18 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         {
             StopWriting();
             OnFailed();
+        }
+    }
+
+    // A frame that is sent alone needs no second buffer, which would push other data out of the processor's cache.
+    private async Task WriteInPlaceAsync(Frame frame)
+    {
+        using (frame)
+        {
+            Memory<byte> bytes = frame.GetBytesWithTag(TagSize);
+            Write(frame, bytes.Span);
+            await stream.WriteAsync(bytes, CancellationToken.None);
+            LinkTraffic.CountSent(bytes.Length);
         }
     }
 
@@ -273,23 +298,33 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         }
     }
 
-    private int SizeOf(Frame frame) => frame.Bytes.Length + (seal is null ? 0 : FrameSeal.TagSize);
+    private int SizeOf(Frame frame) => frame.Bytes.Length + TagSize;
 
+    /// <summary>Seals a frame into the target, which may be the frame's own memory.</summary>
     private int Write(Frame frame, Span<byte> target)
     {
         frame.Finish();
         ReadOnlySpan<byte> bytes = frame.Bytes.Span;
-        if (seal is null)
+        target = target[..SizeOf(frame)];
+        if (seal is not null && !(_hasPlainShards && frame.IsShardData))
         {
-            bytes.CopyTo(target);
-            return bytes.Length;
+            bytes[..Frame.HeaderSize].CopyTo(target);
+            seal.Seal(target[..Frame.HeaderSize], bytes[Frame.HeaderSize..], target[Frame.HeaderSize..]);
+            return target.Length;
         }
 
-        ReadOnlySpan<byte> header = bytes[..Frame.HeaderSize];
-        header.CopyTo(target);
-        int size = SizeOf(frame);
-        seal.Seal(header, bytes[Frame.HeaderSize..], target[Frame.HeaderSize..size]);
-        return size;
+        if (!bytes.Overlaps(target))
+        {
+            bytes.CopyTo(target);
+        }
+
+        if (seal is not null)
+        {
+            Frame.MarkPlain(target, isPlain: true);
+            seal.Sign(target);
+        }
+
+        return target.Length;
     }
 
     private void ReturnBatch()

@@ -23,6 +23,9 @@ internal sealed class StreamConnection : IFrameConnection
 
     public string Peer { get; }
 
+    /// <inheritdoc cref="TcpOptions.HasPlainShards"/>
+    public bool HasPlainShards { get; init; }
+
     public ValueTask<bool> SendAsync(Frame frame, CancellationToken cancellationToken) =>
         _outbox.SendAsync(frame, cancellationToken);
 
@@ -33,6 +36,11 @@ internal sealed class StreamConnection : IFrameConnection
         if (version >= ProtocolRange.WithBundles)
         {
             _outbox.BeginBundles();
+        }
+
+        if (HasPlainShards && version >= ProtocolRange.WithPlainFrames)
+        {
+            _outbox.BeginPlainShards();
         }
     }
 

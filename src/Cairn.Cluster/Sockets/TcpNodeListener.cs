@@ -158,7 +158,10 @@ public sealed class TcpNodeListener : INodeListener
             // Release the slot, so that an authenticated connection is never evicted for a new one. The budget of file
             // descriptors has a separate reserve for connections between nodes.
             slot.Dispose();
-            connection = new StreamConnection(secured, peer.ToString(), _options.MaxQueuedBytes);
+            connection = new StreamConnection(secured, peer.ToString(), _options.MaxQueuedBytes)
+            {
+                HasPlainShards = _options.HasPlainShards,
+            };
             await _ready.Writer.WriteAsync(connection, timeout.Token);
             connection = null;
         }

@@ -21,6 +21,9 @@ public sealed record TcpOptions
     /// <summary>The maximum number of bytes in one connection's send queue. At this limit, senders wait.</summary>
     public int MaxQueuedBytes { get; init; } = 1 << 20;
 
+    /// <summary>Shard data that this node sends is authenticated but not encrypted. TLS encrypts it regardless.</summary>
+    public bool HasPlainShards { get; init; }
+
     /// <summary>The number of connections that the operating system queues until they are accepted.</summary>
     public int Backlog { get; init; } = 512;
 }

@@ -20,7 +20,10 @@ public sealed class TcpTransport(ClusterSecurity security, TcpOptions options) :
             await socket.ConnectAsync(found, address.Port, cancellationToken);
             NetworkStream stream = new(socket, ownsSocket: true);
             SecuredStream secured = await security.ConnectAsync(stream, address, cancellationToken);
-            return new StreamConnection(secured, address.ToString(), options.MaxQueuedBytes);
+            return new StreamConnection(secured, address.ToString(), options.MaxQueuedBytes)
+            {
+                HasPlainShards = options.HasPlainShards,
+            };
         }
         catch (Exception e) when (e is SocketException or IOException)
         {

@@ -22,6 +22,9 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
     /// </summary>
     public const int MaxPayload = 16 << 20;
 
+    /// <summary>The bit of the kind that marks a payload that is authenticated but not encrypted.</summary>
+    private const byte PlainMark = 0x80;
+
     private PooledBuffer<byte> _buffer;
     private int _length;
 
@@ -46,6 +49,12 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
     /// The number that ties a request to its response and its cancellation. It is unique within a session.
     /// </summary>
     public ulong Call => BinaryPrimitives.ReadUInt64LittleEndian(Buffer[8..]);
+
+    /// <summary>
+    /// The payload holds only bytes of a shard and their place, so a private network may carry it unencrypted. This is
+    /// not sent, and is false for a frame that was received.
+    /// </summary>
+    public bool IsShardData { get; internal set; }
 
     public int PayloadLength => _length - HeaderSize;
 
@@ -86,6 +95,12 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
     /// <summary>Reads the kind from a header that has not been verified yet.</summary>
     internal static FrameKind ReadKind(ReadOnlySpan<byte> header) => (FrameKind)header[4];
 
+    internal static bool IsPlain(ReadOnlySpan<byte> header) => (header[4] & PlainMark) != 0;
+
+    /// <summary>Sets or clears the mark of a payload that is not encrypted. It exists only on the wire.</summary>
+    internal static void MarkPlain(Span<byte> header, bool isPlain) =>
+        header[4] = (byte)(isPlain ? header[4] | PlainMark : header[4] & ~PlainMark);
+
     /// <summary>
     /// Reads the payload length from the first four bytes of a header that has not been verified yet.
     /// </summary>
@@ -96,8 +111,12 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
     internal static Frame RentReceived(int payloadLength, int tagSize = 0) =>
         new(BufferPool.Rent(HeaderSize + payloadLength + tagSize)) { _length = HeaderSize + payloadLength };
 
-    /// <summary>The header, the payload, and the space for the authentication tag that <see cref="RentReceived"/> left.</summary>
-    internal Memory<byte> GetBytesWithTag(int tagSize) => _buffer.Memory[..(_length + tagSize)];
+    /// <summary>The header, the payload, and space for an authentication tag.</summary>
+    internal Memory<byte> GetBytesWithTag(int tagSize)
+    {
+        EnsureCapacity(tagSize);
+        return _buffer.Memory[..(_length + tagSize)];
+    }
 
     /// <summary>
     /// Returns space for at least this many bytes after the payload. <see cref="Advance"/> adds them to the payload.

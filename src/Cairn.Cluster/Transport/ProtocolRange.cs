@@ -118,6 +118,9 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version in which the description of a node includes its zone and the sizes of its drives.</summary>
     public const byte WithZones = 22;
 
+    /// <summary>The first version that accepts frames that are authenticated but not encrypted.</summary>
+    public const byte WithPlainFrames = 22;
+
     /// <summary>The versions that this release speaks.</summary>
     public static ProtocolRange Current => new(1, WithSafety);
 

@@ -21,7 +21,12 @@ internal static class ClusterPortOpening
     {
         ILogger logger = logs.CreateLogger("Cairn.Cluster");
         ClusterSecurity security = ReadSecurity(model, time, logger);
-        TcpOptions tcp = new() { MovedHosts = model.Topology.MovedHosts, Connections = connections };
+        TcpOptions tcp = new()
+        {
+            MovedHosts = model.Topology.MovedHosts,
+            Connections = connections,
+            HasPlainShards = model.HasPlainShards,
+        };
         RefusalLog refusals = new(time, logger);
         ListenAddress address = model.ClusterAddress
             ?? new ListenAddress(HostFor(model.Address.Host, AddressesOf(tcp.MovedHosts.Locate(own.Host))), own.ClusterPort);

@@ -41,6 +41,9 @@ internal sealed record ServerModel
     /// <summary>Null: no certificates between nodes.</summary>
     public required string? ClusterCertificates { get; init; }
 
+    /// <summary>Shard data is sent to other nodes unencrypted.</summary>
+    public bool HasPlainShards { get; init; }
+
     /// <summary>Pace of gossip and failure detection.</summary>
     public required MembershipOptions Membership { get; init; }
 

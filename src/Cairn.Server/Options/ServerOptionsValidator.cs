@@ -57,6 +57,7 @@ internal sealed class ServerOptionsValidator
             Zone = ReadZone(),
             ClusterAddress = cluster,
             ClusterSecret = _options[ServerSettings.ClusterSecret],
+            HasPlainShards = ReadPlainShards(),
             ClusterCertificates = _options[ServerSettings.ClusterCertificates],
             Membership = ReadMembership(),
             Address = address,
@@ -77,9 +78,7 @@ internal sealed class ServerOptionsValidator
             Conversion = ConversionSettings.Read(this),
             MasterKeyFile = ReadMasterKeyFile(drives, credentials),
             IsMasterKeyFileGiven = _options[ServerSettings.MasterKeyFile] is not null,
-            StateDirectory = _options[ServerSettings.CredentialsFile] is { } file
-                ? Path.GetDirectoryName(Path.GetFullPath(file))
-                : _options.ServiceFolder,
+            StateDirectory = FindStateDirectory(),
             ForgottenStore = ReadForgottenStore(),
             ErasedDrives = ReadErasedDrives(),
             StoreName = _options[ServerSettings.StoreName],
@@ -455,6 +454,24 @@ internal sealed class ServerOptionsValidator
         }
 
         return uri!;
+    }
+
+    private string? FindStateDirectory() => _options[ServerSettings.CredentialsFile] is { } file
+        ? Path.GetDirectoryName(Path.GetFullPath(file))
+        : _options.ServiceFolder;
+
+    private bool ReadPlainShards()
+    {
+        bool isOn = IsOn(ServerSettings.ClusterPlainShards);
+        if (isOn && _options[ServerSettings.ClusterCertificates] is not null)
+        {
+            Refuse(
+                ServerSettings.ClusterPlainShards,
+                $"cannot be on with {ServerSettings.ClusterCertificates.Key}, because TLS encrypts all traffic",
+                $"off, or on with {ServerSettings.ClusterSecret.Key} instead of certificates");
+        }
+
+        return isOn;
     }
 
     public bool IsOn(Setting setting) => ReadChoice(setting, "on", "off", "true", "false") is "on" or "true";

@@ -113,6 +113,16 @@ internal static class ServerSettings
         IsProtection = true,
     };
 
+    public static readonly Setting ClusterPlainShards = new(
+        "CLUSTER_PLAIN_SHARDS",
+        "on|off",
+        "Whether this node sends the contents of objects to other nodes unencrypted, which saves CPU time. They are "
+            + "still authenticated. Turn this on only in a private storage network.",
+        "on, off")
+    {
+        Default = "off",
+    };
+
     public static readonly Setting OwnNode = new(
         "NODE",
         "host[:port]",
@@ -463,7 +473,7 @@ internal static class ServerSettings
     [
         Drives, Address, ServerUrl, ConsoleAddress, ConsoleEnable, MetricsAddress, MetricsAccess, OtlpEndpoint, OtlpTracePercent,
         WebsiteSettings.Address, WebsiteSettings.Domain,
-        ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode, Zone, MovedHosts,
+        ClusterAddress, ClusterSecret, ClusterCertificates, ClusterPlainShards, OwnNode, Zone, MovedHosts,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
         RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile, InitSettings.Buckets, InitSettings.File,
         MasterKeyFile, MasterKey, ForgetStore, EraseDrives, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,

@@ -21,6 +21,9 @@ internal sealed class ByteProxy : IAsyncDisposable
     /// <summary>Offset in what is sent to the target; -1: none.</summary>
     public long FlipByteAt { get; set; } = -1;
 
+    /// <summary>Records both directions of all connections, instead of what the first connection sends.</summary>
+    public bool RecordsEverything { get; set; }
+
     public static ByteProxy Start(NodeAddress target)
     {
         ByteProxy proxy = new(target);
@@ -57,8 +60,8 @@ internal sealed class ByteProxy : IAsyncDisposable
                 TcpClient near = await _listener.AcceptTcpClientAsync(_closing.Token);
                 TcpClient far = new();
                 await far.ConnectAsync(_target.Host, _target.Port, _closing.Token);
-                pairs.Add(CopyAsync(near, far, isRecorded: _connections++ == 0));
-                pairs.Add(CopyAsync(far, near, isRecorded: false));
+                pairs.Add(CopyAsync(near, far, isRecorded: _connections++ == 0 || RecordsEverything));
+                pairs.Add(CopyAsync(far, near, isRecorded: RecordsEverything));
             }
         }
         catch (Exception e) when (e is OperationCanceledException or SocketException or ObjectDisposedException)

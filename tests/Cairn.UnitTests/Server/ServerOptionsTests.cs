@@ -34,6 +34,16 @@ public sealed class ServerOptionsTests
     }
 
     [Fact]
+    public void Plain_shards_are_off_by_default_and_are_refused_with_mutual_TLS()
+    {
+        Assert.False(Accept().HasPlainShards);
+        _environment["CAIRN_CLUSTER_PLAIN_SHARDS"] = "on";
+        Assert.True(Accept().HasPlainShards);
+        _environment["CAIRN_CLUSTER_CERTS_DIR"] = "/certs";
+        Assert.Contains("TLS encrypts all traffic", Assert.Single(Refuse()), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_site_takes_its_settings_under_both_names()
     {
         _environment["RS3GW_CLUSTER_ENABLED"] = "true";
