@@ -28,6 +28,9 @@ if [ "$area" = http ] && [[ $# -eq 0 || "$*" =~ xfs|--against ]]; then
   # Without it the benchmark measures the other file systems.
   (ensure_packages xfsprogs) || true
 fi
+if [ "$area" = http ] && [[ $# -eq 0 || " $* " == *' counts '* ]]; then
+  ensure_packages gcc libc6-dev linux-perf
+fi
 if [[ $area =~ ^(aged|copy|http|idle|minio|tables|tpch|sites|transfers|replication)$ ]] && [ -z "${CAIRN_EXECUTABLE:-}" ]; then
   # What is installed is measured: compiled ahead of time, where a development build spends its first minute compiling.
   ./build.sh folder >&2

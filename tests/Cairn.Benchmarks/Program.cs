@@ -8,6 +8,7 @@ using Cairn.Benchmarks.InProcess;
 using Cairn.Benchmarks.Listing;
 using Cairn.Benchmarks.Minio;
 using Cairn.Benchmarks.Policy;
+using Cairn.Benchmarks.Prototype;
 using Cairn.Benchmarks.Replication;
 using Cairn.Benchmarks.Sites;
 using Cairn.Benchmarks.Tables;
@@ -26,6 +27,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["listing"] = ListingArea.Run,
     ["minio"] = MinioArea.Run,
     ["policy"] = PolicyArea.Run,
+    ["prototype"] = PrototypeNode.Run,
     ["replication"] = ReplicationArea.Run,
     ["sites"] = SitesArea.Run,
     ["tables"] = TablesArea.Run,

@@ -260,6 +260,7 @@ public static class CairnExposition
         writer.Write(CairnMetrics.OpenFiles, process.OpenFiles);
         writer.Write(CairnMetrics.Threads, process.Threads);
         writer.Write(CairnMetrics.Managed, process.ManagedBytes);
+        writer.Write(CairnMetrics.Allocated, process.AllocatedBytes);
         writer.Write(CairnMetrics.LinkSent, process.LinkSentBytes);
         writer.Write(CairnMetrics.LinkReceived, process.LinkReceivedBytes);
         writer.Begin(CairnMetrics.Collections);

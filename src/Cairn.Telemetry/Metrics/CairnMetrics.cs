@@ -254,6 +254,8 @@ public static class CairnMetrics
 
     public static readonly MetricFamily Managed = Gauge("cairn_managed_memory_bytes", "Managed memory in use by the runtime.");
 
+    public static readonly MetricFamily Allocated = Counter("cairn_allocated_bytes_total", "Managed memory allocated.");
+
     public static readonly MetricFamily Collections = Counter(
         "cairn_garbage_collections_total", "Garbage collections, by generation.");
 

@@ -24,6 +24,9 @@ public sealed record ProcessReading
     /// <summary>Managed memory that is in use, or was until the next collection.</summary>
     public required long ManagedBytes { get; init; }
 
+    /// <summary>Managed memory that was allocated since the start.</summary>
+    public long AllocatedBytes { get; init; }
+
     /// <summary>Collections of garbage by generation.</summary>
     public required IReadOnlyList<int> Collections { get; init; }
 
@@ -46,6 +49,7 @@ public sealed record ProcessReading
             Started = process.StartTime,
             OpenFiles = Directory.Exists(Descriptors) ? Directory.EnumerateFileSystemEntries(Descriptors).Count() : null,
             ManagedBytes = GC.GetTotalMemory(forceFullCollection: false),
+            AllocatedBytes = GC.GetTotalAllocatedBytes(),
             Collections = [.. Enumerable.Range(0, GC.MaxGeneration + 1).Select(GC.CollectionCount)],
             LinkSentBytes = LinkTraffic.SentBytes,
             LinkReceivedBytes = LinkTraffic.ReceivedBytes,

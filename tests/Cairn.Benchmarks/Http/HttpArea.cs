@@ -31,6 +31,7 @@ internal static class HttpArea
         new GrowthRow(),
         new ClusterRow("cluster-put", "put"),
         new ClusterRow("cluster-get", "get"),
+        new CountsRow(),
         new WidthRow(),
         new DegradedRow(),
         new RebuildRow(),

@@ -10,10 +10,13 @@ internal static class LoadGenerator
     /// <param name="server">What to load.</param>
     /// <param name="arguments">Besides endpoint and credentials, separated by spaces.</param>
     /// <param name="expectsSlowDown">The client exceeds a rate limit on purpose.</param>
+    /// <param name="launcher">A command that runs the generator, such as a profiler.</param>
     /// <exception cref="InvalidOperationException">It failed, or a request did: such figures are worth nothing.</exception>
-    public static async Task<LoadReport> RunAsync(ServerProcess server, string arguments, bool expectsSlowDown = false)
+    public static async Task<LoadReport> RunAsync(
+        ServerProcess server, string arguments, bool expectsSlowDown = false, string[]? launcher = null)
     {
-        var start = new ProcessStartInfo(ServerProcess.Cairn)
+        string[] program = [.. launcher ?? [], ServerProcess.Cairn];
+        var start = new ProcessStartInfo(program[0], program[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

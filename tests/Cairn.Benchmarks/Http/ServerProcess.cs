@@ -32,6 +32,8 @@ internal sealed class ServerProcess : IAsyncDisposable
 
     public string Endpoint { get; private init; }
 
+    public int ProcessId => _process.Id;
+
     /// <summary>What clients have to trust to reach it over HTTPS; null: it speaks HTTP.</summary>
     public string? CertificatePath { get; private init; }
 
@@ -76,16 +78,19 @@ internal sealed class ServerProcess : IAsyncDisposable
         return StartAsync(program, [.. SingleNode(port, folder), .. flags], port, folder: null);
     }
 
-    /// <summary>Starts nodes that form one store, optionally with a parity such as EC:4.</summary>
+    /// <summary>Starts nodes that form one store, optionally with further environment variables.</summary>
     /// <returns>The nodes; each is to be disposed.</returns>
     public static Task<ServerProcess[]> StartClusterAsync(
-        string folder, int count = ClusterNodes, int drivesPerNode = 1, string? parity = null)
+        string folder,
+        int count = ClusterNodes,
+        int drivesPerNode = 1,
+        IReadOnlyDictionary<string, string>? environment = null)
     {
         int[] ports = [.. Enumerable.Range(0, count).Select(_ => FindPort())];
         string names = drivesPerNode == 1 ? "drive" : $"drive{{1...{Text(drivesPerNode)}}}";
         string[] drives = [.. ports.Select((port, node) => $"http://127.0.0.1:{Text(port)}{FolderOf(node)}/{names}")];
         return Task.WhenAll(ports.Select((port, node) => StartAsync(
-            Cairn, ["server", "--address", $"127.0.0.1:{Text(port)}", .. drives], port, FolderOf(node), parity)));
+            Cairn, ["server", "--address", $"127.0.0.1:{Text(port)}", .. drives], port, FolderOf(node), environment)));
 
         string FolderOf(int node) => $"{folder}-node{Text(node + 1)}";
     }
@@ -207,7 +212,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         ["server", "--address", $"127.0.0.1:{Text(port)}", Path.Combine(folder, "drive{1...4}")];
 
     private static async Task<ServerProcess> StartAsync(
-        string program, string[] arguments, int port, string? folder, string? parity = null)
+        string program, string[] arguments, int port, string? folder, IReadOnlyDictionary<string, string>? environment = null)
     {
         if (folder is not null)
         {
@@ -219,7 +224,11 @@ internal sealed class ServerProcess : IAsyncDisposable
         start.Environment["CAIRN_ROOT_USER"] = AccessKey;
         start.Environment["CAIRN_ROOT_PASSWORD"] = SecretKey;
         start.Environment["CAIRN_CLUSTER_SECRET"] = "a secret of benchmarks";
-        start.Environment["CAIRN_STORAGE_CLASS_STANDARD"] = parity;
+        foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
+        {
+            start.Environment[name] = value;
+        }
+
         // A node makes none itself where its drives lie beside it.
         start.Environment["MINIO_KMS_SECRET_KEY"] = "bench:" + Convert.ToBase64String(new byte[32]);
         long began = Stopwatch.GetTimestamp();

@@ -7,9 +7,10 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.Benchmarks.Minio;
 
-/// <summary>Cairn or MinIO as one node with four drives, or as a cluster with one drive per node. Requests go to the first node.</summary>
+/// <summary>One node with four drives, or a cluster with one drive per node. Requests go to the first node.</summary>
 /// <remarks>Ownership: disposing ends the processes. The caller removes the folder.</remarks>
-internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, string folder) : IAsyncDisposable
+internal sealed class ComparedStore(string program, StoreKind kind, Protection protection, string folder)
+    : IAsyncDisposable
 {
     // A MinIO cluster can take a minute to form.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
@@ -19,34 +20,27 @@ internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, s
     private TestCertificate? _certificate;
     private int _runs;
 
+    private bool HasTls => protection == Protection.Tls;
+
     public async Task StartAsync(IPAddress host, int nodes)
     {
         string certificates = Path.Combine(folder, "certs");
         Directory.CreateDirectory(certificates);
-        _certificate = hasTls ? new TestCertificate(certificates, host) : null;
-        string scheme = hasTls ? "https" : "http";
+        _certificate = HasTls ? new TestCertificate(certificates, host) : null;
+        string scheme = HasTls ? "https" : "http";
         Uri[] endpoints = [.. Enumerable.Range(0, nodes).Select(_ => new Uri($"{scheme}://{host}:{ServerProcess.FindPort()}"))];
         string[] drives = nodes == 1
             ? [Path.Combine(folder, "drive{1...4}")]
             : [.. endpoints.Select((endpoint, node) => $"{scheme}://{endpoint.Authority}{folder}/drive{node + 1}")];
         foreach (Uri endpoint in endpoints)
         {
-            List<string> arguments = ["server", "--address", endpoint.Authority];
-            if (hasTls)
-            {
-                arguments.AddRange("--certs-dir", certificates);
-            }
-
-            if (!isMinio && nodes > 1)
-            {
-                arguments.AddRange("--node", endpoint.Authority);
-            }
-
-            ProcessStartInfo command = CreateCommand([.. arguments, .. drives]);
+            ProcessStartInfo command = kind == StoreKind.Prototype
+                ? CreatePrototypeCommand(endpoint, endpoints)
+                : CreateCommand([.. ListOptions(endpoint, nodes, certificates), .. drives]);
             _nodes.Add(ServerProcess.Launch(command, endpoint, _certificate?.CertificatePath, _log.Enqueue));
         }
 
-        foreach (ServerProcess node in _nodes)
+        foreach (ServerProcess node in kind == StoreKind.Prototype ? _nodes[..1] : _nodes)
         {
             await WaitUntilWritableAsync(node);
         }
@@ -90,17 +84,36 @@ internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, s
             : $"get --objects {row.ObjectsToRead}";
 
         // Like the AWS CLI, the client signs payloads only where TLS does not protect them.
-        string signing = hasTls ? " --unsigned-payload" : "";
+        string signing = HasTls ? " --unsigned-payload" : "";
         return LoadGenerator.RunAsync(_nodes[0], $"--op {operation} --size {row.SizeBytes} -c {row.Clients} --keep {length}{signing}");
+    }
+
+    private ProcessStartInfo CreatePrototypeCommand(Uri own, Uri[] all) =>
+        new(program, ["prototype", folder, $"{protection}", own.Authority, .. all.Select(node => node.Authority)]);
+
+    private List<string> ListOptions(Uri endpoint, int nodes, string certificates)
+    {
+        List<string> arguments = ["server", "--address", endpoint.Authority];
+        if (HasTls)
+        {
+            arguments.AddRange("--certs-dir", certificates);
+        }
+
+        if (kind == StoreKind.Cairn && nodes > 1)
+        {
+            arguments.AddRange("--node", endpoint.Authority);
+        }
+
+        return arguments;
     }
 
     private ProcessStartInfo CreateCommand(string[] arguments)
     {
         ProcessStartInfo start = new(program, arguments);
-        string prefix = isMinio ? "MINIO" : "CAIRN";
+        string prefix = kind == StoreKind.Minio ? "MINIO" : "CAIRN";
         start.Environment[$"{prefix}_ROOT_USER"] = ServerProcess.AccessKey;
         start.Environment[$"{prefix}_ROOT_PASSWORD"] = ServerProcess.SecretKey;
-        if (isMinio)
+        if (kind == StoreKind.Minio)
         {
             start.Environment["HOME"] = folder;
             start.Environment["MINIO_UPDATE"] = "off";
@@ -114,6 +127,10 @@ internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, s
             start.Environment["CAIRN_TABLES"] = "off";
             start.Environment["CAIRN_CONSOLE_ADDRESS"] = "off";
             start.Environment["CAIRN_CLUSTER_SECRET"] = "a secret of benchmarks";
+            if (protection == Protection.Private)
+            {
+                start.Environment["CAIRN_CLUSTER_PLAIN_SHARDS"] = "on";
+            }
         }
 
         return start;
@@ -125,7 +142,7 @@ internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, s
         using SocketsHttpHandler handler = new() { UseProxy = false };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => _certificate!.Matches(shown);
         using HttpClient client = new(handler);
-        Uri health = new(_nodes[0].Endpoint + (isMinio ? "/minio/health/cluster" : "/health/whole"));
+        Uri health = new(_nodes[0].Endpoint + (kind == StoreKind.Minio ? "/minio/health/cluster" : "/health/whole"));
         long started = Stopwatch.GetTimestamp();
         while (true)
         {

@@ -4,7 +4,7 @@ using Cairn.Benchmarks.Measurement;
 
 namespace Cairn.Benchmarks.Minio;
 
-/// <summary>Compares Cairn with MinIO and with the hardware's floor, and prints a Markdown table.</summary>
+/// <summary>Compares Cairn with MinIO and with a bare prototype, and prints a Markdown table.</summary>
 /// <remarks>
 /// Method: each row starts the servers on empty drives and warms them up. In each round, they take turns at the same number of
 /// operations while the others are idle, and the order is reversed every round. A ratio is the median of the rounds' ratios to MinIO.
@@ -56,30 +56,48 @@ internal sealed class MinioArea(MinioOptions options)
     {
         Console.WriteLine(MachineDescription.Read());
         Console.WriteLine($"Medians of {options.Rounds} rounds: rate; the servers' CPU time per operation; ratio to MinIO's rate.\n");
-        Console.WriteLine($"| Row | Nodes | TLS | MinIO | Cairn |{(options.Against is null ? "" : " Other build |")} Floor |");
+        Console.WriteLine($"| Row | Nodes | Pair | MinIO | Cairn |{(options.Against is null ? "" : " Other build |")} Prototype |");
         Console.WriteLine($"|---|---|---|---|---|---|{(options.Against is null ? "" : "---|")}");
-        foreach ((int nodes, bool hasTls) in options.Nodes.SelectMany(nodes => options.Tls.Select(hasTls => (nodes, hasTls))))
+
+        // A single node sends no shards, so its private pair would repeat the default one.
+        IEnumerable<(int, Protection)> setups =
+            from nodes in options.Nodes
+            from pair in options.Pairs
+            where nodes > 1 || pair != Protection.Private
+            select (nodes, pair);
+        foreach ((int nodes, Protection pair) in setups)
         {
             foreach (Workload row in options.Rows)
             {
-                List<Rate>[] columns = await CompareAsync(row.Scale(options.Percent), nodes, hasTls);
+                List<Rate>[] columns = await CompareAsync(row.Scale(options.Percent), nodes, pair);
                 IEnumerable<string> cells = columns.Skip(1)
-                    .Select(rounds => rounds.Count == 0 ? "" : $"{Describe(row, rounds)}; {DescribeRatio(rounds, columns[0])}");
+                    .Select(rounds => $"{Describe(row, rounds)}; {DescribeRatio(rounds, columns[0])}");
                 Console.WriteLine(
-                    $"| {row.Name} | {nodes} | {(hasTls ? "on" : "off")} | {Describe(row, columns[0])} | {string.Join(" | ", cells)} |");
+                    $"| {row.Name} | {nodes} | {pair} | {Describe(row, columns[0])} | {string.Join(" | ", cells)} |");
             }
         }
     }
 
-    /// <returns>The rounds of MinIO, of each build of Cairn, and of the floor.</returns>
-    private async Task<List<Rate>[]> CompareAsync(Workload row, int nodes, bool hasTls)
+    /// <returns>The rounds of MinIO, of each build of Cairn, and of the prototype if it has run.</returns>
+    private async Task<List<Rate>[]> CompareAsync(Workload row, int nodes, Protection pair)
     {
         string folder = Directory.CreateDirectory(ServerProcess.PickFolder(options.Drives)).FullName;
-        ComparedStore[] stores =
+        List<ComparedStore> stores =
         [
-            .. new[] { options.Minio, ServerProcess.Cairn, options.Against }.OfType<string>()
-                .Select((program, column) => new ComparedStore(program, isMinio: column == 0, hasTls, $"{folder}/store{column}")),
+            new(options.Minio, StoreKind.Minio, pair, $"{folder}/minio"),
+            new(ServerProcess.Cairn, StoreKind.Cairn, pair, $"{folder}/cairn"),
         ];
+        if (options.Against is { } other)
+        {
+            stores.Add(new ComparedStore(other, StoreKind.Cairn, pair, $"{folder}/other"));
+        }
+
+        // The prototype writes 2+2 shards, which larger clusters do not use.
+        if (row.HasFloor && nodes <= 4)
+        {
+            stores.Add(new ComparedStore(Environment.ProcessPath!, StoreKind.Prototype, pair, $"{folder}/prototype"));
+        }
+
         try
         {
             await Task.WhenAll(stores.Select(store => store.StartAsync(options.Host, nodes)));
@@ -88,8 +106,8 @@ internal sealed class MinioArea(MinioOptions options)
                 await store.WarmUpAsync(row, options.WarmUpSeconds);
             }
 
-            List<Rate>[] columns = [.. stores.Select(_ => new List<Rate>()), []];
-            int[] order = [.. Enumerable.Range(0, stores.Length)];
+            List<Rate>[] columns = [.. stores.Select(_ => new List<Rate>())];
+            int[] order = [.. Enumerable.Range(0, stores.Count)];
             for (int round = 0; round < options.Rounds; round++)
             {
                 foreach (int column in order)
@@ -98,12 +116,6 @@ internal sealed class MinioArea(MinioOptions options)
                 }
 
                 Array.Reverse(order);
-
-                // The floor writes 2+2 shards, which larger clusters do not use.
-                if (row.HasFloor && nodes <= 4)
-                {
-                    columns[^1].Add(await new HardwareFloor(row, isSigned: !hasTls, $"{folder}/floor{round}").MeasureAsync());
-                }
             }
 
             return columns;

@@ -12,7 +12,8 @@ internal sealed record MinioOptions
         Usage: ./bench.sh minio [OPTION VALUE]...
           --rows LIST     some of {string.Join(',', Workload.All.Select(row => row.Name))} (default: all)
           --nodes LIST    any of 1, 4 and 16 (default: 1,4)
-          --tls LIST      off, on or off,on (default)
+          --pairs LIST    some of private (HTTP, and shards are not encrypted between nodes), default (HTTP)
+                          and tls (default: all)
           --rounds N      the number of measured rounds (default: 6)
           --warm-up N     the seconds of load before each row, for each server (default: 10)
           --percent N     scales the number of operations in a round (default: 100)
@@ -26,7 +27,7 @@ internal sealed record MinioOptions
 
     public IReadOnlyList<int> Nodes { get; private init; } = [1, 4];
 
-    public IReadOnlyList<bool> Tls { get; private init; } = [false, true];
+    public IReadOnlyList<Protection> Pairs { get; private init; } = Enum.GetValues<Protection>();
 
     public int Rounds { get; private init; } = 6;
 
@@ -57,7 +58,8 @@ internal sealed record MinioOptions
                     options with { Rows = [.. Workload.All.Where(row => list.Contains(row.Name))] },
                 "--nodes" when list.All(item => item is "1" or "4" or "16") =>
                     options with { Nodes = [.. list.Select(item => int.Parse(item, CultureInfo.InvariantCulture))] },
-                "--tls" when list.All(item => item is "off" or "on") => options with { Tls = [.. list.Select(item => item == "on")] },
+                "--pairs" when list.All(item => item is "private" or "default" or "tls") =>
+                    options with { Pairs = [.. list.Select(item => Enum.Parse<Protection>(item, ignoreCase: true))] },
                 "--rounds" when number > 0 => options with { Rounds = number },
                 "--warm-up" when number > 0 => options with { WarmUpSeconds = number },
                 "--percent" when number > 0 => options with { Percent = number },

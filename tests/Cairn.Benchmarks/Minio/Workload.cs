@@ -25,8 +25,8 @@ internal sealed record Workload(string Name, int SizeBytes, int Clients, int Ope
 
     public bool IsPut => ObjectsToRead == 0;
 
-    /// <summary>Small objects share files and syncs, so a loop with a file for each shard is no floor for them.</summary>
-    public bool HasFloor => IsPut && SizeBytes > 128 << 10;
+    /// <summary>Small objects share files and syncs, so the prototype is no floor for them.</summary>
+    public bool HasFloor => SizeBytes > 128 << 10;
 
     public Workload Scale(int percent) => this with { Operations = Math.Max(Clients, (int)((long)Operations * percent / 100)) };
 }

@@ -95,7 +95,7 @@ internal sealed class RebuildRow : IHttpRow
         return Stopwatch.GetElapsedTime(began);
     }
 
-    private static async Task WaitAsync(ServerProcess cairn, bool isCopiedEnough)
+    public static async Task WaitAsync(ServerProcess cairn, bool isCopiedEnough)
     {
         using var http = new HttpClient();
         while (true)

@@ -25,8 +25,9 @@ internal sealed class WidthRow : IHttpRow
             foreach (string parity in (string[])["EC:4", "EC:2"])
             {
                 string folder = ServerProcess.PickFolder(settings, isInMemory: false);
+                Dictionary<string, string> code = new() { ["CAIRN_STORAGE_CLASS_STANDARD"] = parity };
                 clusters.Add(
-                    await ServerProcess.StartClusterAsync(folder, drivesPerNode: DrivesPerNode, parity: parity));
+                    await ServerProcess.StartClusterAsync(folder, drivesPerNode: DrivesPerNode, environment: code));
                 await LoadGenerator.RunAsync(
                     clusters[^1][0], $"--op put --size 4KiB --clients 64 --objects {Objects} --duration 5m --keep");
             }

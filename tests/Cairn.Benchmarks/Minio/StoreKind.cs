@@ -1,0 +1,9 @@
+namespace Cairn.Benchmarks.Minio;
+
+/// <summary>The programs that are compared.</summary>
+internal enum StoreKind
+{
+    Minio,
+    Cairn,
+    Prototype,
+}
