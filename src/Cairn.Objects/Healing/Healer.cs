@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Recoding;
@@ -208,19 +209,32 @@ internal sealed class Healer
         return TimeSpan.Zero;
     }
 
+    // The value is read first, so that the line of a write that arrives during the re-encoding stays.
+    private async ValueTask<bool> TryRecodeAsync(RepairTicket ticket, CancellationToken stopping)
+    {
+        Ballot began = _engine.Clock.Next();
+        ObjectResult<ResolvedRegister> read =
+            await _engine.Quorum.ReadAsync(ticket.Key, ticket.Slot, withInline: false, stopping);
+        if (!read.IsOk)
+        {
+            return false;
+        }
+
+        RecodeOutcome outcome = await new Recoder(_engine).RecodeAsync(ticket.Key, ticket.Slot, stopping);
+        if (outcome.Verdict == RecodeVerdict.Unavailable)
+        {
+            return false;
+        }
+
+        await new LateWrites(_engine).ForgetAsync(ticket.Key, ticket.Slot, read.Value.Slot?.Ballot ?? began);
+        return true;
+    }
+
     private async ValueTask<bool> TryRepairAsync(RepairTicket ticket, CancellationToken stopping)
     {
         if (ticket.NeedsRecoding)
         {
-            Ballot began = _engine.Clock.Next();
-            RecodeOutcome outcome = await new Recoder(_engine).RecodeAsync(ticket.Key, ticket.Slot, stopping);
-            if (outcome.Verdict == RecodeVerdict.Unavailable)
-            {
-                return false;
-            }
-
-            await new LateWrites(_engine).ForgetAsync(ticket.Key, ticket.Slot, began);
-            return true;
+            return await TryRecodeAsync(ticket, stopping);
         }
 
         (int repaired, bool isWhole) = await _repair.RunAsync(ticket, stopping);

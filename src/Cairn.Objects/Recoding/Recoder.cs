@@ -244,7 +244,7 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
             return new RecodeOutcome(verdict);
         }
 
-        if (recoded.IsInline && await IsAnyDriveFullAsync(key, cancellationToken))
+        if (recoded.IsInline && (await IsAnyDriveFullAsync(key, cancellationToken) || await IsAnyDriveHungAsync(key)))
         {
             return new RecodeOutcome(RecodeVerdict.Unavailable);
         }
@@ -336,6 +336,21 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
     // A full drive would refuse its inline shard only in the swap, which the other drives would choose without it.
     private async ValueTask<bool> IsAnyDriveFullAsync(RegisterKey key, CancellationToken cancellationToken) =>
         await FindDriveAsync(key, usage => usage.IsFull, cancellationToken) is not null;
+
+    // The same holds for a drive that hangs, so a quarantined drive must first complete a write that changes nothing.
+    private async ValueTask<bool> IsAnyDriveHungAsync(RegisterKey key)
+    {
+        foreach (DriveReplica member in engine.PartitionOf(key).Drives.SelectMany(replica => replica.Members))
+        {
+            MissedWrite nothing = new(LateWrites.Mark, key, VersionId.Null, Ballot.Zero);
+            if (member.Drive.Timing.IsAside && await member.Drive.ClearMissedAsync([nothing]) != DriveFault.None)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     // A value exists in both codes until its swap. If it does not fit, every attempt would fill a drive in vain.
     private async ValueTask<string?> FindShortageAsync(RegisterKey key, long bytes, CancellationToken cancellationToken)

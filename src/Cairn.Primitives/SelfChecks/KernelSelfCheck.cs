@@ -8,7 +8,8 @@ namespace Cairn.Primitives.SelfChecks;
 /// <remarks>
 /// Purpose: a wrong kernel (a faulty or badly emulated processor, a compiler defect) would destroy data silently, with
 /// parity and checksums that agree with each other. A server that does not start is the better failure.
-/// What is not checked: kernels that this processor has but production does not choose; the tests do that.
+/// What is not checked: kernels that this processor has but production does not choose; the tests do that. Nor is
+/// the kernel for SHA-256, because its result is only compared with the client's, so a fault would refuse the upload.
 /// </remarks>
 public static class KernelSelfCheck
 {

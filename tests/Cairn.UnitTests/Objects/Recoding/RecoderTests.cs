@@ -65,7 +65,7 @@ public sealed class RecoderTests
     [Theory]
     [InlineData(100)]
     [InlineData(1_200_001)]
-    public void Quarantined_drive_takes_its_shard_at_once(int size) => CodeChangeRig.Run("3+1", "2+2", async rig =>
+    public void Quarantined_drive_is_used_unless_it_hangs(int size) => CodeChangeRig.Run("3+1", "2+2", async rig =>
     {
         await rig.PutAsync("a", StoreFixture.Bytes(size));
         await rig.AdvanceAsync();
@@ -76,11 +76,16 @@ public sealed class RecoderTests
             await rig.Fixture.DelayAsync(TimeSpan.FromMilliseconds(200));
         }
 
-        int accepts = rig.Fixture.OtherDrives[0].CallsOf("Accept");
+        FaultyDrive drive = rig.Fixture.OtherDrives[0];
+        drive.Refuse = operation => operation is "Read" or "Prepare" ? DriveFault.None : DriveFault.Timeout;
+        Assert.Equal(RecodeVerdict.Unavailable, await rig.RecodeAsync("a"));
+        drive.Refuse = null;
+
+        int accepts = drive.CallsOf("Accept");
         Assert.Equal(RecodeVerdict.Recoded, await rig.RecodeAsync("a"));
 
         Assert.True(timing.IsAside);
-        Assert.Equal(accepts + 1, rig.Fixture.OtherDrives[0].CallsOf("Accept"));
+        Assert.Equal(accepts + 1, drive.CallsOf("Accept"));
     });
 
     [Fact]
