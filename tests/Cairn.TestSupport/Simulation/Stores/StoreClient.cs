@@ -136,7 +136,7 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
     {
         workload.Outcomes.Count(kind, error.ToString());
 
-        if (workload.HasLateRivals && error == ObjectError.OutcomeUnknown)
+        if (workload.HasLateRivals && error is ObjectError.OutcomeUnknown or ObjectError.WriteQuorumLost)
         {
             return;
         }

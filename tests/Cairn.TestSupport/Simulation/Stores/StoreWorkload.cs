@@ -45,8 +45,8 @@ internal sealed class StoreWorkload
     public bool MustServe { get; init; }
 
     /// <summary>
-    /// Calls are delayed while re-encoding writes to the clients' keys. As in any race between writers, the outcome of
-    /// a delayed write may then be unknown.
+    /// Calls are delayed while re-encoding reads and writes the clients' keys. A delayed write can then be outbid, as
+    /// in any race. Its outcome may be unknown, or it may fail because the drives that took it have dropped its shards.
     /// </summary>
     public bool HasLateRivals { get; set; }
 
