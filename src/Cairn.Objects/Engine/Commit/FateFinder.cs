@@ -228,17 +228,16 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         attempt.Partition.Quorums.MayHaveChosen(holders, attempt.RequiredHolders);
 
     // Returns, for each drive that refused the proposal, a lower bound on the ballots that it has accepted since. The
-    // bound is normally just above the promise that caused the refusal. However, the coordinator that holds that
-    // promise may have settled the proposal under it. A removal then leaves a tombstone at exactly that ballot and
-    // nothing above it, so the bound for a removal is the promise itself.
+    // bound is just above the promise that caused the refusal. A removal gets no bound: another coordinator may have
+    // settled it under any earlier promise, and the drive then forgets its tombstone at once.
     private static Ballot[] RefusalsOf(AcceptRound attempt)
     {
         var since = new Ballot[attempt.Partition.Width];
-        foreach (int position in attempt.Without & attempt.Answered)
+        foreach (int position in attempt.Proposal.IsRemoved ? PositionSet.None : attempt.Without & attempt.Answered)
         {
             // A joint position reports the promise of only one of its two drives, so it gives no bound.
             Ballot refusal = attempt.Partition.Drives[position].IsJoint ? Ballot.Zero : attempt.RefusalOf(position);
-            since[position] = attempt.Proposal.IsRemoved ? refusal : refusal.Next;
+            since[position] = refusal.Next;
         }
 
         return since;

@@ -11,10 +11,10 @@ namespace Cairn.UnitTests.Objects.Commit;
 /// <summary>What becomes of a proposal that some drives refused and others did not answer.</summary>
 public sealed class FateFinderTests
 {
-    // Regression: the tombstone that cleared such a delete away was taken for the delete itself at the next turn, and the
-    // client was told that it had removed a value which somebody else had replaced.
+    // The drives have forgotten a removal above the delete's ballot, which may have been the delete itself. The client
+    // must be told neither that it has removed the value, nor that there was nothing to remove.
     [Fact]
-    public void A_delete_that_was_cleared_away_is_not_found_done() => QuorumFixture.Run(4, async store =>
+    public void A_delete_that_may_have_been_settled_and_forgotten_is_not_repeated() => QuorumFixture.Run(4, async store =>
     {
         RegisterKey key = QuorumFixture.Key("a");
         FaultyDrive[] drives = store.DrivesOf(key);
@@ -41,8 +41,8 @@ public sealed class FateFinderTests
                 return MutationDecision.Accept(new RegisterDraft { Slot = VersionId.Null, IsRemoval = true });
             },
             default);
-        Assert.Equal(ObjectError.NoSuchKey, deletion.Error);
-        Assert.Equal(2, decisions);
+        Assert.Equal(ObjectError.OutcomeUnknown, deletion.Error);
+        Assert.Equal(1, decisions);
     });
 
     // Regression (cluster seed 707526): on two of four drives somebody had begun to accept the value again. It was known to
