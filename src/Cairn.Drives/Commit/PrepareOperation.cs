@@ -30,7 +30,7 @@ internal sealed class PrepareOperation(RegisterKey key, Ballot ballot, VersionId
         List<RegisterEntry> entries = [.. register.Entries
             .Order(Comparer<StoredEntry>.Create(StoredEntry.CompareNewestFirst))
             .Select(entry => entry.ToRegisterEntry())];
-        Ballot floor = register.IsBare && standing.Forgotten < highest ? standing.Forgotten : highest;
+        Ballot floor = standing.Forgotten < highest ? standing.Forgotten : highest;
         register.Promised = ballot;
         standing.RaiseHighest(ballot);
         await register.SaveAsync();

@@ -25,8 +25,9 @@ public record RegisterView(
 {
     /// <summary>
     /// An entry that was accepted at or below this ballot may have been dropped since, and may have been a tombstone
-    /// that all drives have purged. The floor is the highest promise before this request. If the drive holds no entry
-    /// of the register, it is at most the highest ballot that the drive has purged in any register.
+    /// that all drives have purged. The floor is the highest promise before this request. In the response to a prepare,
+    /// or if the drive holds no entry of the register, it is at most the highest ballot that the drive has purged in
+    /// any register.
     /// </summary>
     public Ballot Floor { get; init; }
 

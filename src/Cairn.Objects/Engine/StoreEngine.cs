@@ -51,7 +51,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         Background = new BackgroundWork(environment.Work, Jobs.Add("calls").NoteFailure);
         Watch = new RoundWatch(environment.Time, options.StragglerDelay);
         Tombstones = new TombstoneQueue(this);
-        Commits = new CommitSender(Background, options, Tombstones);
+        Commits = new CommitSender(Background, options, Tombstones) { Outdated = new LateWrites(this).Queue };
         _placement = new StorePlacement(layout, [.. layout.Drives.Select((drive, index) => NewHandle(index, drive.Id))]);
         foreach (IDrive drive in drives)
         {

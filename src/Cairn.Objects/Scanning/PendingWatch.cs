@@ -106,13 +106,6 @@ internal sealed class PendingWatch(StoreEngine engine)
         using StorePlacement.Use use = engine.Enter();
         await _job.TryAsync(
             pending.Key, async () => await engine.Quorum.Settler.ClearAsync(pending.Key, pending.Slot, stopping), stopping);
-
-        // The coordinator may have died before it could record that the value has an outdated code.
-        if (engine.Layout.Progress.CodeEpoch > 0)
-        {
-            new LateWrites(engine).Queue(pending.Key, pending.Slot);
-        }
-
         _attempts[pending] = new Attempt(time.GetTimestamp(), Retries.Next(attempt.Pause));
     }
 

@@ -74,12 +74,6 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         }
     }
 
-    /// <summary>The promised ballot because of which a drive refused the proposal, or zero if it named none.</summary>
-    public Ballot RefusalOf(int position) =>
-        Answered.Contains(position) && Replies[position] is { IsOk: true, Value: { IsAccepted: false, Highest: var highest } }
-            ? highest
-            : Ballot.Zero;
-
     public bool IsChosen => IsEnough(Votes);
 
     /// <summary>No drive holds the proposal and none ever will, so the attempt left nothing behind.</summary>

@@ -28,6 +28,9 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     /// <summary>Called for each drive that missed a write.</summary>
     public Action<DriveHandle>? Missed { get; set; }
 
+    /// <summary>Called after the commit of a value that may have an outdated erasure code.</summary>
+    public Action<RegisterKey, VersionId>? Outdated { get; init; }
+
     /// <summary>
     /// Returns the kind of change that the change log would record for a value. The arguments are the register, whether
     /// the value is a removal, whether it is an amendment, and its body.
@@ -75,12 +78,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     public void Send(Partition partition, Proposal proposal, PositionSet holders)
     {
         PositionSet missing = partition.All - holders;
-        DriveId[] missed = Tell(partition, missing);
-        if (proposal.IsOutdated)
-        {
-            missed = [.. missed, LateWrites.Mark];
-        }
-
+        DriveId[] missed = Tell(partition, missing, proposal.IsOutdated);
         Start(
             partition,
             new CommitRequest(proposal.Key, proposal.Slot, proposal.Ballot, missed),
@@ -98,9 +96,10 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     public void SendFound(Partition partition, RegisterKey key, ValueGroup group)
     {
         PositionSet missing = partition.All - group.VotersAtBallot;
+        DriveId[] missed = Tell(partition, missing, OlderCodes.MayBeOutdated(partition.Layout, group.Entry));
         Start(
             partition,
-            new CommitRequest(key, group.Entry.Slot, group.Ballot, Tell(partition, missing)),
+            new CommitRequest(key, group.Entry.Slot, group.Ballot, missed),
             KindOf(key, group.Entry.IsRemoved, false, group.Entry.Body),
             group.VotersAtBallot,
             group.Entry.IsRemoved && missing.IsEmpty);
@@ -130,14 +129,14 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     private ValueTask<bool> MustNoteAsync(ChangeKind change) =>
         change == ChangeKind.None ? ValueTask.FromResult(false) : IsFollowed();
 
-    private DriveId[] Tell(Partition partition, PositionSet missing)
+    private DriveId[] Tell(Partition partition, PositionSet missing, bool isOutdated)
     {
-        if (missing.IsEmpty)
+        if (missing.IsEmpty && !isOutdated)
         {
             return [];
         }
 
-        List<DriveId> missed = new(missing.Count);
+        List<DriveId> missed = isOutdated ? [LateWrites.Mark] : [];
         foreach (int position in missing)
         {
             foreach (DriveReplica member in partition.Drives[position].Members)
@@ -191,6 +190,11 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
                 isEverywhere &= await call == DriveFault.None;
             }
 #pragma warning restore CA2012
+
+            if (request.Missed.Contains(LateWrites.Mark))
+            {
+                Outdated?.Invoke(request.Key, request.Slot);
+            }
 
             // (2)
             if (isForgotten && isEverywhere)

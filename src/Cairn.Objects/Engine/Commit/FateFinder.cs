@@ -38,7 +38,10 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         Partition partition = attempt.Partition;
         Proposal proposal = attempt.Proposal;
         Ballot above = attempt.Highest;
-        Ballot[] since = RefusalsOf(attempt);
+
+        // A refusal proves nothing about higher ballots: the drive may have taken the value from another coordinator,
+        // and forgotten its removal, before the proposal arrived. Only this search establishes such bounds.
+        var since = new Ballot[partition.Width];
 
         for (int turn = 0; turn < engine.Options.MaxAttempts; turn++)
         {
@@ -226,22 +229,6 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
 
     private static bool MayHaveChosen(AcceptRound attempt, PositionSet holders) =>
         attempt.Partition.Quorums.MayHaveChosen(holders, attempt.RequiredHolders);
-
-    // Returns, for each drive that refused the proposal, a lower bound on the ballots that it has accepted since. The
-    // bound is just above the promise that caused the refusal. A removal gets no bound: another coordinator may have
-    // settled it under any earlier promise, and the drive then forgets its tombstone at once.
-    private static Ballot[] RefusalsOf(AcceptRound attempt)
-    {
-        var since = new Ballot[attempt.Partition.Width];
-        foreach (int position in attempt.Proposal.IsRemoved ? PositionSet.None : attempt.Without & attempt.Answered)
-        {
-            // A joint position reports the promise of only one of its two drives, so it gives no bound.
-            Ballot refusal = attempt.Partition.Drives[position].IsJoint ? Ballot.Zero : attempt.RefusalOf(position);
-            since[position] = refusal.Next;
-        }
-
-        return since;
-    }
 
     // The responses to the attempt apply only to the attempt's own ballot. Another coordinator may have found the value
     // on a single drive and settled it under a higher ballot, even on drives that had refused it. Later writes may have

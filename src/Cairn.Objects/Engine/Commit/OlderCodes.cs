@@ -53,14 +53,10 @@ internal sealed class OlderCodes(StoreEngine engine)
     public bool IsOutdated(StoreLayout layout, RegisterKey key, RegisterDraft draft) =>
         layout.Progress.CodeEpoch > 0 && HasOlderCode(layout, key, draft);
 
-    /// <summary>Queues a value that was just written for re-encoding, if its data may have an older code.</summary>
-    public void NoteWritten(RegisterKey key, VersionId slot, RegisterDraft draft)
-    {
-        if (IsOutdated(engine.Layout, key, draft))
-        {
-            new LateWrites(engine).Queue(key, slot);
-        }
-    }
+    /// <summary>Whether a value whose writer did not commit it must be checked for an older code.</summary>
+    /// <remarks>The storage class is unknown here. Recoder does nothing if the code turns out to be right.</remarks>
+    public static bool MayBeOutdated(StoreLayout layout, RegisterEntry entry) =>
+        layout.Progress.CodeEpoch > 0 && entry.Data.Count > 0;
 
     private static PositionSet FindEncoded(Partition partition, IReadOnlyList<DataPiece> pieces) =>
         pieces.Count == 0 ? partition.All : PositionSet.First(pieces.Min(piece => piece.Code.Total));

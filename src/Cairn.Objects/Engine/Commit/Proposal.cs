@@ -47,7 +47,7 @@ internal sealed record Proposal
     /// <inheritdoc cref="RegisterDraft.AsksEveryDrive"/>
     public bool AsksEveryDrive { get; init; }
 
-    /// <summary>The data has an outdated erasure code, which the commit records. See LateWrites.</summary>
+    /// <summary>The data may have an outdated erasure code, which the commit records. See LateWrites.</summary>
     public bool IsOutdated { get; init; }
 
     public ReadOnlyMemory<byte> Body { get; init; }

@@ -94,7 +94,6 @@ internal sealed class RegisterQuorum
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
             if (fate == ProposalFate.Chosen)
             {
-                _olderCodes.NoteWritten(key, proposal.Slot, draft);
                 return proposal.ToValue();
             }
 
@@ -187,7 +186,6 @@ internal sealed class RegisterQuorum
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
             if (fate == ProposalFate.Chosen)
             {
-                _olderCodes.NoteWritten(key, proposal.Slot, draft);
                 return new ObjectResult<RegisterValue?>(ObjectError.None, proposal.IsRemoved ? null : proposal.ToValue());
             }
 

@@ -517,15 +517,19 @@ internal sealed class ReplicaViews(
     /// The value wins, so nothing was chosen above it. The proposal records this in AloneSince, so that a writer whom
     /// it outbids can safely start again.
     /// </remarks>
-    public Proposal ToProposal(ValueGroup group, Ballot ballot) =>
-        Proposal.Again(key, group.Entry, DataShardsOf(group.Entry), ballot) with
+    public Proposal ToProposal(ValueGroup group, Ballot ballot)
+    {
+        bool isCommitted = IsCommittedByQuorum(group);
+        return Proposal.Again(key, group.Entry, DataShardsOf(group.Entry), ballot) with
         {
             ExcludesYounger = HasNothingYounger(group.Entry.Birth),
-            IsNoted = IsCommittedByQuorum(group),
+            IsNoted = isCommitted,
+            IsOutdated = !isCommitted && OlderCodes.MayBeOutdated(partition.Layout, group.Entry),
             AloneSince = group.Entry.AloneSince ?? (group.Entry.IsRemoved ? null : group.Ballot.Next),
             IsKept = group.Entry is { IsRemoved: true, Slot.IsNull: true } && _held.Exists(held =>
                 held.Entry is { IsRemoved: false, Slot.IsNull: true } && held.Entry.Birth > group.Entry.Birth),
         };
+    }
 
     /// <summary>Returns the value with the inline shards that arrived in the views.</summary>
     public RegisterValue ToValue(ValueGroup group)
@@ -557,8 +561,9 @@ internal sealed class ReplicaViews(
         PositionSet committed = default;
         foreach ((int position, _, _, RegisterEntry entry) in _held)
         {
-            if (entry.IsCommitted && entry.Slot == group.Entry.Slot && entry.Ballot >= group.LowestBallot
-                && entry.Ballot <= group.Ballot)
+            // A leftover between two ballots of the value splits its group. The exclusive range shows that it lost.
+            bool isRecent = entry.Ballot >= group.LowestBallot || entry.Ballot.Next >= group.Entry.AloneSince;
+            if (entry.IsCommitted && entry.Slot == group.Entry.Slot && group.IsSameValue(entry) && isRecent)
             {
                 committed = committed.With(position);
             }

@@ -45,6 +45,35 @@ public sealed class FateFinderTests
         Assert.Equal(1, decisions);
     });
 
+    // One drive takes the put. The others get it only after it was settled, deleted and forgotten, and refuse it.
+    [Fact]
+    public void A_put_that_was_settled_deleted_and_forgotten_is_not_repeated() => QuorumFixture.Run(4, async store =>
+    {
+        RegisterKey key = QuorumFixture.Key("a");
+        FaultyDrive[] way = [.. store.Drives.Select(drive => new FaultyDrive(drive.Inner))];
+        await using StoreEngine far = store.Compose(store.Engine.Layout, way);
+        Task? removed = null;
+        Array.ForEach(way[1..], drive => drive.Travel = () => removed ??= SettleAndRemoveAsync(store, key));
+        var written = await far.Quorum.WriteAsync(
+            key, new RegisterDraft { Slot = VersionId.Null, Body = PlainRecords.Encode("one") }, default);
+        Assert.Equal((ObjectError.OutcomeUnknown, null), (written.Error, await store.ReadTextAsync(key)));
+    });
+
+    // One drive does not respond, and the others have promised a higher ballot. No drive has forgotten a removal, so
+    // the put cannot have taken effect, although the register holds other versions.
+    [Fact]
+    public void A_version_that_is_outbid_while_a_drive_is_silent_begins_again() => QuorumFixture.Run(4, async store =>
+    {
+        RegisterKey key = QuorumFixture.Key("a");
+        FaultyDrive[] drives = store.DrivesOf(key);
+        await store.WriteAsync(key, "one", isVersion: true);
+        await store.SettleAsync();
+        await PromiseAsync(drives[1..], key, new Ballot(store.Engine.Clock.Next().Clock + (60_000UL << 16), 1));
+        drives[0].Refuse = _ => DriveFault.Io;
+        var written = await store.WriteAsync(key, "two", isVersion: true);
+        Assert.Equal((ObjectError.None, "two"), (written.Error, await store.ReadTextAsync(key)));
+    });
+
     // Regression (cluster seed 707526): on two of four drives somebody had begun to accept the value again. It was known to
     // be chosen, from before, and taken for chosen under the new ballot, so that the delete, on the other two, was given up
     // for dead. The next one who asked found it and made it certain, and the client was told that there had been nothing.
@@ -109,8 +138,9 @@ public sealed class FateFinderTests
         Assert.Equal(1, decisions);
     });
 
-    // Regression: two drives take the delete, and on one somebody accepts it again. The last drive has missed the version, so it
-    // counts as one that may have forgotten the delete. Its writer then made it certain, and was told that nothing was written.
+    // Regression: two drives take the delete, and on one somebody accepts it again. The last drive has missed the version, and
+    // has forgotten a later removal, so it may have forgotten the delete too. The writer then made the delete certain, and was told
+    // that nothing was written.
     [Fact]
     public void A_delete_that_its_writer_makes_certain_is_not_reported_as_failed() => QuorumFixture.Run(4, async store =>
     {
@@ -121,6 +151,7 @@ public sealed class FateFinderTests
         drives[3].Refuse = operation => operation == "Accept" ? DriveFault.Io : DriveFault.None;
         VersionId slot = (await store.WriteAsync(key, "one", isVersion: true)).Value!.Slot;
         await store.SettleAsync();
+        drives[3].Refuse = _ => DriveFault.None;
         FaultyDrive[] way = [.. drives.Select(drive => new FaultyDrive(drive.Inner))];
         await using StoreEngine far = store.Compose(store.Engine.Layout, way);
         Array.ForEach(way[2..], drive => drive.Miss(("Accept", 1)));
@@ -129,7 +160,16 @@ public sealed class FateFinderTests
             ? raised ??= RaiseRemovalAsync(drives[0], key, slot)
             : Task.CompletedTask;
         var deletion = await far.Quorum.MutateAsync(
-            key, slot, _ => MutationDecision.Accept(new RegisterDraft { Slot = slot, IsRemoval = true }), default);
+            key,
+            slot,
+            async (_, _) =>
+            {
+                await store.DelayAsync(TimeSpan.FromMilliseconds(10));
+                await ReplaceAndRemoveAsync(store.Quorum, QuorumFixture.Key("other"));
+                await store.DelayAsync(TimeSpan.FromMilliseconds(100));
+                return MutationDecision.Accept(new RegisterDraft { Slot = slot, IsRemoval = true });
+            },
+            default);
         Assert.NotNull(raised);
         await raised;
         Assert.Equal(ObjectError.OutcomeUnknown, deletion.Error);
@@ -166,6 +206,17 @@ public sealed class FateFinderTests
             key, deletes ? removal : new RegisterDraft { Slot = VersionId.Null, Body = PlainRecords.Encode("two") }, default);
         Assert.Equal((ObjectError.None, deletes ? null : "two"), (written.Error, await store.ReadTextAsync(key)));
     });
+
+    private static async Task SettleAndRemoveAsync(QuorumFixture store, RegisterKey key)
+    {
+        await store.DelayAsync(TimeSpan.FromMilliseconds(50));
+        RegisterView view = (await store.Drives[0].Inner.ReadAsync(key, null, false, default)).Value;
+        Proposal settled = Proposal.Again(key, Assert.Single(view.Entries), 0, store.Engine.Clock.Next());
+        Assert.True((await store.Quorum.Settler.ProposeAsync(store.Engine.PartitionOf(key), settled, default)).IsChosen);
+        Assert.Equal("one", await store.ReadTextAsync(key));
+        Assert.True((await store.Quorum.WriteAsync(key, new RegisterDraft { Slot = VersionId.Null, IsRemoval = true }, default)).IsOk);
+        await store.DelayAsync(TimeSpan.FromMilliseconds(100));
+    }
 
     private static async Task HealAsync(QuorumFixture store, RegisterKey key)
     {

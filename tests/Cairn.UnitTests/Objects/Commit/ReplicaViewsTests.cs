@@ -42,6 +42,20 @@ public sealed class ReplicaViewsTests
         Judge(SlotCertainty.Certain, At(20), [again, other], [other], [other], [other]);
     }
 
+    // Two drives have committed the value again at 30. Whether the two older entries are the same write depends on
+    // whether the value at 20 was chosen.
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(20, false)]
+    public void A_leftover_between_two_ballots_does_not_get_a_value_noted_again(ulong replaced, bool isNoted)
+    {
+        RegisterEntry again = Committed(10) with { Ballot = At(30), AloneSince = At(replaced).Next };
+        RegisterEntry other = Value(10) with { Ballot = At(20), Body = PlainRecords.Encode("other") };
+        AssertOf(
+            views => Assert.Equal(isNoted, views.ToProposal(views.Judge(VersionId.Null).Winner!, At(100)).IsNoted),
+            [[again], [again], [Committed(10)], [other, Committed(10)]]);
+    }
+
     [Fact]
     public void Nothing_was_chosen_since_the_live_value_that_counts() =>
         AssertNothingChosenSince(At(10).Next, [Value(20), Committed(10)], [Committed(10)], [Committed(10)], [Committed(10)]);

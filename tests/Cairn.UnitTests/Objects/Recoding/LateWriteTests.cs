@@ -81,6 +81,31 @@ public sealed class LateWriteTests
     });
 
     [Fact]
+    public void Late_write_is_recoded_if_a_reader_commits_it() => CodeChangeRig.Run("3+1", "2+2", async rig =>
+    {
+        byte[] content = StoreFixture.Bytes(1_500_000);
+        TaskCompletionSource end = new();
+        ValueTask<ObjectResult<PutReceipt>> put =
+            rig.Store.PutAsync(StoreFixture.Request("a"), new TestBody(content) { WaitsFor = end.Task }, default);
+        await rig.Fixture.SettleAsync();
+        await rig.AdvanceAsync(stage: null);
+        foreach (FaultyDrive drive in rig.Fixture.Drives)
+        {
+            drive.Refuse = operation => operation is "Commit" or "Prepare" or "CreateShard" ? DriveFault.Busy : DriveFault.None;
+        }
+
+        end.SetResult();
+        Assert.Equal(ObjectError.None, (await put).Error);
+        await rig.Fixture.DelayAsync(TimeSpan.FromSeconds(10));
+        await rig.Fixture.CrashAsync();
+
+        await rig.AssertContentAsync("a", content);
+        await rig.Fixture.DelayAsync(TimeSpan.FromSeconds(10));
+
+        Assert.Equal([rig.Code], await rig.ReadCodesAsync(rig.KeyOf("a")));
+    });
+
+    [Fact]
     public void Write_succeeds_although_its_added_shards_take_longer_than_any_promise_lasts() =>
         CodeChangeRig.Run("1+0", "2+2", async rig =>
         {
