@@ -25,7 +25,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     private readonly Queue<TaskCompletionSource> _waiting = [];
     private int _underWay;
 
-    /// <summary>Called for each drive that missed a write.</summary>
+    /// <summary>Called for each drive that missed a write: before the commit, and again after it.</summary>
     public Action<DriveHandle>? Missed { get; set; }
 
     /// <summary>Called after the commit of a value that may have an outdated erasure code.</summary>
@@ -191,9 +191,10 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
             }
 #pragma warning restore CA2012
 
-            if (request.Missed.Contains(LateWrites.Mark))
+            // Only now do the journals have their lines. After a slow commit, healing has looked at them too early.
+            if (request.Missed.Count > 0)
             {
-                Outdated?.Invoke(request.Key, request.Slot);
+                ReportJournaled(partition, request);
             }
 
             // (2)
@@ -211,6 +212,22 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
         finally
         {
             Done();
+        }
+    }
+
+    private void ReportJournaled(Partition partition, CommitRequest request)
+    {
+        foreach (DriveReplica member in partition.Drives.SelectMany(replica => replica.Members))
+        {
+            if (request.Missed.Contains(member.Id))
+            {
+                Missed?.Invoke(member.Drive);
+            }
+        }
+
+        if (request.Missed.Contains(LateWrites.Mark))
+        {
+            Outdated?.Invoke(request.Key, request.Slot);
         }
     }
 

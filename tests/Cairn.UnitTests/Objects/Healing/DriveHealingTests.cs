@@ -47,6 +47,22 @@ public sealed class DriveHealingTests
         Assert.True(healer.GetStatus().IsWhole);
     });
 
+    [Fact]
+    public void A_missed_write_is_healed_although_its_commit_is_slow() => QuorumFixture.Run(4, async store =>
+    {
+        Healer healer = new(store.Engine, new HealPace());
+        RegisterKey key = QuorumFixture.Key("a");
+        store.Drives[0].Miss(("Accept", 1));
+        Array.ForEach(store.Drives, drive => drive.Hang("Commit"));
+        await store.WriteAsync(key, "one");
+        await store.DelayAsync(TimeSpan.FromSeconds(1.5));
+        Array.ForEach(store.Drives, drive => drive.Release());
+        await store.DelayAsync(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(["one"], await TextsOnAsync(store.Drives[0], key));
+        Assert.True(healer.GetStatus().IsWhole);
+    });
+
     // Regression: the minute was counted from the beginning of the run, which may go on for long, since what another drive
     // holds for this one cannot be read.
     [Fact]
