@@ -12,6 +12,10 @@ public interface IShardReader : IAsyncDisposable
     /// </summary>
     ValueTask<DriveResult<int>> ReadAsync(long offset, Memory<byte> destination, CancellationToken cancellationToken);
 
+    /// <summary>Like <see cref="ReadAsync"/>, but the reader provides the memory, which saves a copy after a network.</summary>
+    ValueTask<DriveResult<ShardBytes>> FetchAsync(long offset, int length, CancellationToken cancellationToken) =>
+        ShardBytes.ReadAsync(this, offset, length, cancellationToken);
+
     /// <summary>Reads and verifies one whole chunk, if that needs no wait for a device or a network.</summary>
     /// <returns>
     /// False if the range is not exactly one chunk, or is not cached, or is damaged. The buffer's content is then undefined, and

@@ -4,10 +4,10 @@ namespace Cairn.Cluster.RemoteDrives;
 public sealed record RemoteDriveOptions
 {
     /// <summary>
-    /// The maximum number of shard bytes in one message. It is large enough to keep the overhead per message low, and
-    /// small enough for several shards to share a connection fairly.
+    /// The maximum number of shard bytes in one message. A write is also limited to half of the window. Every release
+    /// serves reads of this size.
     /// </summary>
-    public int ChunkBytes { get; init; } = 256 << 10;
+    public int ChunkBytes { get; init; } = 1 << 20;
 
     /// <summary>
     /// The maximum number of a shard's bytes that are sent but not yet acknowledged. At this limit, the writer waits.

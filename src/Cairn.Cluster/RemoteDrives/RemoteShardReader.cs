@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
@@ -46,6 +47,14 @@ internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShar
         return wanted;
     }
 
+    public ValueTask<DriveResult<ShardBytes>> FetchAsync(long offset, int length, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return length > 0 && length <= handle.Options.ChunkBytes && length <= Length - offset
+            ? FetchPartAsync(offset, length, cancellationToken)
+            : ShardBytes.ReadAsync(this, offset, length, cancellationToken);
+    }
+
     public ValueTask DisposeAsync()
     {
         if (!_isDisposed)
@@ -60,23 +69,36 @@ internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShar
     private async ValueTask<DriveResult<int>> ReadPartAsync(
         long offset, Memory<byte> destination, CancellationToken cancellationToken)
     {
+        DriveResult<ShardBytes> part = await FetchPartAsync(offset, destination.Length, cancellationToken);
+        if (!part.IsOk)
+        {
+            return part.Fault;
+        }
+
+        using (part.Value.Owner)
+        {
+            part.Value.Memory.CopyTo(destination);
+        }
+
+        return destination.Length;
+    }
+
+    private async ValueTask<DriveResult<ShardBytes>> FetchPartAsync(
+        long offset, int count, CancellationToken cancellationToken)
+    {
         Frame frame = handle.Request(DriveCallKind.ReadShard);
         ByteWriter writer = new(frame);
         writer.Number(offset);
-        writer.Number(destination.Length);
-        using DriveReply reply = await handle.CallAsync(frame, cancellationToken);
-        if (reply.Fault != DriveFault.None)
-        {
-            return reply.Fault;
-        }
+        writer.Number(count);
+        DriveReply reply = await handle.CallAsync(frame, cancellationToken);
 
         // The length of an open shard does not change, so a response with a different length than requested is damaged.
-        if (reply.Body.Length != destination.Length)
+        if (reply.Fault != DriveFault.None || reply.Body.Length != count)
         {
-            return DriveFault.Io;
+            reply.Dispose();
+            return reply.Fault == DriveFault.None ? DriveFault.Io : reply.Fault;
         }
 
-        reply.Body.CopyTo(destination);
-        return destination.Length;
+        return new ShardBytes(MemoryMarshal.AsMemory(reply.Body), reply);
     }
 }

@@ -38,7 +38,7 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
 
         // Even a small window holds two chunks, so that one travels while the other is written.
         int maxSize = handle.Options.ChunkBytes;
-        if (2 * maxSize > handle.Options.WindowBytes)
+        while (2 * maxSize > handle.Options.WindowBytes)
         {
             maxSize /= 2;
         }

@@ -68,34 +68,13 @@ public sealed class BodyDigests : IDisposable
             return ValueTask.CompletedTask;
         }
 
-        _claimed?.Append(bytes.Span);
-        if (_kept != _claimed)
-        {
-            _kept?.Append(bytes.Span);
-        }
-
-        if (_needsSha256 && Sha256Combiner is { } lanes)
-        {
-            return AppendInLanesAsync(lanes, bytes);
-        }
-
-        if (bytes.Length == _length)
-        {
-            if (_needsSha256)
-            {
-                SHA256.HashData(bytes.Span, Sha256);
-            }
-
-            return _md5!.AppendAsync(bytes);
-        }
-
-        if (_needsSha256)
-        {
-            _sha256 ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-            _sha256.AppendData(bytes.Span);
-        }
-
         _md5 ??= _combiner.OpenStream();
+        if (_combiner.IsForBulk || Sha256Combiner is not null)
+        {
+            return AppendLargeAsync(_md5, bytes);
+        }
+
+        AppendAlone(bytes.Span);
         return _md5.AppendAsync(bytes);
     }
 
@@ -127,20 +106,53 @@ public sealed class BodyDigests : IDisposable
         _kept?.Dispose();
     }
 
-    // Both hashes may wait for their turn, so they wait at the same time.
-    private async ValueTask AppendInLanesAsync(Sha256Combiner lanes, ReadOnlyMemory<byte> bytes)
+    // The lanes are entered first, because other bodies may be about to be hashed in them.
+    private async ValueTask AppendLargeAsync(HashStream md5, ReadOnlyMemory<byte> bytes)
     {
-        _md5 ??= _combiner.OpenStream();
-        _sharedSha256 ??= lanes.OpenStream();
-        Task sha256 = _sharedSha256.AppendAsync(bytes).AsTask();
+        _sharedSha256 ??= _needsSha256 ? Sha256Combiner?.OpenStream() : null;
+        Task sha256 = _sharedSha256?.AppendAsync(bytes).AsTask() ?? Task.CompletedTask;
+        Task tag = md5.AppendAsync(bytes).AsTask();
         try
         {
-            await _md5.AppendAsync(bytes);
+            // The caller starts the other bodies next, and another thread can then compute the remaining digests.
+            if (!tag.IsCompleted)
+            {
+                await Task.Yield();
+            }
+
+            AppendAlone(bytes.Span);
         }
         finally
         {
+            await tag.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await sha256;
         }
+
+        await tag;
+    }
+
+    /// <summary>Computes the digests that do not use lanes.</summary>
+    private void AppendAlone(ReadOnlySpan<byte> bytes)
+    {
+        _claimed?.Append(bytes);
+        if (_kept != _claimed)
+        {
+            _kept?.Append(bytes);
+        }
+
+        if (!_needsSha256 || _sharedSha256 is not null)
+        {
+            return;
+        }
+
+        if (bytes.Length == _length)
+        {
+            SHA256.HashData(bytes, Sha256);
+            return;
+        }
+
+        _sha256 ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        _sha256.AppendData(bytes);
     }
 
     private void HashNothing()

@@ -16,7 +16,7 @@ internal sealed class ConnectionBuffers : MemoryPool<byte>
     /// </summary>
     public const int BlockSize = 32 << 10;
 
-    /// <summary>A download asks for a block that holds a whole chunk of a shard.</summary>
+    /// <summary>A download asks for a block that holds a whole chunk of a shard, or brings its own.</summary>
     private const int LargeBlockSize = 64 << 10;
 
     private const int MaxIdle = 512;
@@ -29,7 +29,12 @@ internal sealed class ConnectionBuffers : MemoryPool<byte>
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, LargeBlockSize);
-        return minBufferSize <= BlockSize ? _blocks.Rent() : _largeBlocks.Rent();
+        if (minBufferSize <= BlockSize)
+        {
+            return _blocks.Rent();
+        }
+
+        return BlockHandover.TryTake(minBufferSize) ?? _largeBlocks.Rent();
     }
 
     protected override void Dispose(bool disposing)

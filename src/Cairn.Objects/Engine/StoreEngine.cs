@@ -59,6 +59,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
 
         Data = new DataStore(this);
+        Hashes = new HashGroups(environment.Work);
         Usages = new UsageSurvey(this);
         Jobs.FindOutage = new QuorumWait(this).FindOutage;
         Jobs.CanOutageCause = QuorumWait.CanCause;
@@ -105,6 +106,8 @@ internal sealed class StoreEngine : IAsyncDisposable
     public RegisterQuorum Quorum { get; }
 
     public DataStore Data { get; }
+
+    public HashGroups Hashes { get; }
 
     public UsageSurvey Usages { get; }
 

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Cairn.Primitives.Memory;
 
 /// <summary>Divides the memory of a node among everything that grows with load or with data.</summary>
@@ -26,6 +28,8 @@ public sealed class MemoryBudget
     /// <summary>Every part has its full size under this limit.</summary>
     private const long AmpleBytes = 16L << 30;
 
+    private const int MinStepBytes = 512 << 10;
+
     /// <summary>The limit allows one connection for each of these. Most connections hold far less, and only while they are busy.</summary>
     private const int BytesPerConnection = 512 << 10;
 
@@ -47,6 +51,7 @@ public sealed class MemoryBudget
         CacheBytes = Math.Min(FullCacheBytes, HeapBytes / 5);
         ReadAheadBytes = (int)Math.Clamp(total >> 14, 32 << 10, 1 << 20);
         ShardWindowBytes = (int)Math.Clamp(total >> 12, 256 << 10, 1 << 20);
+        StepBytes = 1 << BitOperations.Log2((ulong)Math.Clamp(total >> 13, MinStepBytes, 2 << 20));
         MaxConnections = (int)Math.Min(int.MaxValue / 2, total / BytesPerConnection);
         int maxWaiting = (int)Math.Min(int.MaxValue, total / 16 / ReadAheadBytes);
         SmallRequests = new MemoryShare(HeapBytes / 16, maxWaiting, time);
@@ -81,6 +86,10 @@ public sealed class MemoryBudget
     /// <summary>How much of a shard may be on its way to another node before that node confirms it.</summary>
     public int ShardWindowBytes { get; }
 
+    /// <summary>How much of an object a transfer handles in one step.</summary>
+    /// <remarks>Each step has a fixed cost. Steps grow with the limit, so that larger ones never mean fewer transfers.</remarks>
+    public int StepBytes { get; private init; }
+
     /// <summary>For requests that need only a few buffers, and only for a moment.</summary>
     public MemoryShare SmallRequests { get; }
 
@@ -96,8 +105,9 @@ public sealed class MemoryBudget
     /// <summary>For the processes of SQL workers.</summary>
     public MemoryShare Queries { get; }
 
-    /// <summary>A budget under which every cache has its full size, for tools and tests.</summary>
-    public static MemoryBudget CreateAmple(TimeProvider time) => new(new(AmpleBytes, MemorySource.Machine), hasTables: true, time);
+    /// <summary>A budget under which every cache has its full size, for tools and tests. Transfers take small steps.</summary>
+    public static MemoryBudget CreateAmple(TimeProvider time) =>
+        new(new(AmpleBytes, MemorySource.Machine), hasTables: true, time) { StepBytes = MinStepBytes };
 
     /// <summary>The limit and its main shares, as one line for people.</summary>
     public override string ToString()

@@ -53,6 +53,11 @@ internal static class DriveShardContract
                 int expected = Math.Max(0, Math.Min(length, content.Length - offset));
                 Expect.Equal(expected, await Expect.Ok(reader.ReadAsync(offset, read, default)));
                 Expect.Bytes(content.AsMemory(Math.Min(offset, content.Length), expected), read.AsMemory(0, expected));
+                ShardBytes fetched = await Expect.Ok(reader.FetchAsync(offset, length, default));
+                using (fetched.Owner)
+                {
+                    Expect.Bytes(read.AsMemory(0, expected), fetched.Memory);
+                }
             }
         }
     }

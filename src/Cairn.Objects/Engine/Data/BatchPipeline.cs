@@ -6,14 +6,15 @@ namespace Cairn.Objects.Engine.Data;
 /// <summary>Hashes, encodes and writes the batches of one body while the caller fills the next one.</summary>
 /// <remarks>
 /// Concurrency: one caller. Hashing and writing are two chains, each in the order of the body, and neither waits for the other.
+/// A batch waits for other bodies' batches (<see cref="HashGroups"/>) at most until the next one is submitted.
 /// Ownership: the pipeline creates every batch and is the only one to dispose it, after both chains are done with it.
 /// </remarks>
-/// <param name="work">Runs the hashing and the encoding on other threads.</param>
-/// <param name="body">The body, whose digests are computed from the batches.</param>
+/// <param name="work">Runs the encoding on other threads.</param>
+/// <param name="hashes">Computes the body's digests from the batches. The pipeline disposes it.</param>
 /// <param name="shardCount">The number of data and parity shards.</param>
 /// <param name="createBatch">Creates the batch with the given index.</param>
-internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int shardCount, Func<long, StripeBatch> createBatch)
-    : IAsyncDisposable
+internal sealed class BatchPipeline(
+    IWorkScheduler work, HashGroups.BodyQueue hashes, int shardCount, Func<long, StripeBatch> createBatch) : IAsyncDisposable
 {
     /// <summary>
     /// This is one more than overlapping requires, so that a delayed stage catches up instead of delaying the others.
@@ -21,8 +22,6 @@ internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int s
     public const int MaxInFlight = 2;
 
     private readonly Queue<(StripeBatch Batch, Task Hashing, Task Writing)> _inFlight = new(MaxInFlight + 1);
-    private Task _hashing = Task.CompletedTask;
-    private Task _writing = Task.CompletedTask;
     private StripeBatch? _filling;
     private long _created;
 
@@ -30,18 +29,22 @@ internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int s
     public StripeBatch Filling => _filling ??= createBatch(_created++);
 
     /// <summary>
-    /// The checksum that each drive must compute for its shard. They are complete after <see cref="FinishAsync"/>.
+    /// The checksum that each drive must compute for its shard. They are complete when <see cref="Writing"/> is.
     /// </summary>
     public ShardChecksum[] Checksums { get; } = new ShardChecksum[shardCount];
+
+    /// <summary>Ends when all submitted batches have been passed to the drives.</summary>
+    public Task Writing { get; private set; } = Task.CompletedTask;
 
     /// <summary>Starts to hash and write the batch that was filled.</summary>
     public void Submit(ShardSetWriter writer)
     {
         StripeBatch batch = Filling;
         _filling = null;
-        _hashing = HashAsync(_hashing, batch);
-        _writing = WriteAsync(_writing, writer, batch);
-        _inFlight.Enqueue((batch, _hashing, _writing));
+        hashes.Hurry();
+        Task hashing = hashes.Add(batch.Content);
+        Writing = WriteAsync(Writing, writer, batch);
+        _inFlight.Enqueue((batch, hashing, Writing));
     }
 
     /// <summary>Waits until another batch may be submitted.</summary>
@@ -58,6 +61,7 @@ internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int s
 
         try
         {
+            hashes.Hurry();
             await FinishOldestAsync();
         }
         finally
@@ -70,7 +74,10 @@ internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int s
     {
         _filling?.Dispose();
         _filling = null;
-        await FinishAsync();
+        using (hashes)
+        {
+            await FinishAsync();
+        }
     }
 
     private async Task FinishOldestAsync()
@@ -90,12 +97,6 @@ internal sealed class BatchPipeline(IWorkScheduler work, IObjectBody body, int s
 
             batch.Verify();
         }
-    }
-
-    private async Task HashAsync(Task before, StripeBatch batch)
-    {
-        await before;
-        await work.RunAsync(() => body.HashAsync(batch.Content).AsTask());
     }
 
     private async Task WriteAsync(Task before, ShardSetWriter writer, StripeBatch batch)

@@ -43,8 +43,13 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
             return await StageInlineAsync((int)announced, cancellationToken);
         }
 
+        long sizeBytes = body.Length is { } length ? StoredSizeOf(length) : long.MaxValue;
+        int stripes = TransferMemory.CountStripes(engine.Environment.Memory, code, sizeBytes);
         await using BatchPipeline batches = new(
-            engine.Environment.Work, body, code.Total, index => new StripeBatch(_id, index, code, _cipher));
+            engine.Environment.Work,
+            engine.Hashes.Open(body),
+            code.Total,
+            index => new StripeBatch(_id, index, code, stripes, _cipher));
         StripeBatch first = batches.Filling;
         bool isEnd = await FillAsync(first, cancellationToken);
         if (!isEnd || !IsInline(first.Length))
@@ -163,7 +168,17 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
                 }
 
                 isEnd = await FillAsync(batches.Filling, cancellationToken);
-                await batches.WaitForSpaceAsync();
+                if (batches.Filling.Length > 0)
+                {
+                    await batches.WaitForSpaceAsync();
+                }
+            }
+
+            // The last batches are hashed while the drives sync. If a digest is wrong, the sealed shards are removed.
+            await batches.Writing;
+            if (writer.IsEnough)
+            {
+                await writer.SealAsync(batches.Checksums);
             }
         }
         finally
@@ -178,12 +193,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
         }
 
         BodyDigest digest = await body.FinishAsync(cancellationToken);
-        await writer.SealAsync(batches.Checksums);
-        if (!writer.IsEnough)
-        {
-            return writer.IsFull ? ObjectError.StorageFull : ObjectError.WriteQuorumLost;
-        }
-
+        writer.Keep();
         return new StagedData
         {
             Partition = partition,

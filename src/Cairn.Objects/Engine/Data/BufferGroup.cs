@@ -1,3 +1,4 @@
+using System.Buffers;
 using Cairn.Primitives.Memory;
 
 namespace Cairn.Objects.Engine.Data;
@@ -13,7 +14,7 @@ namespace Cairn.Objects.Engine.Data;
 /// </remarks>
 internal sealed class BufferGroup : IDisposable
 {
-    private readonly List<PooledBuffer<byte>> _buffers = [];
+    private readonly List<IDisposable> _buffers = [];
     private readonly HolderCount _holders = new();
     private readonly Loan _owner;
 
@@ -23,12 +24,24 @@ internal sealed class BufferGroup : IDisposable
     public Memory<byte> Rent(int length)
     {
         PooledBuffer<byte> buffer = BufferPool.Rent(length);
+        Adopt(buffer);
+        return buffer.Memory[..length];
+    }
+
+    /// <summary>Takes ownership of a buffer. Only the owner and the holders of loans may call this.</summary>
+    public void Adopt(IDisposable buffer)
+    {
         lock (_buffers)
         {
             _buffers.Add(buffer);
         }
+    }
 
-        return buffer.Memory[..length];
+    /// <summary>Lends a part of one of the buffers, and keeps all of them until the loan is disposed.</summary>
+    public IMemoryOwner<byte> Lend(Memory<byte> part)
+    {
+        ObjectDisposedException.ThrowIf(!_holders.TryAdd(), this);
+        return new Loan(this) { Memory = part };
     }
 
     /// <summary>Keeps the buffers until the loan is disposed. Null if they are back in the pool already.</summary>
@@ -44,9 +57,11 @@ internal sealed class BufferGroup : IDisposable
         }
     }
 
-    private sealed class Loan(BufferGroup group) : IDisposable
+    private sealed class Loan(BufferGroup group) : IMemoryOwner<byte>
     {
         private BufferGroup? _group = group;
+
+        public Memory<byte> Memory { get; init; }
 
         public void Dispose()
         {

@@ -15,8 +15,9 @@ namespace Cairn.Objects.Engine.Data;
 /// <remarks>
 /// Purpose: this class streams bytes from the drives to a client. It reads the next run of stripes while it sends the
 /// current one.
-/// Shard bytes are copied once, into the pipe. Drives cannot read directly into the pipe's memory, because an abandoned
-/// call may still write into its buffer later. Only <see cref="CachedChunks"/> avoids that copy.
+/// A client's connection sends unencrypted chunks from the buffers in which they arrived or were reconstructed. Drives
+/// cannot read into the pipe's own memory, because an abandoned call may still write into its buffer later. Only
+/// <see cref="CachedChunks"/> does that, because its reads never wait.
 /// Invariants: only the shards of the current piece are open, because a node limits how many shards another node may
 /// open.
 /// Failure: a drive that has failed is skipped. If too few others respond, all drives are retried for a limited time.
@@ -256,7 +257,7 @@ internal sealed class ObjectDataReader(
         PipeWriter destination, int index, long offset, long count, PieceOpening? opening, CancellationToken cancellationToken)
     {
         DataPiece piece = _pieces[index];
-        int maxStripes = StripeBatch.StripesFor(piece.Code);
+        int maxStripes = TransferMemory.CountStripes(engine.Environment.Memory, piece.Code, count);
         StripeRange range = StripeRange.First(new StripeGeometry(piece.Size, piece.Code.DataShards), offset, count, maxStripes);
         Task<StripeRun?> reading = ReadAsync(index, range, cancellationToken);
         while (true)

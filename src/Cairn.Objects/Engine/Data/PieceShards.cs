@@ -114,7 +114,7 @@ internal sealed class PieceShards : IAsyncDisposable
     }
 
     /// <summary>
-    /// Reads one shard's range into its buffer in the run. The read succeeds only if it returns all bytes.
+    /// Adds one shard's range to the run. The read succeeds only if it returns all bytes.
     /// </summary>
     public async ValueTask<DriveResult<bool>> ReadAsync(int position, StripeRun run)
     {
@@ -144,13 +144,20 @@ internal sealed class PieceShards : IAsyncDisposable
                 return Failed(position, DriveFault.Corrupt);
             }
 
-            DriveResult<int> read = await _partition.Drives[position].ReadShardAsync(
-                opened.Value, run.Offset, run.PlaceOf(position));
-            if (!read.IsOk || read.Value != run.Length)
+            DriveResult<ShardBytes> read = await _partition.Drives[position].FetchShardAsync(
+                opened.Value, run.Offset, run.Length);
+            if (!read.IsOk)
             {
-                return Failed(position, read.IsOk ? DriveFault.Corrupt : read.Fault);
+                return Failed(position, read.Fault);
             }
 
+            if (read.Value.Memory.Length != run.Length)
+            {
+                read.Value.Owner.Dispose();
+                return Failed(position, DriveFault.Corrupt);
+            }
+
+            run.Adopt(position, read.Value);
             run.NoteArrived(position);
             return true;
         }

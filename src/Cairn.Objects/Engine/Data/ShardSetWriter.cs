@@ -12,13 +12,13 @@ namespace Cairn.Objects.Engine.Data;
 /// ended. Calls have a deadline, but canceling the request does not cancel them. Otherwise it would be unknown when a
 /// writer is no longer in use.
 /// Concurrency: one caller.
-/// Failure: disposing without sealing leaves nothing behind on the drives that respond.
+/// Failure: disposing without Keep leaves nothing behind on the drives that respond.
 /// </remarks>
 internal sealed class ShardSetWriter(
     StoreEngine engine, Partition partition, DataId data, int leastHolders) : IAsyncDisposable
 {
     private readonly IShardWriter?[] _writers = new IShardWriter?[partition.Width];
-    private bool _isSealed;
+    private bool _isKept;
 
     /// <summary>The drives that have received all bytes so far.</summary>
     public PositionSet Live { get; private set; }
@@ -62,12 +62,13 @@ internal sealed class ShardSetWriter(
         {
             throw new BufferCorruptedException("on its way to a drive");
         }
-
-        _isSealed = IsEnough;
     }
 
+    /// <summary>Lets the sealed shards outlive this writer.</summary>
+    public void Keep() => _isKept = true;
+
     /// <summary>
-    /// Releases the shards, and removes them unless enough were sealed. The work continues in the background.
+    /// Releases the shards, and removes them unless they are kept. The work continues in the background.
     /// </summary>
     public ValueTask DisposeAsync()
     {
@@ -83,9 +84,9 @@ internal sealed class ShardSetWriter(
     private async Task EndAsync(int position)
     {
         await _writers[position]!.DisposeAsync();
-        if (!_isSealed)
+        if (!_isKept)
         {
-            // Some drives may have sealed their shard before it became clear that too few would.
+            // Some drives may have sealed their shard before it became clear that the write fails.
             _ = await partition.Drives[position].DropShardAsync(data);
         }
     }

@@ -21,10 +21,6 @@ namespace Cairn.Objects.Engine.Data;
 /// </remarks>
 internal sealed class StripeBatch : IDisposable
 {
-    // This is large enough for hashing to run without gaps between batches, and small enough for each request to hold a
-    // few.
-    private const int TargetPayload = 512 * 1024;
-
     private const int ChunkSize = StripeGeometry.ChunkSize;
 
     private readonly BufferGroup _buffers = new();
@@ -42,10 +38,10 @@ internal sealed class StripeBatch : IDisposable
     /// <param name="data">The piece that the batch belongs to.</param>
     /// <param name="index">How many batches of the piece come before this one.</param>
     /// <param name="code">The erasure code for the payload.</param>
+    /// <param name="stripes">The number of stripes in each full batch of the piece.</param>
     /// <param name="cipher">Encrypts the content into the payload. If null, they are the same bytes.</param>
-    public StripeBatch(DataId data, long index, ErasureCode code, PieceCipher? cipher)
+    public StripeBatch(DataId data, long index, ErasureCode code, int stripes, PieceCipher? cipher)
     {
-        int stripes = StripesFor(code);
         int chunks = stripes * code.DataShards;
         _data = data;
         _firstStripe = index * stripes;
@@ -60,9 +56,6 @@ internal sealed class StripeBatch : IDisposable
             _arrived[chunk] = ShardChecksum.BeginChunk(data, StripeOf(chunk));
         }
     }
-
-    /// <summary>Returns the number of stripes in a full batch.</summary>
-    public static int StripesFor(ErasureCode code) => Math.Max(1, TargetPayload / (code.DataShards * ChunkSize));
 
     /// <summary>
     /// The size of the payload in bytes. It is final once the batch is full or contains the end of the body.

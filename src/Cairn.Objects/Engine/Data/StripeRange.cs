@@ -103,10 +103,19 @@ internal readonly record struct StripeRange
                 long chunkStart = (stripe * _geometry.StripeSize) + ((long)shard * chunk);
                 long from = Math.Max(_offset, chunkStart);
                 long to = Math.Min(_end, Math.Min(chunkStart + chunk, _geometry.Size));
-                if (from < to)
+                if (from >= to)
                 {
-                    long column = (stripe * StripeGeometry.ChunkSize) + (from - chunkStart) - ColumnOffset;
-                    destination.Append(run[shard].Span.Slice((int)column, (int)(to - from)), opening);
+                    continue;
+                }
+
+                int column = (int)((stripe * StripeGeometry.ChunkSize) + (from - chunkStart) - ColumnOffset);
+                if (opening is null)
+                {
+                    run.AppendTo(destination, shard, column, (int)(to - from));
+                }
+                else
+                {
+                    opening.Append(destination, run[shard].Span.Slice(column, (int)(to - from)));
                 }
             }
         }

@@ -1,11 +1,15 @@
+using System.Buffers;
+using Cairn.Drives;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Objects.Engine.Data;
 
 /// <summary>The buffers for reading a few stripes: the same byte range ("columns") of each shard.</summary>
 /// <remarks>
-/// Ownership: one owner disposes the run. Calls to drives borrow it, because an abandoned call may still write to it.
+/// Ownership: one owner disposes the run. Calls to drives borrow it, because an abandoned call may still add to it. A
+/// client's connection borrows the chunks that it has yet to send.
 /// </remarks>
 /// <param name="offset">The offset of the range in each shard.</param>
 /// <param name="length">The length of the range in each shard, in bytes.</param>
@@ -25,19 +29,35 @@ internal sealed class StripeRun(long offset, int length, int total) : IDisposabl
     /// <summary>The columns will be stored again, so <see cref="Verify"/> must be able to check them.</summary>
     public bool IsChecked { get; init; }
 
-    /// <summary>
-    /// Returns the buffer that a drive fills with its shard's columns. Each shard may have only one caller.
-    /// </summary>
+    /// <summary>Returns the buffer for a shard's columns. Each shard may have only one caller.</summary>
     public Memory<byte> PlaceOf(int index) => _shards[index] ??= _buffers.Rent(length);
 
-    /// <summary>
-    /// Returns a separate buffer for reconstructed columns, because a late drive may still be filling the shard's other
-    /// buffer.
-    /// </summary>
+    /// <summary>Makes the buffer in which a drive has delivered a shard's columns their place.</summary>
+    public void Adopt(int index, ShardBytes columns)
+    {
+        _buffers.Adopt(columns.Owner);
+        _shards[index] = columns.Memory;
+    }
+
+    /// <summary>Returns a separate buffer for reconstructed columns, because a late drive may still deliver the shard.</summary>
     public Memory<byte> ComputedPlaceOf(int index) => _computed[index] ??= _buffers.Rent(length);
 
     /// <summary>The columns of a shard, read or computed.</summary>
     public ReadOnlyMemory<byte> this[int index] => _computed[index] ?? _shards[index] ?? default;
+
+    /// <summary>Appends some columns of a shard to a pipe. A client's connection sends a whole chunk without a copy.</summary>
+    public void AppendTo(IBufferWriter<byte> pipe, int index, int column, int count)
+    {
+        Memory<byte> bytes = (_computed[index] ?? _shards[index])!.Value.Slice(column, count);
+        if (count == StripeGeometry.ChunkSize && !IsChecked)
+        {
+            BlockHandover.Append(pipe, _buffers.Lend(bytes));
+        }
+        else
+        {
+            pipe.Append(bytes.Span);
+        }
+    }
 
     /// <summary>Returns the columns of a shard as chunks, which a drive can write without copying them.</summary>
     public ReadOnlyMemory<byte>[] ChunksOf(int index)

@@ -1,5 +1,6 @@
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Objects.Engine.Data;
 
@@ -47,7 +48,12 @@ public sealed class TransferMemory
 
     private ErasureCode Code => _engine.Layout.Standard;
 
-    private long BatchPayload => (long)StripeBatch.StripesFor(Code) * Code.DataShards * StripeGeometry.ChunkSize;
+    /// <summary>Returns how many stripes a transfer of this size reads or writes in one step.</summary>
+    internal static int CountStripes(MemoryBudget memory, ErasureCode code, long sizeBytes)
+    {
+        int stripeBytes = code.DataShards * StripeGeometry.ChunkSize;
+        return (int)Math.Clamp(memory.StepBytes / stripeBytes, 1, (sizeBytes / stripeBytes) + 1);
+    }
 
     /// <param name="sizeBytes">The size of the body; null if it is not known.</param>
     public long EstimateWrite(long? sizeBytes)
@@ -60,8 +66,9 @@ public sealed class TransferMemory
             return 3 * size * Code.Total / SmallPieces.GetCode(_engine.Layout, Code, size).DataShards;
         }
 
-        long batches = Math.Min((size / BatchPayload) + 1, BatchPipeline.MaxInFlight + 1);
-        return ((batches * BatchPayload / Code.DataShards) + _shardBytes) * Code.Total;
+        long payload = GetStepPayload(size);
+        long batches = Math.Min((size / payload) + 1, BatchPipeline.MaxInFlight + 1);
+        return ((batches * payload / Code.DataShards) + _shardBytes) * Code.Total;
     }
 
     /// <param name="sizeBytes">The length of the range that is read.</param>
@@ -72,11 +79,14 @@ public sealed class TransferMemory
             return Opening;
         }
 
-        // One run is read while another one is sent, and the connection holds a copy of the second.
+        // One run is read while another one is sent, and the destination may hold a copy of the second.
         // In a cluster, up to half of a run is computed from local parity, which needs buffers of its own.
-        long run = Math.Min(sizeBytes, BatchPayload);
+        long run = Math.Min(sizeBytes, GetStepPayload(sizeBytes));
         return (3 * run) + (_hasOtherNodes ? run / 2 : 0) + ((long)Code.DataShards * _shardBytes / 2);
     }
+
+    private long GetStepPayload(long sizeBytes) =>
+        (long)CountStripes(_engine.Environment.Memory, Code, sizeBytes) * Code.DataShards * StripeGeometry.ChunkSize;
 
     private bool IsInline(long size) => size <= (long)Code.DataShards * _engine.Options.InlineShardLimit;
 }

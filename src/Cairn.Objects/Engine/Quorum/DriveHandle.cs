@@ -151,6 +151,9 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     public ValueTask<DriveResult<int>> ReadShardAsync(IShardReader reader, long offset, Memory<byte> destination) =>
         GuardShardAsync(reader.ReadAsync(offset, destination, timing.Deadline()), DriveCall.ReadShard);
 
+    public ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length) =>
+        GuardShardAsync(reader.FetchAsync(offset, length, timing.Deadline()), DriveCall.ReadShard);
+
     public ValueTask<DriveFault> WriteShardAsync(IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs) =>
         Guard(writer.WriteAsync(runs, timing.Deadline()), DriveCall.Write);
 

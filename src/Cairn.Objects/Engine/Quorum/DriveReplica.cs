@@ -61,6 +61,9 @@ internal sealed class DriveReplica : Replica
     public override ValueTask<DriveResult<int>> ReadShardAsync(
         IShardReader reader, long offset, Memory<byte> destination) => Drive.ReadShardAsync(reader, offset, destination);
 
+    public override ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length) =>
+        Drive.FetchShardAsync(reader, offset, length);
+
     public override ValueTask<DriveFault> WriteShardAsync(
         IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs) => Drive.WriteShardAsync(writer, runs);
 

@@ -152,6 +152,9 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
     public override ValueTask<DriveResult<int>> ReadShardAsync(
         IShardReader reader, long offset, Memory<byte> destination) => leaving.ReadShardAsync(reader, offset, destination);
 
+    public override ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length) =>
+        leaving.FetchShardAsync(reader, offset, length);
+
     // The writer records the response times of the two drives separately.
     public override ValueTask<DriveFault> WriteShardAsync(
         IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs) =>

@@ -1,5 +1,7 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using Cairn.Http.Hosting;
+using Cairn.Primitives.Memory;
 using Cairn.TestSupport.Memory;
 using Xunit;
 
@@ -37,5 +39,36 @@ public sealed class ConnectionBuffersTests
         IMemoryOwner<byte> block = buffers.Rent();
         buffers.Dispose();
         block.Dispose();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_chunk_is_sent_from_its_own_buffer_and_released_afterward(bool isConnection)
+    {
+        using ConnectionBuffers buffers = new();
+        Pipe pipe = new(new PipeOptions(isConnection ? buffers : null, pauseWriterThreshold: 0));
+        using Chunk chunk = new();
+        pipe.Writer.Write("head"u8);
+        BlockHandover.Append(pipe.Writer, chunk);
+        pipe.Writer.Write("tail"u8);
+        await pipe.Writer.CompleteAsync();
+
+        ReadOnlySequence<byte> sent = (await pipe.Reader.ReadAsync(TestContext.Current.CancellationToken)).Buffer;
+        Assert.Equal([.. "head"u8, .. chunk.Memory.Span, .. "tail"u8], sent.ToArray());
+        Assert.Equal(isConnection, sent.Slice(4).FirstSpan.Overlaps(chunk.Memory.Span));
+        Assert.Equal(isConnection ? 0 : 1, chunk.Disposals);
+        await pipe.Reader.CompleteAsync();
+        Assert.Equal(1, chunk.Disposals);
+        Assert.Null(BlockHandover.TryTake(chunk.Memory.Length));
+    }
+
+    private sealed class Chunk : IMemoryOwner<byte>
+    {
+        public Memory<byte> Memory { get; } = Enumerable.Range(0, 64 << 10).Select(index => (byte)(index % 251)).ToArray();
+
+        public int Disposals { get; private set; }
+
+        public void Dispose() => Disposals++;
     }
 }

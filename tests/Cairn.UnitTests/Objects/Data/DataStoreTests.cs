@@ -223,6 +223,16 @@ public sealed class DataStoreTests
     });
 
     [Fact]
+    public void A_body_with_a_wrong_digest_leaves_no_shard_behind() => QuorumFixture.Run(4, async store =>
+    {
+        using MemoryBody body = new(Content(1_400_000)) { IsRejected = true };
+        await Assert.ThrowsAsync<InvalidDataException>(() => store.Engine.Data.StageAsync(
+            QuorumFixture.Key("a"), StorageClasses.Standard, seal: null, body, TestContext.Current.CancellationToken).AsTask());
+        await store.SettleAsync();
+        Assert.Empty(Enumerable.Range(0, 4).SelectMany(store.ShardFilesOn));
+    });
+
+    [Fact]
     public void Staged_data_that_is_discarded_is_dropped_from_the_drives() => QuorumFixture.Run(4, async store =>
     {
         var key = QuorumFixture.Key("a");

@@ -12,6 +12,9 @@ internal sealed class MemoryBody(byte[] content, bool isAnnounced = true) : IObj
 
     public int? BreaksAt { get; init; }
 
+    /// <summary>The body arrives whole, and then turns out to be wrong.</summary>
+    public bool IsRejected { get; init; }
+
     public int MaxRead { get; init; } = 50_000;
 
     public long? Length => isAnnounced ? content.Length : null;
@@ -48,7 +51,8 @@ internal sealed class MemoryBody(byte[] content, bool isAnnounced = true) : IObj
     }
 
     public ValueTask<BodyDigest> FinishAsync(CancellationToken cancellationToken) =>
-        _hashed == content.Length
+        IsRejected ? throw new InvalidDataException("The body does not match its digest.")
+        : _hashed == content.Length
             ? new(new BodyDigest(_md5.GetHashAndReset(), null))
             : throw new InvalidOperationException("Not all was hashed.");
 
