@@ -24,6 +24,10 @@ environment: {}
 # Otherwise, a key is derived from the root password.
 tables: true
 
+# Sets --tables-postgres-semantics, which changes the results of some statements: see docs/tables/postgres-sql.md. An upgrade with
+# --reuse-values leaves it off.
+postgresSemantics: true
+
 # Nodes on the same machine fail together. Allow this only to try out Cairn on fewer machines.
 shareMachines: false
 

@@ -89,7 +89,7 @@ spec:
             {{- end }}
             - name: CAIRN_TABLES
               value: {{ ternary "off" "on" (empty .Values.tables) | quote }}
-            {{- if not (hasKey (include "cairn.environment" . | fromJson) "CAIRN_TABLES_POSTGRES_SEMANTICS") }}
+            {{- if and .Values.postgresSemantics (not (hasKey (include "cairn.environment" . | fromJson) "CAIRN_TABLES_POSTGRES_SEMANTICS")) }}
             - name: CAIRN_TABLES_POSTGRES_SEMANTICS
               value: "on"
             {{- end }}
