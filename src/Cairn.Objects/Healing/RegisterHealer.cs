@@ -98,7 +98,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             // (2)
             Proposal late = Proposal.Again(key, chosen, views.DataShardsOf(chosen), chosen.Ballot) with
             {
-                IsNoted = chosen.IsCommitted,
+                IsNoted = views.IsNoted(verdict.Winner!),
             };
             if (await BringAsync(partition, late, target, cancellationToken) is { } outcome)
             {
@@ -132,7 +132,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             return new HealOutcome(HealVerdict.Unavailable);
         }
 
-        Proposal again = prepared.Views.ToProposal(winner, prepared.Ballot) with { IsNoted = winner.IsCommitted };
+        Proposal again = prepared.Views.ToProposal(winner, prepared.Ballot) with { IsNoted = prepared.Views.IsNoted(winner) };
         Partition partition = prepared.Views.Partition;
         return partition.PositionOf(target) < 0
             ? new HealOutcome(HealVerdict.Nothing)

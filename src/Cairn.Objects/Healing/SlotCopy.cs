@@ -156,7 +156,7 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
 
         // A second note for a committed value would send its event again.
         Proposal proposal = views.Judge(highest.Slot).Winner is { } winner
-            ? views.ToProposal(winner, ballot) with { IsNoted = winner.IsCommitted }
+            ? views.ToProposal(winner, ballot) with { IsNoted = views.IsNoted(winner) }
             : Proposal.Again(key, highest, 0, ballot).AsRemoval(ballot, views.NothingChosenSince(highest.Slot));
         AcceptRound round = await settler.ProposeAsync(views.Partition, proposal, cancellationToken);
         if (!round.IsChosen && !round.LackingShards.IsEmpty)

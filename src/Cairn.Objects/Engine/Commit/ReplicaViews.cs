@@ -531,6 +531,9 @@ internal sealed class ReplicaViews(
         };
     }
 
+    /// <summary>Whether a drive has committed the value under any of its ballots, and has thus noted it.</summary>
+    public bool IsNoted(ValueGroup group) => !FindCommitted(group).IsEmpty;
+
     /// <summary>Returns the value with the inline shards that arrived in the views.</summary>
     public RegisterValue ToValue(ValueGroup group)
     {
@@ -556,7 +559,10 @@ internal sealed class ReplicaViews(
     }
 
     // The notes of a write quorum survive whenever the value does. Added positions copy the value without a note.
-    private bool IsCommittedByQuorum(ValueGroup group)
+    private bool IsCommittedByQuorum(ValueGroup group) =>
+        (FindCommitted(group) & partition.Quorums.Established).Count >= partition.Quorums.Rules[0].Write;
+
+    private PositionSet FindCommitted(ValueGroup group)
     {
         PositionSet committed = default;
         foreach ((int position, _, _, RegisterEntry entry) in _held)
@@ -569,7 +575,7 @@ internal sealed class ReplicaViews(
             }
         }
 
-        return (committed & partition.Quorums.Established).Count >= partition.Quorums.Rules[0].Write;
+        return committed;
     }
 
     private int CountHoldersFor(RegisterEntry entry) => entry.Data.Count == 0

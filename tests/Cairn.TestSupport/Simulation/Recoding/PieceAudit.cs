@@ -37,7 +37,9 @@ internal sealed class PieceAudit
     {
         StoreLayout layout = _store.Layout;
         Dictionary<(RegisterKey Key, VersionId Slot), List<RegisterEntry>> values = [];
-        foreach (DriveBay bay in _store.Bays)
+
+        // Nothing waits for a drive that has left the layout, so it may still be offline.
+        foreach (DriveBay bay in _store.Bays.Where(bay => !_store.Elasticity!.HasLeft(bay.Id)))
         {
             foreach ((RegisterKey key, RegisterEntry entry) in await ListLiveAsync(bay))
             {

@@ -33,6 +33,32 @@ public sealed class RegisterHealerTests
         Assert.Empty(await LinesAsync(damaged));
     });
 
+    // The other drives have committed the value, and are just accepting it again under a higher ballot.
+    [Fact]
+    public void A_value_that_is_being_accepted_again_is_not_noted_again() => QuorumFixture.Run(4, async store =>
+    {
+        store.Engine.Commits.KindOf = static (_, _, _, _) => ChangeKind.Put;
+        store.Engine.Commits.IsFollowed = static () => ValueTask.FromResult(true);
+        RegisterKey key = QuorumFixture.Key("a");
+        FaultyDrive[] drives = store.DrivesOf(key);
+        drives[3].Miss(("Accept", 1));
+        await store.WriteAsync(key, "one");
+        await store.SettleAsync();
+        Ballot higher = store.Engine.Clock.Next();
+        foreach (FaultyDrive drive in drives[..3])
+        {
+            RegisterEntry held = Assert.Single((await drive.ReadAsync(key, null, false, default)).Value.Entries);
+            AcceptRequest again = new(key, held with { Ballot = higher, IsCommitted = false });
+            Assert.True((await drive.AcceptAsync(again, default)).Value.IsAccepted);
+        }
+
+        HealOutcome outcome = await new RegisterHealer(store.Engine).HealSlotAsync(
+            key, VersionId.Null, store.Engine.HandleOf(drives[3].Id), default);
+
+        Assert.Equal(HealVerdict.Healed, outcome.Verdict);
+        Assert.Empty((await drives[3].ListNotesAsync(Ballot.Zero, 10, default)).Value);
+    });
+
     // Regression: one of three that was only slow was not asked at all, and the other alone is no quorum.
     [Fact]
     public void A_drive_that_is_set_aside_has_its_say_where_others_are_too_few() => QuorumFixture.Run(3, async store =>
