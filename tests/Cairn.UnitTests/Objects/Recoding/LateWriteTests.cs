@@ -81,7 +81,7 @@ public sealed class LateWriteTests
     });
 
     [Fact]
-    public void Late_write_is_recoded_if_a_reader_commits_it() => CodeChangeRig.Run("3+1", "2+2", async rig =>
+    public void Late_write_is_recoded_if_its_node_never_commits_it() => CodeChangeRig.Run("3+1", "2+2", async rig =>
     {
         byte[] content = StoreFixture.Bytes(1_500_000);
         TaskCompletionSource end = new();
