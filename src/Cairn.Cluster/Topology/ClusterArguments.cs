@@ -73,15 +73,15 @@ public sealed class ClusterArguments
 
     /// <summary>
     /// Returns whether the endpoints of one node include all those of the other. If so, the difference is a proposal to
-    /// change the layout, and not a conflict.
+    /// change the layout, and not a conflict. Schemes are ignored, because TLS is turned on one node at a time.
     /// </summary>
     /// <param name="other">The arguments of another node.</param>
     /// <param name="isSetAside">Selects the endpoints to ignore in the comparison.</param>
     public bool AreNested(ClusterArguments other, Func<string, bool> isSetAside)
     {
         ArgumentNullException.ThrowIfNull(other);
-        HashSet<string> own = [.. Endpoints.Where(endpoint => !isSetAside(endpoint))];
-        HashSet<string> others = [.. other.Endpoints.Where(endpoint => !isSetAside(endpoint))];
+        HashSet<string> own = [.. Endpoints.Where(endpoint => !isSetAside(endpoint)).Select(RemoveScheme)];
+        HashSet<string> others = [.. other.Endpoints.Where(endpoint => !isSetAside(endpoint)).Select(RemoveScheme)];
         return own.IsSubsetOf(others) || others.IsSubsetOf(own);
     }
 
@@ -97,6 +97,8 @@ public sealed class ClusterArguments
     /// <summary>Returns these arguments without the settings whose names begin with a prefix.</summary>
     public ClusterArguments WithoutSettings(string prefix) =>
         new(Endpoints, _settings.Where(setting => !setting.Key.StartsWith(prefix, StringComparison.Ordinal)));
+
+    private static string RemoveScheme(string endpoint) => endpoint.Split("://", 2)[^1];
 
     private string Show(string key) => _settings.TryGetValue(key, out string? value) ? $"'{value}'" : "not set";
 

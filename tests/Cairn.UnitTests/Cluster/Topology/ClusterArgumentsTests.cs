@@ -5,6 +5,15 @@ namespace Cairn.UnitTests.Cluster.Topology;
 
 public sealed class ClusterArgumentsTests
 {
+    [Theory]
+    [InlineData("https://a:9000/one", true)]
+    [InlineData("https://a:9000/two", false)]
+    public void Turning_on_TLS_is_no_conflict(string endpoint, bool isNested)
+    {
+        ClusterArguments before = new(["http://a:9000/one"], []);
+        Assert.Equal(isNested, before.AreNested(new ClusterArguments([endpoint], []), static _ => false));
+    }
+
     [Fact]
     public void Two_nodes_name_what_one_of_them_lacks()
     {
