@@ -34,10 +34,10 @@ internal sealed class PendingWatch(StoreEngine engine)
     private readonly Dictionary<PendingSlot, Attempt> _attempts = [];
     private readonly Job _job = engine.Jobs.Add("settle");
 
-    /// <summary>Whether a drive of this node holds an abandoned write. Reading its key may need a write quorum.</summary>
-    /// <remarks>This property is safe to read from any thread.</remarks>
-    public bool HasAbandonedWrites => engine.Drives.Any(drive => FindPending(drive)
-        .Any(pending => engine.PartitionOf(pending.Key).PositionOf(drive) >= 0));
+    /// <summary>Whether this is a drive of this node that holds an abandoned write. Reading its key may need a write quorum.</summary>
+    /// <remarks>Any thread may call this method.</remarks>
+    public bool HasAbandonedWrites(DriveHandle drive) =>
+        FindPending(drive).Any(pending => engine.PartitionOf(pending.Key).PositionOf(drive) >= 0);
 
     public async Task RunAsync(CancellationToken stopping)
     {

@@ -79,6 +79,10 @@ public sealed class SafetyControl
         // Once a change is complete, the margins no longer allow for a late write that still has the old code.
         int weakened = placement.Layout.CodeChange is null ? _engine.Repairs.Count : _engine.Repairs.DamagedCount;
         bool hasDamage = weakened > 0 || healing.Drives.Any(drive => drive is { Unhealed: not null, Failed: 0 });
-        return new NodeView(drives, stalled, hasDamage, _pending.HasAbandonedWrites);
+
+        // A drive that stalls between an accept and its commit keeps the value pending, but no margin counts that drive.
+        bool hasAbandonedWrites =
+            placement.Drives.Any(drive => !stalled.Contains(drive.Id.ToString()) && _pending.HasAbandonedWrites(drive));
+        return new NodeView(drives, stalled, hasDamage, hasAbandonedWrites);
     }
 }
