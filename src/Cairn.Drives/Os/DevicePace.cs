@@ -7,14 +7,15 @@ namespace Cairn.Drives.Os;
 /// </summary>
 /// <remarks>
 /// Purpose: memory and the page cache respond in microseconds, which is less than two thread switches cost.
-/// The decision depends on how often calls wait. A call is also slow if its thread is preempted. That takes
-/// milliseconds, happens to one call in hundreds under load, and says nothing about the device. Counted in full, such
-/// calls would send two of three calls to other threads, so each sample is capped.
+/// The decision depends on how often calls wait. A call is also slow if its thread is preempted, or if it searches a
+/// large index on a slow processor. Another thread would not make such a call faster. So once calls take long enough to
+/// matter, a call counts only if its thread went to sleep. Each sample is capped, so that one outlier decides nothing.
 /// Limits: a device that hangs blocks the threads of the calls that run inline, so only a few are admitted at once.
 /// Concurrency: any thread.
 /// </remarks>
 /// <param name="limit">The maximum number of calls that run inline at once.</param>
-internal sealed class DevicePace(int limit)
+/// <param name="countSleeps">Returns how often the calling thread has gone to sleep.</param>
+internal sealed class DevicePace(int limit, Func<long> countSleeps)
 {
     // Switching to another thread and back takes 10 to 20 microseconds. A call that waits longer belongs on a drive's
     // thread.
@@ -28,6 +29,11 @@ internal sealed class DevicePace(int limit)
 
     private long _averageTicks;
     private int _entered;
+
+    public DevicePace(int limit)
+        : this(limit, LinuxCalls.CountSleeps)
+    {
+    }
 
     /// <summary>
     /// Creates an instance for reads. It admits more than one call, because a thread may be preempted during its call.
@@ -43,14 +49,14 @@ internal sealed class DevicePace(int limit)
         {
             return new ValueTask<T>(threads.RunAsync(() =>
             {
-                long dequeued = Stopwatch.GetTimestamp();
+                CallStart dequeued = Begin();
                 T result = call();
                 Record(dequeued);
                 return result;
             }));
         }
 
-        long started = Stopwatch.GetTimestamp();
+        CallStart started = Begin();
         try
         {
             return ValueTask.FromResult(call());
@@ -80,21 +86,34 @@ internal sealed class DevicePace(int limit)
         return false;
     }
 
-    /// <param name="startedTimestamp">When the first call started.</param>
+    /// <summary>Starts to measure a call, on the thread that makes it.</summary>
+    /// <remarks>Counting sleeps takes a system call, so it is skipped while the average is far below the threshold.</remarks>
+    public CallStart Begin() => new(Stopwatch.GetTimestamp(), Volatile.Read(ref _averageTicks) >= QuickTicks / 2 ? countSleeps() : null);
+
+    /// <param name="start">The start of the first call.</param>
     /// <param name="calls">The number of consecutive calls.</param>
-    public void Exit(long startedTimestamp, int calls = 1)
+    public void Exit(CallStart start, int calls = 1)
     {
-        Record(startedTimestamp, calls);
+        Record(start, calls);
         Interlocked.Decrement(ref _entered);
     }
 
     /// <summary>
     /// Records the duration of a call, wherever it ran. A race loses a sample, which does not matter.
     /// </summary>
-    public void Record(long startedTimestamp, int calls = 1)
+    public void Record(CallStart start, int calls = 1)
     {
-        long ticks = Math.Min((Stopwatch.GetTimestamp() - startedTimestamp) / calls, MostTicks);
+        long ticks = Math.Min((Stopwatch.GetTimestamp() - start.Timestamp) / calls, MostTicks);
+        if (start.Sleeps is { } sleeps && sleeps == countSleeps())
+        {
+            ticks = 0;
+        }
+
         long average = Volatile.Read(ref _averageTicks);
         Volatile.Write(ref _averageTicks, average + ((ticks - average) / Weight));
     }
+
+    /// <param name="Timestamp">When the call started.</param>
+    /// <param name="Sleeps">How often its thread had slept by then; null if that was not counted.</param>
+    public readonly record struct CallStart(long Timestamp, long? Sleeps);
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -15,6 +16,7 @@ internal static unsafe partial class LinuxCalls
     private const int NonBlocking = 4;
     private const int WithoutWaiting = 8;
     private const uint BeginWriting = 2;
+    private const int OfThread = 1;
 
     /// <summary>For <see cref="MayUse"/>: the permission to access a folder's entries.</summary>
     public const int Enter = 1;
@@ -57,6 +59,15 @@ internal static unsafe partial class LinuxCalls
         {
             // musl returns free pages by itself.
         }
+    }
+
+    /// <summary>Returns how often the calling thread has given up the processor to wait for something.</summary>
+    /// <remarks>If the system does not say, every call returns another number, as if the thread had slept.</remarks>
+    public static long CountSleeps()
+    {
+        // On 64-bit Linux, struct rusage consists of 18 longs, and ru_nvcsw is the last but one.
+        long* usage = stackalloc long[18];
+        return GetResourceUsage(OfThread, usage) == 0 ? usage[16] : Stopwatch.GetTimestamp();
     }
 
     /// <summary>fdatasync: makes a file's content and length durable.</summary>
@@ -269,6 +280,9 @@ internal static unsafe partial class LinuxCalls
 
     [LibraryImport("libc", EntryPoint = "close")]
     private static partial int Close(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "getrusage")]
+    private static partial int GetResourceUsage(int who, long* usage);
 
     [LibraryImport("libc", EntryPoint = "flock")]
     private static partial int FileLock(int descriptor, int operation);

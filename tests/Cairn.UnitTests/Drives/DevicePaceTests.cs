@@ -10,7 +10,10 @@ public sealed class DevicePaceTests
     private static readonly TimeSpan Quick = TimeSpan.FromMicroseconds(5);
     private static readonly TimeSpan Long = TimeSpan.FromMilliseconds(5);
 
-    private readonly DevicePace _pace = new(limit: 2);
+    private readonly DevicePace _pace;
+    private long _sleeps;
+
+    public DevicePaceTests() => _pace = new DevicePace(limit: 2, () => _sleeps);
 
     [Fact]
     public void Device_that_hangs_keeps_no_more_threads_than_the_limit()
@@ -64,9 +67,35 @@ public sealed class DevicePaceTests
         Assert.InRange(calls, 2, 8);
     }
 
-    private static long Began(TimeSpan ago) => Stopwatch.GetTimestamp() - (long)(ago.TotalSeconds * Stopwatch.Frequency);
+    [Fact]
+    public void Long_calls_that_never_sleep_stay_on_the_thread_of_the_caller()
+    {
+        for (int i = 1; i <= 10_000; i++)
+        {
+            _pace.Record(Began(Long));
+            Assert.True(IsQuick(), $"After {i} calls.");
+        }
+    }
 
-    private void Record(TimeSpan length) => _pace.Record(Began(length));
+    [Fact]
+    public void System_counts_the_sleeps_of_a_thread_and_nothing_else()
+    {
+        long before = LinuxCalls.CountSleeps();
+        Thread.Sleep(1);
+        Assert.True(LinuxCalls.CountSleeps() > before);
+        Assert.Contains(Enumerable.Range(0, 100), _ => LinuxCalls.CountSleeps() == LinuxCalls.CountSleeps());
+    }
+
+    private DevicePace.CallStart Began(TimeSpan ago) =>
+        _pace.Begin() with { Timestamp = Stopwatch.GetTimestamp() - (long)(ago.TotalSeconds * Stopwatch.Frequency) };
+
+    /// <summary>Records a call that waits for the device.</summary>
+    private void Record(TimeSpan length)
+    {
+        DevicePace.CallStart start = Began(length);
+        _sleeps++;
+        _pace.Record(start);
+    }
 
     // The call that asks counts as a quick one.
     private bool IsQuick()

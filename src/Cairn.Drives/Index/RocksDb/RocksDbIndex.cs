@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Os;
@@ -141,7 +140,7 @@ internal sealed class RocksDbIndex : IDriveIndex
             return values;
         }
 
-        long started = Stopwatch.GetTimestamp();
+        DevicePace.CallStart started = _readPace.Begin();
         try
         {
             Fill(family, keys, BlockUse.NotKept, values, absent);
@@ -343,7 +342,7 @@ internal sealed class RocksDbIndex : IDriveIndex
         IndexFamily family, IReadOnlyList<ReadOnlyMemory<byte>> keys, byte[]?[] values, List<int> absent) =>
         _threads.RunAsync(() =>
         {
-            long started = Stopwatch.GetTimestamp();
+            DevicePace.CallStart started = _readPace.Begin();
             Fill(family, keys, BlockUse.Kept, values, absent);
             _readPace.Record(started, absent.Count);
         });
@@ -416,7 +415,7 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     private byte[]? GetHere(IndexFamily family, ReadOnlySpan<byte> key)
     {
-        long started = Stopwatch.GetTimestamp();
+        DevicePace.CallStart started = _readPace.Begin();
         try
         {
             TryGet(family, key, BlockUse.NotKept, out byte[]? value);
@@ -430,7 +429,7 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     private Task<byte[]?> GetOnThreadAsync(IndexFamily family, ReadOnlyMemory<byte> key) => _threads.RunAsync(() =>
     {
-        long started = Stopwatch.GetTimestamp();
+        DevicePace.CallStart started = _readPace.Begin();
         TryGet(family, key.Span, BlockUse.Kept, out byte[]? value);
         _readPace.Record(started);
         return value;
@@ -438,7 +437,7 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     private void AppendHere(ReadOnlySpan<byte> record)
     {
-        long started = Stopwatch.GetTimestamp();
+        DevicePace.CallStart started = _writePace.Begin();
         try
         {
             _log.Append(record);
@@ -451,7 +450,7 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     private Task AppendOnThreadAsync(ReadOnlyMemory<byte> record) => _writeThread.RunAsync(() =>
     {
-        long started = Stopwatch.GetTimestamp();
+        DevicePace.CallStart started = _writePace.Begin();
         _log.Append(record.Span);
         _writePace.Record(started);
     });
