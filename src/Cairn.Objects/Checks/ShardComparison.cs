@@ -20,7 +20,7 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
     private readonly StripeGeometry _geometry = new(piece.Size, piece.Code.DataShards);
     private readonly ErasureCode _code = piece.Code.ExtendTo(partition.Width);
     private readonly IShardReader?[] _readers = new IShardReader?[partition.Width];
-    private readonly byte[]?[] _read = new byte[]?[partition.Width];
+    private readonly ShardBytes?[] _read = new ShardBytes?[partition.Width];
     private readonly byte[]?[] _computed = new byte[]?[partition.Width];
 
     /// <summary>Whether a shard differs from what the first k readable ones imply.</summary>
@@ -44,8 +44,9 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
             }
 
             Memory<byte>[] shards = Compute(present[.._code.DataShards], length);
-            HasContradiction |= present.Any(position => !shards[position].Span.SequenceEqual(_read[position].AsSpan(0, length)));
+            HasContradiction |= present.Any(position => !shards[position].Span.SequenceEqual(_read[position]!.Value.Memory.Span));
             PassOn(shards, offset, take);
+            ReleaseStep();
             await pace.RestAsync(cancellationToken);
         }
 
@@ -54,6 +55,7 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
 
     public async ValueTask DisposeAsync()
     {
+        ReleaseStep();
         foreach (IShardReader reader in _readers.OfType<IShardReader>())
         {
             await reader.DisposeAsync();
@@ -73,17 +75,15 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
             return false;
         }
 
-        // No step is longer than an earlier one.
-        byte[] buffer = _read[position] ??= new byte[length];
-        DriveResult<int> read = await partition.Drives[position].ReadShardAsync(reader, offset, buffer.AsMemory(0, length));
-        if (read.IsOk && read.Value == length)
-        {
-            return true;
-        }
+        DriveResult<ShardBytes> read = await partition.Drives[position].FetchShardAsync(reader, offset, length);
+        _read[position] = read.IsOk ? read.Value : null;
+        return _read[position]?.Memory.Length == length;
+    }
 
-        // A drive that has timed out may still write into the buffer.
-        _read[position] = null;
-        return false;
+    private void ReleaseStep()
+    {
+        Array.ForEach(_read, bytes => bytes?.Owner.Dispose());
+        Array.Clear(_read);
     }
 
     /// <returns>All shards: the sources as they were read, and the others computed from them.</returns>
@@ -93,7 +93,10 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
         Memory<byte>[] shards = new Memory<byte>[partition.Width];
         for (int position = 0; position < shards.Length; position++)
         {
-            shards[position] = (known.Contains(position) ? _read[position] : _computed[position] ??= new byte[length]).AsMemory(0, length);
+            // No step is longer than an earlier one.
+            shards[position] = known.Contains(position)
+                ? _read[position]!.Value.Memory
+                : (_computed[position] ??= new byte[length]).AsMemory(0, length);
         }
 
         ReedSolomon.Get(_code.DataShards, _code.ParityShards).Reconstruct(

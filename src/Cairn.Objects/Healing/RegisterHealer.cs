@@ -373,17 +373,23 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
         }
 
         await using IShardReader reader = opened.Value;
-        byte[] buffer = new byte[Math.Min(reader.Length, VerifySize)];
         long offset = 0;
         while (offset < reader.Length)
         {
-            DriveResult<int> read = await drive.ReadShardAsync(reader, offset, buffer);
-            if (!read.IsOk || read.Value == 0)
+            DriveResult<ShardBytes> read = await drive.FetchShardAsync(reader, offset, (int)Math.Min(reader.Length - offset, VerifySize));
+            if (!read.IsOk)
             {
-                return read.IsOk ? DriveFault.Corrupt : read.Fault;
+                return read.Fault;
             }
 
-            offset += read.Value;
+            int length = read.Value.Memory.Length;
+            read.Value.Owner.Dispose();
+            if (length == 0)
+            {
+                return DriveFault.Corrupt;
+            }
+
+            offset += length;
             await (pace?.RestAsync(cancellationToken) ?? default);
         }
 

@@ -38,12 +38,12 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
     {
         _id = new DataId(engine.Clock.Next().Clock, engine.Environment.Entropy.NextUInt64());
         _cipher = seal?.CipherOf(_id);
-        if (body.Length is { } announced && IsInline(StoredSizeOf(announced)))
+        long sizeBytes = body.Length is { } length ? StoredSizeOf(length) : long.MaxValue;
+        if (body.Length is { } announced && IsInline(sizeBytes))
         {
             return await StageInlineAsync((int)announced, cancellationToken);
         }
 
-        long sizeBytes = body.Length is { } length ? StoredSizeOf(length) : long.MaxValue;
         int stripes = TransferMemory.CountStripes(engine.Environment.Memory, code, sizeBytes);
         await using BatchPipeline batches = new(
             engine.Environment.Work,
@@ -174,7 +174,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
                 }
             }
 
-            // The last batches are hashed while the drives sync. If a digest is wrong, the sealed shards are removed.
+            // The drives sync without waiting for the last hashes. If a digest is wrong, the sealed shards are removed.
             await batches.Writing;
             if (writer.IsEnough)
             {

@@ -15,7 +15,7 @@ namespace Cairn.Objects.Engine.Data;
 internal sealed class CachedChunks(IShardReader[] readers, StripeGeometry geometry, Func<Task> onBytes)
 {
     /// <summary>
-    /// This equals the size of a run of stripes. Each flush switches threads, so smaller flushes cost noticeably more.
+    /// Each flush switches threads, so smaller flushes cost noticeably more.
     /// </summary>
     private const int FlushBytes = 512 << 10;
 

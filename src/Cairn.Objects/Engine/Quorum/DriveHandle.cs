@@ -148,9 +148,6 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
             ? Guard(drive.HoldShardsAsync(data, timing.Deadline()), DriveCall.List)
             : Absent<IShardHold>();
 
-    public ValueTask<DriveResult<int>> ReadShardAsync(IShardReader reader, long offset, Memory<byte> destination) =>
-        GuardShardAsync(reader.ReadAsync(offset, destination, timing.Deadline()), DriveCall.ReadShard);
-
     public ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length) =>
         GuardShardAsync(reader.FetchAsync(offset, length, timing.Deadline()), DriveCall.ReadShard);
 

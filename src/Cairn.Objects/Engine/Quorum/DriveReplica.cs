@@ -58,9 +58,6 @@ internal sealed class DriveReplica : Replica
     public override ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data) =>
         Drive.HoldShardsAsync(data);
 
-    public override ValueTask<DriveResult<int>> ReadShardAsync(
-        IShardReader reader, long offset, Memory<byte> destination) => Drive.ReadShardAsync(reader, offset, destination);
-
     public override ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length) =>
         Drive.FetchShardAsync(reader, offset, length);
 

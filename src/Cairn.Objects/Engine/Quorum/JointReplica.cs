@@ -149,9 +149,6 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
         return left.IsOk && right.IsOk ? new JointShardHold(left.Value, right.Value) : left.IsOk ? left : right;
     }
 
-    public override ValueTask<DriveResult<int>> ReadShardAsync(
-        IShardReader reader, long offset, Memory<byte> destination) => leaving.ReadShardAsync(reader, offset, destination);
-
     public override ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length) =>
         leaving.FetchShardAsync(reader, offset, length);
 

@@ -66,8 +66,6 @@ internal abstract class Replica
 
     public abstract ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data);
 
-    public abstract ValueTask<DriveResult<int>> ReadShardAsync(IShardReader reader, long offset, Memory<byte> destination);
-
     public abstract ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length);
 
     public abstract ValueTask<DriveFault> WriteShardAsync(
