@@ -28,6 +28,8 @@ internal static class HttpArea
         new MemoryRow(),
         new StartRow(),
         Startup,
+        new WarmUpRow("first-puts", "put"),
+        new WarmUpRow("first-gets", "get"),
         new GrowthRow(),
         new ClusterRow("cluster-put", "put"),
         new ClusterRow("cluster-get", "get"),

@@ -15,6 +15,9 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     // A MinIO cluster can take a minute to form.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
 
+    // MinIO is compiled ahead of time and the prototype has little code, so they only need to fill their pools and caches.
+    private const int ShortWarmUpSeconds = 2;
+
     private readonly List<ServerProcess> _nodes = [];
     private readonly ConcurrentQueue<string?> _log = new();
     private TestCertificate? _certificate;
@@ -46,11 +49,13 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         }
     }
 
+    public bool CanRun(Workload row) => kind != StoreKind.Prototype || row.HasFloor;
+
     /// <summary>Also writes the objects that the workload reads, and checks their content.</summary>
     public async Task WarmUpAsync(Workload row, int seconds)
     {
         await WaitUntilHealthyAsync();
-        await RunAsync(row, $"--duration {seconds}s --warmup 0s --verify");
+        await RunAsync(row, $"--duration {(kind == StoreKind.Cairn ? seconds : ShortWarmUpSeconds)}s --warmup 0s --verify");
     }
 
     /// <summary>Returns the rate, and the CPU time of all nodes for each operation.</summary>
@@ -81,7 +86,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     {
         string operation = row.IsPut
             ? $"put --prefix run{_runs++}/ --part-size {row.PartBytes ?? 0}"
-            : $"get --objects {row.ObjectsToRead}";
+            : $"get --prefix {row.Name}/ --objects {row.ObjectsToRead}";
 
         // Like the AWS CLI, the client signs payloads only where TLS does not protect them.
         string signing = HasTls ? " --unsigned-payload" : "";

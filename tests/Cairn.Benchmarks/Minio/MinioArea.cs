@@ -6,8 +6,9 @@ namespace Cairn.Benchmarks.Minio;
 
 /// <summary>Compares Cairn with MinIO and with a bare prototype, and prints a Markdown table.</summary>
 /// <remarks>
-/// Method: each row starts the servers on empty drives and warms them up. In each round, they take turns at the same number of
-/// operations while the others are idle, and the order is reversed every round. A ratio is the median of the rounds' ratios to MinIO.
+/// Method: each setup starts the servers on empty drives, and each row warms them up. In each round, they take turns at the same
+/// number of operations while the others are idle, and the order is reversed every round. A ratio is the median of the rounds' ratios
+/// to MinIO.
 /// Failure: a failed request ends the benchmark.
 /// </remarks>
 internal sealed class MinioArea(MinioOptions options)
@@ -67,19 +68,11 @@ internal sealed class MinioArea(MinioOptions options)
             select (nodes, pair);
         foreach ((int nodes, Protection pair) in setups)
         {
-            foreach (Workload row in options.Rows)
-            {
-                List<Rate>[] columns = await CompareAsync(row.Scale(options.Percent), nodes, pair);
-                IEnumerable<string> cells = columns.Skip(1)
-                    .Select(rounds => $"{Describe(row, rounds)}; {DescribeRatio(rounds, columns[0])}");
-                Console.WriteLine(
-                    $"| {row.Name} | {nodes} | {pair} | {Describe(row, columns[0])} | {string.Join(" | ", cells)} |");
-            }
+            await CompareAsync(nodes, pair);
         }
     }
 
-    /// <returns>The rounds of MinIO, of each build of Cairn, and of the prototype if it has run.</returns>
-    private async Task<List<Rate>[]> CompareAsync(Workload row, int nodes, Protection pair)
+    private async Task CompareAsync(int nodes, Protection pair)
     {
         string folder = Directory.CreateDirectory(ServerProcess.PickFolder(options.Drives)).FullName;
         List<ComparedStore> stores =
@@ -93,7 +86,7 @@ internal sealed class MinioArea(MinioOptions options)
         }
 
         // The prototype writes 2+2 shards, which larger clusters do not use.
-        if (row.HasFloor && nodes <= 4)
+        if (nodes <= 4)
         {
             stores.Add(new ComparedStore(Environment.ProcessPath!, StoreKind.Prototype, pair, $"{folder}/prototype"));
         }
@@ -101,24 +94,14 @@ internal sealed class MinioArea(MinioOptions options)
         try
         {
             await Task.WhenAll(stores.Select(store => store.StartAsync(options.Host, nodes)));
-            foreach (ComparedStore store in stores)
+            foreach (Workload row in options.Rows)
             {
-                await store.WarmUpAsync(row, options.WarmUpSeconds);
+                List<Rate>[] columns = await MeasureAsync(row.Scale(options.Percent), [.. stores.Where(store => store.CanRun(row))]);
+                IEnumerable<string> cells = columns.Skip(1)
+                    .Select(rounds => $"{Describe(row, rounds)}; {DescribeRatio(rounds, columns[0])}");
+                Console.WriteLine(
+                    $"| {row.Name} | {nodes} | {pair} | {Describe(row, columns[0])} | {string.Join(" | ", cells)} |");
             }
-
-            List<Rate>[] columns = [.. stores.Select(_ => new List<Rate>())];
-            int[] order = [.. Enumerable.Range(0, stores.Count)];
-            for (int round = 0; round < options.Rounds; round++)
-            {
-                foreach (int column in order)
-                {
-                    columns[column].Add(await stores[column].MeasureAsync(row));
-                }
-
-                Array.Reverse(order);
-            }
-
-            return columns;
         }
         finally
         {
@@ -129,5 +112,28 @@ internal sealed class MinioArea(MinioOptions options)
 
             Directory.Delete(folder, recursive: true);
         }
+    }
+
+    /// <returns>The rounds of each store.</returns>
+    private async Task<List<Rate>[]> MeasureAsync(Workload row, ComparedStore[] stores)
+    {
+        foreach (ComparedStore store in stores)
+        {
+            await store.WarmUpAsync(row, options.WarmUpSeconds);
+        }
+
+        List<Rate>[] columns = [.. stores.Select(_ => new List<Rate>())];
+        int[] order = [.. Enumerable.Range(0, stores.Length)];
+        for (int round = 0; round < options.Rounds; round++)
+        {
+            foreach (int column in order)
+            {
+                columns[column].Add(await stores[column].MeasureAsync(row));
+            }
+
+            Array.Reverse(order);
+        }
+
+        return columns;
     }
 }

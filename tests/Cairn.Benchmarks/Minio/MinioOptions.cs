@@ -15,7 +15,7 @@ internal sealed record MinioOptions
           --pairs LIST    some of private (HTTP, and shards are not encrypted between nodes), default (HTTP)
                           and tls (default: all)
           --rounds N      the number of measured rounds (default: 6)
-          --warm-up N     the seconds of load before each row, for each server (default: 10)
+          --warm-up N     the seconds of load before each row, for Cairn (default: 10)
           --percent N     scales the number of operations in a round (default: 100)
           --drives PATH   the folder for the drives (default: artifacts/bench)
           --host ADDRESS  the IPv4 address on which the servers listen (default: 127.0.0.1)
