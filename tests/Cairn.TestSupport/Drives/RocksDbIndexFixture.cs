@@ -61,6 +61,13 @@ internal sealed class RocksDbIndexFixture : IndexFixture
         Index = await OpenAsync(RocksDbMode.Open);
     }
 
+    /// <summary>Evicts all blocks, and then gives the block cache another size.</summary>
+    public void EmptyCache(nuint capacityBytes)
+    {
+        RocksDbNative.CacheSetCapacity(_environment.Cache, 0);
+        RocksDbNative.CacheSetCapacity(_environment.Cache, capacityBytes);
+    }
+
     public async Task CloseAsync() => await Index.DisposeAsync();
 
     public ValueTask<RocksDbIndex> OpenAsync(RocksDbMode mode) => RocksDbIndex.OpenAsync(

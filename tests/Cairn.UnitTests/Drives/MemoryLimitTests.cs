@@ -64,6 +64,16 @@ public sealed class MemoryLimitTests : IDisposable
         Assert.InRange(budget.RequestBytes + budget.CacheBytes + budget.IdleBufferBytes, MiB, budget.HeapBytes * 2 / 3);
     }
 
+    [Theory]
+    [InlineData(512, 512)]
+    [InlineData(8191, 512)]
+    [InlineData(8192, 1024)]
+    [InlineData(12_000, 1024)]
+    [InlineData(16_384, 2048)]
+    [InlineData(1 << 20, 2048)]
+    public void Steps_of_transfers_grow_with_the_limit(long mebibytes, int kibibytes) =>
+        Assert.Equal(kibibytes << 10, new MemoryBudget(Cgroup(mebibytes), hasTables: false, TimeProvider.System).StepBytes);
+
     [Fact]
     public void Ample_memory_leaves_every_size_as_it_is()
     {

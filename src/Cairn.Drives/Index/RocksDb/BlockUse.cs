@@ -1,8 +1,6 @@
 namespace Cairn.Drives.Index.RocksDb;
 
-/// <summary>
-/// Which table blocks a search may read and cache. RocksDB always caches the index and filter blocks.
-/// </summary>
+/// <summary>Which table blocks a search may read and cache. This applies to a file's filter and block index too.</summary>
 internal enum BlockUse
 {
     /// <summary>Only blocks that are in RocksDB's cache are read.</summary>
