@@ -1,4 +1,3 @@
-using Cairn.Objects;
 using Cairn.Objects.Safety;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Simulation;
