@@ -17,11 +17,15 @@ internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
 {
     private const int Ways = 4;
 
+    // A value that is read often still enters soon, and evictions become too rare to matter.
+    private const int OffersPerEviction = 16;
+
     private readonly Entry?[] _entries = new Entry?[Math.Max(1, capacity / Ways) * Ways];
 
     // The entries' hashes, so that a search waits for the memory of one entry instead of four.
     private readonly uint[] _hashes = new uint[Math.Max(1, capacity / Ways) * Ways];
     private int _nextWay;
+    private uint _offers;
 
     /// <param name="key">The key to look up.</param>
     /// <param name="hash">The key's hash, which must be the same in every call.</param>
@@ -37,6 +41,19 @@ internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
         }
 
         return null;
+    }
+
+    /// <summary>Stores a value that was just read. If that takes an eviction, it does so only now and then.</summary>
+    /// <remarks>
+    /// Among millions of keys, few are read again while they are cached. Storing each of them would evict those that
+    /// are, and the garbage collector would copy each of them to an older generation.
+    /// </remarks>
+    public void Offer(TKey key, uint hash, TValue value)
+    {
+        if (HasFreePlace(hash) || ++_offers % OffersPerEviction == 0)
+        {
+            Put(key, hash, value);
+        }
     }
 
     /// <summary>Stores a value. It replaces the key's existing value, or may evict that of another key.</summary>
@@ -73,6 +90,9 @@ internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
             }
         }
     }
+
+    private bool HasFreePlace(uint hash) =>
+        Array.FindIndex(_entries, FirstOf(hash), Ways, static entry => entry is null) >= 0;
 
     private int FirstOf(uint hash) => (int)(hash % (uint)(_entries.Length / Ways)) * Ways;
 

@@ -115,9 +115,5 @@ internal sealed class DevicePace(int limit, Func<long> countSleeps)
 
     /// <param name="Timestamp">When the call started.</param>
     /// <param name="Sleeps">How often its thread had slept by then; null if that was not counted.</param>
-    public readonly record struct CallStart(long Timestamp, long? Sleeps)
-    {
-        /// <summary>Whether the calls since this start have taken longer than they would on a fast device.</summary>
-        public bool IsSlow(int calls = 1) => Stopwatch.GetTimestamp() - Timestamp >= calls * QuickTicks;
-    }
+    public readonly record struct CallStart(long Timestamp, long? Sleeps);
 }

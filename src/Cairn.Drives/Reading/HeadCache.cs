@@ -34,7 +34,7 @@ internal sealed class HeadCache(int capacity)
     /// </summary>
     public int StampOf(RegisterKey key) => Volatile.Read(ref _changes[PlaceOf(HashOf(key))]);
 
-    /// <summary>Caches a head that was read, unless the register may have changed since the stamp.</summary>
+    /// <summary>May cache a head that was read, unless the register may have changed since the stamp.</summary>
     public void Offer(RegisterKey key, RegisterHead head, int stamp)
     {
         if (head.EncodedSize > LargestHead)
@@ -48,7 +48,7 @@ internal sealed class HeadCache(int capacity)
         {
             if (_changes[place] == stamp && _underWay[place] == 0)
             {
-                _heads.Put(key, hash, head);
+                _heads.Offer(key, hash, head);
             }
         }
     }

@@ -107,6 +107,34 @@ public sealed class HeadCacheTests
         Assert.NotNull(cache.Find(other));
     }
 
+    [Fact]
+    public void Registers_that_are_read_once_rarely_evict_those_that_are_read_often()
+    {
+        HeadCache cache = new(capacity: 1024);
+        int CountHits(int first, int count) => Enumerable.Range(first, count).Count(number =>
+        {
+            RegisterKey key = RegisterKey.Of(RegisterSpace.Objects, new BucketId(7), BitConverter.GetBytes(number));
+            bool isHit = cache.Find(key) is not null;
+            if (!isHit)
+            {
+                cache.Offer(key, HeadOf(1, isCommitted: true), cache.StampOf(key));
+            }
+
+            return isHit;
+        });
+
+        // The cache is full before the frequent registers are first read, so they must also be able to enter it.
+        CountHits(4096, 4096);
+        for (int round = 0; round < 100; round++)
+        {
+            CountHits(0, 100);
+        }
+
+        Assert.InRange(CountHits(0, 100), 90, 100);
+        Assert.Equal(0, CountHits(1 << 20, 2048));
+        Assert.InRange(CountHits(0, 100), 70, 100);
+    }
+
     private void Change(RegisterHead? head)
     {
         _cache.BeginChange(new() { [Key] = head });

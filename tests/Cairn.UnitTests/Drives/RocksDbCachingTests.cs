@@ -10,7 +10,6 @@ namespace Cairn.UnitTests.Drives;
 /// <summary>Lookups on a fast device bypass the block cache, but the block index of a table file must return to it.</summary>
 public sealed class RocksDbCachingTests
 {
-    // The block index has 3 MB, so reading it counts as slow on any processor.
     private const int Rows = 3000;
     private const int Lookups = 100;
 
@@ -49,7 +48,28 @@ public sealed class RocksDbCachingTests
         }
 
         const long IndexBytes = Rows * KeyBytes;
-        Assert.InRange(readBytes, IndexBytes, Lookups * IndexBytes / 4);
+        Assert.InRange(readBytes, IndexBytes, 3 * IndexBytes);
+    }
+
+    [Fact]
+    public async Task Lookups_that_bypass_the_cache_read_a_block_of_rows_once_each()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        IndexBatch batch = new();
+        batch.Put(IndexFamily.Heads, "key"u8.ToArray(), new byte[ValueBytes]);
+        await fixture.Index.WriteAsync(batch);
+        await fixture.CloseAsync();
+
+        RocksDbHandle handle = fixture.OpenHandle();
+        long before = CountBytesReadByThread();
+        for (int lookup = 0; lookup < Lookups; lookup++)
+        {
+            handle.TryGet(IndexFamily.Heads, "key"u8, BlockUse.NotKept, out _);
+        }
+
+        long readBytes = CountBytesReadByThread() - before;
+        handle.BeginClose();
+        Assert.InRange(readBytes, Lookups * ValueBytes, Lookups * ValueBytes * 3 / 2);
     }
 
     // The first line is "rchar: N".

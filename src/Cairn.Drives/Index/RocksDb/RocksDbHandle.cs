@@ -128,6 +128,7 @@ internal sealed unsafe class RocksDbHandle
     public bool TryGet(IndexFamily family, ReadOnlySpan<byte> key, BlockUse use, out byte[]? value)
     {
         value = null;
+        using BlockReads reads = new();
         Enter();
         try
         {
@@ -145,12 +146,18 @@ internal sealed unsafe class RocksDbHandle
             }
 
             value = pinned == 0 ? null : TakePinned(pinned);
-            return true;
         }
         finally
         {
             Exit();
         }
+
+        if (use == BlockUse.NotKept && reads.WereLarge())
+        {
+            return TryGet(family, key, BlockUse.Kept, out value);
+        }
+
+        return true;
     }
 
     /// <summary>Reads several rows of a family in one call, which is much faster than separate reads.</summary>
@@ -169,6 +176,7 @@ internal sealed unsafe class RocksDbHandle
         nint* slices = stackalloc nint[keys.Length];
         byte** errors = stackalloc byte*[keys.Length];
         MemoryHandle[] pins = new MemoryHandle[keys.Length];
+        using BlockReads reads = new();
         Enter();
         try
         {
@@ -200,6 +208,11 @@ internal sealed unsafe class RocksDbHandle
             {
                 pin.Dispose();
             }
+        }
+
+        if (use == BlockUse.NotKept && reads.WereLarge())
+        {
+            GetMany(family, keys, BlockUse.Kept, values);
         }
     }
 

@@ -144,11 +144,6 @@ internal sealed class RocksDbIndex : IDriveIndex
         try
         {
             Fill(family, keys, BlockUse.NotKept, values, absent);
-            if (started.IsSlow(absent.Count))
-            {
-                Fill(family, keys, BlockUse.Kept, values, absent);
-            }
-
             return values;
         }
         finally
@@ -424,13 +419,6 @@ internal sealed class RocksDbIndex : IDriveIndex
         try
         {
             TryGet(family, key, BlockUse.NotKept, out byte[]? value);
-
-            // The lookup may have read a whole filter or block index, which all later lookups in that file would read again.
-            if (started.IsSlow())
-            {
-                TryGet(family, key, BlockUse.Kept, out value);
-            }
-
             return value;
         }
         finally

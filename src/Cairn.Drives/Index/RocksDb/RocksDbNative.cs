@@ -260,6 +260,15 @@ internal static unsafe partial class RocksDbNative
     [LibraryImport(Library, EntryPoint = "rocksdb_pinnableslice_destroy")]
     public static partial void PinnedDestroy(nint slice);
 
+    [LibraryImport(Library, EntryPoint = "rocksdb_perfcontext_create")]
+    public static partial nint PerfContextCreate();
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_perfcontext_metric")]
+    public static partial ulong PerfContextMetric(nint context, int metric);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_perfcontext_destroy")]
+    public static partial void PerfContextDestroy(nint context);
+
     [LibraryImport(Library, EntryPoint = "rocksdb_create_snapshot")]
     public static partial nint SnapshotCreate(nint db);
 

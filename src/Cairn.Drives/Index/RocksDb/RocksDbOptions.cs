@@ -3,6 +3,9 @@ namespace Cairn.Drives.Index.RocksDb;
 /// <summary>RocksDB's settings for a drive.</summary>
 internal static unsafe class RocksDbOptions
 {
+    /// <summary>The size of a block of rows.</summary>
+    public const int BlockBytes = 4 << 10;
+
     private const int NoCompression = 0;
     // A search within a block uses a hash table instead of a dozen steps of a binary search.
     private const int BinaryAndHash = 1;
@@ -67,7 +70,7 @@ internal static unsafe class RocksDbOptions
         nint table = RocksDbNative.TableOptionsCreate();
         RocksDbNative.TableOptionsSetFormatVersion(table, TableFormat);
         RocksDbNative.TableOptionsSetBlockCache(table, environment.Cache);
-        RocksDbNative.TableOptionsSetBlockSize(table, 4 << 10);
+        RocksDbNative.TableOptionsSetBlockSize(table, BlockBytes);
         RocksDbNative.TableOptionsSetDataBlockIndexType(table, BinaryAndHash);
         RocksDbNative.TableOptionsSetChecksum(table, Xxh3);
         RocksDbNative.TableOptionsSetFilterPolicy(table, RocksDbNative.FilterPolicyCreateBloom(FilterBitsPerKey));
