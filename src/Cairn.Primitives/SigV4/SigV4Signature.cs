@@ -47,7 +47,7 @@ public static class SigV4Signature
     internal static void WriteHmac(ReadOnlySpan<byte> key, ReadOnlySpan<byte> text, Span<byte> hexDestination)
     {
         Span<byte> mac = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(key, text, mac);
+        RequestHmac.Write(key, text, mac);
         Convert.TryToHexStringLower(mac, hexDestination, out _);
     }
 
