@@ -1,13 +1,17 @@
 namespace Cairn.Benchmarks.Http.Rows;
 
 /// <summary>The rates of small requests on a node with --keys objects, against a node with 10,000.</summary>
-/// <remarks>Both nodes are warm and take turns. Each round deletes what it has written, so the small store stays small.</remarks>
+/// <remarks>
+/// Both nodes are warm and take turns. Each round deletes what it has written, so the small store stays small. Most of
+/// the large store consists of <see cref="ObjectClones"/>.
+/// </remarks>
 internal sealed class GrowthRow : IHttpRow
 {
     private const double Bar = 0.7;
     private const int FewKeys = 10_000;
     private const int WarmUpRounds = 3;
-    private const string Objects = "--size 256 --folders 1000 --clients 64";
+
+    private static readonly string Objects = $"--size 256 --folders {ObjectClones.Folders} --clients 64";
 
     public string Name => "growth";
 
@@ -15,16 +19,23 @@ internal sealed class GrowthRow : IHttpRow
 
     public async Task<IReadOnlyList<HttpFigure>> MeasureAsync(HttpSettings settings)
     {
-        await using ServerProcess large = await ServerProcess.StartCairnAsync(ServerProcess.PickFolder(settings, isInMemory: false));
+        string folder = ServerProcess.PickFolder(settings, isInMemory: false);
+        await using ServerProcess original = await ServerProcess.StartCairnAsync(folder);
+        await FillAsync(original, ObjectClones.Originals);
+        await original.StopAsync();
+        await Console.Error.WriteLineAsync($"   cloning them into {settings.Keys:N0} objects");
+        await Task.WhenAll(Directory.GetDirectories(folder, "drive*")
+            .Select(drive => Task.Run(() => ObjectClones.FillAsync(drive, settings.Keys))));
+        await using ServerProcess large = await ServerProcess.StartCairnAsync(folder);
         await using ServerProcess small = await ServerProcess.StartCairnAsync(ServerProcess.PickFolder(settings, isInMemory: false));
-        await FillAsync(large, settings.Keys);
         await FillAsync(small, FewKeys);
+        await WaitForCompactionsAsync(large);
         List<(double Large, double Small)> puts = [];
         List<(double Large, double Small)> gets = [];
         for (int round = 0; round < WarmUpRounds + settings.Runs; round++)
         {
             // Reads are spread at random over all keys.
-            string get = $"--op get --prefix fill/ --reuse --keep --duration {LoadGenerator.Seconds(settings.Seconds)} --objects";
+            string get = $"--op get --prefix {ObjectClones.Prefix} --reuse --keep --duration {settings.Seconds}s --objects";
             string put = $"--op put --prefix round{round}/ --operations {FewKeys} --duration 10m";
             gets.Add((await RateAsync(large, $"{get} {settings.Keys}"), await RateAsync(small, $"{get} {FewKeys}")));
             puts.Add((await RateAsync(large, put), await RateAsync(small, put)));
@@ -39,8 +50,20 @@ internal sealed class GrowthRow : IHttpRow
     private static async Task FillAsync(ServerProcess node, int keys)
     {
         await Console.Error.WriteLineAsync($"   writing {keys:N0} objects");
-        double rate = await RateAsync(node, $"--op put --prefix fill/ --objects {keys} --keep --duration 240m");
-        await Console.Error.WriteLineAsync($"   written at {rate:F0} op/s");
+        await RateAsync(node, $"--op put --prefix {ObjectClones.Prefix} --objects {keys} --keep --duration 10m");
+    }
+
+    // A compaction keeps most of a processor busy, and an idle node needs almost none.
+    private static async Task WaitForCompactionsAsync(ServerProcess node)
+    {
+        TimeSpan period = TimeSpan.FromSeconds(2);
+        TimeSpan before;
+        do
+        {
+            before = node.ReadProcessorTime();
+            await Task.Delay(period);
+        }
+        while (node.ReadProcessorTime() - before > period / 4);
     }
 
     private static async Task<double> RateAsync(ServerProcess node, string arguments) =>
