@@ -7,9 +7,9 @@ internal enum BlockUse
     OnlyCached,
 
     /// <summary>
-    /// Any block is read, but blocks of rows are not cached. This suits reads that the page cache serves, where a second
-    /// copy costs more than it saves. RocksDB caches either all blocks of a search or none, so a search that had to read
-    /// a filter or a block index is repeated as <see cref="Kept"/>.
+    /// Any block is read, but blocks of rows are not cached. This suits reads that the page cache serves, where a
+    /// second copy costs more than it saves. RocksDB caches either all blocks of a search or none, so a search that
+    /// had to read a filter or a block index is repeated as <see cref="Kept"/>.
     /// </summary>
     NotKept,
 
