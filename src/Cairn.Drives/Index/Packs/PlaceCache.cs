@@ -40,7 +40,7 @@ internal sealed class PlaceCache
     public int StampOf(ReadOnlySpan<byte> key) =>
         key.Length == DataId.Size ? Volatile.Read(ref _changes[SlotOf(DataId.Read(key))]) : 0;
 
-    /// <summary>May cache a location, unless its row may have changed since the stamp.</summary>
+    /// <summary>Caches a location, unless its row may have changed since the stamp.</summary>
     public void Offer(ReadOnlySpan<byte> key, PackPlace place, int stamp)
     {
         if (key.Length != DataId.Size)
@@ -53,7 +53,8 @@ internal sealed class PlaceCache
         {
             if (_changes[SlotOf(id)] == stamp)
             {
-                _places.Offer(id, HashOf(id), new Held(place));
+                // Every location must enter: PackWriter.Stow recognizes a rewritten row by its entry here.
+                _places.Put(id, HashOf(id), new Held(place));
             }
         }
     }
