@@ -310,6 +310,8 @@ public sealed class IndexPackTests
         await fixture.ReopenAsync();
     }
 
-    private static long PackBytes(RocksDbIndexFixture fixture) =>
-        Directory.GetFiles(fixture.Folder, "pack-*").Sum(path => new FileInfo(path).Length);
+    // A checkpoint may remove a pack after the listing. Exists and Length share one reading of the file's status.
+    private static long PackBytes(RocksDbIndexFixture fixture) => Directory.GetFiles(fixture.Folder, "pack-*")
+        .Select(path => new FileInfo(path))
+        .Sum(file => file.Exists ? file.Length : 0);
 }
