@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 
 namespace Cairn.Admin.Health;
@@ -31,6 +32,12 @@ internal static class WholenessReport
                 {
                     report.Append(culture, $", about {remaining.TotalSeconds:F0} s left");
                 }
+            }
+            else if (drive is { State: "online", IsComplete: false })
+            {
+                report.Append(drive.Aside is AsideReason.None or AsideReason.OnTrial
+                    ? ", missed writes that will be healed shortly"
+                    : ", missed writes that will be healed when its quarantine ends");
             }
 
             if (drive.Failed > 0)

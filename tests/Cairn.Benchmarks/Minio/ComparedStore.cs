@@ -15,6 +15,9 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     // A MinIO cluster can take a minute to form.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
 
+    // Cairn quarantines a drive that lags on a saturated device for up to ten minutes, and heals it afterward.
+    private static readonly TimeSpan HealingTimeout = TimeSpan.FromMinutes(12);
+
     // MinIO is compiled ahead of time and the prototype has little code, so they only need to fill their pools and caches.
     private const int ShortWarmUpSeconds = 2;
 
@@ -149,6 +152,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         using HttpClient client = new(handler);
         Uri health = new(_nodes[0].Endpoint + (kind == StoreKind.Minio ? "/minio/health/cluster" : "/health/whole"));
         long started = Stopwatch.GetTimestamp();
+        bool isReported = false;
         while (true)
         {
             using HttpResponseMessage response = await client.GetAsync(health);
@@ -157,9 +161,17 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
                 return;
             }
 
-            if (Stopwatch.GetElapsedTime(started) > StartTimeout)
+            string state = await response.Content.ReadAsStringAsync() + string.Join('\n', _log.TakeLast(20));
+            TimeSpan waited = Stopwatch.GetElapsedTime(started);
+            if (waited > HealingTimeout)
             {
-                throw new TimeoutException($"{program} is not healthy: {await response.Content.ReadAsStringAsync()}");
+                throw new TimeoutException($"{program} is not healthy: {state}");
+            }
+
+            if (waited > TimeSpan.FromSeconds(10) && !isReported)
+            {
+                isReported = true;
+                await Console.Error.WriteLineAsync($"Waiting until {program} is healthy: {state}");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(500));

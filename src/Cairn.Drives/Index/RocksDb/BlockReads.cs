@@ -1,6 +1,7 @@
 namespace Cairn.Drives.Index.RocksDb;
 
 /// <summary>Observes which blocks the calling thread reads from table files, through RocksDB's own counters.</summary>
+/// <remarks>The default value observes nothing, and can only be disposed.</remarks>
 internal readonly ref struct BlockReads
 {
     // rocksdb_block_read_count and rocksdb_block_read_byte in rocksdb/c.h.
@@ -18,7 +19,7 @@ internal readonly ref struct BlockReads
         _bytesBefore = RocksDbNative.PerfContextMetric(_counters, BytesMetric);
     }
 
-    /// <summary>Whether the blocks were far larger than blocks of rows, as filters and block indexes are.</summary>
+    /// <summary>Whether the average block was far larger than a block of rows, as filters and indexes are.</summary>
     public bool WereLarge()
     {
         ulong count = RocksDbNative.PerfContextMetric(_counters, CountMetric) - _countBefore;
@@ -26,5 +27,11 @@ internal readonly ref struct BlockReads
         return bytes > count * 2 * RocksDbOptions.BlockBytes;
     }
 
-    public void Dispose() => RocksDbNative.PerfContextDestroy(_counters);
+    public void Dispose()
+    {
+        if (_counters != 0)
+        {
+            RocksDbNative.PerfContextDestroy(_counters);
+        }
+    }
 }

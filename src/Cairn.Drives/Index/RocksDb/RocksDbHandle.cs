@@ -128,7 +128,7 @@ internal sealed unsafe class RocksDbHandle
     public bool TryGet(IndexFamily family, ReadOnlySpan<byte> key, BlockUse use, out byte[]? value)
     {
         value = null;
-        using BlockReads reads = new();
+        using BlockReads reads = use == BlockUse.NotKept ? new() : default;
         Enter();
         try
         {
@@ -176,7 +176,7 @@ internal sealed unsafe class RocksDbHandle
         nint* slices = stackalloc nint[keys.Length];
         byte** errors = stackalloc byte*[keys.Length];
         MemoryHandle[] pins = new MemoryHandle[keys.Length];
-        using BlockReads reads = new();
+        using BlockReads reads = use == BlockUse.NotKept ? new() : default;
         Enter();
         try
         {

@@ -35,7 +35,8 @@ internal sealed class GrowthRow : IHttpRow
         for (int round = 0; round < WarmUpRounds + settings.Runs; round++)
         {
             // Reads are spread at random over all keys.
-            string get = $"--op get --prefix {ObjectClones.Prefix} --reuse --keep --duration {settings.Seconds}s --objects";
+            string duration = LoadGenerator.Seconds(settings.Seconds);
+            string get = $"--op get --prefix {ObjectClones.Prefix} --reuse --keep --duration {duration} --objects";
             string put = $"--op put --prefix round{round}/ --operations {FewKeys} --duration 10m";
             gets.Add((await RateAsync(large, $"{get} {settings.Keys}"), await RateAsync(small, $"{get} {FewKeys}")));
             puts.Add((await RateAsync(large, put), await RateAsync(small, put)));
@@ -57,11 +58,12 @@ internal sealed class GrowthRow : IHttpRow
     private static async Task WaitForCompactionsAsync(ServerProcess node)
     {
         TimeSpan period = TimeSpan.FromSeconds(2);
+        using CancellationTokenSource limit = new(TimeSpan.FromHours(1));
         TimeSpan before;
         do
         {
             before = node.ReadProcessorTime();
-            await Task.Delay(period);
+            await Task.Delay(period, limit.Token);
         }
         while (node.ReadProcessorTime() - before > period / 4);
     }
