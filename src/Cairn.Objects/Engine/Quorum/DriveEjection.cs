@@ -27,6 +27,11 @@ internal sealed class DriveEjection(TimeProvider time)
 
     // One stall of a device makes all calls in flight late, so they count as one observation.
     private static readonly TimeSpan ObservationGap = TimeSpan.FromMilliseconds(100);
+
+    // A sync waits for the shard data in the device's queue, so a healthy drive can be silent for seconds under uploads.
+    private static readonly TimeSpan BusyObservationGap = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan BusyTime = TimeSpan.FromSeconds(5);
+
     private static readonly Backoff Ejections = new(TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(10));
 
     // A restarted node that was quarantined at once would miss writes for half a minute, and a rolling restart would
@@ -38,6 +43,7 @@ internal sealed class DriveEjection(TimeProvider time)
     private readonly Streak _writes = new();
     private long _asideUntil;
     private long _coldUntil;
+    private long _busyUntil;
     private TimeSpan _pause;
     private volatile bool _isOut;
     private bool _isOutByWrites;
@@ -72,16 +78,20 @@ internal sealed class DriveEjection(TimeProvider time)
         }
     }
 
+    /// <summary>Records that a part of a large shard is being sent to the drive.</summary>
+    public void NoteShardData() => Volatile.Write(ref _busyUntil, After(time.GetTimestamp(), BusyTime));
+
     /// <summary>Records that the drive has not responded yet, although others did long ago.</summary>
     public void NoteLate(bool isWrite)
     {
         long now = time.GetTimestamp();
         Streak streak = isWrite ? _writes : _reads;
+        TimeSpan gap = isWrite && now < Volatile.Read(ref _busyUntil) ? BusyObservationGap : ObservationGap;
         bool isNews = false;
         lock (_gate)
         {
             if (now < _asideUntil || now < _coldUntil
-                || (streak.Lates > 0 && time.GetElapsedTime(streak.LastLate, now) < ObservationGap))
+                || (streak.Lates > 0 && time.GetElapsedTime(streak.LastLate, now) < gap))
             {
                 return;
             }

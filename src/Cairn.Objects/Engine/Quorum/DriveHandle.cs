@@ -151,8 +151,11 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     public ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length) =>
         GuardShardAsync(reader.FetchAsync(offset, length, timing.Deadline()), DriveCall.ReadShard);
 
-    public ValueTask<DriveFault> WriteShardAsync(IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs) =>
-        Guard(writer.WriteAsync(runs, timing.Deadline()), DriveCall.Write);
+    public ValueTask<DriveFault> WriteShardAsync(IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs)
+    {
+        timing.Ejection.NoteShardData();
+        return Guard(writer.WriteAsync(runs, timing.Deadline()), DriveCall.Write);
+    }
 
     public ValueTask<DriveFault> SealShardAsync(IShardWriter writer, ulong? checksum) =>
         Guard(writer.SealAsync(checksum, timing.Deadline()), DriveCall.Seal);

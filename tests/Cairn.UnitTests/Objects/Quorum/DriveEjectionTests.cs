@@ -29,6 +29,17 @@ public sealed class DriveEjectionTests
         Assert.Equal(TimeSpan.FromSeconds(30), ejection.Rest);
     });
 
+    [Fact]
+    public void A_drive_that_receives_large_shards_may_stall_for_a_few_seconds() => RunAsync(async (store, ejection) =>
+    {
+        ejection.NoteShardData();
+        await NoteLateAsync(store, ejection, 20);
+        Assert.False(ejection.IsAside);
+        ejection.NoteShardData();
+        await NoteLateAsync(store, ejection, 10);
+        Assert.True(ejection.IsAside);
+    });
+
     // Regression: on busy machines such drives missed half a minute of writes, and were busier still with what was brought later.
     [Fact]
     public void Slow_drive_that_goes_on_answering_is_not_set_aside() => RunAsync(async (store, ejection) =>
