@@ -84,6 +84,7 @@ internal sealed class CommandLinePage
         bool hasSettings = words is [string name] && NodeCommandNames.Contains(name);
         IEnumerable<string> paragraphs = ReadHelp(words)
             .Where(paragraph => !IsPlainExample(paragraph))
+            .Select(paragraph => command == _root ? paragraph : ShortenCommands(paragraph, command))
             .SelectMany(paragraph => IsOptionList(paragraph) ? Shorten(paragraph, hasSettings) : [paragraph]);
         string title = string.Join(' ', words.Prepend("cairn"));
         _page.Append(null, $"\n## `{title}`\n\n```text\n{string.Join("\n\n", paragraphs)}\n```\n");
@@ -91,6 +92,18 @@ internal sealed class CommandLinePage
         {
             AppendCommand(inner, [.. words, inner.Name]);
         }
+    }
+
+    /// <summary>The sections of the subcommands follow, and begin with the same descriptions.</summary>
+    private static string ShortenCommands(string paragraph, Command command)
+    {
+        if (!paragraph.StartsWith("Commands:\n", StringComparison.Ordinal))
+        {
+            return paragraph;
+        }
+
+        IEnumerable<string[]> lines = command.Subcommands.Select(inner => inner.Name).Chunk(8);
+        return "Commands:" + string.Concat(lines.Select(names => "\n  " + string.Join("  ", names)));
     }
 
     /// <summary>Whether the paragraph is a single example that only adds an endpoint to the usage line.</summary>
