@@ -13,7 +13,7 @@ internal static class IdentityErrors
     private static int StatusOf(IdentityError error) => error switch
     {
         IdentityError.NoSuchUser or IdentityError.NoSuchGroup or IdentityError.NoSuchAccessKey or IdentityError.NoSuchPolicy
-            or IdentityError.NoSuchAccount =>
+            or IdentityError.NoSuchAccount or IdentityError.NoSuchRole =>
             StatusCodes.Status404NotFound,
         IdentityError.UserExists or IdentityError.GroupExists or IdentityError.AccessKeyExists or IdentityError.PolicyInUse
             or IdentityError.AccountInUse or IdentityError.Conflict => StatusCodes.Status409Conflict,

@@ -67,6 +67,12 @@ internal static class TablesBucketAdvice
             yield return ($"group {group}", new Identity(IdentityKind.User, "") { Groups = [group] }, new CallerPolicies(policies));
         }
 
+        foreach (string name in directory.State.Roles.Keys.Order(StringComparer.Ordinal))
+        {
+            KnownRole role = directory.FindRole(name)!;
+            yield return ($"role {name}", role.Identity, new CallerPolicies(role.Policies));
+        }
+
         foreach (string key in directory.State.AccessKeys.Where(pair => pair.Value.Owner.Length == 0).Select(pair => pair.Key))
         {
             (Identity? identity, CallerPolicies? policies, _) = directory.FindCaller(user: null, key, now);

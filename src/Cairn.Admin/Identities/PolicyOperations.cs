@@ -73,7 +73,16 @@ internal static class PolicyOperations
         name,
         BuiltInPolicies.Find(name) is not null,
         [.. state.Users.Where(user => user.Value.Policies.Contains(name)).Select(user => user.Key).Order(StringComparer.Ordinal)],
-        [.. state.Groups.Where(group => group.Value.Policies.Contains(name)).Select(group => group.Key).Order(StringComparer.Ordinal)]);
+        [.. state.Groups.Where(group => group.Value.Policies.Contains(name)).Select(group => group.Key).Order(StringComparer.Ordinal)])
+    {
+        Roles = FindRoles(state, name),
+    };
+
+    private static string[]? FindRoles(IdentityState state, string policy)
+    {
+        string[] roles = [.. from role in state.Roles where role.Value.Policies.Contains(policy) select role.Key];
+        return roles.Length == 0 ? null : [.. roles.Order(StringComparer.Ordinal)];
+    }
 
     private static string? FindDocument(IdentityState state, string name) =>
         BuiltInPolicies.FindText(name) ?? state.Policies.GetValueOrDefault(name)?.Document;

@@ -60,7 +60,11 @@ internal static class DoctorOperations
         }
 
         return await call.AnswerAsync(
-            new DoctorReport(checks, machines, [.. missing.Select(node => node.Node)], call.Request.Time.GetUtcNow()) { Verdict = verdict },
+            new DoctorReport(checks, machines, [.. missing.Select(node => node.Node)], call.Request.Time.GetUtcNow())
+            {
+                Verdict = verdict,
+                Notes = await RoleNotes.FindAsync(call),
+            },
             DiagnosticJson.Default.DoctorReport);
     }
 }

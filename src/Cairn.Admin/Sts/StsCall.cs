@@ -4,6 +4,7 @@ using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.Http.Xml;
 using Cairn.S3.Requests;
+using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Policies;
@@ -63,10 +64,10 @@ public sealed class StsCall(S3Call request, S3Query parameters, StsServices serv
 
     /// <summary>Issues keys to somebody for whom a provider vouches, who signs nothing himself.</summary>
     /// <exception cref="S3Exception">There are none for him, or not as he wants them.</exception>
-    public async Task<SessionKeys> IssueAsync(FederatedUser user, SessionRequest session)
+    public async Task<SessionKeys> IssueAsync(Account account, FederatedUser user, SessionRequest session)
     {
         (SessionKeys? keys, IdentityProblem? problem) =
-            await services.Identities.Sessions.IssueAsync(user, session, Cancellation);
+            await services.Identities.Of(account).Sessions.IssueAsync(user, session, Cancellation);
         if (keys is null)
         {
             throw new S3Exception(problem!.ToError());

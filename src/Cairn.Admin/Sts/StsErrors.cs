@@ -51,6 +51,7 @@ internal static class StsErrors
             IdentityError.InvalidPolicy => MalformedPolicyDocument,
             IdentityError.TooMany => PackedPolicyTooLarge,
             IdentityError.ExceedsOwnRights or IdentityError.NoSuchPolicy => S3Error.AccessDenied,
+            IdentityError.NoSuchRole => S3Error.AccessDenied,
             IdentityError.InvalidAccessKeyId => InvalidClientTokenId,
             _ => S3Error.ServiceUnavailable,
         };

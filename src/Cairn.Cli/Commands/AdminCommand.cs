@@ -41,6 +41,7 @@ internal static class AdminCommand
         command.Add(ShareCommand.Build());
         command.Add(UserCommand.Build());
         command.Add(GroupCommand.Build());
+        command.Add(RoleCommand.Build());
         command.Add(PolicyCommand.Build());
         command.Add(KeyCommand.Build());
         command.Add(AccountCommand.Build());

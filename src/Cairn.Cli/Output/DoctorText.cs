@@ -36,6 +36,11 @@ internal static class DoctorText
             output.WriteLine($"{SafeText.Of(machine.Node)} may use {SafeText.Of(machine.Memory!.Summary)}");
         }
 
+        foreach (string note in report.Notes ?? [])
+        {
+            output.WriteLine($"Note: {SafeText.Of(note)}");
+        }
+
         int count = report.Checks.Sum(check => check.Findings.Count);
         output.WriteLine(count switch { 0 => "No problems found.", 1 => "1 finding.", _ => $"{count} findings." });
     }

@@ -46,6 +46,17 @@ public sealed partial class AdminClient
     public Task DisableGroupAsync(string name, CancellationToken cancellationToken) =>
         SendAloneAsync(Request(HttpMethod.Post, AdminPaths.GroupsDisable).With("name", name), cancellationToken);
 
+    public Task<RoleReport[]> ListRolesAsync(CancellationToken cancellationToken) =>
+        SendAsync(Request(HttpMethod.Get, AdminPaths.Roles), IdentityJson.Default.RoleReportArray, cancellationToken);
+
+    /// <summary>Creates or replaces a role. The change also applies to its existing sessions.</summary>
+    public Task PutRoleAsync(RoleRequest role, CancellationToken cancellationToken) =>
+        SendAloneAsync(Request(AdminPaths.Roles, role, IdentityJson.Default.RoleRequest), cancellationToken);
+
+    /// <summary>Removes a role and ends its sessions.</summary>
+    public Task RemoveRoleAsync(string name, CancellationToken cancellationToken) =>
+        SendAloneAsync(Request(HttpMethod.Delete, AdminPaths.Roles).With("name", name), cancellationToken);
+
     public Task<PolicyReport[]> ListPoliciesAsync(CancellationToken cancellationToken) =>
         SendAsync(Request(HttpMethod.Get, AdminPaths.Policies), IdentityJson.Default.PolicyReportArray, cancellationToken);
 

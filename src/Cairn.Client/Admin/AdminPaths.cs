@@ -119,6 +119,9 @@ public static class AdminPaths
     /// <summary>POST of a <see cref="UserRequest"/>: its policies take the place of those that the user has.</summary>
     public const string UsersPolicies = "users/policies";
 
+    /// <summary>GET lists the roles, POST of a <see cref="RoleRequest"/> stores one, and DELETE removes one.</summary>
+    public const string Roles = "roles";
+
     /// <summary>
     /// GET: all <see cref="GroupReport"/>. POST of a <see cref="GroupRequest"/> adds one, DELETE with ?name= removes one.
     /// </summary>

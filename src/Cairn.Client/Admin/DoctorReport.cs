@@ -10,4 +10,7 @@ public sealed record DoctorReport(
 {
     /// <summary>The health of the store; null from older releases.</summary>
     public VerdictReport? Verdict { get; init; }
+
+    /// <summary>Facts that an administrator should know, but that are not problems; null from older releases.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
 }

@@ -25,6 +25,8 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(ProviderReport[]))]
 [JsonSerializable(typeof(ProviderReturn))]
 [JsonSerializable(typeof(ProviderVisit))]
+[JsonSerializable(typeof(RoleReport[]))]
+[JsonSerializable(typeof(RoleRequest))]
 [JsonSerializable(typeof(SessionReport))]
 [JsonSerializable(typeof(SignInRequest))]
 [JsonSerializable(typeof(UserReport[]))]

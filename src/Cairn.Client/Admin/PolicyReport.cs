@@ -11,4 +11,7 @@ public sealed record PolicyReport(string Name, bool IsBuiltIn, IReadOnlyList<str
 {
     /// <summary>Null in lists.</summary>
     public JsonElement? Document { get; init; }
+
+    /// <summary>The roles to which it is attached, or null if there are none.</summary>
+    public IReadOnlyList<string>? Roles { get; init; }
 }

@@ -109,6 +109,9 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes can convert the drives of a MinIO cluster together.</summary>
     public const byte WithConversion = 22;
 
+    /// <summary>The first version that enforces roles.</summary>
+    public const byte WithRoles = 22;
+
     /// <summary>The first version whose nodes understand the tables and views of PostgreSQL sessions.</summary>
     public const byte WithPostgresTables = 22;
 

@@ -161,6 +161,7 @@ internal static class AuditRecord
         WriteText(json, "accessKey"u8, ClaimedKey.Find(call));
         WriteText(json, "identity"u8, call.Signature.Identity.Arn);
         WriteText(json, "session"u8, call.Signature.Identity.Session?.Name);
+        WriteText(json, "assumedBy"u8, call.Signature.Identity.AssumedBy?.Arn);
     }
 
     // A request that deletes several objects is decided for each of them, and one whose signature is wrong not at all.

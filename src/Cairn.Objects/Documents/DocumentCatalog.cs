@@ -67,6 +67,12 @@ public sealed class DocumentCatalog
             ? $"Not every node can read {subject} yet. {obstacle}"
             : null;
 
+    /// <summary>The same for roles. An older node would give their sessions all permissions of the caller.</summary>
+    public async ValueTask<string?> AllowRolesAsync(CancellationToken cancellationToken) =>
+        await _requirement.EnsureAsync(ProtocolRange.WithRoles, cancellationToken) is { } obstacle
+            ? $"Not every node enforces roles yet. {obstacle}"
+            : null;
+
     /// <summary>The same for s3tables actions and the closed tables bucket, both of which an older node would ignore.</summary>
     public async ValueTask<string?> AllowTablePoliciesAsync(CancellationToken cancellationToken) =>
         await _requirement.EnsureAsync(ProtocolRange.WithTablePermissions, cancellationToken) is { } obstacle

@@ -9,7 +9,7 @@ using Cairn.Provisioning.Stores;
 
 namespace Cairn.Provisioning.Planning;
 
-/// <summary>Plans the change of one policy, user, group or key.</summary>
+/// <summary>Plans the change of one policy, user, group, role or key.</summary>
 /// <param name="store">The store.</param>
 /// <param name="item">The item as it should be.</param>
 /// <param name="current">The item as it is, or null if it does not exist.</param>
@@ -35,6 +35,10 @@ internal sealed class IdentityPlanner(StoreConnection store, DeclaredItem item, 
         {
             PlanGroup();
             PlanSwitch(_admin.EnableGroupAsync, _admin.DisableGroupAsync);
+        }
+        else if (item.Kind == ItemKind.Role)
+        {
+            PlanRole();
         }
         else
         {
@@ -115,6 +119,28 @@ internal sealed class IdentityPlanner(StoreConnection store, DeclaredItem item, 
         }
     }
 
+    private void PlanRole()
+    {
+        string[] changed = [.. ItemKind.Role.Field.Children.Select(field => field.Name).Where(Compare)];
+        RoleRequest role = new()
+        {
+            Name = item.Name,
+            Trust = ToElement(Find("trust")),
+            Policies = FieldValues.ToNames(Find("policies")),
+            Policy = ToElement(Find("policy")),
+            Description = (string?)Find("description"),
+        };
+        if (changed.Length > 0)
+        {
+            CreateOrUpdate(token => _admin.PutRoleAsync(role, token));
+        }
+
+        JsonNode? Find(string field) => item.Values.ContainsKey(field) ? item.Values[field] : current?[field];
+    }
+
+    private static JsonElement? ToElement(JsonNode? policy) =>
+        policy is null ? null : JsonElement.Parse(PolicyJson.Write(policy));
+
     private void PlanKey()
     {
         string? user = (string?)item.Values["user"];
@@ -127,7 +153,7 @@ internal sealed class IdentityPlanner(StoreConnection store, DeclaredItem item, 
         KeyRequest key = new()
         {
             AccessKey = item.Name,
-            Policy = item.Values["policy"] is { } policy ? JsonElement.Parse(PolicyJson.Write(policy)) : null,
+            Policy = ToElement(item.Values["policy"]),
             Description = (string?)item.Values["description"],
             Expires = FieldValues.ToTime(item.Values["expires"]),
             Clear = [.. changed.Where(field => item.Values[field] is null)],

@@ -133,6 +133,7 @@ internal sealed class Planner(StoreConnection store, Declaration declaration, bo
 
         change.Add(at, token => kind == ItemKind.Key ? store.Admin.RemoveKeyAsync(name, token)
             : kind == ItemKind.Group ? store.Admin.RemoveGroupAsync(name, token)
+            : kind == ItemKind.Role ? store.Admin.RemoveRoleAsync(name, token)
             : kind == ItemKind.User ? store.Admin.RemoveUserAsync(name, token)
             : store.Admin.RemovePolicyAsync(name, token));
         return change;

@@ -16,6 +16,13 @@ internal sealed record ItemKind(string Section, Field Field)
 
     public static readonly ItemKind Group = new("groups", Field.Group("group", new Field("members", FieldKind.Names), Policies, Enabled));
 
+    public static readonly ItemKind Role = new("roles", Field.Group(
+        "role",
+        new Field("trust", FieldKind.Policy).Required(),
+        Policies,
+        Policy.Field.OrNone(),
+        Field.Text("description").OrNone()));
+
     public static readonly ItemKind Key = new("keys", Field.Group(
         "key",
         Field.Text("user"), Field.Flag("root"), Secret, Policy.Field.OrNone(), Field.Text("description").OrNone(), Enabled, Expires,
@@ -43,7 +50,7 @@ internal sealed record ItemKind(string Section, Field Field)
         ]));
 
     /// <summary>The kinds that have a section. An item can refer only to items of earlier kinds.</summary>
-    public static readonly ItemKind[] Sections = [Policy, User, Group, Key, Bucket];
+    public static readonly ItemKind[] Sections = [Policy, User, Group, Role, Key, Bucket];
 
     public string Name => Field.Name;
 }

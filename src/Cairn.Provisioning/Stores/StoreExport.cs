@@ -27,6 +27,12 @@ internal static class StoreExport
                 select KeyValuePair.Create<string, JsonNode?>(item.Key, item.Value["document"]?.DeepClone() ?? WithoutNulls(item.Value)));
         }
 
+        if (root[ItemKind.Role.Section] is JsonObject { Count: 0 })
+        {
+            // Older releases refuse a file with this section.
+            root.Remove(ItemKind.Role.Section);
+        }
+
         RemoteTargetReport[]? targets = await TryListTargetsAsync(store, cancellationToken);
         SortedSet<string> hidden = targets is null ? ["replicationTargets"] : [];
         string omitted = "";

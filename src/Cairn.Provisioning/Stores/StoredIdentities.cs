@@ -24,6 +24,7 @@ internal sealed class StoredIdentities(AdminClient admin)
             items = kind == ItemKind.User ? (await admin.ListUsersAsync(cancellationToken)).ToDictionary(user => user.Name, Describe)
                 : kind == ItemKind.Group ? (await admin.ListGroupsAsync(cancellationToken)).ToDictionary(group => group.Name, Describe)
                 : kind == ItemKind.Key ? (await admin.ListKeysAsync(cancellationToken)).ToDictionary(key => key.AccessKey, Describe)
+                : kind == ItemKind.Role ? await ListRolesAsync(cancellationToken)
                 : await ListPoliciesAsync(cancellationToken);
             _known[kind] = items;
         }
@@ -43,6 +44,27 @@ internal sealed class StoredIdentities(AdminClient admin)
 
         return policies;
     }
+
+    private async Task<Dictionary<string, JsonObject>> ListRolesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await admin.ListRolesAsync(cancellationToken)).ToDictionary(role => role.Name, Describe);
+        }
+        catch (AdminException failure) when (failure.Code == "NoSuchOperation")
+        {
+            // The store runs a release without roles.
+            return [];
+        }
+    }
+
+    private static JsonObject Describe(RoleReport role) => new()
+    {
+        ["trust"] = ToNode(role.Trust),
+        ["policies"] = FieldValues.FromNames(role.Policies),
+        ["policy"] = ToNode(role.Policy),
+        ["description"] = role.Description,
+    };
 
     private static JsonObject Describe(UserReport user) => new()
     {

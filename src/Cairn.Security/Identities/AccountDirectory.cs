@@ -32,6 +32,26 @@ public sealed class AccountDirectory(DocumentCatalog documents, Func<Account, Id
         return Find(AccountKey.NumberOf(account)) ?? open(account);
     }
 
+    /// <summary>Returns the first account that is known to have no roles, or null.</summary>
+    public async Task<Account?> FindWithoutRolesAsync(CancellationToken cancellationToken)
+    {
+        string? after = "";
+        while (after is not null && await ListAsync(after, cancellationToken) is { } page)
+        {
+            foreach ((Account account, _) in page.Accounts)
+            {
+                if ((await Open(account).ReadAsync(cancellationToken)).Directory?.State.Roles.Count == 0)
+                {
+                    return account;
+                }
+            }
+
+            after = page.Next;
+        }
+
+        return null;
+    }
+
     /// <summary>All accounts are read again when they are needed.</summary>
     internal void Forget() => _kept.Clear();
 

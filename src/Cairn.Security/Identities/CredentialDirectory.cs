@@ -98,7 +98,8 @@ public sealed class CredentialDirectory(Credential root, IdentityStore? identiti
 
     private KeyLookup Admit(KeyLookup lookup, ref Signer? signer)
     {
-        if (IsRootAllowed || signer is not { Identity: { Kind: IdentityKind.Root, Account.IsStore: true } })
+        if (IsRootAllowed
+            || (signer?.Identity.AssumedBy ?? signer?.Identity) is not { Kind: IdentityKind.Root, Account.IsStore: true })
         {
             return lookup;
         }

@@ -33,6 +33,7 @@ public sealed class IdentityDirectory
     private readonly SecretKey? _storeKey;
     private readonly ConcurrentDictionary<string, Signer?> _signers = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, PolicyDocument?> _policies = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, KnownRole> _roles = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<string>> _groups = new(StringComparer.Ordinal);
 
     internal IdentityDirectory(IdentityState state, SecretKey? storeKey, VersionId? version)
@@ -89,6 +90,10 @@ public sealed class IdentityDirectory
                 : null),
         State);
 
+    /// <summary>Returns null if there is no such role.</summary>
+    public KnownRole? FindRole(string name) =>
+        State.Roles.ContainsKey(name) ? _roles.GetOrAdd(name, ReadRole) : null;
+
     /// <summary>Who a user or an access key is, and what it may do now; for questions about them.</summary>
     /// <param name="user">A user; null: an access key.</param>
     /// <param name="accessKey">An access key; null: a user.</param>
@@ -109,7 +114,7 @@ public sealed class IdentityDirectory
         }
 
         return State.Users.ContainsKey(owner)
-            ? (new Identity(IdentityKind.User, owner) { Account = Account, Groups = GroupsOf(owner) },
+            ? (DescribeUser(owner),
                 key is null ? new CallerPolicies(FindRights(owner, now)) : FindPoliciesOf(key, now),
                 null)
             : (null, null, IdentityRules.NoSuchUser(owner));
@@ -163,6 +168,24 @@ public sealed class IdentityDirectory
             : new CallerPolicies(FindRights(key.Owner, now), limit);
     }
 
+    internal static PolicyDocument? ReadTrust(RoleRecord role) =>
+        PolicyParser.ParseIdentityPolicy("", PolicyKind.Trust, Encoding.UTF8.GetBytes(role.Trust), out _);
+
+    internal Identity DescribeUser(string name) => new(IdentityKind.User, name)
+    {
+        Account = Account,
+        Groups = GroupsOf(name),
+        SharesNameWithRole = State.Roles.ContainsKey(name),
+    };
+
+    private KnownRole ReadRole(string name)
+    {
+        RoleRecord role = State.Roles[name];
+        Identity identity = new(IdentityKind.User, $"role/{name}") { Account = Account, Role = name };
+        PolicyDocument[] inline = role.InlinePolicy is { } json ? [Read(identity.Name, PolicyKind.Identity, json)] : [];
+        return new KnownRole(role, identity, ReadTrust(role), [.. FindPolicies(role.Policies, []), .. inline]);
+    }
+
     private Signer? MakeSigner(string name, AccessKeyRecord key)
     {
         if (_storeKey?.TryOpen(SecretKind, name, key.Secret) is not { } secret)
@@ -174,7 +197,7 @@ public sealed class IdentityDirectory
         CallerPolicies? policies = FindPoliciesOf(key, DateTimeOffset.MinValue);
         Identity identity = key.Owner.Length == 0
             ? new Identity(IdentityKind.Root, name) { Account = Account }
-            : new Identity(IdentityKind.User, key.Owner) { Account = Account, Groups = GroupsOf(key.Owner) };
+            : DescribeUser(key.Owner);
         return new Signer(new Credential(name, Encoding.UTF8.GetString(secret)), identity, policies) { Limits = FindLimits(name, key) };
     }
 

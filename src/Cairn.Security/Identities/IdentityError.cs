@@ -44,4 +44,6 @@ public enum IdentityError
 
     /// <summary>Too few drives answer, or another node runs an older release.</summary>
     Unavailable,
+
+    NoSuchRole,
 }

@@ -10,7 +10,7 @@ using Cairn.Security.Limits;
 
 namespace Cairn.Security.Identities;
 
-/// <summary>Accounts, policies, users, groups and access keys as items that sites share.</summary>
+/// <summary>Accounts, policies, users, groups, access keys and roles as items that sites share.</summary>
 /// <remarks>
 /// Each site keeps secrets under its own store key, so a secret travels open inside the encrypted link, and is encrypted again here.
 /// Sessions belong to the site that began them.
@@ -26,13 +26,15 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
     private const string Users = "2-users";
     private const string Groups = "3-groups";
     private const string Keys = "4-keys";
+    private const string Roles = "5-roles";
 
     private static readonly IdentityStateJson Json = IdentityStateJson.Default;
     private static readonly IdentityProblem Wait = new(IdentityError.Conflict, "The change cannot be applied yet.");
 
     public string Prefix => "identities/";
 
-    public IItemFields? FindFields(string name) => IdentityFields.Instance;
+    public IItemFields? FindFields(string name) =>
+        name.Split('/') is [_, _, Roles, _] ? RoleFields.Instance : IdentityFields.Instance;
 
     public async ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken)
     {
@@ -53,6 +55,7 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
             [
                 ("", ""), .. state.Policies.Keys.Select(name => (Policies, name)), .. state.Users.Keys.Select(name => (Users, name)),
                 .. state.Groups.Keys.Select(name => (Groups, name)), .. state.AccessKeys.Keys.Select(name => (Keys, name)),
+                .. state.Roles.Keys.Select(name => (Roles, name)),
             ];
             foreach ((string kind, string name) in all)
             {
@@ -150,6 +153,7 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
             Policies => Of(state.Policies.GetValueOrDefault(name), Json.PolicyRecord),
             Users => Of(state.Users.GetValueOrDefault(name), Json.UserRecord),
             Groups => Of(state.Groups.GetValueOrDefault(name), Json.GroupRecord),
+            Roles => Of(state.Roles.GetValueOrDefault(name), Json.RoleRecord),
             _ => null,
         };
     }
@@ -175,6 +179,9 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
                 return true;
             case Groups:
                 return Set(state.Groups, Json.GroupRecord)?.Members?.All(state.Users.ContainsKey) != false;
+            case Roles:
+                Set(state.Roles, Json.RoleRecord);
+                return true;
             case Keys:
                 if (Set(state.AccessKeys, Json.AccessKeyRecord) is not { } key)
                 {

@@ -445,6 +445,12 @@ public sealed class IdentityStore(
                 ?? KeyChanges.CheckLimitedAuthor(present, before.State, edit.State)
                 ?? await CheckGrantsAsync(present, before, edit, cancellationToken); // (3)
             problem ??= await AllowPolicyAsync(edit.NewPolicy, cancellationToken);
+            if (problem is null && edit.State.Roles.Count > before.State.Roles.Count
+                && await documents.AllowRolesAsync(cancellationToken) is { } obstacle)
+            {
+                problem = new IdentityProblem(IdentityError.Unavailable, obstacle);
+            }
+
             if (problem is not null)
             {
                 return problem;

@@ -41,6 +41,7 @@ public readonly record struct AccessDecision(
         {
             PolicyKind.Bucket => " of the bucket policy",
             PolicyKind.Session => " of the session policy",
+            PolicyKind.Trust => " of the trust policy",
             _ => $" of the policy {Policy?.Name}",
         };
 }

@@ -44,9 +44,11 @@ internal static class RightsCoverage
 
         foreach (int action in statement.Actions)
         {
+            string[] others = PolicyActions.IsPerTable(action) ? tables
+                : Describe(action == PolicyActions.AssumeRole ? statement.Roles : null);
             bool isCovered = PolicyActions.HasResource(action)
                 ? resources.All(resource => Has(action, resource, closed.Contains(resource) ? closedBucket : null))
-                : (PolicyActions.IsPerTable(action) ? tables : [Anything.ToString()]).All(resource => Has(action, resource, null));
+                : others.All(resource => Has(action, resource, null));
             if (!isCovered)
             {
                 return PolicyActions.GetName(action);
@@ -88,6 +90,11 @@ internal static class RightsCoverage
         if (PolicyActions.IsPerTable(action))
         {
             return Covers(own.Tables, resource);
+        }
+
+        if (action == PolicyActions.AssumeRole)
+        {
+            return RoleResources.IncludeAll(own) || Covers(own.Roles, resource);
         }
 
         bool hasResource = PolicyActions.HasResource(action) || (PolicyActions.IsOfAllTables(action) && own.Resources is not null);

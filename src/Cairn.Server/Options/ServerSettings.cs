@@ -465,6 +465,11 @@ internal static class ServerSettings
             "The policies for all users of the provider. If this is set, the claims in a user's token grant no permissions.",
             "policy names separated by commas"),
         OfProvider(
+            OpenIdSettings.TokenPath,
+            "file",
+            "The file with a bearer token for fetching the provider's documents, as Kubernetes requires.",
+            "a path") with { Aliases = [] },
+        OfProvider(
             OpenIdSettings.Enable, "on|off", "Whether the provider is used. By default it is used if its discovery URL is set.", "on, off"),
     ];
 

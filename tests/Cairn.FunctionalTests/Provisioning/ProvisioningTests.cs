@@ -136,6 +136,27 @@ public sealed class ProvisioningTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_role_is_created_changed_exported_and_pruned()
+    {
+        const string Role = """
+            roles:
+              ci:
+                trust: {Statement: [{Effect: Allow, Principal: {Federated: github}, Action: "sts:*"}]}
+
+            """;
+        await ApplyAsync(Role + "    policies: [readonly]");
+        Assert.Equal("Update role ci|+ description: builds", await ApplyAsync(Role + "    description: builds"));
+        Assert.Equal(["readonly"], Assert.Single(await _admin.ListRolesAsync(default)).Policies);
+        string export = await _provisioner.ExportAsync(default);
+        Assert.Empty(await ApplyAsync(export, prunes: true));
+
+        await ApplyAsync("roles: {}", prunes: true);
+        Assert.Empty(await _admin.ListRolesAsync(default));
+        await ApplyAsync(export);
+        Assert.Equal("builds", Assert.Single(await _admin.ListRolesAsync(default)).Description);
+    }
+
+    [Fact]
     public async Task Replication_rules_are_created_after_their_target()
     {
         await S3.PutBucketAsync("copies");

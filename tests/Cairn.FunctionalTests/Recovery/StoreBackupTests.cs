@@ -5,6 +5,7 @@ using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.FunctionalTests.Sessions;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Records;
 using Cairn.Recovery.Format;
@@ -78,6 +79,17 @@ public sealed class StoreBackupTests : IAsyncLifetime
         await _new.RestoreAsync(_archive, isEarlier ? then : null);
         Assert.Equal(isEarlier ? before : await _old.DescribeAsync(), await _new.DescribeAsync());
         await RefusesAsync("different --restore-at", _new.RestoreAsync(_archive, isEarlier ? null : then));
+    }
+
+    [Fact]
+    public async Task Roles_are_restored()
+    {
+        using AdminClient before = new(_old.Options), after = new(_new.Options);
+        await before.PutRoleAsync(
+            new() { Name = "ci", Trust = TestPolicies.Of(TestPolicies.TrustsEverybody), Policies = ["readonly"] }, Token);
+        await _old.BackUpAsync(_archive);
+        await _new.RestoreAsync(_archive);
+        Assert.Equal(["readonly"], Assert.Single(await after.ListRolesAsync(Token)).Policies);
     }
 
     [Fact]

@@ -28,12 +28,13 @@ internal static class StsRequests
         });
 
     /// <summary>Temporary keys of somebody, by AWS's client.</summary>
-    public static async Task<Credentials> AssumeRoleAsync(Uri address, string accessKey, string secretKey, string? policy = null)
+    public static async Task<Credentials> AssumeRoleAsync(
+        Uri address, string accessKey, string secretKey, string? policy = null, string role = "any")
     {
         using AmazonSecurityTokenServiceClient sts = CreateSts(address, new BasicAWSCredentials(accessKey, secretKey));
         AssumeRoleResponse answer = await sts.AssumeRoleAsync(new AssumeRoleRequest
         {
-            RoleArn = "arn:aws:iam::000000000000:role/any", RoleSessionName = "job-1", Policy = policy,
+            RoleArn = $"arn:aws:iam::000000000000:role/{role}", RoleSessionName = "job-1", Policy = policy,
         });
         return answer.Credentials;
     }

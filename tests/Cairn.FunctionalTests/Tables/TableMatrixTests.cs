@@ -77,6 +77,16 @@ public sealed class TableMatrixTests(S3Server server)
         }
     }
 
+    /// <summary>This needs its own store, because a role would end the other tests' use of arbitrary role names.</summary>
+    [Fact]
+    public async Task A_role_gets_what_its_policy_says_even_if_root_assumes_it()
+    {
+        await using S3Server own = new();
+        await own.InitializeAsync();
+        await new TableMatrixTests(own)
+            .A_user_gets_what_the_policy_says("role", "sales.leads sales.orders", "sales.orders", "");
+    }
+
     private async Task CheckRoutesAsync(Sender send, string reads, string writes)
     {
         Task<(int Status, string Text)> Query(string sql) => send("POST", "query", $$"""{"sql": "{{sql}}"}""");
@@ -198,18 +208,27 @@ public sealed class TableMatrixTests(S3Server server)
 
     private async Task<KeyProof> CreateAsync(TablesWithUsers tables, string kind)
     {
+        string owner =
+            $"{tables.Statement("Allow", "*", "sales/*")},{tables.Statement("Deny", "PutTableData", "sales/leads")}";
         using TestUser user = kind switch
         {
-            "root" => TestUser.Root(server),
+            "root" or "role" => TestUser.Root(server),
             "readwrite" => await TestUser.AddAsync(server, "readwrite"),
             "another account" => (await TestTenant.AddAsync(server)).Root,
             "reader of all tables" => await TestUser.AddWithAsync(server, """{"Effect":"Allow","Action":"admin:ReadTables"}"""),
             "reader of one table" => await TestUser.AddWithAsync(server, tables.Statement("Allow", "GetTableData", "sales/orders")),
             "reader of the bucket" => await TestUser.AddWithAsync(
                 server, $$"""{"Effect":"Allow","Action":"s3:GetObject","Resource":"arn:aws:s3:::{{tables.Node.Bucket}}/*"}"""),
-            _ => await TestUser.AddWithAsync(
-                server, $"{tables.Statement("Allow", "*", "sales/*")},{tables.Statement("Deny", "PutTableData", "sales/leads")}"),
+            _ => await TestUser.AddWithAsync(server, owner),
         };
+        if (kind == "role")
+        {
+            JsonElement trust = TestPolicies.Of(TestPolicies.TrustsEverybody);
+            await user.Admin.PutRoleAsync(new() { Name = kind, Trust = trust, Policy = TestPolicies.Of(owner) }, default);
+            var assumed = await StsRequests.AssumeRoleAsync(server.Address, user.AccessKey, user.SecretKey, role: kind);
+            return new(assumed.AccessKeyId, assumed.SecretAccessKey, assumed.SessionToken);
+        }
+
         if (kind != "temporary credentials")
         {
             return new(user.AccessKey, user.SecretKey);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.Client.Admin;
@@ -262,6 +263,13 @@ public sealed class TwoSitesTests
         AccountReceipt account = await first.AddAccountAsync("tenant", default);
         await Eventually.HoldsAsync(async () => await second.ListGroupsAsync(default) is [{ Name: "readers", Policies: ["open"] }]
             && (await second.ListAccountsAsync(default)).Any(known => known.Id == account.Id));
+
+        JsonElement trust =
+            JsonElement.Parse("""{"Statement": {"Effect": "Allow", "Principal": "*", "Action": "sts:AssumeRole"}}""");
+        await first.PutRoleAsync(new() { Name = "ci", Trust = trust, Policies = ["open"] }, default);
+        await Eventually.HoldsAsync(async () => await second.ListRolesAsync(default) is [{ Policies: ["open"] }]);
+        await second.RemoveRoleAsync("ci", default);
+        await Eventually.HoldsAsync(async () => await first.ListRolesAsync(default) is []);
 
         async Task<HttpStatusCode> AskAsync()
         {

@@ -76,6 +76,41 @@ public sealed class ItemMergeTests
         }
     }
 
+    [Fact]
+    public void After_concurrent_changes_a_role_trusts_only_those_whom_every_change_trusted()
+    {
+        for (int seed = 0; seed < 200; seed++)
+        {
+            new ItemMergeTests().ChangeRole(new Random(seed));
+        }
+    }
+
+    private static string Role(IEnumerable<int> trusted, string policy)
+    {
+        string statements = string.Join(',', trusted.Select(user => $$"""{"Effect":"Allow","Principal":"user{{user}}"}"""));
+        JsonObject role = new() { ["trust"] = $$"""{"Statement":[{{statements}}]}""", ["policies"] = new JsonArray(policy) };
+        return role.ToJsonString();
+    }
+
+    private void ChangeRole(Random random)
+    {
+        int[] users = [0, 1, 2, 3], initial = [0, 1];
+        Array.ForEach(_sites, site => site.Fields = RoleFields.Instance);
+        Change(0, Role(initial, "first"));
+        Settle();
+        HashSet<int> common = [.. users];
+        foreach (int site in random.GetItems([0, 1, 2], 3).Distinct())
+        {
+            int[] trusted = random.Next(3) == 0 ? initial : [.. users.Where(_ => random.Next(4) > 0)];
+            Change(site, Role(trusted, trusted.SequenceEqual(initial) ? $"policy{site}" : "first"));
+            common.IntersectWith(trusted);
+        }
+
+        Settle();
+        string merged = Assert.Single(_sites.Select(site => site.Content).Distinct())!;
+        Assert.Equal(common.Order(), users.Where(user => merged.Contains($"user{user}", StringComparison.Ordinal)));
+    }
+
     private static string[] MarksIn(string? content) => [.. JsonNode.Parse(content!)!["policies"]!.AsArray().Select(mark => $"{mark}")];
 
     private static bool IsDisabled(string? content) => content!.Contains("isDisabled", StringComparison.Ordinal);
@@ -125,6 +160,8 @@ public sealed class ItemMergeTests
 
     private sealed class Replica(ulong id)
     {
+        public IItemFields Fields { get; set; } = IdentityFields.Instance;
+
         public LedgerEntry? Entry { get; private set; }
 
         public string? Content { get; private set; }
@@ -141,7 +178,7 @@ public sealed class ItemMergeTests
         {
             if (other.State.Stamp.IsAfter(State.Stamp))
             {
-                Put(ItemMerge.Merge(IdentityFields.Instance, State, other.State, id));
+                Put(ItemMerge.Merge(Fields, State, other.State, id));
             }
         }
 
@@ -151,7 +188,7 @@ public sealed class ItemMergeTests
             Entry = new LedgerEntry(change.Stamp, null, null) { History = change.History, Prints = PrintsOf(Content) };
         }
 
-        private static Dictionary<string, string>? PrintsOf(string? content) =>
-            ItemMerge.ComputePrints(IdentityFields.Instance, SharedItem.Of(content));
+        private Dictionary<string, string>? PrintsOf(string? content) =>
+            ItemMerge.ComputePrints(Fields, SharedItem.Of(content));
     }
 }

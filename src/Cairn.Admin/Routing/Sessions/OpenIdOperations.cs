@@ -67,7 +67,9 @@ internal static class OpenIdOperations
         return await call.Services.SignIn!.SignInAsync(call.Request, user) ?? await SessionOperations.GetAsync(call);
     }
 
-    private static IReadOnlyList<OpenIdProvider> ProvidersOf(AdminCall call) => call.Services.SignIn?.Providers ?? [];
+    // A provider that serves its documents only for a token, as Kubernetes does, has no sign-in page.
+    private static IEnumerable<OpenIdProvider> ProvidersOf(AdminCall call) =>
+        (call.Services.SignIn?.Providers ?? []).Where(provider => provider.Options.TokenPath is null);
 
     private static CookieOptions OptionsOf(AdminCall call) => SessionCookie.OptionsOf(call.Request.Request);
 

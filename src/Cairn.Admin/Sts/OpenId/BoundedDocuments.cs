@@ -8,7 +8,8 @@ namespace Cairn.Admin.Sts.OpenId;
 /// address. Only the discovery document names one, for the keys; it must not lead from HTTPS to HTTP.
 /// </remarks>
 /// <param name="isSecure">Whether the discovery document comes by HTTPS.</param>
-internal sealed class BoundedDocuments(bool isSecure) : IDocumentRetriever
+/// <param name="tokenPath">The file with a bearer token, or null. It is read each time, since tokens rotate.</param>
+internal sealed class BoundedDocuments(bool isSecure, string? tokenPath = null) : IDocumentRetriever
 {
     /// <summary>For both documents together. Who waits for keys has nobody else to ask.</summary>
     public static readonly TimeSpan MostTime = TimeSpan.FromSeconds(5);
@@ -38,7 +39,14 @@ internal sealed class BoundedDocuments(bool isSecure) : IDocumentRetriever
             throw new HttpRequestException($"{address} is not an acceptable URL for the provider's keys; use an https:// URL");
         }
 
-        using HttpResponseMessage answer = await Http.GetAsync(uri, cancel);
+        using HttpRequestMessage request = new(HttpMethod.Get, uri);
+        if (tokenPath is not null)
+        {
+            string token = (await File.ReadAllTextAsync(tokenPath, cancel)).Trim();
+            request.Headers.Authorization = new("Bearer", token);
+        }
+
+        using HttpResponseMessage answer = await Http.SendAsync(request, cancel);
         return answer.IsSuccessStatusCode
             ? await answer.Content.ReadAsStringAsync(cancel)
             : throw new HttpRequestException($"{uri.AbsoluteUri} returned {(int)answer.StatusCode}");

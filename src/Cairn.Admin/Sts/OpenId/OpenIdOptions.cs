@@ -26,6 +26,9 @@ public sealed record OpenIdOptions(string Name, Uri Configuration, IReadOnlyList
     /// <summary>What the console's button calls the provider.</summary>
     public string? DisplayName { get; init; }
 
+    /// <summary>The file with the bearer token for the discovery document and the keys, or null.</summary>
+    public string? TokenPath { get; init; }
+
     /// <summary>Without the secret.</summary>
     public override string ToString() => $"identity provider {Name}";
 }

@@ -28,7 +28,10 @@ public sealed class OpenIdProvider(OpenIdOptions options, TimeProvider time, ILo
     private static readonly JsonWebTokenHandler Handler = new() { MapInboundClaims = false };
 
     private readonly OpenIdDiscovery _discovery = new(
-        options.Configuration.AbsoluteUri, new BoundedDocuments(options.Configuration.Scheme == Uri.UriSchemeHttps), time, logger);
+        options.Configuration.AbsoluteUri,
+        new BoundedDocuments(options.Configuration.Scheme == Uri.UriSchemeHttps, options.TokenPath),
+        time,
+        logger);
 
     public string Name => options.Name;
 

@@ -21,6 +21,7 @@ public sealed record OpenIdSettings(string Ending)
     public const string PolicyClaim = "CLAIM_NAME";
     public const string GroupsClaim = "GROUPS_CLAIM";
     public const string RolePolicy = "ROLE_POLICY";
+    public const string TokenPath = "TOKEN_PATH";
     public const string Enable = "ENABLE";
 
     /// <summary>The values that are set, by the names above.</summary>
@@ -77,6 +78,7 @@ public sealed record OpenIdSettings(string Ending)
             RolePolicies = Split(RolePolicy),
             ClientSecret = Values.GetValueOrDefault(ClientSecret),
             Scopes = Split(Scopes),
+            TokenPath = Values.GetValueOrDefault(TokenPath),
             DisplayName = Values.GetValueOrDefault(DisplayName),
         };
     }

@@ -1,4 +1,5 @@
 using Cairn.Http.Errors;
+using Cairn.Security;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Ldap;
 
@@ -27,7 +28,12 @@ internal static class AssumeRoleWithLdapIdentity
             return Describe(verdict.Outcome).Because(verdict.Message);
         }
 
-        SessionKeys keys = await call.IssueAsync(user, request);
+        if (await RoleLookup.FindAsync(call, Account.Store) is not null)
+        {
+            return S3Error.AccessDenied.Because("Users of an LDAP directory cannot assume roles. Omit RoleArn.");
+        }
+
+        SessionKeys keys = await call.IssueAsync(Account.Store, user, request);
         return await call.AnswerAsync("AssumeRoleWithLDAPIdentity", keys, static _ => { });
     }
 

@@ -1,11 +1,12 @@
 using Cairn.Http.Errors;
+using Cairn.Security;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Policies;
 
 namespace Cairn.Admin.Sts.Operations;
 
 /// <summary>Gives temporary keys to whoever has a token of an identity provider.</summary>
-/// <remarks>The token and the provider's settings decide about the rights. AWS's clients have to name a role; it does not count.</remarks>
+/// <remarks>Without a role, the token and the provider's settings decide the permissions.</remarks>
 internal static class AssumeRoleWithWebIdentity
 {
     public static async Task<S3Error?> HandleAsync(StsCall call)
@@ -17,7 +18,16 @@ internal static class AssumeRoleWithWebIdentity
 
         SessionRequest request = call.ReadSession();
         FederatedUser user = await call.Services.OpenId.VerifyAsync(token.Trim(), call.Cancellation);
-        SessionKeys keys = await call.IssueAsync(user, request);
+        Account account = RoleArn.Parse(call.Find("RoleArn") ?? "")?.Account ?? Account.Store;
+        AssumedRole? role = await RoleLookup.FindAsync(call, account);
+        if (role is null && !account.IsStore)
+        {
+            // Without a role, the user signs in to the store's own account, which may refuse unknown names.
+            account = Account.Store;
+            role = await RoleLookup.FindAsync(call, account);
+        }
+
+        SessionKeys keys = await call.IssueAsync(account, user, request with { Role = role });
         return await call.AnswerAsync("AssumeRoleWithWebIdentity", keys, xml =>
         {
             xml.Element("SubjectFromWebIdentityToken"u8, user.Name);

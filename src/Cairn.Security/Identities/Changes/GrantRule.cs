@@ -29,7 +29,8 @@ internal static class GrantRule
                     name,
                     (before.FindAttached(name, withDisabledGroups: true), before),
                     (after.FindAttached(name, withDisabledGroups: true), after),
-                    isRevived: false);
+                    isRevived: false)
+                ?? (isRevived ? FindMissing(author, ListRoleGrants(author, after, name)) : null);
             if (missing is not null)
             {
                 return Refuse($"the user {name}", missing);
@@ -55,7 +56,39 @@ internal static class GrantRule
             }
         }
 
-        return null;
+        return after.State.Roles.Keys
+            .Select(name => CheckRole(author, name, before, after))
+            .FirstOrDefault(problem => problem is not null);
+    }
+
+    private static IdentityProblem? CheckRole(
+        Grantor author, string name, IdentityDirectory before, IdentityDirectory after)
+    {
+        KnownRole? former = before.FindRole(name);
+        KnownRole role = after.FindRole(name)!;
+
+        // A new trust policy can give anyone all permissions of the role, including those that bucket policies grant.
+        bool hasNewTrust = former?.Record.Trust != role.Record.Trust;
+        string? missing =
+            FindMissing(author, name, (former?.Policies ?? [], before), (role.Policies, after), hasNewTrust);
+        if (hasNewTrust)
+        {
+            missing ??= FindMissing(author, BuiltInPolicies.Find("readwrite")!.Statements);
+        }
+
+        return missing is null ? null : Refuse($"the role {name}", missing);
+    }
+
+    /// <summary>What the roles allow whose trust policies could admit a user, whatever their conditions are.</summary>
+    private static IEnumerable<PolicyStatement> ListRoleGrants(Grantor author, IdentityDirectory directory, string user)
+    {
+        Identity identity = directory.DescribeUser(user);
+        return directory.State.Roles.Keys
+            .Select(name => directory.FindRole(name)!)
+            .Where(role => role.Trust is { } trust && StatementsOf([trust], PolicyEffect.Allow)
+                .Any(statement => statement.Principals!.Match(identity, directory.Account) >= PrincipalReach.User))
+            .SelectMany(role => StatementsOf([.. role.Policies, BuiltInPolicies.Find("readwrite")!], PolicyEffect.Allow)
+                .Concat(author.ListBucketGrants(role.Identity.Role)));
     }
 
     private static (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) GetGroup(
@@ -128,7 +161,8 @@ internal static class GrantRule
             rights = rights.Append(BuiltInPolicies.Find("readwrite")!);
         }
 
-        return FindMissing(author, StatementsOf(rights, PolicyEffect.Allow).Concat(author.ListBucketGrants(key.Owner)));
+        return FindMissing(author, StatementsOf(rights, PolicyEffect.Allow).Concat(author.ListBucketGrants(key.Owner)))
+            ?? FindMissing(author, ListRoleGrants(author, after, key.Owner));
     }
 
     private static IEnumerable<PolicyStatement> StatementsOf(IEnumerable<PolicyDocument> policies, PolicyEffect effect) =>
@@ -144,6 +178,9 @@ internal static class GrantRule
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) all,
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) others) => all.Policies.Where(policy =>
             others.Policies.All(other => other.Name != policy.Name)
-            || all.Directory.State.Policies.GetValueOrDefault(policy.Name)?.Document
-                != others.Directory.State.Policies.GetValueOrDefault(policy.Name)?.Document);
+            || FindText(all.Directory.State, policy.Name) != FindText(others.Directory.State, policy.Name));
+
+    private static string? FindText(IdentityState state, string policy) => policy.Split('/') is ["role", var role]
+        ? state.Roles.GetValueOrDefault(role)?.InlinePolicy
+        : state.Policies.GetValueOrDefault(policy)?.Document;
 }

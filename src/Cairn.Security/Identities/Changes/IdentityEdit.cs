@@ -58,6 +58,13 @@ public sealed class IdentityEdit
         }
     }
 
+    internal string CreateId()
+    {
+        Span<byte> random = stackalloc byte[8];
+        _environment.Entropy.Fill(random);
+        return Convert.ToHexStringLower(random);
+    }
+
     /// <summary>Encrypts the secret of an access key.</summary>
     /// <returns>Null when the store key is locked.</returns>
     internal byte[]? Seal(string accessKey, string secret) => _storeKey?.Seal(

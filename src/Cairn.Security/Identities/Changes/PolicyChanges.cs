@@ -38,13 +38,14 @@ public static class PolicyChanges
         [
             .. edit.State.Users.Where(user => user.Value.Policies.Contains(name)).Select(user => $"the user {user.Key}"),
             .. edit.State.Groups.Where(group => group.Value.Policies.Contains(name)).Select(group => $"the group {group.Key}"),
+            .. from role in edit.State.Roles where role.Value.Policies.Contains(name) select $"the role {role.Key}",
         ];
         if (holders.Length > 0)
         {
             return new IdentityProblem(
                 IdentityError.PolicyInUse,
                 $"The policy {name} is attached to {holders[0]}{(holders.Length > 1 ? $" and {holders.Length - 1} more" : "")}. "
-                + "Detach it first: cairn admin policy detach.");
+                + "Detach it first: cairn admin policy detach, or cairn admin role put.");
         }
 
         return edit.State.Policies.Remove(name) ? null : IdentityRules.NoSuchPolicy(name);

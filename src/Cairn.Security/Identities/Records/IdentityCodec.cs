@@ -16,6 +16,7 @@ internal static class IdentityCodec
     /// <param name="unpacked">Its size before compression.</param>
     public static byte[] Encode(IdentityState state, out int unpacked)
     {
+        state.Format = state.Roles.Count == 0 ? IdentityState.FirstFormat : IdentityState.CurrentFormat;
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(state, IdentityStateJson.Default.IdentityState);
         unpacked = json.Length;
         using var content = new MemoryStream();

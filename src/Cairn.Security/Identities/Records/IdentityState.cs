@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Cairn.Security.Keys;
 
 namespace Cairn.Security.Identities.Records;
@@ -11,10 +12,12 @@ namespace Cairn.Security.Identities.Records;
 /// </remarks>
 public sealed class IdentityState
 {
-    /// <summary>What this release writes, and the newest that it reads.</summary>
-    public const int CurrentFormat = 1;
+    public const int FirstFormat = 1;
 
-    public int Format { get; init; } = CurrentFormat;
+    /// <summary>Written only if there are roles, which older releases would ignore and then drop.</summary>
+    public const int CurrentFormat = 2;
+
+    public int Format { get; set; } = FirstFormat;
 
     /// <summary>Null for the store's own account.</summary>
     public AccountRecord? Account { get; set; }
@@ -29,6 +32,10 @@ public sealed class IdentityState
     public Dictionary<string, PolicyRecord> Policies { get; init; } = [];
 
     public Dictionary<string, AccessKeyRecord> AccessKeys { get; init; } = [];
+
+    /// <remarks>Without a setter, the serializer would make this null for documents that lack the field.</remarks>
+    [JsonInclude]
+    public Dictionary<string, RoleRecord> Roles { get; internal set; } = [];
 
     /// <summary>The key of all session tokens, encrypted with the store key; null: there is no session.</summary>
     public byte[]? SessionKey { get; set; }

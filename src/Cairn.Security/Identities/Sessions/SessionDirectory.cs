@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Cairn.Security.Limits;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Documents;
 
@@ -9,7 +10,8 @@ namespace Cairn.Security.Identities.Sessions;
 /// <summary>What temporary keys stand for by one version of the identities.</summary>
 /// <remarks>
 /// Purpose: opening a token and reading its policy takes longer than a small request, so the latest sessions are kept.
-/// Invariants: a session has the present rights of its parent, within its own policy, and ends with him.
+/// Invariants: a session has the current permissions of its parent or its role, within its own policy. It works only
+/// while its parent is valid, and while its role would still admit the request that began it.
 /// Concurrency: any thread.
 /// </remarks>
 internal sealed class SessionDirectory(IdentityDirectory identities)
@@ -77,30 +79,58 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
 
     private Signer? MakeSigner(Credential credential, SessionRecord record, Signer? root, DateTimeOffset now)
     {
-        Signer? signer = record.User is { } user && identities.Account.IsStore ? MakeSigner(credential, record, user)
-            : FindParent(record.Parent ?? "", root, now) is { } parent ? MakeSigner(credential, record, parent)
-            : null;
-        return signer is null || identities.State.IsRevoked(signer.Identity.Name, record.Revocation)
-            || (signer.Identity.Kind == IdentityKind.Root && identities.State.IsRevoked(NameOf(root), record.Revocation))
-                ? null
-                : signer;
+        Signer? caller = record.User is { } user
+            ? DescribeUser(credential, record, user)
+            : FindProvenParent(credential, record, root, now);
+        if (caller is null || IsRevoked(caller.Identity.Name)
+            || (caller.Identity.Kind == IdentityKind.Root && IsRevoked(NameOf(root))))
+        {
+            return null;
+        }
+
+        // The parent's key may have been given a policy since the session began. Two policies cannot limit one session.
+        Signer? holder = record.Role is { } role ? Assume(caller, record, role) : caller;
+        if (holder is null || IsRevoked(holder.Identity.Name)
+            || ((record.IsVended ? record.OriginPolicy : record.Policy) is not null && holder.Policies?.Session is not null))
+        {
+            return null;
+        }
+
+        CallerPolicies? policies = record.Policy is null ? holder.Policies : Combine(holder.Policies, record);
+        Identity identity = holder.Identity with { Session = OriginOf(record) };
+        return new Signer(credential, identity, policies) { Limits = caller.Limits };
+
+        bool IsRevoked(string name) => identities.State.IsRevoked(name, record.Revocation);
+    }
+
+    /// <summary>Returns null if the role has been removed, or does not trust the caller.</summary>
+    private Signer? Assume(Signer caller, SessionRecord record, AssumedRole assumed)
+    {
+        RoleArn arn = new(identities.Account, assumed.Name);
+        if (identities.FindRole(assumed.Name) is not { Trust: { } trust } role
+            || role.Record.Id != assumed.Id
+            || !TrustRules.Allow(arn, trust, caller.Identity, caller.Policies, new TrustContext(record, assumed)))
+        {
+            return null;
+        }
+
+        Identity identity = role.Identity with { AssumedBy = caller.Identity, Claims = caller.Identity.Claims };
+        return new Signer(caller.Credential, identity, new CallerPolicies(role.Policies));
     }
 
     // Root has several keys, and sessions by each of them; those who end them name root.
     private string NameOf(Signer? root) => root?.Credential.AccessKey ?? identities.Account.Id;
 
-    private Signer? MakeSigner(Credential credential, SessionRecord record, Signer parent)
+    /// <summary>Returns null if the parent's key has ended, or has another secret.</summary>
+    private Signer? FindProvenParent(Credential credential, SessionRecord record, Signer? root, DateTimeOffset now)
     {
-        byte[] proof = SessionCodec.ProveParent(identities.SessionKey!, credential.AccessKey, parent.Credential.SecretKey);
-        if (!CryptographicOperations.FixedTimeEquals(proof, record.ParentProof)
-            || ((record.IsVended ? record.OriginPolicy : record.Policy) is not null && parent.Policies?.Session is not null))
+        if (FindParent(record.Parent ?? "", root, now) is not { } parent)
         {
-            // Since the keys were issued, the parent's key got another secret, or a policy of its own: both cannot limit one session.
             return null;
         }
 
-        CallerPolicies? policies = record.Policy is null ? parent.Policies : Combine(parent.Policies, record);
-        return new Signer(credential, parent.Identity with { Session = OriginOf(record) }, policies) { Limits = parent.Limits };
+        byte[] proof = SessionCodec.ProveParent(identities.SessionKey!, credential.AccessKey, parent.Credential.SecretKey);
+        return CryptographicOperations.FixedTimeEquals(proof, record.ParentProof) ? parent : null;
     }
 
     private static CallerPolicies Combine(CallerPolicies? own, SessionRecord record)
@@ -119,14 +149,26 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
     private static SessionOrigin OriginOf(SessionRecord record) =>
         new(record.Name, record.Started) { Expires = record.Expires, Parent = record.Parent, IsOfConsole = record.IsOfConsole };
 
-    private Signer MakeSigner(Credential credential, SessionRecord record, FederatedUser user) => new(
-        credential,
-        new Identity(IdentityKind.User, SessionIssuer.NameOf(user))
+    /// <summary>Users of a provider can enter an account other than the store's only through a role.</summary>
+    private Signer? DescribeUser(Credential credential, SessionRecord record, FederatedUser user)
+    {
+        Account account = identities.Account;
+        if (!account.IsStore && (record.Role is null || identities.State.Account is not { IsDisabled: false }))
         {
-            Account = identities.Account,
+            return null;
+        }
+
+        Identity identity = new(IdentityKind.User, SessionIssuer.NameOf(user))
+        {
+            Account = account,
             Groups = user.Groups,
             Claims = user.Claims,
-            Session = OriginOf(record),
-        },
-        Combine(new(identities.FindPolicies(user.Policies, user.Groups.Where(identities.State.Groups.ContainsKey))), record));
+        };
+        IEnumerable<string> groups = user.Groups.Where(identities.State.Groups.ContainsKey);
+        LimitRecord limits = identities.State.Account?.Limits ?? default;
+        return new Signer(credential, identity, new CallerPolicies(identities.FindPolicies(user.Policies, groups)))
+        {
+            Limits = limits == default ? null : [new LimitRule(LimitScope.Account, account.Id, limits)],
+        };
+    }
 }

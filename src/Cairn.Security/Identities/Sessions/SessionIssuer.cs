@@ -32,6 +32,9 @@ public sealed class SessionIssuer
     private const string VendedName = "table-files";
     private const string ApiKeyProvider = "tables-api-key";
 
+    /// <summary>As in AWS. A provider's token cannot be withdrawn once it has been exchanged.</summary>
+    private static readonly TimeSpan LongestRoleDuration = TimeSpan.FromHours(12);
+
     private readonly IdentityStore _identities;
     private readonly StoreEnvironment _environment;
 
@@ -47,6 +50,12 @@ public sealed class SessionIssuer
     public static TimeSpan LongestDuration { get; } = TimeSpan.FromDays(7);
 
     public static TimeSpan UsualDuration { get; } = TimeSpan.FromHours(1);
+
+    /// <summary>One message covers all causes, so that it does not reveal which roles exist.</summary>
+    public static IdentityProblem RoleRefusal { get; } = new(
+        IdentityError.NoSuchRole,
+        "You may not assume this role: it does not exist in your account, or its trust policy or your own policies "
+        + "do not allow this request. An administrator can check it with 'cairn admin role list --json'.");
 
     /// <summary>The name of a user of a provider: no user of the store can have one with a slash.</summary>
     public static string NameOf(FederatedUser user)
@@ -68,7 +77,7 @@ public sealed class SessionIssuer
                 IdentityError.ExceedsOwnRights, "Temporary credentials cannot be used to request new ones. Use a long-term access key."));
         }
 
-        if (request.Policy is not null && caller.Policies?.Session is not null)
+        if (request is { Policy: not null, Role: null } && caller.Policies?.Session is not null)
         {
             return (null, new IdentityProblem(
                 IdentityError.InvalidPolicy,
@@ -101,7 +110,7 @@ public sealed class SessionIssuer
         }
 
         FederatedUser known = user with { Policies = [.. user.Policies.Distinct().Where(name => directory.FindPolicy(name) is not null)] };
-        if (known.Policies.Count == 0 && !user.Groups.Any(directory.State.Groups.ContainsKey))
+        if (request.Role is null && known.Policies.Count == 0 && !user.Groups.Any(directory.State.Groups.ContainsKey))
         {
             return (null, new IdentityProblem(
                 IdentityError.NoSuchPolicy,
@@ -138,8 +147,9 @@ public sealed class SessionIssuer
         string accessKey = DrawAccessKey();
         SessionRecord record = origin with
         {
-            Name = VendedName,
-            Started = now,
+            // A trust policy can depend on the name and the start of the session.
+            Name = origin.Role is null ? VendedName : origin.Name,
+            Started = origin.Role is null ? now : origin.Started,
             Expires = origin.Expires < now + UsualDuration ? origin.Expires : now + UsualDuration,
             Policy = policy,
             OriginPolicy = origin.Policy,
@@ -183,7 +193,7 @@ public sealed class SessionIssuer
     {
         TimeSpan duration = request.Duration ?? UsualDuration;
         IdentityProblem? wrong =
-            Check(request.Name, duration, request.Policy) ?? await _identities.AllowPolicyAsync(request.Policy, cancellationToken);
+            Check(request, duration) ?? await _identities.AllowPolicyAsync(request.Policy, cancellationToken);
         if (wrong is not null)
         {
             return (null, wrong);
@@ -212,6 +222,7 @@ public sealed class SessionIssuer
             Revocation = directory.State.LastRevocation,
             Policy = request.Policy,
             IsOfConsole = request.IsOfConsole,
+            Role = request.Role,
         };
         return await SealAsync(directory, accessKey, record, cancellationToken);
     }
@@ -235,9 +246,10 @@ public sealed class SessionIssuer
         }
 
         // As every node will see the session, which also tells whether the caller's key has ended meanwhile.
+        // This also evaluates the trust policy of a role.
         return directory.Sessions.Find(accessKey, token, _identities.Root, record.Started, out Signer? signer) == KeyLookup.Found
             ? (new SessionKeys(signer!.Credential, record.Expires, signer.Identity), null)
-            : (null, IdentityStore.SignerGone);
+            : (null, record.Role is null ? IdentityStore.SignerGone : RoleRefusal);
     }
 
     private string DrawAccessKey() => _identities.Account.IsStore
@@ -257,8 +269,10 @@ public sealed class SessionIssuer
         return letters.ToString();
     }
 
-    private static IdentityProblem? Check(string name, TimeSpan duration, string? policy)
+    private static IdentityProblem? Check(SessionRequest request, TimeSpan duration)
     {
+        (string name, _, string? policy) = request;
+        TimeSpan longest = request.Role is null ? LongestDuration : LongestRoleDuration;
         if (name.Length is < 2 or > MostNameLength || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || "_=,.@+-".Contains(letter)))
         {
             return new IdentityProblem(
@@ -266,12 +280,12 @@ public sealed class SessionIssuer
                 $"The session name '{name}' is invalid; accepted: 2 to {MostNameLength} letters, digits and _=,.@+-");
         }
 
-        if (duration < ShortestDuration || duration > LongestDuration)
+        if (duration < ShortestDuration || duration > longest)
         {
             return new IdentityProblem(IdentityError.InvalidExpiry, string.Create(
                 CultureInfo.InvariantCulture,
                 $"Temporary credentials cannot last {duration.TotalSeconds:0} seconds; accepted: {ShortestDuration.TotalSeconds:0} to "
-                + $"{LongestDuration.TotalSeconds:0}."));
+                + $"{longest.TotalSeconds:0}."));
         }
 
         return policy is null ? null

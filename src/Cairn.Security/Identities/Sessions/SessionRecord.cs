@@ -37,6 +37,9 @@ internal sealed record SessionRecord
     /// <summary>Follows from the parent's secret key, so that the session ends when that is changed.</summary>
     public byte[]? ParentProof { get; init; }
 
+    /// <summary>The role whose permissions replace those of the parent or the user, or null.</summary>
+    public AssumedRole? Role { get; init; }
+
     /// <summary>Null where there is a parent.</summary>
     public FederatedUser? User { get; init; }
 }

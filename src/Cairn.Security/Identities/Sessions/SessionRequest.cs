@@ -8,4 +8,7 @@ public sealed record SessionRequest(string Name, TimeSpan? Duration = null, stri
 {
     /// <summary>As <see cref="SessionOrigin.IsOfConsole"/>.</summary>
     public bool IsOfConsole { get; init; }
+
+    /// <summary>The role to assume, or null for the caller's own permissions.</summary>
+    public AssumedRole? Role { get; init; }
 }

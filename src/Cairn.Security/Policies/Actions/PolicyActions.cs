@@ -47,6 +47,10 @@ internal static class PolicyActions
 
     private static readonly int FirstPerTable = Names.Length - TableActions.All.Count;
 
+    public static int AssumeRole { get; } = Numbers["sts:AssumeRole"];
+
+    public static int AssumeRoleWithWebIdentity { get; } = Numbers["sts:AssumeRoleWithWebIdentity"];
+
     public static int Count => Names.Length;
 
     public static bool TryFind(string name, out int number) => Numbers.TryGetValue(name, out number);

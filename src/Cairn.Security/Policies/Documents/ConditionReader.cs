@@ -11,6 +11,9 @@ namespace Cairn.Security.Policies.Documents;
 /// <param name="problems">Takes what is wrong.</param>
 internal sealed class ConditionReader(string where, PolicyTextSyntax variables, PolicyProblems problems)
 {
+    /// <summary>The principals of the statement if it is in a trust policy, which has additional keys.</summary>
+    public PrincipalSet? Trusted { get; init; }
+
     public List<Condition> Read(JsonElement json)
     {
         var conditions = new List<Condition>();
@@ -45,9 +48,13 @@ internal sealed class ConditionReader(string where, PolicyTextSyntax variables, 
         return conditions;
     }
 
+    private ConditionKeyUse? FindTrustKey(string name) => Trusted is null
+        ? null
+        : TrustKeys.Find(name, Trusted.Principals.Where(one => one.IsProvider).Select(one => one.Name));
+
     private Condition? ReadKey(string place, ConditionOperator? comparison, string name, JsonElement values)
     {
-        ConditionKeyUse? key = ConditionKeys.Find(name, out string? problem);
+        ConditionKeyUse? key = ConditionKeys.Find(name, out string? problem) ?? FindTrustKey(name);
         if (key is null)
         {
             problems.Add($"{place} {problem}");

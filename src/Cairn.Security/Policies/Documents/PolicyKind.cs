@@ -11,4 +11,7 @@ public enum PolicyKind
 
     /// <summary>A bucket; each statement names its principals.</summary>
     Bucket,
+
+    /// <summary>A role; each statement names who may assume it.</summary>
+    Trust,
 }

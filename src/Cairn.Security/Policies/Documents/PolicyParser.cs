@@ -22,9 +22,9 @@ public static class PolicyParser
 
     private static readonly string[] Elements = ["Version", "Id", "ID", "Statement"];
 
-    /// <summary>Reads a policy for users, groups or sessions.</summary>
+    /// <summary>Reads a policy for users, groups, sessions or roles.</summary>
     /// <param name="name">What administrators know it by.</param>
-    /// <param name="kind">Identity or Session.</param>
+    /// <param name="kind">Identity, Session or Trust.</param>
     /// <param name="json">The document.</param>
     /// <param name="problem">Why it is refused; null when it is not.</param>
     public static PolicyDocument? ParseIdentityPolicy(

@@ -34,6 +34,9 @@ public sealed class PolicyStatement
     /// <summary>The resources for s3tables actions. It is null if the statement has neither Resource nor NotResource.</summary>
     internal ResourceSet? Tables { get; init; }
 
+    /// <summary>The resources for sts:AssumeRole. It is null if the statement names no role.</summary>
+    internal ResourceSet? Roles { get; init; }
+
     internal PolicyKind Kind { get; init; }
 
     internal Condition[] Conditions { get; init; } = [];
@@ -53,6 +56,11 @@ public sealed class PolicyStatement
         }
 
         if (PolicyActions.IsPerTable(action) && !TableResources.Include(this, request))
+        {
+            return false;
+        }
+
+        if (action == PolicyActions.AssumeRole && !RoleResources.Include(this, request))
         {
             return false;
         }

@@ -16,6 +16,26 @@ internal sealed record Principal(PrincipalReach Reach, string Account = "", stri
 
     public bool IsEverybody => Reach == PrincipalReach.Caller && Account.Length == 0;
 
+    /// <summary>It names a role or its session. A user of that name also matches, unless the role exists.</summary>
+    public bool IsRole { get; private init; }
+
+    /// <summary>It names an identity provider, and matches all users of that provider.</summary>
+    public bool IsProvider { get; private init; }
+
+    /// <summary>Reads an entry of the type Federated.</summary>
+    public static Principal? ParseProvider(string text, out string? problem)
+    {
+        string name = text.Split(":oidc-provider/", 2)[^1];
+        if (name.Length == 0 || name.StartsWith("arn:", StringComparison.Ordinal) || name.AsSpan().ContainsAny("*?"))
+        {
+            problem = $"names {text}, which is not an OpenID Connect provider; write its name or its issuer";
+            return null;
+        }
+
+        problem = null;
+        return new Principal(PrincipalReach.User, OwnAccount, name) { IsProvider = true };
+    }
+
     /// <summary>Reads an entry of the type AWS.</summary>
     public static Principal? Parse(string text, out string? problem)
     {
@@ -38,15 +58,17 @@ internal sealed record Principal(PrincipalReach Reach, string Account = "", stri
             account = account.Length == 0 ? OwnAccount : account;
             int slash = resource.IndexOf('/', StringComparison.Ordinal);
             string name = resource[(slash + 1)..];
-            switch (slash < 0 ? resource : resource[..slash])
+            string type = slash < 0 ? resource : resource[..slash];
+            switch (type)
             {
                 case "root" when slash < 0:
                     return new Principal(PrincipalReach.Account, account);
                 case "user" or "role" when slash > 0 && name.Length > 0:
                     // A path may stand before the name.
-                    return new Principal(PrincipalReach.User, account, name[(name.LastIndexOf('/') + 1)..]);
+                    name = name[(name.LastIndexOf('/') + 1)..];
+                    return new Principal(PrincipalReach.User, account, name) { IsRole = type == "role" };
                 case "assumed-role" or "federated-user" when slash > 0 && name.Length > 0:
-                    return new Principal(PrincipalReach.Caller, account, resource);
+                    return new Principal(PrincipalReach.Caller, account, resource) { IsRole = type == "assumed-role" };
             }
         }
 
@@ -74,7 +96,10 @@ internal sealed record Principal(PrincipalReach Reach, string Account = "", stri
 
         bool isNamed = Reach switch
         {
+            _ when IsProvider => identity.IsFromProvider(Name),
+            _ when IsRole && identity.SharesNameWithRole => false,
             PrincipalReach.Account => true,
+            PrincipalReach.User when identity.Role is { } role => IsRole && role == Name,
             PrincipalReach.User => identity.Kind == IdentityKind.User && identity.Name == Name,
             PrincipalReach.Caller => identity.Session is not null && identity.SessionResource == Name,
             _ => false,

@@ -10,10 +10,13 @@ internal static class PrincipalReader
     /// </summary>
     private static readonly string[] Types = ["AWS", "CanonicalUser", "Service"];
 
+    private static readonly string[] TrustTypes = ["AWS", "Federated", "Service"];
+
     /// <param name="json">The element.</param>
+    /// <param name="kind">Bucket or Trust.</param>
     /// <param name="where">Begins the sentence of a refusal.</param>
     /// <param name="problems">Takes what is wrong.</param>
-    public static List<Principal> Read(JsonElement json, string where, PolicyProblems problems)
+    public static List<Principal> Read(JsonElement json, PolicyKind kind, string where, PolicyProblems problems)
     {
         if (json.ValueKind == JsonValueKind.String && json.ValueEquals("*"))
         {
@@ -21,7 +24,8 @@ internal static class PrincipalReader
         }
 
         var principals = new List<Principal>();
-        foreach ((string type, JsonElement value) in ElementReader.ReadObject(json, where, Types, problems) ?? [])
+        string[] types = kind == PolicyKind.Trust ? TrustTypes : Types;
+        foreach ((string type, JsonElement value) in ElementReader.ReadObject(json, where, types, problems) ?? [])
         {
             foreach (string text in ElementReader.ReadTexts(value, $"{where} {type}", takesValues: false, problems))
             {
@@ -29,6 +33,7 @@ internal static class PrincipalReader
                 Principal? principal = type switch
                 {
                     "AWS" => Principal.Parse(text, out problem),
+                    "Federated" => Principal.ParseProvider(text, out problem),
                     "CanonicalUser" => new Principal(PrincipalReach.Account, text),
                     _ => new Principal(PrincipalReach.None),
                 };

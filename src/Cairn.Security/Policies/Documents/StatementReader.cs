@@ -28,11 +28,14 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
     /// <summary>The statement has an s3tables action or ARN. Other statements reach tables only through the admin actions.</summary>
     private bool _mentionsTables;
 
+    private ResourceSet? _roles;
+
     /// <summary>The statement; null when something is wrong with it.</summary>
     public PolicyStatement? Read(JsonElement json, int number)
     {
         _where = $"Statement {number}";
         _isAboutOtherServices = _mentionsTables = false;
+        _roles = null;
         if (ElementReader.ReadObject(json, _where, Elements, problems) is not { } elements || problems.First is not null)
         {
             return null;
@@ -47,7 +50,14 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         if (_isAboutOtherServices && effect == PolicyEffect.Allow)
         {
             // It was written for AWS, where "kms:*" or "all but iam:*" does not administer this store.
-            actions = [.. actions.Where(action => PolicyActions.HasResource(action) || PolicyActions.IsPerTable(action))];
+            actions = [.. actions.Where(action => PolicyActions.HasResource(action) || PolicyActions.IsPerTable(action)
+                || (action == PolicyActions.AssumeRole && _roles is not null))];
+        }
+
+        if (kind == PolicyKind.Trust && principals is not null
+            && TrustStatements.FindProblem(effect, principals, actions, resources is not null) is { } problem)
+        {
+            Refuse(problem);
         }
 
         // As in the policies of MinIO: its administration has no resources.
@@ -56,14 +66,19 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
             Refuse("Resource is missing; write for example \"Resource\": \"arn:aws:s3:::bucket/*\"");
         }
 
+        ConditionReader reader = new($"{_where}: Condition", variables, problems)
+        {
+            Trusted = kind == PolicyKind.Trust ? principals : null,
+        };
         List<Condition> conditions = elements.TryGetValue("Condition", out JsonElement condition)
-            ? new ConditionReader($"{_where}: Condition", variables, problems).Read(condition)
+            ? reader.Read(condition)
             : [];
         return problems.First is not null ? null : new PolicyStatement(number, sid, effect, actions)
         {
             Principals = principals,
             Resources = resources,
             Tables = tables,
+            Roles = _roles,
             Kind = kind,
             Conditions = [.. conditions],
         };
@@ -110,7 +125,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
     private PrincipalSet? ReadPrincipals(Dictionary<string, JsonElement> elements, PolicyEffect effect)
     {
         JsonElement? json = FindEither(elements, "Principal", out string name);
-        if (kind != PolicyKind.Bucket)
+        if (kind is not (PolicyKind.Bucket or PolicyKind.Trust))
         {
             if (json is not null)
             {
@@ -129,12 +144,12 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         }
 
         bool isNegated = name == "NotPrincipal";
-        if (isNegated && effect == PolicyEffect.Allow)
+        if (isNegated && effect == PolicyEffect.Allow && kind == PolicyKind.Bucket)
         {
             Refuse("NotPrincipal with Allow would open the bucket to everyone else; list the allowed principals in Principal instead");
         }
 
-        return new PrincipalSet([.. PrincipalReader.Read(value, $"{_where}: {name}", problems)], isNegated);
+        return new PrincipalSet([.. PrincipalReader.Read(value, kind, $"{_where}: {name}", problems)], isNegated);
     }
 
     /// <summary>The numbers of the actions that the statement is about.</summary>
@@ -170,11 +185,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
             problems.HasNewSyntax |= isOfOtherService;
             _isAboutOtherServices |= isNegated && isOfOtherService;
             _mentionsTables |= TableActions.HasPrefix(text);
-            if (kind == PolicyKind.Bucket && !actions.Any(PolicyActions.HasResource))
-            {
-                Refuse($"{name} has {text}, which does not apply to buckets; use S3 actions, such as s3:GetObject");
-            }
-
+            CheckScope(name, text, actions);
             string service = text[..Math.Max(0, text.IndexOf(':', StringComparison.Ordinal))];
             bool namesService = !isNegated && service.Length > 0 && !service.AsSpan().ContainsAny('*', '?');
             foreach (int action in actions)
@@ -184,9 +195,12 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
             }
         }
 
-        return [.. Enumerable.Range(0, isMatched.Length).Where(action => isMatched[action] != isNegated
-            && (PolicyActions.HasResource(action)
-                || (kind != PolicyKind.Bucket && IsMeant(action))))];
+        isNamed[PolicyActions.AssumeRole] |= _roles is not null;
+        IEnumerable<int> meant = kind == PolicyKind.Trust
+            ? [PolicyActions.AssumeRole, PolicyActions.AssumeRoleWithWebIdentity]
+            : Enumerable.Range(0, isMatched.Length)
+                .Where(action => PolicyActions.HasResource(action) || (kind != PolicyKind.Bucket && IsMeant(action)));
+        return [.. meant.Where(action => isMatched[action] != isNegated)];
 
         bool IsMeant(int action)
         {
@@ -199,6 +213,22 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
 
             // An admin action on all tables would bring back the actions and tables that the statement excludes.
             return isNamed[action] || (resources?.IsEverything == true && !(_mentionsTables && PolicyActions.IsOfAllTables(action)));
+        }
+    }
+
+    private void CheckScope(string element, string text, IReadOnlyList<int> actions)
+    {
+        if (kind == PolicyKind.Bucket && !actions.Any(PolicyActions.HasResource))
+        {
+            Refuse($"{element} has {text}, which does not apply to buckets; use S3 actions, such as s3:GetObject");
+        }
+
+        // Trust policies that were written for AWS often have these two actions. They match nothing here.
+        if (kind == PolicyKind.Trust && text is not ("sts:TagSession" or "sts:SetSourceIdentity")
+            && !actions.Contains(PolicyActions.AssumeRole)
+            && !actions.Contains(PolicyActions.AssumeRoleWithWebIdentity))
+        {
+            Refuse($"{element} has {text}; a trust policy accepts sts:AssumeRole and sts:AssumeRoleWithWebIdentity");
         }
     }
 
@@ -239,6 +269,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         }
 
         bool isNegated = name == "NotResource";
+        _roles = RoleResources.Read(texts, isNegated, variables);
         tables = new ResourceSet(ReadTables(name, texts), isNegated);
         return new ResourceSet([.. resources], isNegated) { IsEverything = texts.Contains("*") != isNegated };
     }

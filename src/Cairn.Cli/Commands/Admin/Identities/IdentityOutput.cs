@@ -43,6 +43,18 @@ internal static class IdentityOutput
         table.Write(output);
     }
 
+    public static void WriteRoles(RoleReport[] roles, TextWriter output)
+    {
+        var table = new TextTable("ROLE", "ARN", "POLICIES", "DESCRIPTION");
+        foreach (RoleReport role in roles)
+        {
+            string policies = Join(role.Policy is null ? role.Policies : [.. role.Policies, "(inline)"]);
+            table.Add(role.Name, role.Arn, policies, role.Description ?? "-");
+        }
+
+        table.Write(output);
+    }
+
     public static void WriteKeys(KeyReport[] keys, TextWriter output)
     {
         var table = new TextTable("ACCESS KEY", "USER", "STATE", "OWN POLICY", "DESCRIPTION");

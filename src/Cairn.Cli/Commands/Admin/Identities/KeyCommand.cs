@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using Cairn.Client.Admin;
-using Cairn.Provisioning.Files;
 
 namespace Cairn.Cli.Commands.Admin.Identities;
 
@@ -146,24 +145,10 @@ internal static class KeyCommand
         return async (parsed, cancellationToken) => new KeyRequest
         {
             SecretKey = await SecretInput.ReadAsync(parsed.GetValue(secret), cancellationToken),
-            Policy = parsed.GetValue(policy) is { } file
-                ? Parse(file, await TextInput.ReadAsync(file, cancellationToken))
-                : null,
+            Policy = await PolicyInput.ReadAsync(parsed.GetValue(policy), cancellationToken),
             Description = parsed.GetValue(description),
             Expires = parsed.GetValue(expires),
         };
-    }
-
-    private static JsonElement Parse(string file, byte[] json)
-    {
-        try
-        {
-            return JsonElement.Parse(json);
-        }
-        catch (JsonException failure)
-        {
-            throw new IOException($"{file} is not valid JSON: {failure.Message}");
-        }
     }
 
     private static CommandWithExamples BuildList()

@@ -117,6 +117,10 @@ export const admin = {
   removeGroup: (name: string) => remove(`groups${query({ name })}`),
   enableGroup: (name: string, on: boolean) => post(`groups/${on ? 'enable' : 'disable'}${query({ name })}`),
 
+  roles: () => get<T.Role[]>('roles'),
+  putRole: (request: Requests['PutRole']) => post('roles', request),
+  removeRole: (name: string) => remove(`roles${query({ name })}`),
+
   policies: () => get<T.Policy[]>('policies'),
   policy: (name: string) => get<T.Policy>(`policies${query({ name })}`),
   putPolicy: (name: string, document: unknown) => call<void>('PUT', `policies${query({ name })}`, document),

@@ -58,6 +58,7 @@ export type Share = Responses['ListShares']['shares'][number];
 export type User = Responses['ListUsers'][number];
 export type UserRequest = Narrow<Requests['AddUser'], { name: string }>;
 export type Group = Responses['ListGroups'][number];
+export type Role = Responses['ListRoles'][number];
 export type Policy = Responses['ListPolicies'][number];
 export type AccessKey = Responses['ListKeys'][number];
 export type KeyUsage = Responses['GetKeyUsage'];

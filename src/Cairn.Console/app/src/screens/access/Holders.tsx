@@ -9,6 +9,8 @@ import { Select } from '../../parts/Field';
 import { useChange, useGroups, useUsers } from './data';
 import css from './Access.module.css';
 
+export const isAttached = (p: Policy) => p.users.length + p.groups.length + (p.roles?.length ?? 0) > 0;
+
 /** Who has a policy, and a way to give it to others. */
 export function Holders({ policy }: { policy: Policy }) {
   const may = useMay()('admin:AttachUserOrGroupPolicy');
@@ -25,14 +27,14 @@ export function Holders({ policy }: { policy: Policy }) {
     return text.startsWith('group ') ? { group: name } : { user: name };
   };
 
-  const row = (kind: 'user' | 'group', name: string) => (
+  const row = (kind: 'user' | 'group' | 'role', name: string) => (
     <li key={`${kind} ${name}`}>
       {kind === 'group' ? <IconUsers size={18} /> : <IconKey size={18} />}
       <strong className="name">{name}</strong>
       <span className="second">
-        {kind === 'group' ? `group of ${groups.find(g => g.name === name)?.members.length ?? '?'}` : 'user'}
+        {kind === 'group' ? `group of ${groups.find(g => g.name === name)?.members.length ?? '?'}` : kind}
       </span>
-      {may && (
+      {may && kind !== 'role' && (
         <IconButton
           label={`Detach from ${name}`}
           disabled={isBusy}
@@ -51,12 +53,13 @@ export function Holders({ policy }: { policy: Policy }) {
   return (
     <section>
       <h3>Attached to</h3>
-      {policy.users.length + policy.groups.length === 0 ? (
-        <p className="second">No users or groups.</p>
+      {!isAttached(policy) ? (
+        <p className="second">No users, groups or roles.</p>
       ) : (
         <ul className={css.holders}>
           {policy.groups.map(g => row('group', g))}
           {policy.users.map(u => row('user', u))}
+          {policy.roles?.map(r => row('role', r))}
         </ul>
       )}
       {may && others.length > 0 && (

@@ -11,7 +11,7 @@ import { Note } from '../../parts/State';
 import { Phone, useMedia, useValues } from '../../routes';
 import { useChange, usePolicies } from './data';
 import { Editor } from './Editor';
-import { Holders } from './Holders';
+import { Holders, isAttached } from './Holders';
 import { NewPolicy } from './NewPolicy';
 import { read, type Sentence } from './sentences';
 import { Sentences } from './Sentences';
@@ -49,7 +49,7 @@ export function Policies() {
         items={all.map(p => ({
           to: `/access?policy=${encodeURIComponent(p.name)}`,
           text: p.name,
-          note: p.users.length + p.groups.length === 0 && !p.isBuiltIn && 'unused',
+          note: !isAttached(p) && !p.isBuiltIn && 'unused',
           isOpen: p.name === name,
         }))}>
         {may('admin:CreatePolicy') && (
@@ -98,7 +98,7 @@ function OnePolicy({ policy }: { policy: Policy }) {
   const { sentences, problem } = describe(text);
   const decided = answer?.policy === policy.name && answer.statement !== undefined ? answer.statement - 1 : null;
   const marked = pointed ?? decided;
-  const isUsed = policy.users.length + policy.groups.length > 0;
+  const isUsed = isAttached(policy);
   return (
     <>
       {!isPhone && (

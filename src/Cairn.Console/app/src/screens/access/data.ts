@@ -12,6 +12,7 @@ const useList = <R>(name: string, needs: string, ask: () => Promise<R[]>) => {
 export const usePolicies = () => useList('policies', 'admin:GetPolicy', admin.policies);
 export const useUsers = () => useList('users', 'admin:ListUsers', admin.users);
 export const useGroups = () => useList('groups', 'admin:ListGroups', admin.groups);
+export const useRoles = () => useList('roles', 'admin:ListUsers', admin.roles);
 export const useKeys = () => useList('keys', 'admin:ListServiceAccounts', admin.keys);
 
 /** Does one change at a time, and reads the lists again. */

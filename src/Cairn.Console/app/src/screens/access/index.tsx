@@ -7,12 +7,14 @@ import { Groups } from './Groups';
 import { Keys } from './Keys';
 import { OpenId } from './OpenId';
 import { Policies } from './Policies';
+import { Roles } from './Roles';
 import { Users } from './Users';
 
 const Parts: { text: string; to: string; needs: string; view: () => ReactNode }[] = [
   { text: 'Policies', to: '/access', needs: 'admin:GetPolicy', view: Policies },
   { text: 'Users', to: '/access/users', needs: 'admin:ListUsers', view: Users },
   { text: 'Groups', to: '/access/groups', needs: 'admin:ListGroups', view: Groups },
+  { text: 'Roles', to: '/access/roles', needs: 'admin:ListUsers', view: Roles },
   { text: 'Access keys', to: '/access/keys', needs: 'admin:ListServiceAccounts', view: Keys },
   { text: 'OpenID', to: '/access/sign-in', needs: 'admin:OBDInfo', view: OpenId },
 ];

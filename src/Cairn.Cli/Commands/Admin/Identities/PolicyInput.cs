@@ -1,0 +1,20 @@
+using System.Text.Json;
+using Cairn.Provisioning.Files;
+
+namespace Cairn.Cli.Commands.Admin.Identities;
+
+/// <summary>Reads a policy from the file that an option names.</summary>
+internal static class PolicyInput
+{
+    public static async Task<JsonElement?> ReadAsync(string? file, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return file is null ? null : JsonElement.Parse(await TextInput.ReadAsync(file, cancellationToken));
+        }
+        catch (JsonException failure)
+        {
+            throw new IOException($"{file} is not valid JSON: {failure.Message}");
+        }
+    }
+}
