@@ -28,7 +28,8 @@ public sealed record Identity(IdentityKind Kind, string Name)
     /// <summary>The user who assumed the role, or null.</summary>
     public Identity? AssumedBy { get; init; }
 
-    /// <summary>A role has the same name as this user, so the ARNs of that role do not name the user.</summary>
+    /// <summary>A role has the same name, so the ARNs of that role do not name this identity.</summary>
+    /// <remarks>This happens with root's keys, and if two sites create the user and the role.</remarks>
     internal bool SharesNameWithRole { get; init; }
 
     /// <summary>This is a role or a user of a provider, so the store has no user of that name.</summary>

@@ -490,7 +490,10 @@ public sealed class IdentityStore(
             || await TablesBucketMark.IsClosedAsync(documents, cancellationToken) is { IsOk: true, Value: false };
         PolicyDocument? policy =
             isOpen || FindBucketPolicyAsync is null ? null : await FindBucketPolicyAsync(TablesBucket, cancellationToken);
-        Grantor grantor = new(author.Identity, author.Policies, isOpen ? null : TablesBucket, policy);
+        Grantor grantor = new(author.Identity, author.Policies, isOpen ? null : TablesBucket, policy)
+        {
+            HasRoles = edit.State.Roles.Count > 0,
+        };
         return GrantRule.Check(grantor, before, edit.ToDirectory(), Now);
     }
 

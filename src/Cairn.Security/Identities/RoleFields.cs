@@ -6,7 +6,7 @@ namespace Cairn.Security.Identities;
 /// <summary>Merges the changes that sites have made to one role.</summary>
 /// <remarks>
 /// Invariant: after concurrent changes, the role trusts only those whom both sites trusted. A change of its permissions
-/// also counts as a change of its trust, so a principal that one site adds never gets a permission that another adds.
+/// also counts as a change of its trust, so a principal that one site adds never gets a policy that another attaches.
 /// </remarks>
 public sealed class RoleFields : IItemFields
 {

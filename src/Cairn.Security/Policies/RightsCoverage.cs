@@ -19,8 +19,10 @@ internal static class RightsCoverage
     /// <param name="statement">What he gives.</param>
     /// <param name="isRoot">Root is behind his key: only the policy of the session limits it.</param>
     /// <param name="closedBucket">The tables bucket if it is closed; otherwise null.</param>
+    /// <param name="hasRoles">Whether the account has roles. Otherwise, naming one grants nothing.</param>
     /// <returns>The action that is not covered; null when all are.</returns>
-    public static string? FindMissing(CallerPolicies? own, PolicyStatement statement, bool isRoot = false, string? closedBucket = null)
+    public static string? FindMissing(
+        CallerPolicies? own, PolicyStatement statement, bool isRoot = false, string? closedBucket = null, bool hasRoles = true)
     {
         if (own is null)
         {
@@ -45,7 +47,8 @@ internal static class RightsCoverage
         foreach (int action in statement.Actions)
         {
             string[] others = PolicyActions.IsPerTable(action) ? tables
-                : Describe(action == PolicyActions.AssumeRole ? statement.Roles : null);
+                : action == PolicyActions.AssumeRole ? DescribeRoles(statement, hasRoles)
+                : [Anything.ToString()];
             bool isCovered = PolicyActions.HasResource(action)
                 ? resources.All(resource => Has(action, resource, closed.Contains(resource) ? closedBucket : null))
                 : others.All(resource => Has(action, resource, null));
@@ -108,6 +111,16 @@ internal static class RightsCoverage
         !pattern.HasVariables
         && pattern.Parts.All(part => part.Kind != PatternPartKind.AnyCharacter)
         && new WildcardPattern(pattern.Parts).IsMatch(resource);
+
+    private static string[] DescribeRoles(PolicyStatement statement, bool hasRoles)
+    {
+        if (statement.Roles is null)
+        {
+            return statement.Effect == PolicyEffect.Deny || RoleResources.IncludeAll(statement) ? [Anything.ToString()] : [];
+        }
+
+        return hasRoles || statement is { Effect: PolicyEffect.Deny, NamesAssumeRole: true } ? Describe(statement.Roles) : [];
+    }
 
     private static string[] Describe(ResourceSet? set) =>
         set is { IsNegated: false } ? [.. set.Resources.Select(Describe)] : [Anything.ToString()];

@@ -68,7 +68,7 @@ public sealed class RoleTests(S3Server server) : IAsyncLifetime
     [Fact]
     public async Task Any_name_works_only_until_the_account_has_a_role()
     {
-        KeyReceipt alice = await AddAsync("alice", AllOfS3);
+        KeyReceipt alice = await AddAsync("alice", AllOfS3 + ",{'Effect':'Deny','Action':'*'," + OtherRole);
         Assert.Equal("read write", await TryAsync(await AssumeAsync(alice, "unknown")));
         using TestUser root = TestUser.Root(server);
         Assert.Contains("any role name", Assert.Single((await root.Admin.GetDoctorAsync(default)).Notes!));
@@ -131,18 +131,21 @@ public sealed class RoleTests(S3Server server) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("iam:::role/reader", "read write", "")]
-    [InlineData("sts:::assumed-role/reader/job", "read write", "")]
-    [InlineData("iam:::user/reader", "read", "write")]
-    public async Task A_bucket_policy_distinguishes_a_role_from_a_user(string arn, string ofRole, string ofUser)
+    [InlineData("iam:::role/reader", "read write")]
+    [InlineData("sts:::assumed-role/reader/job", "read write")]
+    [InlineData("iam:::user/reader", "read")]
+    [InlineData("iam:::user/alice", "read")]
+    public async Task A_bucket_policy_distinguishes_a_role_from_a_user(string arn, string expected)
     {
-        KeyReceipt namesake = await AddAsync("reader", Allow + ThisRole);
-        Credentials? own = await AssumeAsync(namesake);
+        KeyReceipt alice = await AddAsync("alice", Allow + ThisRole);
         await PutAsync(Account);
+        await Assert.ThrowsAsync<AdminException>(() => Admin.AddUserAsync(new() { Name = "reader" }, default));
+        await Assert.ThrowsAsync<AdminException>(
+            () => Admin.PutRoleAsync(new() { Name = "alice", Trust = TestPolicies.Of(Account) }, default));
         string grant = $"{{'Effect':'Allow','Principal':{{'AWS':'arn:aws:{arn}'}},'Action':'s3:PutObject',"
             + $"'Resource':'arn:aws:s3:::{_bucket}/*'}}";
         Assert.Equal(204, (await _tenant.Root.PutPolicyAsync(_bucket, TestPolicies.Of(grant).GetRawText())).Status);
-        Assert.Equal((ofRole, ofUser), (await TryAsync(await AssumeAsync(namesake)), await TryAsync(own)));
+        Assert.Equal(expected, await TryAsync(await AssumeAsync(alice)));
     }
 
     [Theory]
@@ -212,6 +215,28 @@ public sealed class RoleTests(S3Server server) : IAsyncLifetime
         await Assert.AllAsync(attempts, async attempt =>
             Assert.Equal("ExceedsOwnRights", (await Assert.ThrowsAsync<AdminException>(attempt)).Code));
         await Assert.ThrowsAsync<AdminException>(() => Admin.RemovePolicyAsync("modest", default));
+    }
+
+    [Fact]
+    public async Task An_administrator_cannot_arrange_to_meet_the_condition_of_a_stronger_role()
+    {
+        const string Manages = "{'Effect':'Allow','Action':['admin:*Group*','admin:CreateServiceAccount']},";
+        KeyReceipt key = await AddAsync("deputy", Manages + AllOfS3 + "," + Allow + ThisRole);
+        using TestUser deputy = new(server, key.AccessKey!, key.SecretKey!);
+        await AddAsync("alice", Allow + ThisRole);
+        await Admin.AddUserAsync(new() { Name = "bob" }, default);
+        await Admin.AddGroupAsync(new() { Name = "ops", Add = ["alice", "bob"] }, default);
+        await PutAsync(Account[..^1] + If + "{'aws:groups':'ops'}}}", "consoleAdmin");
+        await deputy.Admin.CreateKeyAsync(new() { User = "bob" }, default);
+
+        Func<Task>[] attempts =
+        [
+            () => deputy.Admin.SetGroupMembersAsync(new() { Name = "ops", Add = ["deputy"] }, default),
+            () => deputy.Admin.CreateKeyAsync(new() { User = "alice" }, default),
+            () => deputy.Admin.AttachPolicyAsync(new() { Policy = "alice", User = "bob" }, default),
+        ];
+        await Assert.AllAsync(attempts, async attempt =>
+            Assert.Equal("ExceedsOwnRights", (await Assert.ThrowsAsync<AdminException>(attempt)).Code));
     }
 
     private static Task PutPolicyAsync(AdminClient admin, string name, string statements) =>

@@ -65,6 +65,11 @@ public sealed record OpenIdSettings(string Ending)
             refuse(Configuration, $"the name {name} is reserved; use a different suffix for this provider's variables");
         }
 
+        if (Values.ContainsKey(TokenPath) && uri.Scheme != Uri.UriSchemeHttps)
+        {
+            refuse(TokenPath, "the token would be sent unencrypted; use an https:// discovery URL");
+        }
+
         string[] clients = Split(Clients);
         if (clients.Length == 0)
         {

@@ -30,7 +30,7 @@ internal static class GrantRule
                     (before.FindAttached(name, withDisabledGroups: true), before),
                     (after.FindAttached(name, withDisabledGroups: true), after),
                     isRevived: false)
-                ?? (isRevived ? FindMissing(author, ListRoleGrants(author, after, name)) : null);
+                ?? FindMissing(author, FindGainedRoles(name, before, after, isRevived));
             if (missing is not null)
             {
                 return Refuse($"the user {name}", missing);
@@ -79,17 +79,38 @@ internal static class GrantRule
         return missing is null ? null : Refuse($"the role {name}", missing);
     }
 
-    /// <summary>What the roles allow whose trust policies could admit a user, whatever their conditions are.</summary>
-    private static IEnumerable<PolicyStatement> ListRoleGrants(Grantor author, IdentityDirectory directory, string user)
+    /// <summary>The roles that a change may have opened to a user.</summary>
+    private static IEnumerable<KnownRole> FindGainedRoles(
+        string user, IdentityDirectory before, IdentityDirectory after, bool isRevived)
     {
-        Identity identity = directory.DescribeUser(user);
-        return directory.State.Roles.Keys
-            .Select(name => directory.FindRole(name)!)
-            .Where(role => role.Trust is { } trust && StatementsOf([trust], PolicyEffect.Allow)
-                .Any(statement => statement.Principals!.Match(identity, directory.Account) >= PrincipalReach.User))
-            .SelectMany(role => StatementsOf([.. role.Policies, BuiltInPolicies.Find("readwrite")!], PolicyEffect.Allow)
-                .Concat(author.ListBucketGrants(role.Identity.Role)));
+        if (after.State.Roles.Count == 0)
+        {
+            return [];
+        }
+
+        if (isRevived || HasChanged(withDisabledGroups: false) || HasChanged(withDisabledGroups: true))
+        {
+            return ReachableRoles.Find(after, user);
+        }
+
+        return before.GroupsOf(user).SequenceEqual(after.GroupsOf(user))
+            ? []
+            : ReachableRoles.Find(after, user).Where(role => ReachableRoles.DependsOnGroups(after, user, role));
+
+        bool HasChanged(bool withDisabledGroups)
+        {
+            var had = (before.FindAttached(user, withDisabledGroups), before);
+            var has = (after.FindAttached(user, withDisabledGroups), after);
+            return StatementsOf(Except(has, had), PolicyEffect.Allow)
+                .Concat(StatementsOf(Except(had, has), PolicyEffect.Deny))
+                .Any(ReachableRoles.IsAboutRoles);
+        }
     }
+
+    private static string? FindMissing(Grantor author, IEnumerable<KnownRole> roles) => FindMissing(
+        author,
+        roles.SelectMany(role => StatementsOf([.. role.Policies, BuiltInPolicies.Find("readwrite")!], PolicyEffect.Allow)
+            .Concat(author.ListBucketGrants(role.Identity.Role))));
 
     private static (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) GetGroup(
         IdentityDirectory directory, string name, bool withDisabledGroups) =>
@@ -162,15 +183,15 @@ internal static class GrantRule
         }
 
         return FindMissing(author, StatementsOf(rights, PolicyEffect.Allow).Concat(author.ListBucketGrants(key.Owner)))
-            ?? FindMissing(author, ListRoleGrants(author, after, key.Owner));
+            ?? FindMissing(author, ReachableRoles.Find(after, key.Owner));
     }
 
     private static IEnumerable<PolicyStatement> StatementsOf(IEnumerable<PolicyDocument> policies, PolicyEffect effect) =>
         policies.SelectMany(policy => policy.Statements).Where(statement => statement.Effect == effect && statement.Actions.Count > 0);
 
     private static string? FindMissing(Grantor author, IEnumerable<PolicyStatement> statements) => statements
-        .Select(statement =>
-            RightsCoverage.FindMissing(author.Policies, statement, author.Identity.Kind == IdentityKind.Root, author.ClosedBucket))
+        .Select(statement => RightsCoverage.FindMissing(
+            author.Policies, statement, author.Identity.Kind == IdentityKind.Root, author.ClosedBucket, author.HasRoles))
         .FirstOrDefault(missing => missing is not null);
 
     /// <summary>Policies that the others do not have, or have with another text.</summary>

@@ -10,6 +10,9 @@ namespace Cairn.Security.Identities.Changes;
 /// <param name="ClosedBucketPolicy">The policy of that bucket, or null.</param>
 internal sealed record Grantor(Identity Identity, CallerPolicies? Policies, string? ClosedBucket, PolicyDocument? ClosedBucketPolicy)
 {
+    /// <summary>Whether the author's account has roles.</summary>
+    public bool HasRoles { get; init; }
+
     /// <summary>Returns the statements of the closed bucket's policy that could admit a user, whatever their conditions are.</summary>
     /// <param name="user">Null for any user.</param>
     public IEnumerable<PolicyStatement> ListBucketGrants(string? user) => (ClosedBucketPolicy?.Statements ?? []).Where(statement =>

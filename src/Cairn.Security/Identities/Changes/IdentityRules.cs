@@ -80,6 +80,10 @@ internal static class IdentityRules
             .FirstOrDefault();
     }
 
+    /// <summary>In a bucket policy, the ARN of a role that does not exist stands for the user with that name.</summary>
+    public static IdentityProblem SharedName(string name) =>
+        new(IdentityError.InvalidName, $"A user and a role cannot both be named {name}. Choose another name.");
+
     public static IdentityProblem NoSuchPolicy(string name) =>
         new(IdentityError.NoSuchPolicy, $"There is no policy {name}. See: cairn admin policy list.");
 

@@ -23,6 +23,11 @@ public static class RoleChanges
         }
 
         RoleRecord? former = edit.State.Roles.GetValueOrDefault(name);
+        if (former is null && edit.State.Users.ContainsKey(name))
+        {
+            return IdentityRules.SharedName(name);
+        }
+
         edit.State.Roles[name] = role with
         {
             Id = former?.Id ?? edit.CreateId(),

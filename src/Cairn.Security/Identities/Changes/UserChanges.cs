@@ -10,6 +10,7 @@ public static class UserChanges
     {
         ArgumentNullException.ThrowIfNull(edit);
         IdentityProblem? problem = IdentityRules.CheckName("The user", name, least: 1)
+            ?? (edit.State.Roles.ContainsKey(name) ? IdentityRules.SharedName(name) : null)
             ?? IdentityRules.CheckExpiry(expires, edit.Now)
             ?? IdentityRules.CheckAttached(edit.State, policies);
         if (problem is not null)

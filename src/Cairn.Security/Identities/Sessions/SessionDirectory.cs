@@ -97,7 +97,11 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
         }
 
         CallerPolicies? policies = record.Policy is null ? holder.Policies : Combine(holder.Policies, record);
-        Identity identity = holder.Identity with { Session = OriginOf(record) };
+        Identity identity = holder.Identity with
+        {
+            Session = OriginOf(record),
+            SharesNameWithRole = identities.State.Roles.ContainsKey(holder.Identity.Name),
+        };
         return new Signer(credential, identity, policies) { Limits = caller.Limits };
 
         bool IsRevoked(string name) => identities.State.IsRevoked(name, record.Revocation);
@@ -147,7 +151,12 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
     }
 
     private static SessionOrigin OriginOf(SessionRecord record) =>
-        new(record.Name, record.Started) { Expires = record.Expires, Parent = record.Parent, IsOfConsole = record.IsOfConsole };
+        new(record.IsVended ? SessionIssuer.VendedName : record.Name, record.Started)
+        {
+            Expires = record.Expires,
+            Parent = record.Parent,
+            IsOfConsole = record.IsOfConsole,
+        };
 
     /// <summary>Users of a provider can enter an account other than the store's only through a role.</summary>
     private Signer? DescribeUser(Credential credential, SessionRecord record, FederatedUser user)

@@ -29,7 +29,7 @@ public sealed class SessionIssuer
 
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
-    private const string VendedName = "table-files";
+    internal const string VendedName = "table-files";
     private const string ApiKeyProvider = "tables-api-key";
 
     /// <summary>As in AWS. A provider's token cannot be withdrawn once it has been exchanged.</summary>

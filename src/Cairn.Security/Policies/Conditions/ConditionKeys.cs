@@ -141,6 +141,8 @@ internal static class ConditionKeys
 
     private static ConditionValue ReadUserId(in AccessRequest request) => request.Identity.Kind switch
     {
+        IdentityKind.User when request.Identity is { Role: not null, Session: { } session } =>
+            ConditionValue.Of($"{request.Identity.Name}:{session.Name}"),
         IdentityKind.User => ConditionValue.Of(request.Identity.Name),
         IdentityKind.Root => ConditionValue.Of(request.Identity.Account.Id),
         _ => default,

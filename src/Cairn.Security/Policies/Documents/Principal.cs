@@ -19,6 +19,8 @@ internal sealed record Principal(PrincipalReach Reach, string Account = "", stri
     /// <summary>It names a role or its session. A user of that name also matches, unless the role exists.</summary>
     public bool IsRole { get; private init; }
 
+    public bool HasPath { get; private init; }
+
     /// <summary>It names an identity provider, and matches all users of that provider.</summary>
     public bool IsProvider { get; private init; }
 
@@ -65,8 +67,11 @@ internal sealed record Principal(PrincipalReach Reach, string Account = "", stri
                     return new Principal(PrincipalReach.Account, account);
                 case "user" or "role" when slash > 0 && name.Length > 0:
                     // A path may stand before the name.
-                    name = name[(name.LastIndexOf('/') + 1)..];
-                    return new Principal(PrincipalReach.User, account, name) { IsRole = type == "role" };
+                    return new Principal(PrincipalReach.User, account, name[(name.LastIndexOf('/') + 1)..])
+                    {
+                        IsRole = type == "role",
+                        HasPath = name.Contains('/', StringComparison.Ordinal),
+                    };
                 case "assumed-role" or "federated-user" when slash > 0 && name.Length > 0:
                     return new Principal(PrincipalReach.Caller, account, resource) { IsRole = type == "assumed-role" };
             }

@@ -36,7 +36,7 @@ internal static class RoleResources
         bool isDeny = statement.Effect == PolicyEffect.Deny;
         if (request.Key.Length == 0)
         {
-            return true;
+            return statement.NamesAssumeRole;
         }
 
         return statement.Roles?.Includes(request.Key, request, isDeny) ?? (isDeny || IncludeAll(statement));

@@ -29,6 +29,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
     private bool _mentionsTables;
 
     private ResourceSet? _roles;
+    private bool _namesAssumeRole;
 
     /// <summary>The statement; null when something is wrong with it.</summary>
     public PolicyStatement? Read(JsonElement json, int number)
@@ -79,6 +80,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
             Resources = resources,
             Tables = tables,
             Roles = _roles,
+            NamesAssumeRole = _namesAssumeRole,
             Kind = kind,
             Conditions = [.. conditions],
         };
@@ -195,6 +197,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
             }
         }
 
+        _namesAssumeRole = IsMeant(PolicyActions.AssumeRole);
         isNamed[PolicyActions.AssumeRole] |= _roles is not null;
         IEnumerable<int> meant = kind == PolicyKind.Trust
             ? [PolicyActions.AssumeRole, PolicyActions.AssumeRoleWithWebIdentity]

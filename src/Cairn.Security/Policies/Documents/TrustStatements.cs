@@ -17,13 +17,13 @@ internal static class TrustStatements
             return "Principal names a role or a session, but temporary credentials cannot assume a role; name a user";
         }
 
-        if (effect == PolicyEffect.Deny)
+        if (principals.Principals.Any(one => one.HasPath))
         {
-            return null;
+            return "Principal names a user with a path; write user/NAME, or use Federated for the user of a provider";
         }
 
         bool takesTokens = actions.Contains(PolicyActions.AssumeRoleWithWebIdentity);
-        if (takesTokens && principals.Principals.Any(one => one.IsEverybody))
+        if (effect == PolicyEffect.Allow && takesTokens && principals.Principals.Any(one => one.IsEverybody))
         {
             return "Principal * would accept the tokens of all providers; write {\"Federated\": \"PROVIDER\"}";
         }
