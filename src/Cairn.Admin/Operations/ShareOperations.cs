@@ -50,7 +50,7 @@ internal static class ShareOperations
         if (call.Author.Identity.IsFederated)
         {
             return S3Error.NotImplemented.Because(
-                "Roles and users from an identity provider cannot create share links. Ask a user who has an access key.");
+                "Roles and users from an identity provider cannot create share links. Ask a local user.");
         }
 
         SharePolicy policy = new(request.Bucket, request.Key, request.Version);

@@ -10,7 +10,7 @@ namespace Cairn.Admin.Sts;
 /// <summary>Finds the role that the parameter RoleArn names.</summary>
 internal static class RoleLookup
 {
-    /// <summary>Returns null if the request names no role, or if the account has none and so accepts any name.</summary>
+    /// <summary>Returns null if the request names no role, or if the account has none.</summary>
     /// <exception cref="S3Exception">The account has roles, but not this one.</exception>
     public static async Task<AssumedRole?> FindAsync(StsCall call, Account account)
     {
@@ -31,7 +31,8 @@ internal static class RoleLookup
             return null;
         }
 
-        if (RoleArn.Parse(text) is not { } arn || arn.Account != account || directory.FindRole(arn.Name) is not { } role)
+        if (RoleArn.Parse(text) is not { } arn || arn.Account != account
+            || directory.FindRole(arn.Name) is not { } role)
         {
             throw new S3Exception(SessionIssuer.RoleRefusal.ToError());
         }

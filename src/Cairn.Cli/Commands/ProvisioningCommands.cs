@@ -41,7 +41,8 @@ internal static class ProvisioningCommands
         Option<bool> dryRun = new("--dry-run") { Description = "Show the changes without making them." };
         Option<bool> prune = new("--prune")
         {
-            Description = "Remove the users, groups, roles, policies and keys that their sections omit, and the settings that a bucket omits.",
+            Description = "Remove the users, groups, roles, policies and keys that their sections omit, "
+                + "and the settings that a bucket omits.",
         };
         Option<bool> allowEmpty = new(DeletionGuard.EmptySourceOption) { Description = "Prune even if every section is empty." };
         command.Add(file);
@@ -60,7 +61,8 @@ internal static class ProvisioningCommands
     {
         CommandWithExamples command = new(
             "export",
-            "Prints the buckets, users, groups, roles, policies and keys as a YAML file for 'cairn apply', without secrets.",
+            "Prints the buckets, users, groups, roles, policies and keys as a YAML file for 'cairn apply', "
+                + "without secrets.",
             [new("Save the configuration of a store", "cairn export --endpoint http://node1:9000 > store.yaml")]);
         AdminAction.Set(command, "export", async (_, endpoint, token) =>
         {

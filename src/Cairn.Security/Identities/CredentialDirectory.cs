@@ -99,7 +99,8 @@ public sealed class CredentialDirectory(Credential root, IdentityStore? identiti
     private KeyLookup Admit(KeyLookup lookup, ref Signer? signer)
     {
         if (IsRootAllowed
-            || (signer?.Identity.AssumedBy ?? signer?.Identity) is not { Kind: IdentityKind.Root, Account.IsStore: true })
+            || (signer?.Identity.AssumedBy ?? signer?.Identity)
+                is not { Kind: IdentityKind.Root, Account.IsStore: true })
         {
             return lookup;
         }

@@ -22,7 +22,11 @@ internal static class RightsCoverage
     /// <param name="hasRoles">Whether the account has roles. Otherwise, naming one grants nothing.</param>
     /// <returns>The action that is not covered; null when all are.</returns>
     public static string? FindMissing(
-        CallerPolicies? own, PolicyStatement statement, bool isRoot = false, string? closedBucket = null, bool hasRoles = true)
+        CallerPolicies? own,
+        PolicyStatement statement,
+        bool isRoot = false,
+        string? closedBucket = null,
+        bool hasRoles = true)
     {
         if (own is null)
         {
@@ -116,10 +120,14 @@ internal static class RightsCoverage
     {
         if (statement.Roles is null)
         {
-            return statement.Effect == PolicyEffect.Deny || RoleResources.IncludeAll(statement) ? [Anything.ToString()] : [];
+            return statement.Effect == PolicyEffect.Deny || RoleResources.IncludeAll(statement)
+                ? [Anything.ToString()]
+                : [];
         }
 
-        return hasRoles || statement is { Effect: PolicyEffect.Deny, NamesAssumeRole: true } ? Describe(statement.Roles) : [];
+        return hasRoles || statement is { Effect: PolicyEffect.Deny, NamesAssumeRole: true }
+            ? Describe(statement.Roles)
+            : [];
     }
 
     private static string[] Describe(ResourceSet? set) =>

@@ -86,7 +86,8 @@ public sealed class StoreBackupTests : IAsyncLifetime
     {
         using AdminClient before = new(_old.Options), after = new(_new.Options);
         await before.PutRoleAsync(
-            new() { Name = "ci", Trust = TestPolicies.Of(TestPolicies.TrustsEverybody), Policies = ["readonly"] }, Token);
+            new() { Name = "ci", Trust = TestPolicies.Of(TestPolicies.TrustsEverybody), Policies = ["readonly"] },
+            Token);
         await _old.BackUpAsync(_archive);
         await _new.RestoreAsync(_archive);
         Assert.Equal(["readonly"], Assert.Single(await after.ListRolesAsync(Token)).Policies);

@@ -152,7 +152,8 @@ public sealed class RoleTests(S3Server server) : IAsyncLifetime
     [InlineData(Idp + If + "{'jwt:sub':'pod','jwt:aud':'cairn'}}}", true)]
     [InlineData(Idp + If + "{'jwt:sub':'other'}}}", false)]
     [InlineData(Idp + If + "{'idp:aud':'other'}}}", false)]
-    [InlineData(Web + "'Principal':{'Federated':'arn:aws:iam:::oidc-provider/HOST'}" + If + "{'HOST:sub':'pod'}}}", true)]
+    [InlineData(Web + "'Principal':{'Federated':'arn:aws:iam:::oidc-provider/HOST'}"
+        + If + "{'HOST:sub':'pod'}}}", true)]
     [InlineData(Web + "'Principal':{'Federated':['idp','other']}" + If + "{'other:sub':'pod'}}}", false)]
     [InlineData(Web + "'Principal':{'Federated':'other'}}", false)]
     [InlineData(Web + "'Principal':{'AWS':'arn:aws:iam:::root'}}", false)]
@@ -169,7 +170,8 @@ public sealed class RoleTests(S3Server server) : IAsyncLifetime
             RoleSessionName = "job",
             WebIdentityToken = OpenIdServer.Write(provider.Describe("pod", "readwrite")),
         };
-        Credentials? session = await AskAsync(async () => (await sts.AssumeRoleWithWebIdentityAsync(request)).Credentials);
+        Credentials? session =
+            await AskAsync(async () => (await sts.AssumeRoleWithWebIdentityAsync(request)).Credentials);
         Assert.Equal(isAllowed ? "read" : "refused", await TryAsync(session));
 
         using TestUser root = TestUser.Root(server);
@@ -199,7 +201,8 @@ public sealed class RoleTests(S3Server server) : IAsyncLifetime
         await PutPolicyAsync(Admin, "assumes", Allow + ThisRole);
         await PutPolicyAsync(Admin, "modest", AllOfS3);
         await PutAsync(Alice + "}", "consoleAdmin");
-        RoleRequest role = new() { Name = "other", Trust = TestPolicies.Of(Account), Policy = TestPolicies.Of(AllOfS3) };
+        RoleRequest role =
+            new() { Name = "other", Trust = TestPolicies.Of(Account), Policy = TestPolicies.Of(AllOfS3) };
         await deputy.Admin.PutRoleAsync(role with { Policies = ["modest"] }, default);
         await deputy.Admin.AddUserAsync(new() { Name = "bob" }, default);
 

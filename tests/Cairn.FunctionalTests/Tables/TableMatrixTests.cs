@@ -77,7 +77,7 @@ public sealed class TableMatrixTests(S3Server server)
         }
     }
 
-    /// <summary>This needs its own store, because a role would end the other tests' use of arbitrary role names.</summary>
+    /// <summary>This needs its own store, because a role would invalidate the other tests' role names.</summary>
     [Fact]
     public async Task A_role_gets_what_its_policy_says_even_if_root_assumes_it()
     {
@@ -224,7 +224,8 @@ public sealed class TableMatrixTests(S3Server server)
         if (kind == "role")
         {
             JsonElement trust = TestPolicies.Of(TestPolicies.TrustsEverybody);
-            await user.Admin.PutRoleAsync(new() { Name = kind, Trust = trust, Policy = TestPolicies.Of(owner) }, default);
+            await user.Admin.PutRoleAsync(
+                new() { Name = kind, Trust = trust, Policy = TestPolicies.Of(owner) }, default);
             var assumed = await StsRequests.AssumeRoleAsync(server.Address, user.AccessKey, user.SecretKey, role: kind);
             return new(assumed.AccessKeyId, assumed.SecretAccessKey, assumed.SessionToken);
         }

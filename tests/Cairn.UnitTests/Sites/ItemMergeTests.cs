@@ -87,8 +87,10 @@ public sealed class ItemMergeTests
 
     private static string Role(IEnumerable<int> trusted, string policy)
     {
-        string statements = string.Join(',', trusted.Select(user => $$"""{"Effect":"Allow","Principal":"user{{user}}"}"""));
-        JsonObject role = new() { ["trust"] = $$"""{"Statement":[{{statements}}]}""", ["policies"] = new JsonArray(policy) };
+        string statements =
+            string.Join(',', trusted.Select(user => $$"""{"Effect":"Allow","Principal":"user{{user}}"}"""));
+        JsonObject role =
+            new() { ["trust"] = $$"""{"Statement":[{{statements}}]}""", ["policies"] = new JsonArray(policy) };
         return role.ToJsonString();
     }
 

@@ -109,7 +109,8 @@ internal static class GrantRule
 
     private static string? FindMissing(Grantor author, IEnumerable<KnownRole> roles) => FindMissing(
         author,
-        roles.SelectMany(role => StatementsOf([.. role.Policies, BuiltInPolicies.Find("readwrite")!], PolicyEffect.Allow)
+        roles.SelectMany(role =>
+            StatementsOf([.. role.Policies, BuiltInPolicies.Find("readwrite")!], PolicyEffect.Allow)
             .Concat(author.ListBucketGrants(role.Identity.Role))));
 
     private static (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) GetGroup(
@@ -191,7 +192,8 @@ internal static class GrantRule
 
     private static string? FindMissing(Grantor author, IEnumerable<PolicyStatement> statements) => statements
         .Select(statement => RightsCoverage.FindMissing(
-            author.Policies, statement, author.Identity.Kind == IdentityKind.Root, author.ClosedBucket, author.HasRoles))
+            author.Policies, statement, author.Identity.Kind == IdentityKind.Root,
+            author.ClosedBucket, author.HasRoles))
         .FirstOrDefault(missing => missing is not null);
 
     /// <summary>Policies that the others do not have, or have with another text.</summary>

@@ -35,5 +35,6 @@ internal static class ReachableRoles
     private static bool IsAllow(PolicyStatement statement) => statement.Effect == PolicyEffect.Allow;
 
     private static IEnumerable<PolicyStatement> ListOwn(IdentityDirectory directory, string user) =>
-        directory.FindAttached(user, withDisabledGroups: true).SelectMany(policy => policy.Statements).Where(IsAboutRoles);
+        directory.FindAttached(user, withDisabledGroups: true).SelectMany(policy => policy.Statements)
+            .Where(IsAboutRoles);
 }

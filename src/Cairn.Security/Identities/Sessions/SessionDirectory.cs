@@ -91,7 +91,8 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
         // The parent's key may have been given a policy since the session began. Two policies cannot limit one session.
         Signer? holder = record.Role is { } role ? Assume(caller, record, role) : caller;
         if (holder is null || IsRevoked(holder.Identity.Name)
-            || ((record.IsVended ? record.OriginPolicy : record.Policy) is not null && holder.Policies?.Session is not null))
+            || ((record.IsVended ? record.OriginPolicy : record.Policy) is not null
+                && holder.Policies?.Session is not null))
         {
             return null;
         }
@@ -133,7 +134,8 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
             return null;
         }
 
-        byte[] proof = SessionCodec.ProveParent(identities.SessionKey!, credential.AccessKey, parent.Credential.SecretKey);
+        byte[] proof =
+            SessionCodec.ProveParent(identities.SessionKey!, credential.AccessKey, parent.Credential.SecretKey);
         return CryptographicOperations.FixedTimeEquals(proof, record.ParentProof) ? parent : null;
     }
 

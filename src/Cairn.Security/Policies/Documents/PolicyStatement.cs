@@ -37,7 +37,7 @@ public sealed class PolicyStatement
     /// <summary>The resources for sts:AssumeRole. It is null if the statement names no role.</summary>
     internal ResourceSet? Roles { get; init; }
 
-    /// <summary>It has sts:AssumeRole regardless of <see cref="Roles"/>, and so covers sessions without a role.</summary>
+    /// <summary>It has sts:AssumeRole regardless of <see cref="Roles"/>, so it applies without a role too.</summary>
     internal bool NamesAssumeRole { get; init; }
 
     internal PolicyKind Kind { get; init; }
