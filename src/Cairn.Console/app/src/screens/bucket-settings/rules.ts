@@ -51,13 +51,18 @@ export function readRules(document: string): Rule[] {
         filter.text('ObjectSizeGreaterThan') && `larger than ${bytes(filter.number('ObjectSizeGreaterThan'))}`,
         filter.text('ObjectSizeLessThan') && `smaller than ${bytes(filter.number('ObjectSizeLessThan'))}`,
       ].filter(Boolean);
+      const transitions = [...rule.all('Transition'), ...rule.all('NoncurrentVersionTransition')];
+      const actions = [
+        does.length > 0 && `deletes ${does.join(', ')}`,
+        transitions.length > 0 && `labels as ${transitions.map(t => t.text('StorageClass')).join(', ')}`,
+      ].filter(Boolean);
       return {
         id: rule.text('ID') ?? '',
         isOn: rule.text('Status') === 'Enabled',
         prefix,
         ends,
         appliesTo: limits.length === 0 ? 'entire bucket' : limits.join(', '),
-        does: does.length === 0 ? 'none' : `deletes ${does.join(', ')}`,
+        does: actions.join('; ') || 'none',
       };
     });
 }
