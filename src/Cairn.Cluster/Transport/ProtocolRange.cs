@@ -112,6 +112,9 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes understand the tables and views of PostgreSQL sessions.</summary>
     public const byte WithPostgresTables = 22;
 
+    /// <summary>The first version whose nodes understand AWS labels and lifecycle transitions.</summary>
+    public const byte WithLabels = 22;
+
     /// <summary>The erasure code of a store can change: layout format 4, and pieces that were re-encoded.</summary>
     public const byte WithCodeChanges = 22;
 

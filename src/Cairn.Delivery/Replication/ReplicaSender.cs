@@ -7,6 +7,7 @@ using Cairn.Client.S3;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
@@ -272,7 +273,28 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             : copy is not null;
     }
 
+    /// <remarks>The label of the class is not in the mark, or each transition would send the object again.</remarks>
     private async Task UploadAsync(ObjectReader reader, ReplicationRule rule, ReplicaMark mark, CancellationToken cancellationToken)
+    {
+        string storageClass = reader.Description.StorageClass;
+        if (rule.StorageClass is null && StorageClasses.IsLabel(storageClass))
+        {
+            try
+            {
+                await TransferAsync(reader, rule with { StorageClass = storageClass }, mark, cancellationToken);
+                return;
+            }
+            catch (S3Exception refusal) when (refusal.Code == "InvalidStorageClass")
+            {
+                // A copy in the target's default class protects the data just as well.
+            }
+        }
+
+        await TransferAsync(reader, rule, mark, cancellationToken);
+    }
+
+    private async Task TransferAsync(
+        ObjectReader reader, ReplicationRule rule, ReplicaMark mark, CancellationToken cancellationToken)
     {
         (long size, string key) = (reader.Description.Size, rule.KeyAtTarget(reader.Description.Key));
         IAsyncEnumerable<ReadOnlyMemory<byte>> parts = ReadPartsAsync(reader, cancellationToken);

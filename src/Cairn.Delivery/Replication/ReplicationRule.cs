@@ -28,7 +28,7 @@ public sealed record ReplicationRule
 
     public required bool SendsExisting { get; init; }
 
-    /// <summary>Null: the target's default.</summary>
+    /// <summary>If it is null, a copy gets the label of its source, or else the target's default.</summary>
     public required string? StorageClass { get; init; }
 
     /// <summary>All keys of the rule begin with From.</summary>

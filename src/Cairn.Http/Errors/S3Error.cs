@@ -217,7 +217,8 @@ public sealed record S3Error(string Code, int Status, string Message)
         "KMS.NotFoundException",
         400,
         "This node has no master key with the requested name. Name a key that 'cairn admin encryption status' "
-        + "lists, or add the output of 'cairn admin encryption create-key NAME' to every node's master key file.");
+        + "lists, or add the output of 'cairn admin encryption create-key NAME' to every node's master key file. "
+        + "To accept any key ARN of AWS, start the nodes with --aws-labels on.");
 
     public static readonly S3Error NoSuchPublicAccessBlock = new(
         "NoSuchPublicAccessBlockConfiguration", 404, "The public access block configuration was not found");

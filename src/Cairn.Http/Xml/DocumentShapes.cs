@@ -13,8 +13,6 @@ internal static class DocumentShapes
     /// <summary>MinIO's versioning that spares some keys: they would be versioned all the same.</summary>
     private const string PartialVersioning = "Versioning only part of a bucket is not implemented.";
 
-    private const string Transitions = "Transitions to other storage classes are not implemented.";
-
     /// <summary>MinIO's rules by which all versions of an object go at once.</summary>
     private const string AllVersions = "Expiration of all versions of an object at once is not implemented.";
 
@@ -88,6 +86,11 @@ internal static class DocumentShapes
             Text("Quiet"),
             Repeated(
                 "Object", Text("Key"), Text("VersionId"), Text("ETag"), Text("LastModifiedTime"), Text("Size"))),
+        Of("AccelerateConfiguration", Text("Status")),
+        Of(
+            "BucketLoggingStatus",
+            Refused("LoggingEnabled", "Server access logging is not implemented. Use the audit log instead.")),
+        Of("RequestPaymentConfiguration", Text("Payer")),
         Of("LegalHold", Text("Status")),
         Of(
             "ObjectLockConfiguration",
@@ -194,8 +197,12 @@ internal static class DocumentShapes
                 Refused("ExpiredObjectAllVersions", AllVersions)),
             Of("NoncurrentVersionExpiration", Text("NoncurrentDays"), Text("NewerNoncurrentVersions")),
             Of("AbortIncompleteMultipartUpload", Text("DaysAfterInitiation")),
-            Refused("Transition", Transitions),
-            Refused("NoncurrentVersionTransition", Transitions),
+            Repeated("Transition", Text("Days"), Text("Date"), Text("StorageClass")),
+            Repeated(
+                "NoncurrentVersionTransition",
+                Text("NoncurrentDays"),
+                Text("NewerNoncurrentVersions"),
+                Text("StorageClass")),
             Refused("DelMarkerExpiration", AllVersions),
             Refused("AllVersionsExpiration", AllVersions));
     }

@@ -57,7 +57,9 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
             .. properties.Headers.Where(header => !plan.IsNull || header is not { Key: VersionProperties.LegalHold, Value: "OFF" }),
             .. TargetBucket.OriginOf(plan),
             target.MarkOf(plan, properties),
-            new("x-amz-storage-class", properties.StorageClass == "REDUCED_REDUNDANCY" ? properties.StorageClass : "STANDARD"),
+
+            // The target stores a migrated version as STANDARD if it does not accept its class.
+            new("x-amz-storage-class", properties.StorageClass),
         ];
         if (properties.Encryption is { } encryption)
         {

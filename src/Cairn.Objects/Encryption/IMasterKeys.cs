@@ -10,6 +10,9 @@ public interface IMasterKeys
     /// <summary>What new data keys are encrypted with unless a request names another; null: this node has no master key.</summary>
     string? Current { get; }
 
+    /// <summary>Whether this node has a master key of this name, or knows that objects need one.</summary>
+    bool Knows(string name);
+
     /// <summary>
     /// Has the store remember a master key before the first data key is encrypted with it: a key that is lost later is then missed, and
     /// never replaced by another one. Completes at once from the second call on.

@@ -10,6 +10,9 @@ namespace Cairn.Objects.Encryption;
 /// </remarks>
 public sealed class ObjectEncryption
 {
+    /// <summary>MinIO's clients send and expect this before the name of a key.</summary>
+    public const string KeyIdPrefix = "arn:aws:kms:";
+
     private readonly IMasterKeys? _masterKeys;
     private readonly string _place;
     private DataKey? _key;
@@ -25,6 +28,9 @@ public sealed class ObjectEncryption
 
     /// <summary>The name of the master key that encrypted the data key; empty for SSE-C.</summary>
     public string MasterKey => Sealed.Wrapped.MasterKey;
+
+    /// <summary>SSE-KMS: the key ID that clients see. Without a label, it has MinIO's form.</summary>
+    public string KeyId => Sealed.Label ?? KeyIdPrefix + MasterKey;
 
     /// <summary>See EncryptionRequest.Context.</summary>
     public string Context => Sealed.Context;
@@ -72,7 +78,7 @@ public sealed class ObjectEncryption
     /// Nothing loses its encryption by being copied.
     /// </summary>
     internal EncryptionRequest ForCopy() => Kind == EncryptionKind.SseKms
-        ? new EncryptionRequest(Kind) { MasterKey = MasterKey, Context = Context }
+        ? new EncryptionRequest(Kind) { MasterKey = MasterKey, Context = Context, Label = Sealed.Label }
         : new EncryptionRequest(EncryptionKind.SseS3);
 
     /// <param name="partNumber">0: the body is the whole object.</param>

@@ -13,8 +13,11 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
     /// <summary>Null: the data was encrypted for the register that has it.</summary>
     public SealedHome? Home { get; init; }
 
+    /// <summary>See EncryptionRequest.Label. It is stored in a separate field, which older releases ignore.</summary>
+    public string? Label { get; init; }
+
     /// <exception cref="RecordFormatException">Malformed, or of a kind that this release does not know.</exception>
-    public static SealedKey Read(ReadOnlySpan<byte> field)
+    public static SealedKey Read(ReadOnlySpan<byte> field, string? label)
     {
         ByteReader reader = RecordFormat.Reader(field);
         EncryptionKind kind = (EncryptionKind)reader.Byte();
@@ -25,7 +28,7 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
 
         string masterKey = reader.Text();
         byte[] box = reader.Bytes().ToArray();
-        SealedKey key = new(kind, new WrappedKey(masterKey, box), reader.Text());
+        SealedKey key = new(kind, new WrappedKey(masterKey, box), reader.Text()) { Label = label };
         if (reader.IsAtEnd)
         {
             return key;
@@ -71,8 +74,9 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
         return writer.Detach();
     }
 
-    public bool IsSameWish(EncryptionRequest request, string? currentMasterKey) =>
+    public bool IsSameWish(EncryptionRequest request, string? masterKey) =>
         Kind == request.Kind
         && Context == request.Context
-        && (Kind != EncryptionKind.SseKms || Wrapped.MasterKey == (request.MasterKey ?? currentMasterKey));
+        && Label == request.Label
+        && (Kind != EncryptionKind.SseKms || Wrapped.MasterKey == masterKey);
 }

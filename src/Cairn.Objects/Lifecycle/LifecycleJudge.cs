@@ -6,6 +6,7 @@ using Cairn.Primitives.Ids;
 namespace Cairn.Objects.Lifecycle;
 
 /// <summary>Tells which versions of an object go at a midnight; those that are locked until later stay.</summary>
+/// <remarks>A version that stays may get a transition instead.</remarks>
 internal static class LifecycleJudge
 {
     /// <param name="rules">Of the bucket.</param>
@@ -27,20 +28,25 @@ internal static class LifecycleJudge
             {
                 IsDeleteMarker = head.IsDeleteMarker,
                 Size = head.Size,
+                StorageClass = head.ShownClass,
                 Tags = rules.NeedTags && !head.IsDeleteMarker ? VersionRecordCodec.DecodeMetadata(version.Body.Span).Tags : [],
                 NoncurrentSince = successor?.Time,
                 Newer = passed.Newer + index,
                 HasOlder = index < passed.Versions.Count - 1 || passed.IsCut,
             };
-            if (rules.FindEnd(subject, day) is not { } end || end.At > at)
+            if (rules.FindEnd(subject, day) is { } end && end.At <= at)
             {
-                continue;
+                LifecycleVerdict verdict = new(version, subject, end.Rule);
+                if (verdict.IsAllowed(version, at))
+                {
+                    yield return verdict;
+                    continue;
+                }
             }
 
-            LifecycleVerdict verdict = new(version, subject, end.Rule);
-            if (verdict.IsAllowed(version, at))
+            if (rules.HasTransitions && rules.FindTransition(subject, at, day) is { } newClass)
             {
-                yield return verdict;
+                yield return new LifecycleVerdict(version, subject, Rule: "") { NewClass = newClass };
             }
         }
     }

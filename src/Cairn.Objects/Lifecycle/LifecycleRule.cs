@@ -37,6 +37,8 @@ public sealed record LifecycleRule
     /// <summary>How many days after their start unfinished uploads go.</summary>
     public int? UploadDays { get; init; }
 
+    public IReadOnlyList<LifecycleTransition> Transitions { get; init; } = [];
+
     /// <summary>Whether the rule is about a version that is no delete marker.</summary>
     public bool Covers(string key, long size, IReadOnlyList<KeyValuePair<string, string>> tags) =>
         CoversKey(key)

@@ -1,4 +1,5 @@
 using System.Text;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Passes;
 
 namespace Cairn.Objects.Lifecycle;
@@ -7,6 +8,15 @@ namespace Cairn.Objects.Lifecycle;
 /// <remarks>Pure: nothing here looks at a clock.</remarks>
 public sealed record LifecycleRules(IReadOnlyList<LifecycleRule> All)
 {
+    /// <summary>As in AWS, a smaller object keeps its class unless the rule filters by size.</summary>
+    private const int MinTransitionBytes = 128 << 10;
+
+    /// <summary>Whether any rule has a transition, even a disabled rule.</summary>
+    public bool HasTransitions { get; } = All.Any(rule => rule.Transitions.Count > 0);
+
+    /// <summary>Whether transitions to the archive classes have no minimum size.</summary>
+    public bool ArchivesSmallObjects { get; init; }
+
     /// <summary>Whether somebody has to read the tags of versions.</summary>
     public bool NeedTags { get; } = All.Any(rule => rule is { IsEnabled: true, Tags.Count: > 0 });
 
@@ -33,6 +43,32 @@ public sealed record LifecycleRules(IReadOnlyList<LifecycleRule> All)
                 : rule.ExpiryOf(subject.Created, day));
     }
 
+    /// <summary>Returns the coldest class that is due for a version, or null if the version keeps its class.</summary>
+    public string? FindTransition(in LifecycleSubject version, DateTimeOffset at, LifecycleDay day)
+    {
+        string? coldest = null;
+        foreach (LifecycleRule rule in All)
+        {
+            if (version.IsDeleteMarker || !IsCovered(rule, version))
+            {
+                continue;
+            }
+
+            bool isLargeEnough = version.Size >= MinTransitionBytes || (rule.SizeAbove ?? rule.SizeBelow) is not null;
+            foreach (LifecycleTransition transition in rule.Transitions)
+            {
+                if ((isLargeEnough || (ArchivesSmallObjects && StorageClasses.IsArchive(transition.StorageClass)))
+                    && transition.FindStart(version, day) <= at
+                    && StorageClasses.CanTransition(coldest ?? version.StorageClass, transition.StorageClass))
+                {
+                    coldest = transition.StorageClass;
+                }
+            }
+        }
+
+        return coldest;
+    }
+
     /// <summary>When an unfinished upload goes.</summary>
     public LifecycleEnd? FindUploadEnd(string key, DateTimeOffset started, LifecycleDay day)
     {
@@ -48,7 +84,8 @@ public sealed record LifecycleRules(IReadOnlyList<LifecycleRule> All)
         int common = prefixes.Length == 0 ? 0 : prefixes.Min(prefix => prefix.AsSpan().CommonPrefixLength(prefixes[0]));
         return new PassScope(
             common == 0 ? default : prefixes[0].AsMemory(0, common),
-            Array.Exists(enabled, rule => rule is not { Days: null, Date: null, NoncurrentDays: null, RemovesMarkers: false }));
+            Array.Exists(enabled, rule =>
+                rule is not { Days: null, Date: null, NoncurrentDays: null, RemovesMarkers: false, Transitions: [] }));
     }
 
     private static bool IsCovered(LifecycleRule rule, in LifecycleSubject version) => version.IsDeleteMarker

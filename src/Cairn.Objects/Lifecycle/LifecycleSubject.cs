@@ -1,3 +1,5 @@
+using Cairn.Objects.Layout;
+
 namespace Cairn.Objects.Lifecycle;
 
 /// <summary>What rules look at in a version.</summary>
@@ -7,6 +9,8 @@ public readonly record struct LifecycleSubject(string Key, DateTimeOffset Create
 
     /// <summary>Bytes; 0 for a delete marker.</summary>
     public long Size { get; init; }
+
+    public string StorageClass { get; init; } = StorageClasses.Standard;
 
     public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
 

@@ -24,6 +24,11 @@ internal sealed class LifecycleTrial(LifecycleRules rules, DateTimeOffset at, Li
     {
         foreach (LifecycleVerdict verdict in LifecycleJudge.Judge(rules, passed, at, day))
         {
+            if (verdict.NewClass is not null)
+            {
+                continue;
+            }
+
             Note(new LifecycleLoss(verdict.Rule, passed.Key, verdict.Version.Slot.ToString(), verdict.Subject.Size, verdict switch
             {
                 { IsExpiry: true } => LifecycleLossKind.Current,

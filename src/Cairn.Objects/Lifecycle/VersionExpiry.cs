@@ -6,10 +6,11 @@ using Cairn.Objects.Versions;
 
 namespace Cairn.Objects.Lifecycle;
 
-/// <summary>Lets versions go that were judged, if they are still what was judged.</summary>
+/// <summary>Removes or relabels versions that were judged, if they are still what was judged.</summary>
 /// <remarks>
 /// Invariants: whether a version goes is decided together with its removal. It stays when it has changed since, as by other tags, when
 /// it has become current again, and while it is locked.
+/// A transition is not sent to other sites: they have the same rules, and apply them to their own copies.
 /// </remarks>
 /// <param name="writes">The versions.</param>
 /// <param name="buckets">Know whether a bucket has versions now.</param>
@@ -20,7 +21,7 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
     /// <param name="verdict">The version.</param>
     /// <param name="at">As for LifecycleVerdict.IsAllowed.</param>
     /// <param name="cancellationToken">It may or may not go.</param>
-    /// <returns>Whether it went; or a quorum error.</returns>
+    /// <returns>Whether it went or got its label; or a quorum error.</returns>
     public async ValueTask<ObjectResult<bool>> EndAsync(
         BucketDescription bucket, string key, LifecycleVerdict verdict, DateTimeOffset at, CancellationToken cancellationToken)
     {
@@ -39,7 +40,13 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
             state =>
             {
                 isDone = IsAsJudged(state, verdict) && verdict.IsAllowed(state.Slot!, at);
-                return isDone ? MutationDecision.Accept(DraftOf(present.Value, verdict)) : MutationDecision.Nothing;
+                if (!isDone)
+                {
+                    return MutationDecision.Nothing;
+                }
+
+                return MutationDecision.Accept(
+                    verdict.NewClass is { } label ? Relabel(state.Slot!, label) : DraftOf(present.Value, verdict));
             },
             cancellationToken);
         return written.Error is ObjectError.None or ObjectError.NoSuchBucket ? isDone && written.Error == ObjectError.None : written.Error;
@@ -49,6 +56,12 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
         state.Slot is { } present
         && VersionRecordCodec.GetWritten(present) == VersionRecordCodec.GetWritten(verdict.Version)
         && state.Current?.Slot == verdict.Version.Slot == (verdict.Subject.NoncurrentSince is null);
+
+    private static RegisterDraft Relabel(RegisterValue version, string label)
+    {
+        VersionRecord record = VersionRecordCodec.Decode(version, withParts: true);
+        return VersionDrafts.Change(version, record with { Fields = record.Fields.WithClassLabel(label) });
+    }
 
     private static RegisterDraft DraftOf(BucketDescription bucket, LifecycleVerdict verdict) =>
         verdict.IsExpiry && bucket.ShowsVersions()

@@ -29,7 +29,7 @@ internal sealed class UploadCatalog(
     private readonly UploadRegisters _states = new(registers);
 
     public static UploadDescription Describe(string key, string uploadId, RegisterValue value, UploadRecord record) =>
-        new(key, uploadId, value.Birth.Time, record.StorageClass, record.Checksum, record.ChecksumType)
+        new(key, uploadId, value.Birth.Time, record.ShownClass, record.Checksum, record.ChecksumType)
         {
             Owner = record.Fields.Owner,
             Initiator = record.Fields.Initiator,
@@ -83,7 +83,7 @@ internal sealed class UploadCatalog(
 
         UploadRecord record = new()
         {
-            StorageClass = request.StorageClass,
+            StorageClass = request.DataClass,
             Checksum = checksum,
             ChecksumType = checksumType,
             Metadata = request.Metadata,

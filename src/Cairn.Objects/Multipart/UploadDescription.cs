@@ -7,7 +7,7 @@ namespace Cairn.Objects.Multipart;
 /// <param name="Key">The object it will become.</param>
 /// <param name="UploadId">Opaque, URL-safe.</param>
 /// <param name="Initiated">When it began.</param>
-/// <param name="StorageClass">STANDARD or REDUCED_REDUNDANCY.</param>
+/// <param name="StorageClass">STANDARD, REDUCED_REDUNDANCY or a label.</param>
 /// <param name="Checksum">Algorithm announced at creation.</param>
 /// <param name="ChecksumType">Type announced or implied at creation.</param>
 public sealed record UploadDescription(

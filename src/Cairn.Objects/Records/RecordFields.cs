@@ -22,12 +22,14 @@ internal sealed class RecordFields
     private const int LineageNumber = 6;
     private const int OwnerNumber = 8;
     private const int WrittenNumber = 10;
+    private const int ClassLabelNumber = 12;
     private const int AclNumber = 32;
     private const int RetentionNumber = 33;
     private const int InitiatorNumber = 34;
     private const int LegalHoldNumber = 35;
     private const int MethodNumber = 36;
     private const int EncryptionNumber = 37;
+    private const int KeyLabelNumber = 38;
 
     private readonly byte[] _encoded;
 
@@ -62,6 +64,9 @@ internal sealed class RecordFields
     /// <summary>As ObjectDescription.Owner.</summary>
     public string? Owner => FindOwner(_encoded);
 
+    /// <summary>The storage class that clients see, or null if they see the class of the data.</summary>
+    public string? ClassLabel => FindClassLabel(_encoded);
+
     /// <summary>As UploadDescription.Initiator.</summary>
     public string? Initiator => FindText(_encoded, InitiatorNumber);
 
@@ -78,7 +83,9 @@ internal sealed class RecordFields
 
     /// <summary>How the data is encrypted; null: it is not.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
-    public SealedKey? Encryption => TryFind(EncryptionNumber, out ReadOnlySpan<byte> key) ? SealedKey.Read(key) : null;
+    public SealedKey? Encryption => TryFind(EncryptionNumber, out ReadOnlySpan<byte> key)
+        ? SealedKey.Read(key, FindText(_encoded, KeyLabelNumber))
+        : null;
 
     /// <exception cref="RecordFormatException">Malformed, or a newer release wrote a critical field.</exception>
     public static RecordFields Read(ReadOnlySpan<byte> encoded)
@@ -131,6 +138,9 @@ internal sealed class RecordFields
     /// <summary>As Owner, for listings.</summary>
     public static string? FindOwner(ReadOnlySpan<byte> encoded) => FindText(encoded, OwnerNumber);
 
+    /// <summary>As ClassLabel, for listings.</summary>
+    public static string? FindClassLabel(ReadOnlySpan<byte> encoded) => FindText(encoded, ClassLabelNumber);
+
     /// <summary>Returns the ballot that WithWritten stored, or null. It does not check the other fields.</summary>
     public static Ballot? FindWritten(ReadOnlySpan<byte> encoded) => FindBallot(encoded, WrittenNumber);
 
@@ -166,7 +176,10 @@ internal sealed class RecordFields
     public RecordFields WithLegalHold(bool? isHeld) =>
         With(LegalHoldNumber, isHeld is { } held ? [held ? (byte)1 : (byte)0] : null);
 
-    public RecordFields WithEncryption(SealedKey? key) => With(EncryptionNumber, key?.Encode());
+    public RecordFields WithEncryption(SealedKey? key) =>
+        With(EncryptionNumber, key?.Encode()).WithText(KeyLabelNumber, key?.Label);
+
+    public RecordFields WithClassLabel(string label) => WithText(ClassLabelNumber, label);
 
     /// <summary>The same fields, with the retention that the bucket gives to new versions that have none.</summary>
     /// <param name="bucket">Null: its versions are not locked.</param>
@@ -188,6 +201,11 @@ internal sealed class RecordFields
     public RecordFields With(int number, byte[]? value)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(number);
+        if (value is null && !TryFind(number, out _))
+        {
+            return this;
+        }
+
         ByteWriter writer = new(stackalloc byte[256], canGrow: true);
         ByteReader reader = RecordFormat.Reader(_encoded);
         bool isPlaced = value is null;

@@ -12,6 +12,9 @@ internal sealed record UploadRecord
 
     public string StorageClass { get; init; } = "STANDARD";
 
+    /// <summary>The storage class that clients see.</summary>
+    public string ShownClass => Fields.ClassLabel ?? StorageClass;
+
     public ChecksumAlgorithm? Checksum { get; init; }
 
     public ChecksumType? ChecksumType { get; init; }

@@ -9,4 +9,10 @@ internal readonly record struct VersionHead(
 
     /// <summary>As RecordFields.Owner.</summary>
     public string? Owner { get; init; }
+
+    /// <summary>As RecordFields.ClassLabel.</summary>
+    public string? ClassLabel { get; init; }
+
+    /// <summary>The storage class that clients see.</summary>
+    public string ShownClass => ClassLabel ?? StorageClass;
 }

@@ -20,6 +20,9 @@ internal sealed record VersionRecord
 
     public string StorageClass { get; init; } = "STANDARD";
 
+    /// <summary>The storage class that clients see.</summary>
+    public string ShownClass => Fields.ClassLabel ?? StorageClass;
+
     public ETag ETag { get; init; }
 
     public ObjectChecksum? Checksum { get; init; }

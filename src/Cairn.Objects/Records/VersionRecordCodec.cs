@@ -75,7 +75,12 @@ internal static class VersionRecordCodec
         }
 
         RecordFields.Check(fields);
-        return head with { Origin = RecordFields.FindOrigin(fields), Owner = RecordFields.FindOwner(fields) };
+        return head with
+        {
+            Origin = RecordFields.FindOrigin(fields),
+            Owner = RecordFields.FindOwner(fields),
+            ClassLabel = RecordFields.FindClassLabel(fields),
+        };
     }
 
     /// <summary>Reads the fields alone; most versions have none.</summary>

@@ -15,7 +15,7 @@ public sealed record SharedWrite
 
     public bool IsDeleteMarker => Record.IsDeleteMarker;
 
-    public string StorageClass => Record.StorageClass;
+    public string StorageClass => Record.ShownClass;
 
     /// <summary>Without quotes; empty for a delete marker.</summary>
     public string ETag => Record.IsDeleteMarker ? "" : Record.ETag.ToString();

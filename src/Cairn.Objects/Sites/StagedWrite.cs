@@ -31,7 +31,9 @@ internal sealed class StagedWrite(DataStore data, RegisterKey register, Ballot b
             try
             {
                 // Only one piece can travel inside the record.
-                _pieces.Add((await data.StageAsync(register, write.StorageClass, null, body, count == 1, cancellationToken)).Demand());
+                ObjectResult<StagedData> staged = await data.StageAsync(
+                    register, write.Record.StorageClass, null, body, count == 1, cancellationToken);
+                _pieces.Add(staged.Demand());
             }
             catch (IOException) when (body.IsGone)
             {

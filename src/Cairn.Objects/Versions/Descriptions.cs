@@ -25,7 +25,7 @@ internal static class Descriptions
             Written = VersionRecordCodec.GetWritten(value).Time,
             Size = head.Size,
             ETag = head.IsDeleteMarker ? "" : head.ETag.ToString(),
-            StorageClass = head.StorageClass,
+            StorageClass = head.ShownClass,
             Checksum = head.Checksum,
             PartCount = head.ETag.PartCount,
         };
@@ -50,7 +50,7 @@ internal static class Descriptions
         Written = VersionRecordCodec.GetWritten(value).Time,
         Size = record.Size,
         ETag = record.IsDeleteMarker ? "" : record.ETag.ToString(),
-        StorageClass = record.StorageClass,
+        StorageClass = record.ShownClass,
         Metadata = record.Metadata,
         Tags = record.Tags,
         Acl = record.Fields.Acl,

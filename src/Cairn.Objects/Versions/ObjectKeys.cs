@@ -21,9 +21,11 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
     public async ValueTask<ObjectResult<ObjectEncryption>> CreateAsync(
         RegisterKey register, EncryptionRequest request, CancellationToken cancellationToken)
     {
+        byte version = request.Label is null ? ProtocolRange.WithEncryption : ProtocolRange.WithLabels;
+
         // What is refused must not end the way back to older releases: neither by the document that remembers the master key, which
         // wrapping may write, nor by the demand, which comes last.
-        if (await requirement.FindObstacleAsync(ProtocolRange.WithEncryption, cancellationToken) is not null)
+        if (await requirement.FindObstacleAsync(version, cancellationToken) is not null)
         {
             return ObjectError.NodesOutdated;
         }
@@ -35,12 +37,13 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
             return wrapped.Error;
         }
 
-        if (await requirement.EnsureAsync(ProtocolRange.WithEncryption, cancellationToken) is not null)
+        if (await requirement.EnsureAsync(version, cancellationToken) is not null)
         {
             return ObjectError.NodesOutdated;
         }
 
-        ObjectEncryption made = new(masterKeys, place, new SealedKey(request.Kind, wrapped.Value, request.Context));
+        SealedKey key = new(request.Kind, wrapped.Value, request.Context) { Label = request.Label };
+        ObjectEncryption made = new(masterKeys, place, key);
         ObjectError opened = made.Open(request.CustomerKey);
         return opened == ObjectError.None ? made : opened;
     }
@@ -63,7 +66,7 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
     public bool IsSame(RecordFields fields, EncryptionRequest? request, CustomerKey? sourceKey) =>
         fields.Encryption is not { } present ? request is null
             : request is not null
-                && present.IsSameWish(request, masterKeys?.Current)
+                && present.IsSameWish(request, FindNamedKey(request) ?? masterKeys?.Current)
                 && (request.CustomerKey is null || request.CustomerKey.IsSame(sourceKey));
 
     /// <summary>
@@ -122,6 +125,10 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
         return present with { Wrapped = wrapped };
     }
 
+    /// <summary>Returns the name of the master key that a request selects, or null for the current key.</summary>
+    private string? FindNamedKey(EncryptionRequest request) =>
+        request.MasterKey is { } name && (request.Label is null || masterKeys?.Knows(name) == true) ? name : null;
+
     private async ValueTask<ObjectResult<WrappedKey>> WrapAsync(
         EncryptionRequest request, string place, CancellationToken cancellationToken)
     {
@@ -137,7 +144,7 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
             return ObjectError.NoMasterKey;
         }
 
-        string name = request.MasterKey ?? current;
+        string name = FindNamedKey(request) ?? current;
         ObjectError error = await masterKeys.PrepareAsync(name, cancellationToken);
         if (error != ObjectError.None)
         {

@@ -1,5 +1,6 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
 
@@ -21,6 +22,12 @@ public sealed record PutRequest
     public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
 
     public string StorageClass { get; init; } = "STANDARD";
+
+    /// <summary>Whether the storage class is only a label.</summary>
+    public bool HasClassLabel => StorageClasses.IsLabel(StorageClass);
+
+    /// <summary>The storage class that selects the erasure code.</summary>
+    internal string DataClass => HasClassLabel ? StorageClasses.Standard : StorageClass;
 
     /// <summary>As in ObjectDescription.Acl.</summary>
     public string? Acl { get; init; }

@@ -13,6 +13,7 @@ internal static class RequestFields
         fields = request.Owner is null ? fields : fields.WithOwner(request.Owner);
         fields = request.Method == WriteMethod.Put ? fields : fields.WithMethod(request.Method);
         fields = request.Origin is null ? fields : fields.WithOrigin(request.Origin.Id);
+        fields = request.HasClassLabel ? fields.WithClassLabel(request.StorageClass) : fields;
         return request.HasLock ? fields.WithRetention(request.Retention).WithLegalHold(request.LegalHold) : fields;
     }
 
@@ -21,6 +22,12 @@ internal static class RequestFields
     public static async ValueTask<PutRequest?> AdmitFieldsAsync(
         this VersionRequirement requirement, PutRequest request, CancellationToken cancellationToken)
     {
+        if (request.HasClassLabel
+            && await requirement.EnsureAsync(ProtocolRange.WithLabels, cancellationToken) is not null)
+        {
+            return null;
+        }
+
         if (request.Method != WriteMethod.Put && !requirement.IsMet(ProtocolRange.WithChanges))
         {
             request = request with { Method = WriteMethod.Put };

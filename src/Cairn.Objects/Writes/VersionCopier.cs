@@ -100,7 +100,7 @@ internal sealed class VersionCopier(
         version.Value.Slot.IsNull
         && bucket.Versioning != BucketVersioning.Enabled
         && !request.Destination.HasLock
-        && version.Record.StorageClass == request.Destination.StorageClass
+        && version.Record.StorageClass == request.Destination.DataClass
         && keys.IsSame(version.Record.Fields, request.Destination.Encryption, request.SourceCustomerKey)
         && (request.Checksum is null || request.Checksum == version.Record.Checksum?.Algorithm);
 

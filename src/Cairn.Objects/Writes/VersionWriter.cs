@@ -71,7 +71,7 @@ internal sealed class VersionWriter(
         }
 
         ObjectResult<StagedData> staged = await data.StageAsync(
-            register, request.StorageClass, encryption?.SealOf(partNumber: 0), body, cancellationToken);
+            register, request.DataClass, encryption?.SealOf(partNumber: 0), body, cancellationToken);
         if (!staged.IsOk)
         {
             return staged.Error;
@@ -137,7 +137,7 @@ internal sealed class VersionWriter(
         VersionRecord record = new()
         {
             Size = SizeOf(bytes, encryption),
-            StorageClass = request.StorageClass,
+            StorageClass = request.DataClass,
             ETag = ETag.TryParse(request.Origin?.ETag, partCount: 0) ?? encryption?.ETagOf(md5) ?? ETag.Of(md5, partCount: 0),
             Checksum = bytes.Digest.Checksum,
             Pieces = [bytes.Piece],

@@ -103,6 +103,12 @@ internal static class BucketSettings
         Filter(Text("prefix"), Number("objectSizeGreaterThan"), Number("objectSizeLessThan")),
         Group("expiration", Number("days"), Text("date"), Flag("expiredObjectDeleteMarker")),
         Group("noncurrentVersionExpiration", Number("noncurrentDays"), Number("newerNoncurrentVersions")),
+        Group("transitions", Number("days"), Text("date"), Text("storageClass").Required()).ListOf("Transition"),
+        Group(
+            "noncurrentVersionTransitions",
+            Number("noncurrentDays"),
+            Number("newerNoncurrentVersions"),
+            Text("storageClass").Required()).ListOf("NoncurrentVersionTransition"),
         Group("abortIncompleteMultipartUpload", Number("daysAfterInitiation"))).ListOf("LifecycleConfiguration/Rule");
 
     private static Field Cors => Group(

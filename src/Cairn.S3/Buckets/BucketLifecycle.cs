@@ -6,18 +6,20 @@ namespace Cairn.S3.Buckets;
 
 /// <summary>Puts and gets a bucket's lifecycle rules.</summary>
 /// <remarks>
-/// The header says which small objects transitions leave out. There are no transitions here; but Terraform takes its absence for a
-/// change, and would put the rules for ever.
+/// The header says which small objects transitions leave out. It is returned even without transitions, because
+/// Terraform takes its absence for a change.
 /// </remarks>
 internal static class BucketLifecycle
 {
     public const string SmallestTransition = "x-amz-transition-default-minimum-object-size";
 
     private const string Default = "all_storage_classes_128K";
-    private const string Other = "varies_by_storage_class";
+    private const string Other = LifecycleDocument.VariesByClass;
 
-    private static readonly BucketSetting Smallest =
-        new("lifecycleSmallestTransition", S3Error.NoSuchLifecycleConfiguration, static (_, _) => throw new NotSupportedException());
+    private static readonly BucketSetting Smallest = new(
+        SettingNames.SmallestTransition,
+        S3Error.NoSuchLifecycleConfiguration,
+        static (_, _) => throw new NotSupportedException());
 
     public static async Task<S3Error?> PutAsync(S3Call call)
     {

@@ -56,8 +56,14 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
             PrepareAsync = PrepareEncryptionAsync,
         };
 
-    public static readonly BucketSetting Lifecycle =
-        new(SettingNames.Lifecycle, S3Error.NoSuchLifecycleConfiguration, static (_, document) => LifecycleDocument.Parse(document));
+    public static readonly BucketSetting Lifecycle = new(
+        SettingNames.Lifecycle,
+        S3Error.NoSuchLifecycleConfiguration,
+        static (call, document) => LifecycleDocument.Parse(document, call.Options.AwsLabels))
+    {
+        PrepareAsync = static (call, text) =>
+            LifecycleDocument.Load(text).HasTransitions ? LabelSupport.RequireAsync(call) : default,
+    };
 
     public static readonly BucketSetting Notification =
         new(NotificationDocument.Name, S3Error.InternalError, static (_, document) => NotificationDocument.Parse(document))
@@ -187,14 +193,23 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
             return tooEarly;
         }
 
+        request = call.Options.AwsLabels.Admit(request);
         if (request is null)
         {
             return null;
         }
 
         ObjectError error = await call.Store.CheckEncryptionAsync(request, call.Cancellation);
-        return error is not (ObjectError.None or ObjectError.NodesOutdated)
-            ? error.ToS3()
-            : await EncryptionHeaders.RequireSupportAsync(call);
+        if (error is not (ObjectError.None or ObjectError.NodesOutdated))
+        {
+            return error.ToS3();
+        }
+
+        if (request.Label is not null)
+        {
+            return await LabelSupport.RequireAsync(call);
+        }
+
+        return await EncryptionHeaders.RequireSupportAsync(call);
     }
 }

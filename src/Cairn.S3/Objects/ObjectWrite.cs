@@ -11,6 +11,7 @@ using Cairn.S3.Encryption;
 using Cairn.S3.Locks;
 using Cairn.S3.Replication;
 using Cairn.S3.Requests;
+using Cairn.S3.Settings;
 using Cairn.Security;
 using Cairn.Security.Policies;
 
@@ -76,20 +77,26 @@ internal static class ObjectWrite
             Owner = owner == call.BucketOwner ? null : owner.Id,
             Retention = retention,
             LegalHold = legalHold,
-            Encryption = encryption,
+            Encryption = call.Options.AwsLabels.Admit(encryption),
             StorageClass = call.Header("x-amz-storage-class") is { Length: > 0 } storageClass
                 ? storageClass
                 : StorageClasses.Standard,
             Condition = condition,
         };
         return isReplication ? ReplicationHeaders.TryComplete(call, request, out request)
-            : request.StorageClass is StorageClasses.Standard or StorageClasses.ReducedRedundancy ? null
-            : S3Error.InvalidStorageClass;
+            : call.Options.AwsLabels.Check(request.StorageClass);
     }
 
     /// <summary>The S3 error for a store error of what was parsed here.</summary>
     public static async ValueTask<S3Error> ToErrorAsync(S3Call call, PutRequest request, ObjectError error)
     {
+        if (error == ObjectError.NodesOutdated
+            && (request.HasClassLabel || request.Encryption?.Label is not null)
+            && await LabelSupport.RequireAsync(call) is { } tooEarly)
+        {
+            return tooEarly;
+        }
+
         if (request.Origin is not null)
         {
             bool isEncrypted = call.Request.Headers.ContainsKey("x-amz-server-side-encryption");

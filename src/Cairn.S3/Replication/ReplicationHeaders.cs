@@ -6,6 +6,7 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.S3.Requests;
+using Cairn.S3.Settings;
 
 namespace Cairn.S3.Replication;
 
@@ -46,6 +47,7 @@ internal static class ReplicationHeaders
             error ??= Refuse(VersionOrigin.MigrationMark, mark, $"The header may have up to {MaxMarkLength} letters, digits and dots.");
         }
 
+        AwsLabels labels = call.Options.AwsLabels;
         completed = request with
         {
             Origin = origin,
@@ -53,9 +55,9 @@ internal static class ReplicationHeaders
 
             // The name of a key of the other store means nothing here, and the data comes in clear. A migration names no key.
             Encryption = request.Encryption?.Kind == EncryptionKind.SseKms && mark.Length == 0
-                ? call.BucketModel.Encryption ?? new EncryptionRequest(EncryptionKind.SseS3)
+                ? labels.Admit(call.BucketModel.Encryption) ?? new EncryptionRequest(EncryptionKind.SseS3)
                 : request.Encryption,
-            StorageClass = request.StorageClass == StorageClasses.ReducedRedundancy ? request.StorageClass : StorageClasses.Standard,
+            StorageClass = labels.Accepts(request.StorageClass) ? request.StorageClass : StorageClasses.Standard,
         };
 
         // Such a version can be replaced, which no lock would stop.

@@ -104,7 +104,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
     {
         (S3Headers.Encryption, EncryptionKind.SseS3) => ServerSideEncryption.Aes256,
         (S3Headers.Encryption, EncryptionKind.SseKms) => ServerSideEncryption.Kms,
-        (S3Headers.KmsKey, EncryptionKind.SseKms) => ServerSideEncryption.KeyPrefix + encryption!.MasterKey,
+        (S3Headers.KmsKey, EncryptionKind.SseKms) => encryption!.KeyId,
         (S3Headers.CustomerAlgorithm, EncryptionKind.SseC) => ServerSideEncryption.Aes256,
         _ => null,
     };

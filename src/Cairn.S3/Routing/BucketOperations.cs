@@ -135,9 +135,21 @@ internal static class BucketOperations
         },
         new("GetBucketAbac", "GET", Level, "abac", "s3:GetBucketABAC"),
         new("PutBucketAbac", "PUT", Level, "abac", "s3:PutBucketABAC"),
-        new("GetBucketAccelerateConfiguration", "GET", Level, "accelerate", "s3:GetAccelerateConfiguration"),
-        new("PutBucketAccelerateConfiguration", "PUT", Level, "accelerate", "s3:PutAccelerateConfiguration"),
-        new("ListBucketAnalyticsConfigurations", "GET", Level, "analytics", "s3:GetAnalyticsConfiguration"),
+        new("GetBucketAccelerateConfiguration", "GET", Level, "accelerate", "s3:GetAccelerateConfiguration")
+        {
+            Handler = AbsentFeature.Acceleration.GetAsync,
+        },
+        new("PutBucketAccelerateConfiguration", "PUT", Level, "accelerate", "s3:PutAccelerateConfiguration")
+        {
+            Missing = "enabling it",
+            Heeds = KnownInputs.Body,
+            Handler = AbsentFeature.Acceleration.PutAsync,
+        },
+        new("ListBucketAnalyticsConfigurations", "GET", Level, "analytics", "s3:GetAnalyticsConfiguration")
+        {
+            Ignores = ["continuation-token"],
+            Handler = AbsentFeature.EmptyList("ListBucketAnalyticsConfigurationResult").GetAsync,
+        },
         new("GetBucketAnalyticsConfiguration", "GET", Level, "analytics", "s3:GetAnalyticsConfiguration")
         {
             Distinction = Distinction.Named,
@@ -149,7 +161,11 @@ internal static class BucketOperations
             "GET",
             Level,
             "intelligent-tiering",
-            "s3:GetIntelligentTieringConfiguration"),
+            "s3:GetIntelligentTieringConfiguration")
+        {
+            Ignores = ["continuation-token"],
+            Handler = AbsentFeature.EmptyList("ListBucketIntelligentTieringConfigurationsOutput").GetAsync,
+        },
         new(
             "GetBucketIntelligentTieringConfiguration",
             "GET",
@@ -171,14 +187,22 @@ internal static class BucketOperations
             Level,
             "intelligent-tiering",
             "s3:PutIntelligentTieringConfiguration"),
-        new("ListBucketInventoryConfigurations", "GET", Level, "inventory", "s3:GetInventoryConfiguration"),
+        new("ListBucketInventoryConfigurations", "GET", Level, "inventory", "s3:GetInventoryConfiguration")
+        {
+            Ignores = ["continuation-token"],
+            Handler = AbsentFeature.EmptyList("ListInventoryConfigurationsResult").GetAsync,
+        },
         new("GetBucketInventoryConfiguration", "GET", Level, "inventory", "s3:GetInventoryConfiguration")
         {
             Distinction = Distinction.Named,
         },
         new("PutBucketInventoryConfiguration", "PUT", Level, "inventory", "s3:PutInventoryConfiguration"),
         new("DeleteBucketInventoryConfiguration", "DELETE", Level, "inventory", "s3:PutInventoryConfiguration"),
-        new("ListBucketMetricsConfigurations", "GET", Level, "metrics", "s3:GetMetricsConfiguration"),
+        new("ListBucketMetricsConfigurations", "GET", Level, "metrics", "s3:GetMetricsConfiguration")
+        {
+            Ignores = ["continuation-token"],
+            Handler = AbsentFeature.EmptyList("ListMetricsConfigurationsResult").GetAsync,
+        },
         new("GetBucketMetricsConfiguration", "GET", Level, "metrics", "s3:GetMetricsConfiguration")
         {
             Distinction = Distinction.Named,
@@ -231,7 +255,7 @@ internal static class BucketOperations
         },
         new("PutBucketLifecycleConfiguration", "PUT", Level, "lifecycle", "s3:PutLifecycleConfiguration")
         {
-            Missing = "transitions",
+            Missing = "tiering",
             Heeds = [.. KnownInputs.Body, BucketLifecycle.SmallestTransition],
             Handler = BucketLifecycle.PutAsync,
         },
@@ -239,8 +263,16 @@ internal static class BucketOperations
         {
             Handler = BucketSetting.Lifecycle.DeleteAsync,
         },
-        new("GetBucketLogging", "GET", Level, "logging", "s3:GetBucketLogging"),
-        new("PutBucketLogging", "PUT", Level, "logging", "s3:PutBucketLogging"),
+        new("GetBucketLogging", "GET", Level, "logging", "s3:GetBucketLogging")
+        {
+            Handler = AbsentFeature.Logging.GetAsync,
+        },
+        new("PutBucketLogging", "PUT", Level, "logging", "s3:PutBucketLogging")
+        {
+            Missing = "enabling it",
+            Heeds = KnownInputs.Body,
+            Handler = AbsentFeature.Logging.PutAsync,
+        },
         new(
             "CreateBucketMetadataConfiguration",
             "POST",
@@ -402,8 +434,16 @@ internal static class BucketOperations
         {
             Handler = BucketSetting.Replication.DeleteAsync,
         },
-        new("GetBucketRequestPayment", "GET", Level, "requestPayment", "s3:GetBucketRequestPayment"),
-        new("PutBucketRequestPayment", "PUT", Level, "requestPayment", "s3:PutBucketRequestPayment"),
+        new("GetBucketRequestPayment", "GET", Level, "requestPayment", "s3:GetBucketRequestPayment")
+        {
+            Handler = AbsentFeature.RequestPayment.GetAsync,
+        },
+        new("PutBucketRequestPayment", "PUT", Level, "requestPayment", "s3:PutBucketRequestPayment")
+        {
+            Missing = "enabling it",
+            Heeds = KnownInputs.Body,
+            Handler = AbsentFeature.RequestPayment.PutAsync,
+        },
         new("ListenBucketNotification", "GET", Level, "events", "s3:ListenBucketNotification")
         {
             Missing = "events other than object creation and removal",

@@ -3,6 +3,7 @@ using System.Text;
 using Cairn.Http.Errors;
 using Cairn.Http.Xml;
 using Cairn.Objects.Buckets.Settings;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Lifecycle;
 
 namespace Cairn.S3.Settings;
@@ -11,6 +12,9 @@ namespace Cairn.S3.Settings;
 /// <remarks>Errors are those of AWS, also where they name an argument.</remarks>
 public static class LifecycleDocument
 {
+    /// <summary>The minimum size with which small objects are archived too.</summary>
+    internal const string VariesByClass = "varies_by_storage_class";
+
     /// <summary>S3's limit.</summary>
     private const int MaxRules = 1000;
 
@@ -24,14 +28,30 @@ public static class LifecycleDocument
     private const int MaxSize = 640 << 10;
 
     private const string Root = "LifecycleConfiguration";
+    private const string NoncurrentTransition = "NoncurrentVersionTransition";
 
     private static readonly string[] DateFormats = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
-    /// <exception cref="S3Exception">MalformedXML, InvalidArgument, InvalidRequest, or NotImplemented for transitions.</exception>
-    internal static string Parse(ReadOnlyMemory<byte> document)
+    /// <exception cref="S3Exception">The document is invalid, or has a transition that is not accepted.</exception>
+    internal static string Parse(ReadOnlyMemory<byte> document, AwsLabels labels)
     {
         XmlElement root = WithIds(XmlInput.Parse(document, Root));
-        _ = Read(root);
+        XmlElement? first = root.Children.SelectMany(rule => rule.Children).FirstOrDefault(IsTransition);
+        if (labels == AwsLabels.Off && first is not null)
+        {
+            throw new S3Exception(S3Error.NotImplemented
+                .Because("Transitions can only change a label. To accept them, start the nodes with --aws-labels on.")
+                .With("Element", first.Name));
+        }
+
+        foreach (LifecycleTransition transition in Read(root).All.SelectMany(rule => rule.Transitions))
+        {
+            if (labels.Check(transition.StorageClass) is { } error)
+            {
+                throw new S3Exception(error);
+            }
+        }
+
         string text = XmlText.Render(root);
         return Encoding.UTF8.GetByteCount(text) <= MaxSize
             ? text
@@ -39,7 +59,7 @@ public static class LifecycleDocument
     }
 
     /// <summary>The rules of a document that nobody has set for a bucket yet.</summary>
-    /// <exception cref="S3Exception">As for <see cref="Parse"/>.</exception>
+    /// <exception cref="S3Exception">The document is invalid.</exception>
     public static LifecycleRules ReadDraft(ReadOnlyMemory<byte> document) => Read(WithIds(XmlInput.Parse(document, Root)));
 
     /// <summary>The rules that were set for a bucket; null when there are none.</summary>
@@ -48,8 +68,14 @@ public static class LifecycleDocument
     {
         ArgumentNullException.ThrowIfNull(settings);
         return settings.Find(SettingNames.Lifecycle) is null ? null : settings.Read(static kept =>
-            Read(XmlInput.Parse(Encoding.UTF8.GetBytes(kept.Find(SettingNames.Lifecycle)!), Root)));
+            Load(kept.Find(SettingNames.Lifecycle)!) with
+            {
+                ArchivesSmallObjects = kept.Find(SettingNames.SmallestTransition) == VariesByClass,
+            });
     }
+
+    /// <summary>Reads a text that <see cref="Parse"/> returned.</summary>
+    internal static LifecycleRules Load(string text) => Read(XmlInput.Parse(Encoding.UTF8.GetBytes(text), Root));
 
     // S3 gives rules an ID that have none. The same document always gets the same ones, so that clients see no change.
     private static XmlElement WithIds(XmlElement root)
@@ -110,11 +136,12 @@ public static class LifecycleDocument
         LifecycleRule read = ReadFilter(rule, new LifecycleRule { Id = id, IsEnabled = status == "Enabled" });
         read = ReadExpiration(rule.Child("Expiration"), read);
         read = ReadNoncurrent(rule.Child("NoncurrentVersionExpiration"), read);
+        read = read with { Transitions = ReadTransitions(rule) };
         return ReadUploads(rule.Child("AbortIncompleteMultipartUpload"), read) switch
         {
-            { Days: null, Date: null, NoncurrentDays: null, UploadDays: null, RemovesMarkers: false }
+            { Days: null, Date: null, NoncurrentDays: null, UploadDays: null, RemovesMarkers: false, Transitions: [] }
                 when rule.Child("Expiration") is null => throw Malformed(
-                    "A Rule needs an Expiration, a NoncurrentVersionExpiration or an AbortIncompleteMultipartUpload."),
+                    "A Rule needs an action, such as an Expiration or an AbortIncompleteMultipartUpload."),
             var whole => whole,
         };
     }
@@ -184,13 +211,65 @@ public static class LifecycleDocument
             return rule;
         }
 
-        long? kept = ReadNumber(expiration, "NewerNoncurrentVersions", least: 1);
+        int kept = ReadKept(expiration);
         int? days = ReadDays(expiration, "NoncurrentDays");
-        return kept > MostKeptNoncurrent
-            ? throw Invalid($"NewerNoncurrentVersions must not exceed {MostKeptNoncurrent}", "NewerNoncurrentVersions", $"{kept}")
-            : days is null && kept is null
-                ? throw Malformed("A NoncurrentVersionExpiration needs NoncurrentDays.")
-                : rule with { NoncurrentDays = days ?? 0, KeptNoncurrent = (int)(kept ?? 0) };
+        if (days is null && kept == 0)
+        {
+            throw Malformed("A NoncurrentVersionExpiration needs NoncurrentDays.");
+        }
+
+        return rule with { NoncurrentDays = days ?? 0, KeptNoncurrent = kept };
+    }
+
+    private static int ReadKept(XmlElement action)
+    {
+        const string Name = "NewerNoncurrentVersions";
+        long kept = ReadNumber(action, Name, least: 1) ?? 0;
+        if (kept > MostKeptNoncurrent)
+        {
+            throw Invalid($"{Name} must not exceed {MostKeptNoncurrent}", Name, $"{kept}");
+        }
+
+        return (int)kept;
+    }
+
+    private static bool IsTransition(XmlElement action) => action.Name is "Transition" or NoncurrentTransition;
+
+    private static LifecycleTransition[] ReadTransitions(XmlElement rule)
+    {
+        LifecycleTransition[] all = [.. rule.Children.Where(IsTransition).Select(ReadTransition)];
+        if (all.DistinctBy(transition => (transition.IsForNoncurrent, transition.StorageClass)).Count() < all.Length)
+        {
+            throw new S3Exception(
+                S3Error.InvalidRequest.Because("The transitions of a Rule must have different storage classes."));
+        }
+
+        return all;
+    }
+
+    private static LifecycleTransition ReadTransition(XmlElement action)
+    {
+        string storageClass = action.ChildText("StorageClass")?.Trim() ?? "";
+        if (!StorageClasses.IsLabel(storageClass))
+        {
+            throw Malformed($"A {action.Name} needs one of the classes {string.Join(", ", StorageClasses.Labels)}.");
+        }
+
+        bool isForNoncurrent = action.Name == NoncurrentTransition;
+        long? days = ReadNumber(action, isForNoncurrent ? "NoncurrentDays" : "Days", least: 0);
+        DateTimeOffset? date = ReadDate(action.ChildText("Date")?.Trim());
+        if (days.HasValue == date.HasValue)
+        {
+            throw Malformed($"A {action.Name} needs {(isForNoncurrent ? "NoncurrentDays" : "either Days or a Date")}.");
+        }
+
+        return new LifecycleTransition(storageClass)
+        {
+            IsForNoncurrent = isForNoncurrent,
+            Days = int.CreateSaturating(days ?? 0),
+            Date = date,
+            KeptNoncurrent = ReadKept(action),
+        };
     }
 
     private static LifecycleRule ReadUploads(XmlElement? abort, LifecycleRule rule)

@@ -32,6 +32,8 @@ public sealed record S3Options : ApiOptions
     /// <summary>How a new object is encrypted when neither its request nor its bucket says; null: not at all.</summary>
     public EncryptionRequest? DefaultEncryption { get; init; }
 
+    public AwsLabels AwsLabels { get; init; }
+
     public ConsoleRoot ConsoleRoot { get; init; } = ConsoleRoot.Top;
 
     public TrustedProxies TrustedProxies { get; init; } = TrustedProxies.None;

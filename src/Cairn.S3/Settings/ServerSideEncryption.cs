@@ -1,19 +1,19 @@
+using System.Text.RegularExpressions;
 using Cairn.Http.Errors;
 using Cairn.Objects.Encryption;
 
 namespace Cairn.S3.Settings;
 
 /// <summary>S3's words for encryption with keys of the store, in headers and in the setting of a bucket.</summary>
-internal static class ServerSideEncryption
+internal static partial class ServerSideEncryption
 {
     public const string Aes256 = "AES256";
     public const string Kms = "aws:kms";
 
-    /// <summary>MinIO's form of a key's name, which its clients send and expect.</summary>
-    public const string KeyPrefix = "arn:aws:kms:";
-
     public const string NeedsKms =
         "Server Side Encryption with AWS KMS managed key requires HTTP header x-amz-server-side-encryption : aws:kms";
+
+    private const string KeyPrefix = ObjectEncryption.KeyIdPrefix;
 
     /// <summary>What an ARN of AWS has before the name, behind region and account.</summary>
     private const string KeyResource = ":key/";
@@ -22,13 +22,18 @@ internal static class ServerSideEncryption
 
     /// <param name="method">AES256 or aws:kms.</param>
     /// <param name="key">The name of a master key, or an ARN that ends in it; null or empty: the current one.</param>
-    /// <param name="request">What it asks for.</param>
+    /// <param name="request">What it asks for. Pass it through AwsLabelRules.Admit before it is used.</param>
     public static S3Error? TryParse(string method, string? key, out EncryptionRequest? request)
     {
         request = method switch
         {
             Aes256 => new EncryptionRequest(EncryptionKind.SseS3),
-            Kms => new EncryptionRequest(EncryptionKind.SseKms) { MasterKey = string.IsNullOrEmpty(key) ? null : NameOf(key) },
+            Kms when string.IsNullOrEmpty(key) => new EncryptionRequest(EncryptionKind.SseKms),
+            Kms => new EncryptionRequest(EncryptionKind.SseKms)
+            {
+                MasterKey = NameOf(key),
+                Label = AwsKeyId().IsMatch(key) ? key : null,
+            },
             _ => null,
         };
         return method == "aws:kms:dsse" ? S3Error.NotImplemented.Because("Dual-layer encryption (aws:kms:dsse) is not implemented.")
@@ -37,6 +42,12 @@ internal static class ServerSideEncryption
             : request.Kind == EncryptionKind.SseS3 && !string.IsNullOrEmpty(key) ? S3Error.InvalidArgument.Because(NeedsKms)
             : null;
     }
+
+    /// <summary>Matches the ways to name a key in AWS: the ARN of a key or an alias, an alias, and a key ID.</summary>
+    [GeneratedRegex(
+        "^((arn:aws[a-z-]{0,16}:kms:[a-z0-9-]{0,32}:[0-9]{0,12}:(key|alias)|alias)/[A-Za-z0-9/._-]{1,256}"
+        + @"|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|mrk-[0-9a-f]{32})\z")]
+    private static partial Regex AwsKeyId();
 
     private static string NameOf(string key)
     {

@@ -9,5 +9,6 @@ internal static class SettingNames
     public const string Ownership = "ownershipControls";
     public const string Policy = "policy";
     public const string PublicAccessBlock = "publicAccessBlock";
+    public const string SmallestTransition = "lifecycleSmallestTransition";
     public const string Website = "website";
 }

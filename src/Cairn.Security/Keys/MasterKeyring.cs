@@ -75,6 +75,9 @@ public sealed class MasterKeyring(StoreEnvironment environment) : IMasterKeys
         return [.. used.Keys.Where(key => key.Unused is null && !present.Contains(key.Fingerprint))];
     }
 
+    public bool Knows(string name) =>
+        Find(name) is not null || _observed.Used.Keys.Any(key => key.Name == name && key.Unused is null);
+
     public MasterKeyCoverage GetCoverage()
     {
         (UsedMasterKeys used, string? unknown) = _observed;

@@ -46,6 +46,15 @@ internal static class S3Settings
         Aliases = ["MINIO_KMS_AUTO_ENCRYPTION"],
     };
 
+    public static readonly Setting Labels = new(
+        "AWS_LABELS",
+        "on|off",
+        "Whether AWS's storage classes and KMS key ARNs are accepted as labels. The data does not move.",
+        "on, off")
+    {
+        Default = "off",
+    };
+
     public static S3Options Read(ServerOptions options, ServerOptionsValidator validator)
     {
         string? Check(Setting setting, Func<string, bool> isValid)
@@ -79,6 +88,7 @@ internal static class S3Settings
             AllowSignatureV2 = validator.IsOn(ServerSettings.SignatureV2),
             AcceptsPlainCustomerKeys = validator.IsOn(ServerSettings.PlainCustomerKeys),
             DefaultEncryption = validator.IsOn(AutoEncryption) ? new EncryptionRequest(EncryptionKind.SseKms) : null,
+            AwsLabels = validator.IsOn(Labels) ? AwsLabels.Instant : AwsLabels.Off,
             ObjectOwnership = validator.ReadChoice(
                 ServerSettings.ObjectOwnership, "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter"),
             LifecycleDay = new LifecycleDay(TimeSpan.FromSeconds(

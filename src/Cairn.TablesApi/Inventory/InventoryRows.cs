@@ -38,7 +38,7 @@ internal static class InventoryRows
                 EncryptionKind.SseC => "SSE-C",
                 _ => null,
             },
-            KmsKeyArn = version.Encryption is { Kind: EncryptionKind.SseKms } kms ? $"arn:aws:kms:{kms.MasterKey}" : null,
+            KmsKeyArn = version.Encryption is { Kind: EncryptionKind.SseKms } kms ? kms.KeyId : null,
             ChecksumAlgorithm = version.Checksum?.Algorithm.ToString().ToUpperInvariant(),
             ObjectTags = Encode(version.Tags, prefix: ""),
             UserMetadata = Encode(version.Metadata, UserHeader),

@@ -99,6 +99,16 @@ public sealed class HeededHeaderTests(S3Server server)
             "<WebsiteConfiguration><IndexDocument><Suffix>index.html</Suffix></IndexDocument></WebsiteConfiguration>"));
         await TryAsync("PutBucketNotificationConfiguration", new RawRequest("PUT", $"/{bucket}") { Query = "notification" }.WithText(
             "<NotificationConfiguration/>"));
+        foreach ((string operation, string query) in new[]
+        {
+            ("PutBucketAccelerateConfiguration", "accelerate"),
+            ("PutBucketLogging", "logging"),
+            ("PutBucketRequestPayment", "requestPayment"),
+        })
+        {
+            RawResponse off = await _raw.GetAsync($"/{bucket}", query);
+            await TryAsync(operation, new RawRequest("PUT", $"/{bucket}") { Query = query, Body = off.Body });
+        }
 
         // Without a target no rule is taken, but the body is read. Every refusal looks at the conditions.
         RawRequest rules = new RawRequest("PUT", $"/{bucket}") { Query = "replication" }.WithText("<ReplicationConfiguration/>");

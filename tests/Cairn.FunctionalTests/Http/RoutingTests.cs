@@ -32,10 +32,10 @@ public sealed class RoutingTests(S3Server server)
 
     // C2 36: nor does it list, delete or create a bucket.
     [Theory]
-    [InlineData("PUT", "accelerate")]
-    [InlineData("GET", "accelerate")]
+    [InlineData("PUT", "abac")]
+    [InlineData("GET", "abac")]
     [InlineData("GET", "inventory&id=1")]
-    [InlineData("PUT", "logging")]
+    [InlineData("PUT", "metrics&id=1")]
     [InlineData("DELETE", "metadataTable")]
     [InlineData("DELETE", "somethingNew")]
     public async Task Sub_resource_of_a_bucket_that_is_not_built_is_501(string method, string query)

@@ -155,6 +155,33 @@ public sealed class LifecycleTests(S3Server server)
         Assert.Equal(200, (await server.Raw.GetAsync($"/{bucket}/old/a")).Status);
     }
 
+    [Fact]
+    public async Task A_transition_changes_only_the_label_and_is_not_forecast_as_a_loss()
+    {
+        const string Action = "<Transition><Date>1970-01-01</Date><StorageClass>GLACIER</StorageClass></Transition>";
+        RawS3 raw = new(await server.StartAsync(new S3Options { AwsLabels = AwsLabels.All }), server.Signer);
+        string bucket = await server.NewBucketAsync();
+        string path = $"/{bucket}/old/a";
+        await raw.PutAsync(path, "text");
+        await raw.PutAsync($"/{bucket}/old/large", new string('x', 128 << 10));
+        RawResponse before = await raw.GetAsync(path);
+        using JsonDocument forecast = JsonDocument.Parse((await TryAsync(bucket, Action)).Body);
+        Assert.Equal(0, forecast.RootElement.GetProperty("losses").GetArrayLength());
+
+        RawRequest rules = new RawRequest("PUT", $"/{bucket}")
+        {
+            Query = "lifecycle",
+            Headers = [(Minimum, "varies_by_storage_class")],
+        }.WithText($"<LifecycleConfiguration><Rule><Status>Enabled</Status>{Action}</Rule></LifecycleConfiguration>");
+        Assert.Equal("NotImplemented", (await server.Raw.SendAsync(rules)).Code);
+        Assert.Equal(200, (await raw.SendAsync(rules)).Status);
+        await AwaitAsync(async () => (await raw.GetAsync(path)).Header("x-amz-storage-class") == "GLACIER");
+        RawResponse after = await raw.GetAsync(path);
+        Assert.Equal(
+            ("text", before.Header("ETag"), before.Header("Last-Modified")),
+            (after.Text, after.Header("ETag"), after.Header("Last-Modified")));
+    }
+
     private Task<RawResponse> TryAsync(string bucket, string action)
     {
         string rule = $"<Rule><Status>Enabled</Status><Filter><Prefix>old/</Prefix></Filter>{action}</Rule>";

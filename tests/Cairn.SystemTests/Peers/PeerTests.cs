@@ -19,6 +19,8 @@ public sealed class PeerTests
         "500 command lines without a difference", await RunAsync("aws_cli.py"), StringComparison.Ordinal);
 
     [Theory]
+    [InlineData("ansible_bucket.py")]
+    [InlineData("aws_labels.py")]
     [InlineData("garage.py")]
     [InlineData("habits.py")]
     [InlineData("helm.py")]

@@ -67,6 +67,8 @@ public sealed class TestMasterKeys(string word, params string[] names) : IMaster
     public ValueTask<ObjectError> NoteMissingAsync(WrappedKey key, string place, CancellationToken cancellationToken) =>
         new(ObjectError.None);
 
+    public bool Knows(string name) => Names.Contains(name);
+
     public MasterKeyCoverage GetCoverage() => MasterKeyCoverage.Complete;
 
     public MasterKeyReport GetReport() => new([.. Names.Select(name => new MasterKeyDescription(name, word))], "memory", null);

@@ -1,6 +1,7 @@
 using Cairn.Client.Settings;
 using Cairn.Http.Targets;
 using Cairn.Provisioning.Declarations;
+using Cairn.S3.Buckets;
 using Cairn.S3.Routing;
 using Xunit;
 
@@ -28,7 +29,7 @@ public sealed class BucketSettingTableTests
             from row in OperationTable.Rows
             where row.Level == ResourceLevel.Bucket && !Excluded.Contains(row.SubResource)
             group row by row.SubResource into rows
-            select $"{rows.Key} {rows.Any(row => row.Handler is not null)} "
+            select $"{rows.Key} {rows.Any(row => row.Handler is { Target: not AbsentFeature })} "
                 + rows.Any(row => row.Name.StartsWith("List", StringComparison.Ordinal));
 
         // The quota belongs to the admin API.

@@ -328,6 +328,7 @@ public sealed class ServerOptionsTests
     [InlineData("--storage-class-standard", "EC:-1")]
     [InlineData("--storage-class-standard", "EC:3")]
     [InlineData("--storage-class-rrs", "EC:9")]
+    [InlineData("--aws-labels", "all")]
     [InlineData("--wal-dir", "/d1/wal")]
     [InlineData("--wal-dir", "/d2")]
     [InlineData("--certs-dir", "/nowhere")]

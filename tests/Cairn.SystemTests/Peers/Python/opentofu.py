@@ -1,4 +1,7 @@
-"""OpenTofu keeps its state below one prefix with a lock file, and applies a bucket with its settings. The next plan is empty."""
+"""OpenTofu keeps its state below one prefix with a lock file, and applies buckets with their settings.
+
+The next plan is empty, and "destroy" removes the buckets.
+"""
 
 import tempfile
 from pathlib import Path
@@ -9,7 +12,7 @@ from servers import PROGRAMS, ROOT_PASSWORD, ROOT_USER, Workspace, connect
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         workspace = Workspace(Path(folder))
-        with workspace.start_cairn() as url:
+        with workspace.start_cairn("--aws-labels", "on") as url:
             root = connect(url)
             root.create_bucket(Bucket="states")
             listing = {"Effect": "Allow", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::states"}
@@ -34,6 +37,10 @@ def main() -> None:
 
             assert root.get_bucket_tagging(Bucket="records")["TagSet"] == [{"Key": "team", "Value": "storage"}]
             assert [state["Key"] for state in root.list_objects_v2(Bucket="states")["Contents"]] == ["team/main.tfstate"]
+            assert root.head_object(Bucket="archive", Key="readme")["StorageClass"] == "STANDARD_IA"
+
+            workspace.run([tofu, "destroy", "-auto-approve"])
+            assert [bucket["Name"] for bucket in root.list_buckets()["Buckets"]] == ["states"]
     print("ok")
 
 

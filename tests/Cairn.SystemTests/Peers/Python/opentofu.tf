@@ -27,6 +27,7 @@ provider "aws" {
   endpoints {
     s3        = "ENDPOINT"
     s3control = "ENDPOINT"
+    kms       = "ENDPOINT"
     sts       = "ENDPOINT"
     iam       = "ENDPOINT"
   }
@@ -83,4 +84,72 @@ resource "aws_s3_bucket_object_lock_configuration" "records" {
       days = 1
     }
   }
+}
+
+resource "aws_s3_bucket" "archive" {
+  bucket = "archive"
+}
+
+resource "aws_s3_bucket_public_access_block" "archive" {
+  bucket                  = aws_s3_bucket.archive.id
+  block_public_acls       = true
+  block_public_policy     = true
+  ignore_public_acls      = true
+  restrict_public_buckets = true
+}
+
+resource "aws_s3_bucket_ownership_controls" "archive" {
+  bucket = aws_s3_bucket.archive.id
+  rule {
+    object_ownership = "BucketOwnerEnforced"
+  }
+}
+
+resource "aws_s3_bucket_accelerate_configuration" "archive" {
+  bucket = aws_s3_bucket.archive.id
+  status = "Suspended"
+}
+
+resource "aws_s3_bucket_request_payment_configuration" "archive" {
+  bucket = aws_s3_bucket.archive.id
+  payer  = "BucketOwner"
+}
+
+resource "aws_s3_bucket_server_side_encryption_configuration" "archive" {
+  bucket = aws_s3_bucket.archive.id
+  rule {
+    bucket_key_enabled = true
+    apply_server_side_encryption_by_default {
+      sse_algorithm     = "aws:kms"
+      kms_master_key_id = "arn:aws:kms:us-east-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab"
+    }
+  }
+}
+
+resource "aws_s3_bucket_lifecycle_configuration" "archive" {
+  bucket = aws_s3_bucket.archive.id
+  rule {
+    id     = "cool"
+    status = "Enabled"
+    filter {}
+    transition {
+      days          = 30
+      storage_class = "STANDARD_IA"
+    }
+    transition {
+      days          = 90
+      storage_class = "GLACIER_IR"
+    }
+    noncurrent_version_transition {
+      noncurrent_days = 30
+      storage_class   = "ONEZONE_IA"
+    }
+  }
+}
+
+resource "aws_s3_object" "readme" {
+  bucket        = aws_s3_bucket_server_side_encryption_configuration.archive.bucket
+  key           = "readme"
+  content       = "text"
+  storage_class = "STANDARD_IA"
 }

@@ -20,6 +20,7 @@ ROOT_USER = "peer-admin"
 ROOT_PASSWORD = "peer-secret-0123456789"
 REGION = "us-east-1"
 KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY="
+KEY_ARN = "arn:aws:kms:us-east-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab"
 PROGRAMS = Path(sys.executable).parent
 
 # boto3 creates its clients and responses at run time.

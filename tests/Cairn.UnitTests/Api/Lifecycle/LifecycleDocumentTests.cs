@@ -9,6 +9,7 @@ namespace Cairn.UnitTests.Api.Lifecycle;
 public sealed class LifecycleDocumentTests
 {
     private const string Expiry = "<Expiration><Days>1</Days></Expiration>";
+    private const string Infrequent = "<StorageClass>STANDARD_IA</StorageClass>";
     private const string Tag = "<Tag><Key>k</Key><Value/></Tag>";
     private const string Uploads =
         "<AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>";
@@ -66,6 +67,20 @@ public sealed class LifecycleDocumentTests
     public void What_S3_refuses_is_refused_with_its_error(string code, string rule) =>
         Assert.Equal(code, FindError($"<Rule><Status>Enabled</Status>{rule}</Rule>"));
 
+    [Theory]
+    [InlineData("MalformedXML", "<Days>1</Days>")]
+    [InlineData("MalformedXML", "<Days>1</Days><StorageClass>STANDARD</StorageClass>")]
+    [InlineData("MalformedXML", Infrequent)]
+    [InlineData("MalformedXML", "<Days>1</Days><Date>2026-01-01</Date>" + Infrequent)]
+    [InlineData("InvalidArgument", "<Days>-1</Days>" + Infrequent)]
+    [InlineData("InvalidRequest", Infrequent + "<Days>1</Days></Transition><Transition><Days>2</Days>" + Infrequent)]
+    [InlineData("InvalidStorageClass", "<Days>1</Days><StorageClass>GLACIER</StorageClass>")]
+    public void An_invalid_transition_is_refused(string code, string transition)
+    {
+        string rule = $"<Rule><Status>Enabled</Status><Transition>{transition}</Transition></Rule>";
+        Assert.Equal(code, Assert.Throws<S3Exception>(() => Parse(rule, AwsLabels.Instant)).Error.Code);
+    }
+
     [Fact]
     public void A_document_needs_rules_with_a_status_and_an_id_of_their_own()
     {
@@ -89,6 +104,6 @@ public sealed class LifecycleDocumentTests
 
     private static string FindError(string rules) => Assert.Throws<S3Exception>(() => Parse(rules)).Error.Code;
 
-    private static string Parse(string rules) => LifecycleDocument.Parse(
-        Encoding.UTF8.GetBytes($"<LifecycleConfiguration>{rules}</LifecycleConfiguration>"));
+    private static string Parse(string rules, AwsLabels labels = AwsLabels.Off) => LifecycleDocument.Parse(
+        Encoding.UTF8.GetBytes($"<LifecycleConfiguration>{rules}</LifecycleConfiguration>"), labels);
 }

@@ -81,6 +81,20 @@ public sealed class VersionExpiryTests
         Assert.NotNull((await ReadAsync(store, kept.Slot)).Slot);
     });
 
+    [Fact]
+    public void A_transition_labels_a_locked_version_and_keeps_its_lock() => Run(async (store, expiry) =>
+    {
+        RegisterValue held = await PutAsync(store, RecordFields.None.WithLegalHold(true));
+        await PutAsync(store);
+        Assert.True(await expiry(Replaced(held) with { NewClass = "GLACIER_IR" }));
+
+        // This verdict was made before the first transition.
+        Assert.False(await expiry(Replaced(held) with { NewClass = "STANDARD_IA" }));
+        VersionRecord record = VersionRecordCodec.Decode((await ReadAsync(store, held.Slot)).Slot!, withParts: false);
+        Assert.Equal(("GLACIER_IR", "STANDARD"), (record.ShownClass, record.StorageClass));
+        Assert.True(record.Fields.LegalHold);
+    });
+
     private static void Run(Func<QuorumFixture, Func<LifecycleVerdict, Task<bool>>, Task> scenario) => QuorumFixture.Run(4, async store =>
     {
         await store.MakeBucketAsync();

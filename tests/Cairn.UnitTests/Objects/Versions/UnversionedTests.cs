@@ -144,7 +144,7 @@ public sealed class UnversionedTests
     [Fact]
     public void An_unknown_storage_class_is_refused() => StoreFixture.Run(async fixture =>
     {
-        PutRequest request = StoreFixture.Request("k") with { StorageClass = "GLACIER" };
+        PutRequest request = StoreFixture.Request("k") with { StorageClass = "TAPE" };
 
         Assert.Equal(
             ObjectError.InvalidStorageClass,
