@@ -22,7 +22,7 @@ def start(*options: str, tables_port: int | None = None) -> Iterator[tuple[Works
     with tempfile.TemporaryDirectory() as folder:
         workspace = Workspace(Path(folder))
         (workspace.folder / "secret").write_text(ROOT_PASSWORD)
-        (workspace.folder / "key").write_text(KEY)
+        workspace.environment["CAIRN_BACKUP_KEY"] = KEY
         (workspace.folder / "cairn/drive").mkdir(parents=True)
         with workspace.start_cairn(*options, tables_port=tables_port) as url:
             yield workspace, url, connect(url)
@@ -92,8 +92,7 @@ def check_bucket_backup() -> None:
 def check_store_backup() -> None:
     """The restored store has labels off."""
     with tempfile.TemporaryDirectory() as saved:
-        key = ("--backup-key-file", "key")
-        with start(*ON, *key, "--backup-to", saved, "--backup-every", "2s") as (workspace, _, source):
+        with start(*ON, "--backup-to", saved, "--backup-every", "2s") as (workspace, _, source):
 
             def count_runs() -> int:
                 return (workspace.folder / "cairn.log").read_text().count("BackupRun succeeded")
@@ -106,7 +105,7 @@ def check_store_backup() -> None:
             await_whole_run()
             age(source)
             await_whole_run()
-        with start(*key, "--restore-from", saved) as (_, _, target):
+        with start("--restore-from", saved) as (_, _, target):
             expect(target, AGED)
 
 
