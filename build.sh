@@ -140,7 +140,7 @@ if [ "$goal" != folder ]; then
   fi
 fi
 if [ "$goal" != folder ] && [ -z "$requested" ]; then
-  for library in Cairn.Testing Cairn.Aspire.Hosting; do
+  for library in Cairn.Testing.Core Cairn.Testing Cairn.Aspire.Hosting; do
     dotnet pack "src/$library" --nologo -v quiet -p:RunAnalyzers=false -p:ArtifactsPath="$PWD/artifacts/pack" -o "$unfinished"
     deliver "$library.$version.nupkg"
   done

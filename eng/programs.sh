@@ -48,12 +48,14 @@ case ${1:-} in
   interop)
     # The conda-forge packages of OpenLDAP and Prometheus have neither slapd nor promtool.
     ensure_packages curl chromium default-jdk-headless haproxy iproute2 libpostgresql-jdbc-java nats-server openssl prometheus slapd
+    ensure_packages ansible python3-boto3
     ensure_current_programs
     # The last versions that send Content-MD5 and sign the whole payload.
     ensure_environment older awscli=2.22.15 boto3=1.35.99
     ensure_peers
     ensure_trino
     ensure_environment moto python=3.13 moto=5.1.22
+    ensure_environment vault vault=2.0.1
     ensure_environment hugo hugo=0.162.1
     ensure_environment psycopg python=3.13 psycopg=3.2.3 sqlalchemy=2.1.4
     ensure_analysts

@@ -94,6 +94,7 @@ function write_notices(    component, i) {
   print "Cairn is licensed under the Apache License 2.0. This file lists the third-party components that this package" > notices
   print "contains, followed by their license texts. Where a text names no copyright holder, the component's entry does." > notices
   if (platform == "nuget") print "Packages that NuGet installs as dependencies of this one carry their own notices." > notices
+  if (renamed) print "The files Cairn.Bundled.*.dll are modified copies: their assembly names were changed." > notices
   if (texts == 0) print "\nThis package contains no third-party components." > notices
   for (component = 1; component <= count; component++) {
     if (!listed[component]) continue
@@ -188,6 +189,7 @@ END {
   while ((getline file < "/dev/stdin") > 0) {
     sub(/.*[\/\\]/, "", file)
     sub(/\r$/, "", file)
+    renamed += sub(/^Cairn\.Bundled\./, "", file)
     present[file] = 1
   }
   for (component = 1; component <= count; component++) {

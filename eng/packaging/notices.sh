@@ -2,7 +2,7 @@
 # Writes THIRD-PARTY-NOTICES.txt and sbom.cdx.json (CycloneDX) into FOLDER, for the third-party code that a package contains.
 #   notices.sh FOLDER RID                        describes FOLDER itself, a complete build for a runtime such as linux-x64
 #   notices.sh FOLDER nuget ID VERSION <FILES    describes a NuGet package; standard input lists its files, one in each line
-# The sources are the server's lock file with the restored NuGet packages, and the files in eng/notices. The script refuses a
+# The sources are a project's lock file with the restored NuGet packages, and the files in eng/notices. The script refuses a
 # library that belongs to no component, and a component without a license text. SOURCE_DATE_EPOCH is the time of the SBOM.
 set -euo pipefail
 export LC_ALL=C
@@ -44,7 +44,7 @@ describe_package() {
 }
 
 describe_locked_packages() {
-  awk -F '"' '/^      "/ { id = $2 } $2 == "resolved" { print id, $4 }' src/Cairn.Server/packages.lock.json | sort -f |
+  awk -F '"' '/^      "/ { id = $2 } $2 == "resolved" { print id, $4 }' "src/$1/packages.lock.json" | sort -f |
     while read -r id resolved; do
       describe_package "$id" "$resolved"
     done
@@ -76,10 +76,11 @@ else
   find "$folder" -type f | sed 's/[.]dll[.]br$/.dll/' >"$work/files"
   describe_runtime >"$work/components"
 fi
-# The libraries contain no NuGet package, and packing them does not restore the server's packages.
-if [ "$name" = cairn ]; then
-  describe_locked_packages >>"$work/components"
-fi
+# The other libraries contain no NuGet package.
+case $name in
+  cairn) describe_locked_packages Cairn.Server ;;
+  Cairn.Testing.Core) describe_locked_packages "$name" ;;
+esac >>"$work/components"
 cat eng/notices/console.txt eng/notices/components.txt >>"$work/components"
 describe_openssl >>"$work/components"
 

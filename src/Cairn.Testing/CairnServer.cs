@@ -1,26 +1,25 @@
-using System.Net;
-using Amazon.Runtime;
-using Amazon.S3;
+using System.Security.Cryptography.X509Certificates;
 using Cairn.Http.Hosting;
 using Cairn.Primitives.Scheduling;
-using Cairn.Testing.Clocks;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Testing;
 
 /// <summary>An S3 server for tests. It runs in this process, listens on a loopback port, and keeps its data in memory.</summary>
 /// <remarks>Any number of servers can run at once, and all members are safe to call from several threads.</remarks>
-public sealed class CairnServer : IAsyncDisposable
+public sealed partial class CairnServer : IAsyncDisposable
 {
     private readonly MemoryNodeModel _model;
+    private readonly LoopbackCertificate? _certificate;
     private readonly AsyncLock _gate = new();
     private readonly List<HttpEndpoint> _listeners = [];
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MemoryNode? _node;
 
-    private CairnServer(MemoryNodeModel model, Uri endpoint, Uri? consoleEndpoint)
+    private CairnServer(MemoryNodeModel model, LoopbackCertificate? certificate, Uri endpoint, Uri? consoleEndpoint)
     {
         _model = model;
+        _certificate = certificate;
         Endpoint = endpoint;
         ConsoleEndpoint = consoleEndpoint;
     }
@@ -30,6 +29,10 @@ public sealed class CairnServer : IAsyncDisposable
 
     /// <summary>The address of the web console, or null if <see cref="CairnServerOptions.ConsolePort"/> was not set.</summary>
     public Uri? ConsoleEndpoint { get; }
+
+    /// <summary>The self-signed certificate, or null unless <see cref="CairnServerOptions.UseTls"/> is set.</summary>
+    /// <remarks>Each call returns a new copy, without the private key. A reset keeps the certificate.</remarks>
+    public X509Certificate2? Certificate => _certificate?.CopyPublicPart();
 
     /// <summary>The access key of the root user.</summary>
     public string AccessKey => _model.Root.AccessKey;
@@ -61,33 +64,12 @@ public sealed class CairnServer : IAsyncDisposable
         return IsolatedScheduler.Run(() => OpenAsync(options, cancellationToken)).Unwrap();
     }
 
-    /// <summary>Creates a client of the AWS SDK that acts as the root user. It stays valid across resets.</summary>
-    /// <param name="configure">Changes the client's settings, such as the number of retries.</param>
-    public IAmazonS3 CreateS3Client(Action<AmazonS3Config>? configure = null) =>
-        CreateS3Client(new BasicAWSCredentials(AccessKey, SecretKey), configure);
-
-    /// <summary>Creates a client of the AWS SDK that uses other credentials.</summary>
-    /// <param name="credentials">A key from the init file, temporary credentials, or anonymous credentials.</param>
-    /// <param name="configure">Changes the client's settings, such as the number of retries.</param>
-    public IAmazonS3 CreateS3Client(AWSCredentials credentials, Action<AmazonS3Config>? configure = null)
+    /// <summary>Creates a handler for an <see cref="HttpClient"/> that sends requests to this server.</summary>
+    /// <returns>A handler that uses no proxy. With TLS, it trusts only <see cref="Certificate"/>.</returns>
+    public SocketsHttpHandler CreateHttpHandler()
     {
-        ArgumentNullException.ThrowIfNull(credentials);
         ObjectDisposedException.ThrowIf(_node is null, this);
-        AmazonS3Config config = new()
-        {
-            ServiceURL = Endpoint.ToString(),
-            AuthenticationRegion = Region,
-            ForcePathStyle = true,
-
-            // The SDK refuses a custom endpoint if a variable or the user's AWS profile turns on one of these.
-            UseDualstackEndpoint = false,
-            UseFIPSEndpoint = false,
-        };
-
-        // A proxy from the environment could not reach this machine's loopback interface.
-        config.SetWebProxy(new WebProxy());
-        configure?.Invoke(config);
-        return new PresigningS3Client(credentials, config, _model.TestClock);
+        return new() { UseProxy = false, SslOptions = { CertificateChainPolicy = _certificate?.CreateTrust() } };
     }
 
     /// <summary>Applies a fault to the authorized S3 requests that match it. If several faults match, the oldest one applies.</summary>
@@ -117,9 +99,11 @@ public sealed class CairnServer : IAsyncDisposable
     private static async Task<CairnServer> OpenAsync(CairnServerOptions options, CancellationToken cancellationToken)
     {
         MemoryNodeModel model = MemoryNodeModel.From(options);
-        using ReservedAddress api = Loopback.Reserve(nameof(options.Port), options.Port);
+        LoopbackCertificate? certificate = options.UseTls ? new() : null;
+        using ReservedAddress api = Loopback.Reserve(nameof(options.Port), options.Port, certificate);
         using ReservedAddress? console = options.ConsolePort is { } port ? Loopback.Reserve(nameof(options.ConsolePort), port) : null;
-        CairnServer server = new(model, Loopback.UriOf(api), console is null ? null : Loopback.UriOf(console));
+        CairnServer server = new(
+            model, certificate, Loopback.UriOf(api), console is null ? null : Loopback.UriOf(console));
         try
         {
             // The first start in a process mostly loads and compiles code, which two threads do faster than one.
@@ -173,5 +157,6 @@ public sealed class CairnServer : IAsyncDisposable
         }
 
         _listeners.Clear();
+        _certificate?.Dispose();
     }
 }

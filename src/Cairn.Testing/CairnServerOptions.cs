@@ -26,6 +26,10 @@ public sealed class CairnServerOptions
     /// <summary>The port of the S3 API on 127.0.0.1. The default, 0, chooses a free port.</summary>
     public int Port { get; set; }
 
+    /// <summary>Whether the S3 API uses HTTPS, with a generated certificate. The console always uses HTTP.</summary>
+    /// <remarks>Clients need <see cref="CairnServer.CreateHttpHandler"/>, or must trust the certificate.</remarks>
+    public bool UseTls { get; set; }
+
     /// <summary>The port of the web console on 127.0.0.1, or 0 for a free port. The default, null, starts no console.</summary>
     public int? ConsolePort { get; set; }
 
@@ -33,8 +37,17 @@ public sealed class CairnServerOptions
     public IList<string> KmsKeys { get; } = [];
 
     /// <summary>The clock for timestamps, lifecycle rules, retention, and the expiry of links and credentials.</summary>
-    /// <remarks>The server only reads the current time from it. Timeouts and background work always use real time.</remarks>
+    /// <remarks>Timeouts and background work always use real time.</remarks>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
+
+    /// <summary>How many jumps of <see cref="TimeProvider"/> in a row take about a second. The default is 3.</summary>
+    /// <remarks>
+    /// Clients sign links and forms with real time in whole seconds, so only a pause shows whether a link was signed
+    /// before or after a jump. The count restarts when a new link or form is used. Without a pause, a link that was
+    /// signed just before a jump and is first used after it counts from the later time. Use 0 if a test has no links,
+    /// or only those of a client from CreateS3Client.
+    /// </remarks>
+    public int MaxClockPauses { get; set; } = 3;
 
     /// <summary>Receives the server's log. The server does not dispose it. The default, null, discards the log.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }

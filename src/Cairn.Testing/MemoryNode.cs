@@ -21,13 +21,15 @@ internal sealed class MemoryNode : IAsyncDisposable
 
     private readonly CancellationTokenSource _aborting = new();
     private readonly BackgroundWork _running;
+    private readonly OwnedTimers _timers;
     private readonly ApiEndpoint _api;
 
-    private MemoryNode(ApiParts parts, RequestLog? requests, BackgroundWork running)
+    private MemoryNode(ApiParts parts, RequestLog? requests, BackgroundWork running, OwnedTimers timers)
     {
         Parts = parts;
         Requests = requests;
         _running = running;
+        _timers = timers;
         _api = new ApiEndpoint(parts) { Intercept = endpoint => new InterceptedEndpoint(endpoint, Faults) };
     }
 
@@ -42,16 +44,21 @@ internal sealed class MemoryNode : IAsyncDisposable
     {
         cancellationToken.ThrowIfCancellationRequested();
         ILogger logger = model.Logs.CreateLogger("Cairn.Server");
-        TimeProvider time = model.TestClock is { } clock ? new StoreClock(clock) : TimeProvider.System;
+        OwnedTimers timers = new();
+        ClockHistory? history = model.TestClock is { } clock ? new(clock, timers, model.MaxClockPauses) : null;
+        TimeProvider time = history is null ? timers : new StoreClock(history, timers);
         StoreEnvironment environment = new(time, new SystemEntropy(), new IsolatedScheduler(logger));
         ApiParts parts = await MemoryStore.OpenAsync(model, environment);
         try
         {
+            history?.Start();
+            parts = parts with { SignatureClock = history is null ? null : new TestSignatureClock(history) };
             await MemoryStore.SetUpAsync(parts.Store, model, cancellationToken);
             MemoryNode node = new(
                 parts with { PublicAddress = address, ConsolePage = model.HasConsole ? Assembly.Load("Cairn.Console") : null },
                 model.RecordsRequests ? new RequestLog() : null,
-                new BackgroundWork(environment.Work, failure => Log.BackgroundWorkFailed(logger, failure)));
+                new BackgroundWork(environment.Work, failure => Log.BackgroundWorkFailed(logger, failure)),
+                timers);
             if (model.HasConsole)
             {
                 node._api.Telemetry.Start(otlp: null);
@@ -73,6 +80,7 @@ internal sealed class MemoryNode : IAsyncDisposable
         catch
         {
             await parts.Store.DisposeAsync();
+            timers.Dispose();
             throw;
         }
     }
@@ -107,6 +115,7 @@ internal sealed class MemoryNode : IAsyncDisposable
         _aborting.CancelAfter(DrainTime);
         await _running.DisposeAsync();
         await Parts.Store.DisposeAsync();
+        _timers.Dispose();
         _aborting.Dispose();
     }
 

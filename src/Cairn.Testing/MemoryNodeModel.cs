@@ -20,6 +20,8 @@ internal sealed record MemoryNodeModel(Credential Root, S3Options S3, string[] K
     /// <summary>Null if the server runs on real time.</summary>
     public TimeProvider? TestClock { get; init; }
 
+    public int MaxClockPauses { get; init; }
+
     public ILoggerFactory Logs { get; init; } = NullLoggerFactory.Instance;
 
     public bool HasConsole { get; init; }
@@ -49,6 +51,7 @@ internal sealed record MemoryNodeModel(Credential Root, S3Options S3, string[] K
             Buckets = [.. options.Buckets],
             Init = options.InitFile is { } path ? new InitFile(Path.GetFullPath(path), new(options.InitVariables)) : null,
             TestClock = options.TimeProvider == TimeProvider.System ? null : options.TimeProvider,
+            MaxClockPauses = options.MaxClockPauses,
             Logs = options.LoggerFactory ?? NullLoggerFactory.Instance,
             HasConsole = options.ConsolePort is not null,
             RecordsRequests = options.RecordRequests,
@@ -90,6 +93,11 @@ internal sealed record MemoryNodeModel(Credential Root, S3Options S3, string[] K
         if (options.ConsolePort is < 0 or > IPEndPoint.MaxPort || (options.Port > 0 && options.ConsolePort == options.Port))
         {
             yield return "ConsolePort: use a number up to 65535 that differs from Port, or 0 for a free port.";
+        }
+
+        if (options.MaxClockPauses < 0)
+        {
+            yield return "MaxClockPauses: use a positive number, or 0 for no pauses.";
         }
 
         if (options.InitFile is "")

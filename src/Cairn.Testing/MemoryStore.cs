@@ -15,7 +15,6 @@ using Cairn.Primitives;
 using Cairn.S3.Settings;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
-using Cairn.Testing.Clocks;
 using Cairn.Testing.Drives;
 
 namespace Cairn.Testing;
@@ -67,7 +66,6 @@ internal static class MemoryStore
             },
             Memory = environment.Memory,
             Time = environment.Time,
-            SignatureClock = model.TestClock is { } clock ? new TestSignatureClock(clock) : null,
             Logs = model.Logs,
         };
     }

@@ -17,6 +17,8 @@ public sealed class Authenticator(ApiOptions options, CredentialDirectory direct
     private readonly SigV4Verifier _v4 = new(options, directory, clock);
     private readonly SigV2Verifier _v2 = new(directory, clock);
 
+    public SignatureClock Clock => clock;
+
     /// <summary>Where it is set, nothing else counts: signatures are for the port of the S3 API.</summary>
     public SessionCookie? Cookie { get; init; }
 

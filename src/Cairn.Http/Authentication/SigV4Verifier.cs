@@ -19,8 +19,6 @@ namespace Cairn.Http.Authentication;
 /// </remarks>
 internal sealed class SigV4Verifier(ApiOptions options, CredentialDirectory directory, SignatureClock clock)
 {
-    private const long MaxLifetimeSeconds = 604_800;
-
     /// <summary>As for the option; keys are kept by region, and a stranger must not fill the memory with names.</summary>
     private const int MaxRegionLength = 64;
 
@@ -86,8 +84,7 @@ internal sealed class SigV4Verifier(ApiOptions options, CredentialDirectory dire
                 "X-Amz-Date must be in the ISO8601 Long Format \"yyyyMMdd'T'HHmmss'Z'\"");
         }
 
-        if (!long.TryParse(expires, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
-            || seconds > MaxLifetimeSeconds)
+        if (!clock.TryParseLifetime(expires, time, out long seconds))
         {
             return S3Error.AuthorizationQueryParametersError.Because(
                 "X-Amz-Expires must be a number of seconds from 0 to 604800");

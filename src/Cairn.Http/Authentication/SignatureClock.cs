@@ -11,6 +11,8 @@ public class SignatureClock(TimeProvider time)
     /// <summary>AWS's own figure: bounds how long a captured request can be repeated.</summary>
     public static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
 
+    private const long MaxLifetimeSeconds = 604_800;
+
     /// <summary>The error for a signed request whose time is too far from now; null when it is near enough.</summary>
     public virtual S3Error? CheckSkew(DateTimeOffset signedAt)
     {
@@ -46,6 +48,17 @@ public class SignatureClock(TimeProvider time)
 
         return from - now > MaxSkew ? S3Error.AccessDenied.Because("Request is not valid yet") : null;
     }
+
+    /// <summary>Parses the X-Amz-Expires of a link that was signed at the given time.</summary>
+    public virtual bool TryParseLifetime(string text, DateTimeOffset from, out long seconds) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out seconds)
+        && seconds <= MaxLifetimeSeconds;
+
+    /// <summary>Checks the expiration that the policy of an upload form states.</summary>
+    public virtual bool HasExpired(IReadOnlyDictionary<string, string> form, DateTimeOffset expiration) =>
+        time.GetUtcNow() >= expiration;
+
+    public virtual TimeSpan GetAge(DateTimeOffset signedAt) => time.GetUtcNow() - signedAt;
 
     private static string Format(DateTimeOffset value) =>
         value.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
+using Cairn.Http.Authentication;
 using Cairn.Http.Errors;
 
 namespace Cairn.S3.Forms;
@@ -57,9 +58,9 @@ internal sealed class FormPolicy
     }
 
     /// <summary>The error for the first thing that the policy does not allow; the size of the file is not known yet.</summary>
-    public S3Error? Check(UploadForm form, string bucket, DateTimeOffset now)
+    public S3Error? Check(UploadForm form, string bucket, SignatureClock clock)
     {
-        if (now >= Expiration)
+        if (clock.HasExpired(form.Fields, Expiration))
         {
             return Refuse("Policy expired.");
         }

@@ -93,7 +93,7 @@ internal static class PostObject
     private static S3Error? CheckPolicy(S3Call call, UploadForm form, out FormPolicy? policy)
     {
         policy = form.Fields.TryGetValue("policy", out string? encoded) ? FormPolicy.Parse(encoded) : null;
-        return policy?.Check(form, call.Bucket, call.Time.GetUtcNow());
+        return policy?.Check(form, call.Bucket, call.Authenticator.Clock);
     }
 
     private static S3Error? TakeFields(S3Call call, UploadForm form)

@@ -10,7 +10,7 @@ namespace Cairn.Testing.Clocks;
 /// Invariants: this clock does not pass a midnight until the rules have run for it. A delete marker that a rule creates therefore has
 /// the date that it would have had without the jump, and other rules count their days from there.
 /// </remarks>
-internal sealed class StoreClock(TimeProvider testClock) : TimeProvider
+internal sealed class StoreClock(TimeProvider testClock, TimeProvider timers) : TimeProvider
 {
     /// <summary>A jump of a year is replayed day by day. A longer jump takes larger steps, which bounds its cost.</summary>
     private const int MaxRuns = 400;
@@ -20,6 +20,9 @@ internal sealed class StoreClock(TimeProvider testClock) : TimeProvider
 
     public override DateTimeOffset GetUtcNow() =>
         new(Math.Min(testClock.GetUtcNow().UtcTicks, Volatile.Read(ref _nextRunTicks)), TimeSpan.Zero);
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        timers.CreateTimer(callback, state, dueTime, period);
 
     /// <summary>Applies the lifecycle rules for the midnights that the test's clock has passed since the last call.</summary>
     public async Task CatchUpAsync(JobControl jobs, CancellationToken cancellationToken)

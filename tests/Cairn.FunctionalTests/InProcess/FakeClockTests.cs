@@ -97,7 +97,7 @@ public sealed class FakeClockTests : InProcessTest
     [Fact]
     public async Task Links_of_other_clients_expire_with_the_clock()
     {
-        await StartOnClockAsync();
+        await StartOnClockAsync(pauses: 1);
         await PutAsync("key");
         RawRequest get = new("GET", "/photos/key");
         await AssertLastsAnHourAsync($"{Running.Endpoint}photos/key?{Raw.Presign(get, Hour)}");
@@ -160,7 +160,11 @@ public sealed class FakeClockTests : InProcessTest
         Assert.Equal(HttpStatusCode.Forbidden, await VisitAsync(link));
     }
 
-    private Task StartOnClockAsync() => StartAsync(options => options.TimeProvider = _clock);
+    private Task StartOnClockAsync(int pauses = 0) => StartAsync(options =>
+    {
+        options.TimeProvider = _clock;
+        options.MaxClockPauses = pauses;
+    });
 
     private async Task StartWithRuleAsync()
     {

@@ -37,7 +37,7 @@ public sealed class PortabilityTests
     }
 
     [Fact]
-    public async Task Every_API_responds_without_native_libraries_and_without_the_omitted_packages()
+    public async Task Every_API_responds_without_native_libraries()
     {
         PackageContext context = new();
         using ErrorLog log = new();
@@ -59,24 +59,6 @@ public sealed class PortabilityTests
 
         Assert.Empty(context.RefusedLibraries);
         Assert.True(log.Errors.IsEmpty, string.Join('\n', log.Errors));
-    }
-
-    /// <summary>Applications often scan all loaded assemblies, for example to register their handlers.</summary>
-    [Fact]
-    public void Every_type_can_be_loaded_without_the_omitted_packages()
-    {
-        PackageContext context = new();
-        List<string> failures = [];
-        foreach (string name in PackageContext.BundledAssemblies)
-        {
-            Module bundled = context.LoadFromAssemblyName(new AssemblyName(name)).ManifestModule;
-            failures.AddRange(
-                from type in Assembly.Load(name).GetTypes()
-                where Record.Exception(() => bundled.ResolveType(type.MetadataToken)) is not null
-                select type.ToString());
-        }
-
-        Assert.True(failures.Count == 0, string.Join('\n', failures));
     }
 
     private static async Task CallS3AndStsAsync(RawS3 raw)

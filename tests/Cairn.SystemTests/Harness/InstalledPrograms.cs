@@ -22,6 +22,8 @@ internal static class InstalledPrograms
 
     public static string KubernetesFolder { get; } = Find("kubernetes", "");
 
+    public static string Vault { get; } = Find("vault", "bin/vault");
+
     public static string Nginx { get; } = Find("current", "sbin/nginx");
 
     /// <summary>The library that shifts the clock of a process.</summary>

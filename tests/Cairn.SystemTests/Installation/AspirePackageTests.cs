@@ -2,6 +2,7 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Installation;
 
+[Collection(TestingFeed.Collection)]
 [Trait("suite", "release")]
 public sealed class AspirePackageTests
 {

@@ -7,7 +7,7 @@ cd "$here/../../../.."
 
 # No cache has this version, and the packages are unpacked only into the given folder.
 version=0.0.0-consumer
-for project in Cairn.Testing Cairn.Aspire.Hosting; do
+for project in Cairn.Testing.Core Cairn.Aspire.Hosting; do
   dotnet pack "src/$project" -c Release --no-build --nologo -v quiet -p:PackageVersion=$version -o "$work/artifacts/packages"
 done
 tar -c --exclude=bin --exclude=obj samples .editorconfig | tar -x -C "$work"
