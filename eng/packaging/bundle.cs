@@ -4,7 +4,9 @@
 #:sdk Microsoft.NET.Sdk.Web
 #:package Mono.Cecil@0.11.6
 #:property NuGetAudit=false
+using System.Runtime.InteropServices;
 using Mono.Cecil;
+using AssemblyName = System.Reflection.AssemblyName;
 
 // eng/notices/write.awk knows this prefix too.
 const string Prefix = "Cairn.Bundled.";
@@ -36,8 +38,14 @@ return 0;
 
 string PathOf(string name) => Path.Combine(source, name + ".dll");
 
-// The assemblies of the framework are not in the folder.
-bool IsThirdParty(string name) => !name.StartsWith("Cairn.", StringComparison.Ordinal) && File.Exists(PathOf(name));
+static string RuntimePathOf(string name) => Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), name + ".dll");
+
+bool IsThirdParty(string name) =>
+    !name.StartsWith("Cairn.", StringComparison.Ordinal) && File.Exists(PathOf(name)) && !ReplacesRuntime(name);
+
+// The framework's own signatures use the types of such an assembly, so a renamed copy would not fit them. The only
+// one is DiagnosticSource, whose newer version only the OTLP export needs. A test server never exports.
+bool ReplacesRuntime(string name) => File.Exists(PathOf(name)) && File.Exists(RuntimePathOf(name));
 
 // Returns the third-party assemblies that this one needs.
 string[] Copy(string name)
@@ -49,13 +57,15 @@ string[] Copy(string name)
         PathOf(name), new ReaderParameters(ReadingMode.Immediate) { AssemblyResolver = resolver, ReadSymbols = isOwn });
     AssemblyNameReference[] references = [.. assembly.MainModule.AssemblyReferences.Where(to => IsThirdParty(to.Name))];
     string[] needed = Array.ConvertAll(references, reference => reference.Name);
-    if (isOwn && needed.Length == 0)
+    AssemblyNameReference[] newer = [.. assembly.MainModule.AssemblyReferences.Where(to => ReplacesRuntime(to.Name))];
+    if (isOwn && needed.Length == 0 && newer.Length == 0)
     {
         File.Copy(PathOf(name), Path.Combine(output, name + ".dll"));
         return [];
     }
 
     Array.ForEach(references, Rename);
+    Array.ForEach(newer, to => to.Version = AssemblyName.GetAssemblyName(RuntimePathOf(to.Name)).Version);
     if (!isOwn)
     {
         Rename(assembly.Name);

@@ -1,7 +1,8 @@
+using System.Security.Cryptography;
+using System.Text;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Transfer;
-using Amazon.S3.Util;
 using Cairn.Testing;
 using Xunit;
 
@@ -35,27 +36,31 @@ public sealed class AwsClientTests : OwnClientTests
     protected override Task<string> SignLinkAsync() => _s3.GetPreSignedURLAsync(
         new() { BucketName = Bucket, Key = Key, Expires = DateTime.UtcNow.AddHours(1), Protocol = _protocol });
 
+#if SDK3
+    /// <summary>Version 3 cannot sign forms, so applications do that themselves.</summary>
     protected override Task<IDictionary<string, string>> SignFormAsync()
     {
-        string policy = $$"""
+        string policy = Convert.ToBase64String(Encoding.UTF8.GetBytes($$"""
             {"expiration": "{{DateTime.UtcNow.AddHours(1):s}}Z",
              "conditions": [{"bucket": "{{Bucket}}"}, {"key": "{{Key}}"}]}
-            """;
-#if SDK3
-        var signed = S3PostUploadSignedPolicy.GetSignedPolicyV4(policy, _credentials, Amazon.RegionEndpoint.USEast1);
-#else
-        var signed = S3PostUploadSignedPolicy.GetSignedPolicy(policy, _credentials, Amazon.RegionEndpoint.USEast1);
-#endif
+            """));
+        ImmutableCredentials keys = _credentials.GetCredentials();
+        byte[] signature = HMACSHA1.HashData(Encoding.UTF8.GetBytes(keys.SecretKey), Encoding.UTF8.GetBytes(policy));
         return Task.FromResult<IDictionary<string, string>>(new Dictionary<string, string>
         {
             ["key"] = Key,
-            ["policy"] = signed.Policy,
-            ["x-amz-algorithm"] = signed.Algorithm,
-            ["x-amz-credential"] = signed.Credential,
-            ["x-amz-date"] = signed.Date,
-            ["x-amz-signature"] = signed.Signature,
+            ["policy"] = policy,
+            ["AWSAccessKeyId"] = keys.AccessKey,
+            ["signature"] = Convert.ToBase64String(signature),
         });
     }
+#else
+    protected override async Task<IDictionary<string, string>> SignFormAsync()
+    {
+        DateTime end = DateTime.UtcNow.AddHours(1);
+        return (await _s3.CreatePresignedPostAsync(new() { BucketName = Bucket, Key = Key, Expires = end })).Fields;
+    }
+#endif
 
     private sealed class Factory(CairnServer cairn) : HttpClientFactory
     {
