@@ -45,6 +45,7 @@ internal sealed record MemoryNodeModel(Credential Root, S3Options S3, string[] K
             Region = options.Region ?? ApiOptions.DefaultRegion,
             AcceptsAnyRegion = options.Region is null,
             AcceptsPlainCustomerKeys = true,
+            AwsLabels = AwsLabels.All,
         };
         return new MemoryNodeModel(root, s3, options.KmsKeys.Count == 0 ? ["default"] : [.. options.KmsKeys.Distinct()])
         {

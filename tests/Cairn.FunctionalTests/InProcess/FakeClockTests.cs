@@ -57,6 +57,30 @@ public sealed class FakeClockTests : InProcessTest
     }
 
     [Fact]
+    public async Task An_object_with_a_storage_class_and_a_key_ARN_of_AWS_is_archived_with_the_clock()
+    {
+        const string Arn = "arn:aws:kms:eu-west-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab";
+        await StartOnClockAsync();
+        LifecycleTransition archive = new() { Days = 90, StorageClass = S3StorageClass.Glacier };
+        LifecycleRule rule = new() { Status = "Enabled", Filter = new(), Transitions = [archive] };
+        await Sdk.PutLifecycleConfigurationAsync(Bucket, new LifecycleConfiguration { Rules = [rule] }, Token);
+        string body = new('x', 200_000);
+        await Raw.PutAsync(
+            "/photos/key",
+            body,
+            ("x-amz-storage-class", "STANDARD_IA"),
+            ("x-amz-server-side-encryption", "aws:kms"),
+            ("x-amz-server-side-encryption-aws-kms-key-id", Arn));
+        Assert.Equal("STANDARD_IA", (await Sdk.GetObjectMetadataAsync(Bucket, "key", Token)).StorageClass.Value);
+
+        _clock.Advance(Year);
+        GetObjectMetadataResponse archived = await Sdk.GetObjectMetadataAsync(Bucket, "key", Token);
+        Assert.Equal(S3StorageClass.Glacier, archived.StorageClass);
+        Assert.Equal(Arn, archived.ServerSideEncryptionKeyManagementServiceKeyId);
+        Assert.Equal(body, await ReadAsync("key"));
+    }
+
+    [Fact]
     public async Task Retention_ends_with_the_clock()
     {
         await StartOnClockAsync();
