@@ -98,6 +98,7 @@ internal sealed class MemoryNode : IAsyncDisposable
             await using CancellationTokenRegistration abort = _aborting.Token.Register(context.Abort);
             if (Parts.Time is StoreClock clock)
             {
+                PreventClockCorrection(context.Response);
                 await clock.CatchUpAsync(Parts.Store.Jobs, _aborting.Token);
             }
 
@@ -118,6 +119,16 @@ internal sealed class MemoryNode : IAsyncDisposable
         _timers.Dispose();
         _aborting.Dispose();
     }
+
+    /// <summary>
+    /// Recent AWS SDKs set their clock by the Date of each response that has no Age. That date is up to two seconds
+    /// old, so a link from just after a jump of the test's clock would be dated before the jump.
+    /// </summary>
+    private static void PreventClockCorrection(HttpResponse response) => response.OnStarting(() =>
+    {
+        response.Headers.Age = "0";
+        return Task.CompletedTask;
+    });
 
     private async Task HandleApiAsync(HttpContext context)
     {
