@@ -4,4 +4,5 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 echo '# A store of four nodes. Made from deploy/helm/cairn by eng/kits.sh; docs/deploy/kubernetes.md says how to use it.'
 # Without blank lines, and without the names of the chart's files.
-helm template cairn deploy/helm/cairn | grep -vE '^(# Source:.*)?$'
+# The admission policy is left out, so that permissions in one namespace are enough to apply the result.
+helm template cairn deploy/helm/cairn --set shrinkPolicy=false | grep -vE '^(# Source:.*)?$'

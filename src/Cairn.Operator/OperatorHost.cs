@@ -4,6 +4,7 @@ using Cairn.Operator.Connections;
 using Cairn.Operator.Control;
 using Cairn.Operator.Keys;
 using Cairn.Operator.Resources;
+using Cairn.Operator.Roles;
 using Cairn.Operator.Stores;
 using k8s;
 using Microsoft.AspNetCore.Builder;
@@ -35,17 +36,21 @@ public static class OperatorHost
             DetectDeadConnections(handler);
         };
         using Kubernetes client = new(configuration);
-        await using WebApplication? health = options.HealthUrl is null ? null : await ServeHealthAsync(options.HealthUrl);
-        ResourceClient resources = new(client, options.Namespaces);
+        ResourceClient resources = new(client, options.Namespaces, configuration.Namespace ?? "default");
         IReconciler[] reconcilers =
         [
             new StoreReconciler(),
             new ExternalStoreReconciler(),
             new BucketReconciler(),
             new AccessKeyReconciler(),
+            new RoleReconciler(),
         ];
-        LeaderLease lease = new(client, configuration.Namespace ?? "default", options.LeaseDuration, logger);
-        await lease.RunAsync(term => new Controller(resources, reconcilers, logger).RunAsync(term), cancellationToken);
+        OperatorMetrics metrics = new([.. reconcilers.Select(reconciler => reconciler.Kind)]);
+        await using WebApplication? health =
+            options.HealthUrl is null ? null : await ServeHealthAsync(options.HealthUrl, metrics);
+        LeaderLease lease = new(client, resources.OwnNamespace, options.LeaseDuration, logger);
+        await lease.RunAsync(
+            term => new Controller(resources, reconcilers, metrics, logger).RunAsync(term), cancellationToken);
     }
 
     // The lease, the watches and the passes share an HTTP/2 connection, which stays in use after a request has timed out.
@@ -78,7 +83,7 @@ public static class OperatorHost
     }
 
     // The probe ignores the API server, because restarting the operator would not bring that back.
-    private static async Task<WebApplication> ServeHealthAsync(string url)
+    private static async Task<WebApplication> ServeHealthAsync(string url, OperatorMetrics metrics)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -86,6 +91,12 @@ public static class OperatorHost
         server.Urls.Add(url);
         server.Run(context =>
         {
+            if (context.Request.Path == "/metrics")
+            {
+                context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
+                return context.Response.WriteAsync(metrics.Render(), context.RequestAborted);
+            }
+
             context.Response.StatusCode = context.Request.Path == "/health/live" ? StatusCodes.Status200OK : StatusCodes.Status404NotFound;
             return Task.CompletedTask;
         });

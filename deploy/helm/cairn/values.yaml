@@ -8,6 +8,10 @@ drivesPerNode: 4
 # The chart refuses to reduce the number of nodes unless this is set. Drain the last nodes first, then set it for one upgrade.
 drainedNodes: false
 
+# Has the API server enforce that rule, so that it also holds with "helm template", Argo CD and Kustomize. This needs
+# Kubernetes 1.30, and the permission to create a ValidatingAdmissionPolicy. Without it, only "helm upgrade" checks.
+shrinkPolicy: true
+
 # The size of each drive, and the storage class that provides it (the default class if empty). Local disks are best, because Cairn
 # provides its own redundancy.
 driveSize: 100Gi
@@ -46,6 +50,35 @@ resources:
     cpu: 250m
   limits:
     memory: 2Gi
+
+# These values go into the pods, in the forms that Kubernetes defines.
+imagePullPolicy: ""
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+imagePullSecrets: []
+serviceAccountName: ""
+
+# Adds to the rule that keeps the nodes on different machines.
+affinity: {}
+
+# Replaces the default, which spreads the nodes over zones where possible.
+topologySpreadConstraints: []
+
+# On a platform that chooses the IDs, such as OpenShift, set each ID to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+
+# Changes the security context of the container, which meets the Pod Security Standard "restricted".
+securityContext: {}
 
 # Buckets to create, each only once, such as [uploads, "assets:download"].
 buckets: []

@@ -11,7 +11,11 @@ namespace Cairn.Operator.Buckets;
 /// <param name="HasOwned">Whether the resource has owned the bucket before.</param>
 internal sealed record BucketClaim(string Bucket, ResourceKey Resource, string Uid, bool Adopts, bool HasOwned)
 {
-    public Dictionary<string, string> Tags => new() { [BucketTags.Owner] = Owner, [BucketTags.Uid] = Uid };
+    /// <summary>The ID of the resource's Kubernetes cluster.</summary>
+    public string Cluster { get; init; } = "";
+
+    public Dictionary<string, string> Tags =>
+        new() { [BucketTags.Owner] = Owner, [BucketTags.Uid] = Uid, [BucketTags.Cluster] = Cluster };
 
     private string Owner => $"{Resource.Namespace}/{Resource.Name}";
 
@@ -28,8 +32,8 @@ internal sealed record BucketClaim(string Bucket, ResourceKey Resource, string U
             return;
         }
 
-        // A resource that was restored from a backup has its old name and a new UID. It takes over only once, so that two
-        // Kubernetes clusters with the same manifests do not take the bucket from each other forever.
+        // A resource that was restored in another cluster has its old name and a new UID. It takes over only once, so
+        // that two clusters with the same manifests do not take the bucket from each other forever.
         string? owner = tags.GetValueOrDefault(BucketTags.Owner);
         bool isHeld = tags.ContainsKey(BucketTags.Uid);
         if (isHeld && (owner != Owner || HasOwned))

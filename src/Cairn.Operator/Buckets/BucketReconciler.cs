@@ -31,14 +31,8 @@ internal sealed class BucketReconciler : IReconciler
     public async Task<TimeSpan> ReconcileAsync(Reconciliation pass, CancellationToken cancellationToken)
     {
         BucketSpec spec = pass.Resource.ReadSpec<BucketSpec>();
-        using ConnectedStore? store = await ConnectedStore.OpenAsync(pass, spec.Store, cancellationToken);
-        if (store is null)
-        {
-            await pass.RemoveFinalizerAsync(cancellationToken);
-            return Reconciliation.Resync;
-        }
-
-        return await ApplyAsync(pass, store, spec, cancellationToken);
+        return await ConnectedStore.RunAsync(
+            pass, spec.Store, store => ApplyAsync(pass, store, spec, cancellationToken), cancellationToken);
     }
 
     /// <summary>Runs a pass against a store that exists, and returns the time until the next one.</summary>
@@ -48,20 +42,21 @@ internal sealed class BucketReconciler : IReconciler
         bool hasOwned = resource.ReadStatus<BucketStatus>().BucketName is not null;
         BucketClaim claim = new(spec.BucketName ?? resource.Name, resource.Key, resource.Uid, spec.Adopt, hasOwned);
         bool isAllowed = store.GetAccess(resource.Namespace).FindRule(claim.Bucket) is not null;
-
-        // A bucket that is no longer allowed can still have keys. This step precedes the lock, so that a hanging store does not hold it.
-        if (isAllowed || hasOwned)
+        if (!resource.IsDeleted)
         {
-            await RemoveAbandonedKeysAsync(pass, store, cancellationToken);
+            store.RequireReady();
+            if (!isAllowed)
+            {
+                throw claim.Forbid("create or adopt");
+            }
         }
 
-        if (!isAllowed && !resource.IsDeleted)
-        {
-            throw claim.Forbid("create or adopt");
-        }
+        // The first request precedes the lock, so that a hanging store does not hold it.
+        Dictionary<string, string>? tags = await BucketTags.ReadAsync(store.S3, claim.Bucket, cancellationToken);
+        claim = claim with { Cluster = await pass.Resources.GetClusterIdAsync(cancellationToken) };
 
         // A tenant can add the finalizer to any Bucket, so only the tags show whether there is something to release.
-        if (resource.IsDeleted && !claim.Holds(await BucketTags.ReadAsync(store.S3, claim.Bucket, cancellationToken)))
+        if (resource.IsDeleted && !claim.Holds(tags))
         {
             await pass.RemoveFinalizerAsync(cancellationToken);
             return Reconciliation.Resync;
@@ -138,6 +133,11 @@ internal sealed class BucketReconciler : IReconciler
         }
 
         pass.SetStatus(pass.Resource.ReadStatus<BucketStatus>() with { Bound = false });
+        if (tags is not null && await IsAbandonedAsync(pass, claim, tags, cancellationToken))
+        {
+            tags.Remove(BucketTags.Uid);
+        }
+
         claim.Check(tags, store.GetAccess(pass.Resource.Namespace));
         await pass.EnsureFinalizerAsync(cancellationToken);
         await pass.SaveStatusAsync(cancellationToken);
@@ -188,22 +188,18 @@ internal sealed class BucketReconciler : IReconciler
         }
     }
 
-    // A tenant can remove the finalizer of an AccessKey and then delete it. Its key must not outlive the grant.
-    private static async Task RemoveAbandonedKeysAsync(Reconciliation pass, ConnectedStore store, CancellationToken cancellationToken)
+    // A Bucket that has disappeared without its cleanup leaves its UID in the tags.
+    private static async Task<bool> IsAbandonedAsync(
+        Reconciliation pass, BucketClaim claim, Dictionary<string, string> tags, CancellationToken cancellationToken)
     {
-        string uid = pass.Resource.Uid;
-        foreach (KeyReport key in await store.Admin.ListKeysAsync(cancellationToken))
+        if (tags.GetValueOrDefault(BucketTags.Cluster) != claim.Cluster
+            || tags.GetValueOrDefault(BucketTags.Owner)?.Split('/') is not [var space, var name]
+            || !pass.Resources.Manages(space))
         {
-            if (IssuedKeys.FindResource(key) is not { } name || key.Policy?.GetRawText().Contains(uid, StringComparison.Ordinal) != true)
-            {
-                continue;
-            }
-
-            if (await pass.FindAsync(name, cancellationToken) is not { } resource || !IssuedKeys.BelongsTo(key, resource.Uid))
-            {
-                await IssuedKeys.RemoveAsync(store.Admin, key, cancellationToken);
-                await pass.RecordEventAsync("KeyRemoved", $"Removed a key of the deleted {name}.", isWarning: false, cancellationToken);
-            }
+            return false;
         }
+
+        Resource? owner = await pass.FindAsync(new(ResourceKind.Bucket, space, name), cancellationToken);
+        return owner?.Uid != tags.GetValueOrDefault(BucketTags.Uid);
     }
 }

@@ -16,6 +16,9 @@ internal static class BucketTags
     /// <summary>Holds the UID for as long as the resource exists. The policies of all keys require it.</summary>
     public const string Uid = Prefix + "uid";
 
+    /// <summary>Holds the ID of the Kubernetes cluster in which the resource is.</summary>
+    public const string Cluster = Prefix + "cluster";
+
     private static readonly XNamespace S3 = "http://s3.amazonaws.com/doc/2006-03-01/";
 
     /// <summary>Returns null if the bucket does not exist.</summary>

@@ -23,6 +23,12 @@ internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
     public BucketDeclaration Read(JsonObject written, Func<string, string?> findVariable)
     {
         DeclarationSources sources = new(findVariable, _ => throw new IOException(NoFiles), _ => throw new IOException(NoFiles));
+        if (written["quota"] is JsonValue quota && TryParseSize(quota.ToString(), out long quotaBytes))
+        {
+            written = written.DeepClone().AsObject();
+            written["quota"] = quotaBytes;
+        }
+
         BucketDeclaration bucket = new(claim.Bucket, written, Path, sources);
         foreach ((string name, JsonNode? value) in bucket.Settings.Where(setting => setting.Value is not null))
         {
@@ -55,6 +61,19 @@ internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
                 $"{Path}.replication: A rule matches an existing target that is not in replicationTargets. "
                 + "Declare it there with your own credentials, or ask the store's owner to remove it.");
         }
+    }
+
+    // The sizes of cairn apply come first, because reading 500G as a quantity would lower existing quotas.
+    private static bool TryParseSize(string text, out long bytes)
+    {
+        if (SizeText.TryParse(text, out bytes))
+        {
+            return true;
+        }
+
+        decimal? quantity = Quantity.TryParse(text)?.ToDecimal();
+        bytes = (long)Math.Ceiling(quantity ?? 0);
+        return bytes > 0;
     }
 
     private static bool HasValueEndingWith(JsonNode? node, string suffix) => node switch
@@ -161,7 +180,7 @@ internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
             return;
         }
 
-        bool isValid = SizeText.TryParse(limit, out long maxBytes);
+        bool isValid = TryParseSize(limit, out long maxBytes);
         settings.TryAdd("quota", SizeText.FromLimit(maxBytes));
         bool fits = isValid && SizeText.TryParse((string?)settings["quota"] ?? "", out long bytes) && bytes <= maxBytes;
         RequireConsent(fits, "quota", $"a maxQuota above {limit}");

@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Cairn.Operator.Resources;
+
 namespace Cairn.Operator.Connections;
 
 /// <summary>An entry of spec.access, in which a store's owner says what some namespaces may do. All lists hold patterns.</summary>
@@ -17,5 +20,6 @@ internal sealed record AccessRule
 
     public bool AllowObjectLock { get; init; }
 
+    [JsonConverter(typeof(QuantityConverter))]
     public string? MaxQuota { get; init; }
 }

@@ -1,4 +1,5 @@
 using Cairn.Client.Admin;
+using Cairn.Client.S3;
 using Cairn.Operator.Control;
 using Cairn.Operator.Resources;
 
@@ -12,7 +13,9 @@ internal sealed class ExternalStoreReconciler : IReconciler
     public async Task<TimeSpan> ReconcileAsync(Reconciliation pass, CancellationToken cancellationToken)
     {
         StoreAddress address = pass.Resource.ReadSpec<StoreAddress>();
-        using AdminClient admin = new(await address.ReadOptionsAsync(pass.Kubernetes, pass.Resource.Namespace, cancellationToken));
+        S3ClientOptions options =
+            await address.ReadOptionsAsync(pass.Kubernetes, pass.Resource.Namespace, cancellationToken);
+        using AdminClient admin = new(options);
         try
         {
             await admin.ListUsersAsync(cancellationToken);
@@ -21,11 +24,12 @@ internal sealed class ExternalStoreReconciler : IReconciler
         {
             throw new ResourceException("CredentialsRefused", $"spec.credentialsSecret: The store responded with {failure.Code}.");
         }
-        catch (Exception failure) when (failure is HttpRequestException or AdminException)
+        catch (Exception failure) when (failure is HttpRequestException or IOException or AdminException)
         {
             throw new ResourceException("Unreachable", $"spec.endpoint: {ApiCalls.Describe(failure)}");
         }
 
+        await new SavedConnections(pass.Resources).EnsureAsync(pass.Resource, options, cancellationToken);
         pass.SetCondition(Condition.Ready, isTrue: true, "Connected", "The store accepts the credentials.");
         return Reconciliation.Resync;
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using Cairn.Client.Admin;
 using Cairn.Operator.Resources;
 
@@ -27,7 +28,31 @@ internal static class IssuedKeys
     public static ResourceKey? FindResource(KeyReport key) =>
         key.User == User && key.Description?.Split('/') is [var space, var name] ? new(ResourceKind.AccessKey, space, name) : null;
 
-    public static async Task RemoveAsync(AdminClient admin, KeyReport key, CancellationToken cancellationToken)
+    /// <summary>Whether an administrator has disabled a key that no rotation had replaced.</summary>
+    public static bool IsBlocked(KeyReport key) => key is { IsEnabled: false, Expires: null };
+
+    /// <summary>Removes a key. A blocked key only loses its permissions, so that it still blocks its name.</summary>
+    /// <returns>False if the key had already been revoked.</returns>
+    public static async Task<bool> RevokeAsync(
+        AdminClient admin, KeyReport key, string cluster, CancellationToken cancellationToken)
+    {
+        if (!IsBlocked(key))
+        {
+            await RemoveAsync(admin, key, cancellationToken);
+            return true;
+        }
+
+        JsonElement denial = IssuedPolicy.BuildDenial(cluster);
+        if (IssuedPolicy.Matches(key.Policy, denial))
+        {
+            return false;
+        }
+
+        await admin.EditKeyAsync(new KeyRequest { AccessKey = key.AccessKey, Policy = denial }, cancellationToken);
+        return true;
+    }
+
+    private static async Task RemoveAsync(AdminClient admin, KeyReport key, CancellationToken cancellationToken)
     {
         try
         {
@@ -35,7 +60,7 @@ internal static class IssuedKeys
         }
         catch (AdminException failure) when (failure.Status == HttpStatusCode.NotFound)
         {
-            // A pass over another resource has just removed it.
+            // A pass and a sweep can both remove the same key.
         }
     }
 

@@ -13,6 +13,9 @@ namespace Cairn.Operator.Connections;
 /// <param name="Region">The region of the store.</param>
 internal sealed record StoreAddress(string? Endpoint, string? CredentialsSecret, string? CaSecret = null, string Region = "us-east-1")
 {
+    /// <summary>This is well below the timeout of a pass, which can therefore report a store that hangs.</summary>
+    public static TimeSpan StallTimeout { get; } = TimeSpan.FromSeconds(20);
+
     /// <summary>Reads the Secrets from the namespace of the store's resource.</summary>
     public async Task<S3ClientOptions> ReadOptionsAsync(IKubernetes client, string space, CancellationToken cancellationToken)
     {
@@ -37,6 +40,7 @@ internal sealed record StoreAddress(string? Endpoint, string? CredentialsSecret,
             SecretKey = Require("CAIRN_ROOT_PASSWORD"),
             Region = Region,
             TrustedAuthorities = authorities,
+            StallTimeout = StallTimeout,
         };
 
         async Task<V1Secret> ReadAsync(string? name) =>

@@ -14,6 +14,16 @@ internal static partial class Log
     [LoggerMessage(LogLevel.Warning, "The watch of {Plural} failed, and will be retried. {Problem}")]
     public static partial void WatchFailed(ILogger logger, string plural, string problem);
 
+    [LoggerMessage(
+        LogLevel.Warning,
+        "{Store} cannot be checked for the keys and roles of deleted resources, and will be retried. {Problem} "
+            + "If the store no longer exists, delete its resource, and the Secret {Space}/{Secret}.")]
+    public static partial void SweepFailed(
+        ILogger logger, ResourceKey store, string problem, string space, string secret);
+
+    [LoggerMessage(LogLevel.Information, "Revoked the access of the deleted {Key}.")]
+    public static partial void Revoked(ILogger logger, ResourceKey key);
+
     [LoggerMessage(LogLevel.Warning, "The lease cannot be read or updated. {Problem}")]
     public static partial void LeaseFailed(ILogger logger, string problem);
 

@@ -23,8 +23,13 @@ internal sealed class Reconciliation(Resource resource, ResourceClient resources
     /// <summary>How long a change that no watch reports, such as one in the store or in a Secret, can go unnoticed.</summary>
     public static TimeSpan Resync { get; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>The time after which a pass is canceled.</summary>
+    public static TimeSpan Timeout { get; } = TimeSpan.FromMinutes(1);
+
     /// <summary>The resource as it was last read or saved.</summary>
     public Resource Resource { get; private set; } = resource;
+
+    public ResourceClient Resources => resources;
 
     public IKubernetes Kubernetes => resources.Kubernetes;
 
@@ -35,6 +40,31 @@ internal sealed class Reconciliation(Resource resource, ResourceClient resources
     {
         dependOn(key);
         return resources.FindAsync(key, cancellationToken);
+    }
+
+    /// <summary>
+    /// Makes the resource the owner of an object that has none, or whose owner was an earlier resource of this name.
+    /// The caller must have recognized the object as the operator's, and writes it afterwards.
+    /// </summary>
+    public async Task<bool> TryAdoptAsync(V1ObjectMeta other, CancellationToken cancellationToken)
+    {
+        V1OwnerReference own = Resource.OwnerReference;
+        IList<V1OwnerReference> owners = other.OwnerReferences ?? [];
+        if (owners.Any(owner => owner.ApiVersion != own.ApiVersion || owner.Kind != own.Kind || owner.Name != own.Name))
+        {
+            return false;
+        }
+
+        // A deletion with --cascade=orphan may have released the object since this pass began. If the pass took it
+        // back, Kubernetes would delete it after all.
+        Resource? current = await resources.FindAsync(Resource.Key, cancellationToken);
+        if (current is not { IsDeleted: false } || current.Uid != own.Uid)
+        {
+            return false;
+        }
+
+        other.OwnerReferences = [own];
+        return true;
     }
 
     /// <summary>Replaces all fields of the status except the conditions and the observed generation.</summary>

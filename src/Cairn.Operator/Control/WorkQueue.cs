@@ -55,6 +55,15 @@ internal sealed class WorkQueue(TimeProvider time)
         }
     }
 
+    /// <summary>Returns the store of a resource that the caller has taken.</summary>
+    public ResourceKey? FindStore(ResourceKey key)
+    {
+        lock (_gate)
+        {
+            return _entries[key].Store;
+        }
+    }
+
     /// <summary>Schedules the next pass, or forgets the resource if the delay is null.</summary>
     public void Complete(ResourceKey key, TimeSpan? delay)
     {

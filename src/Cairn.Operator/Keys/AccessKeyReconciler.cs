@@ -1,4 +1,5 @@
 using Cairn.Client.Admin;
+using Cairn.Client.S3;
 using Cairn.Operator.Connections;
 using Cairn.Operator.Control;
 using Cairn.Operator.Resources;
@@ -8,47 +9,44 @@ namespace Cairn.Operator.Keys;
 /// <summary>Keeps a working key with the granted permissions in the Secret of an AccessKey.</summary>
 /// <remarks>
 /// Purpose: a pass (1) restricts the existing keys to what is granted, before any step that a tenant could make fail,
-/// (2) removes the keys that the Secret does not name, (3) creates a key if one is due, and (4) writes the Secret.
+/// (2) removes the keys that the Secret does not name, (3) tries the current key, and creates a new one if it
+/// fails or a rotation is due, and (4) writes the Secret.
 /// Failure: a crash between (3) and (4) leaves a key whose secret nobody has, and the next pass removes it in (2).
 /// </remarks>
 internal sealed class AccessKeyReconciler : IReconciler
 {
+    private const string KeyRefused = "KeyRefused";
+
+    // A younger key may not have reached every node yet. This also limits how often a key is replaced in vain.
+    private static readonly TimeSpan MinAgeToReplace = TimeSpan.FromSeconds(15);
+
     public ResourceKind Kind => ResourceKind.AccessKey;
 
     public async Task<TimeSpan> ReconcileAsync(Reconciliation pass, CancellationToken cancellationToken)
     {
-        Resource resource = pass.Resource;
-        AccessKeySpec spec = resource.ReadSpec<AccessKeySpec>();
-        using ConnectedStore? store = await ConnectedStore.OpenAsync(pass, spec.Store, cancellationToken);
-        if (store is not null)
-        {
-            StoredKeys stored = new(store.Admin, resource);
-            if (!resource.IsDeleted)
-            {
-                return await IssueAsync(pass, spec, store, stored, cancellationToken);
-            }
-
-            await stored.RestrictAsync(policy: null, cancellationToken);
-        }
-
-        await pass.RemoveFinalizerAsync(cancellationToken);
-        return Reconciliation.Resync;
+        AccessKeySpec spec = pass.Resource.ReadSpec<AccessKeySpec>();
+        return await ConnectedStore.RunAsync(
+            pass, spec.Store, store => ApplyAsync(pass, spec, store, cancellationToken), cancellationToken);
     }
 
-    private static async Task<TimeSpan> IssueAsync(
-        Reconciliation pass, AccessKeySpec spec, ConnectedStore store, StoredKeys stored, CancellationToken cancellationToken)
+    private static async Task<TimeSpan> ApplyAsync(
+        Reconciliation pass, AccessKeySpec spec, ConnectedStore store, CancellationToken cancellationToken)
     {
-        // (1)
         Resource resource = pass.Resource;
-        KeyPolicy policy = new(resource.Namespace, store.Key, store.GetAccess);
-        foreach ((int index, AccessKeySpec.Permission permission) in spec.Buckets.Index())
+        string cluster = await pass.Resources.GetClusterIdAsync(cancellationToken);
+        StoredKeys stored = new(store.Admin, resource, cluster);
+        if (resource.IsDeleted)
         {
-            ResourceKey bucket = new(ResourceKind.Bucket, permission.Namespace ?? resource.Namespace, permission.Name);
-            policy.Add(index, permission, await pass.FindAsync(bucket, cancellationToken));
+            await stored.RestrictAsync(policy: null, cancellationToken);
+            await pass.RemoveFinalizerAsync(cancellationToken);
+            return Reconciliation.Resync;
         }
 
-        KeyReport[] keys = await stored.RestrictAsync(policy.Build(), cancellationToken);
-        if (policy.Build() is not { } document)
+        // (1)
+        KeyPolicy policy = await KeyPolicy.ReadAsync(pass, store, spec.Buckets, cancellationToken);
+        KeyReport[] keys = await stored.RestrictAsync(policy.Build(cluster), cancellationToken);
+        store.RequireReady();
+        if (policy.Build(cluster) is not { } document)
         {
             pass.SetStatus(new { });
             throw policy.Refusal!;
@@ -68,6 +66,15 @@ internal sealed class AccessKeyReconciler : IReconciler
 
         // (3)
         await pass.EnsureFinalizerAsync(cancellationToken);
+        await stored.EnsureUserAsync(cancellationToken);
+        ResourceException? failure = null;
+        if (plan is { NeedsNewKey: false, Current: { } key })
+        {
+            S3ClientOptions options = store.Options with { AccessKey = key.AccessKey, SecretKey = state.SecretKey };
+            failure = await TryKeyAsync(options, policy.Buckets, cancellationToken);
+            plan = plan with { NeedsNewKey = failure?.Reason == KeyRefused && MayReplace(resource, key) };
+        }
+
         if (plan.NeedsNewKey)
         {
             state = new(await stored.CreateAsync(document, cancellationToken), plan.Current?.AccessKey ?? "", spec.Rotation.Revision);
@@ -83,12 +90,47 @@ internal sealed class AccessKeyReconciler : IReconciler
         }
 
         pass.SetStatus(new { AccessKeyId = current.AccessKey, IssuedAt = current.Created, PreviousKeyExpiresAt = plan.OverlapEnd });
-        if (policy.Refusal is not null)
+        if ((failure ?? policy.Refusal) is { } problem)
         {
-            throw policy.Refusal;
+            throw problem;
         }
 
         pass.SetCondition(Condition.Ready, isTrue: true, "Issued", $"The Secret {secret.Name} holds the key.");
         return Reconciliation.Resync;
+    }
+
+    // One refusal is not enough, because an administrator may have disabled the key since this pass listed it.
+    private static bool MayReplace(Resource resource, KeyReport key) =>
+        resource.Conditions.Any(condition => condition.Reason == KeyRefused)
+        && DateTimeOffset.UtcNow - key.Created > MinAgeToReplace;
+
+    /// <summary>Sends each bucket a request that every level of access allows, and returns the first failure.</summary>
+    private static async Task<ResourceException?> TryKeyAsync(
+        S3ClientOptions options, IEnumerable<string> buckets, CancellationToken cancellationToken)
+    {
+        using S3Client client = new(options);
+        foreach (string bucket in buckets)
+        {
+            try
+            {
+                S3Request request = new S3Request(HttpMethod.Get, bucket).With("location", "");
+                using HttpResponseMessage response = await client.SendRequestAsync(request, cancellationToken);
+            }
+            catch (S3Exception failure) when (failure.Code is "InvalidAccessKeyId" or "SignatureDoesNotMatch")
+            {
+                return new(KeyRefused, $"The store refuses the key with {failure.Code}. The key will be replaced.");
+            }
+            catch (S3Exception failure) when (failure.Code is "AccessDenied" or "NoSuchBucket")
+            {
+                string remedy = $"Check its Bucket resource and the policies of the user {IssuedKeys.User}.";
+                return new("BucketNotReady", $"The key gets {failure.Code} for the bucket {bucket}. {remedy}");
+            }
+            catch (S3Exception failure) when (failure.Code == "SlowDown")
+            {
+                // Limits apply only after the signature has been verified.
+            }
+        }
+
+        return null;
     }
 }

@@ -12,7 +12,7 @@ namespace Cairn.Operator.Keys;
 internal sealed record KeyPlan(KeyReport? Current, KeyReport? Previous, DateTimeOffset? OverlapEnd, bool NeedsNewKey)
 {
     /// <param name="uid">The UID of the resource.</param>
-    /// <param name="keys">The keys that the store has for it.</param>
+    /// <param name="keys">The keys that the store has for it, and the disabled keys of its predecessors.</param>
     /// <param name="secret">The content of its Secret.</param>
     /// <param name="rotation">Its rotation settings.</param>
     /// <param name="now">The current time.</param>
@@ -20,8 +20,9 @@ internal sealed record KeyPlan(KeyReport? Current, KeyReport? Previous, DateTime
     {
         (TimeSpan every, TimeSpan overlap) = rotation.Parse();
 
-        // Otherwise a tenant could undo an administrator's decision by a rotation, or by deleting the Secret.
-        if (keys.Any(key => key is { IsEnabled: false, Expires: null }))
+        // Otherwise a tenant could undo an administrator's decision by a rotation, or by deleting the Secret
+        // or the resource.
+        if (keys.Any(IssuedKeys.IsBlocked))
         {
             throw new ResourceException("KeyDisabled", "An administrator of the store has disabled the key, and must enable or remove it.");
         }

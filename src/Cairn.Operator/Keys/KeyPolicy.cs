@@ -1,11 +1,12 @@
 using System.Text.Json;
 using Cairn.Operator.Buckets;
 using Cairn.Operator.Connections;
+using Cairn.Operator.Control;
 using Cairn.Operator.Resources;
 
 namespace Cairn.Operator.Keys;
 
-/// <summary>Builds a key's policy from those of its permissions that are currently granted.</summary>
+/// <summary>Builds the policy of a key or a role from those of its permissions that are currently granted.</summary>
 /// <remarks>Invariants: each statement requires the UID tag, so the store denies the key as soon as the bucket changes hands.</remarks>
 internal sealed class KeyPolicy(string space, ResourceKey store, Func<string, NamespaceAccess> getAccess)
 {
@@ -17,9 +18,30 @@ internal sealed class KeyPolicy(string space, ResourceKey store, Func<string, Na
     /// <summary>The name in the store of the first bucket in the spec, if it is granted.</summary>
     public string? FirstBucket { get; private set; }
 
+    /// <summary>The names in the store of all granted buckets.</summary>
+    public HashSet<string> Buckets { get; } = [];
+
+    /// <summary>Reads the Buckets that the resource of a pass lists in spec.buckets.</summary>
+    public static async Task<KeyPolicy> ReadAsync(
+        Reconciliation pass,
+        ConnectedStore store,
+        AccessKeySpec.Permission[] permissions,
+        CancellationToken cancellationToken)
+    {
+        string space = pass.Resource.Namespace;
+        KeyPolicy policy = new(space, store.Key, store.GetAccess);
+        foreach ((int index, AccessKeySpec.Permission permission) in permissions.Index())
+        {
+            ResourceKey bucket = new(ResourceKind.Bucket, permission.Namespace ?? space, permission.Name);
+            policy.Add(index, permission, await pass.FindAsync(bucket, cancellationToken));
+        }
+
+        return policy;
+    }
+
     /// <summary>Returns null if nothing is granted.</summary>
-    public JsonElement? Build() =>
-        _statements.Count == 0 ? null : JsonSerializer.SerializeToElement(new { Version = "2012-10-17", Statement = _statements });
+    public JsonElement? Build(string cluster) =>
+        _statements.Count == 0 ? null : IssuedPolicy.Build(cluster, _statements);
 
     /// <summary>Adds an entry of spec.buckets. It never throws, because a bad entry must not delay the revocation of another.</summary>
     public void Add(int index, AccessKeySpec.Permission permission, Resource? bucket)
@@ -28,6 +50,7 @@ internal sealed class KeyPolicy(string space, ResourceKey store, Func<string, Na
         {
             string name = Check($"spec.buckets[{index}]", permission, bucket);
             Allow(name, bucket!.Uid, permission.Access, permission.Prefix);
+            Buckets.Add(name);
             FirstBucket = index == 0 ? name : FirstBucket;
         }
         catch (ResourceException refusal)

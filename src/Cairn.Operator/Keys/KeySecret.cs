@@ -10,7 +10,7 @@ using k8s.Models;
 namespace Cairn.Operator.Keys;
 
 /// <summary>The Secret of an AccessKey, under the variable names of the AWS SDKs.</summary>
-internal sealed class KeySecret(Reconciliation pass, V1Secret secret)
+internal sealed class KeySecret(Reconciliation pass, V1Secret secret, bool isAdopted)
 {
     private const string SecretKeyName = "AWS_SECRET_ACCESS_KEY";
     private const string PreviousAnnotation = $"{ResourceKind.Group}/previous-key";
@@ -30,10 +30,20 @@ internal sealed class KeySecret(Reconciliation pass, V1Secret secret)
         V1Secret secret = await pass.Kubernetes.CoreV1
             .ReadNamespacedSecretAsync(name, pass.Resource.Namespace, cancellationToken: cancellationToken).OrNullAsync()
             ?? new V1Secret { Metadata = new V1ObjectMeta { Name = name, OwnerReferences = [pass.Resource.OwnerReference] } };
-        return pass.Resource.Owns(secret.Metadata)
-            ? new KeySecret(pass, secret)
-            : throw new ResourceException(
-                "SecretTaken", $"spec.secretName: The Secret {name} does not belong to this AccessKey. Delete it, or use another name.");
+        if (pass.Resource.Owns(secret.Metadata))
+        {
+            return new KeySecret(pass, secret, isAdopted: false);
+        }
+
+        bool isIssued = secret.GetAnnotation(RevisionAnnotation) is not null;
+        if (isIssued && await pass.TryAdoptAsync(secret.Metadata, cancellationToken))
+        {
+            return new KeySecret(pass, secret, isAdopted: true);
+        }
+
+        throw new ResourceException(
+            "SecretTaken",
+            $"spec.secretName: The Secret {name} does not belong to this AccessKey. Delete it, or use another name.");
     }
 
     /// <summary>Writes the Secret if it differs. That fails with a conflict if it has changed since it was read.</summary>
@@ -49,7 +59,8 @@ internal sealed class KeySecret(Reconciliation pass, V1Secret secret)
             ["BUCKET_NAME"] = bucket,
             ["ca.crt"] = store.TrustedAuthorities?.ExportCertificatePems(),
         };
-        if (values.All(value => secret.FindText(value.Key) == value.Value))
+        bool isMarked = !isAdopted && secret.GetAnnotation(RevisionAnnotation) is not null;
+        if (isMarked && values.All(value => secret.FindText(value.Key) == value.Value))
         {
             return;
         }

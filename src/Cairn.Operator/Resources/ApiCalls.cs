@@ -24,6 +24,9 @@ internal static class ApiCalls
 
     public static bool IsConflict(Exception failure) => failure is HttpOperationException { Response.StatusCode: HttpStatusCode.Conflict };
 
+    public static bool IsForbidden(Exception failure) =>
+        failure is HttpOperationException { Response.StatusCode: HttpStatusCode.Forbidden };
+
     /// <summary>Describes a failure for a condition or the log.</summary>
     public static string Describe(Exception failure)
     {

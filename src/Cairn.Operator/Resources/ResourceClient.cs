@@ -9,12 +9,17 @@ namespace Cairn.Operator.Resources;
 /// <summary>Reads, watches and changes custom resources. It has no cache, so no decision rests on an old copy.</summary>
 /// <param name="client">The connection to the API server.</param>
 /// <param name="namespaces">The managed namespaces. An empty list means all of them.</param>
-internal sealed class ResourceClient(IKubernetes client, IReadOnlyList<string> namespaces)
+/// <param name="ownNamespace">The namespace in which the operator runs.</param>
+internal sealed class ResourceClient(IKubernetes client, IReadOnlyList<string> namespaces, string ownNamespace)
 {
     private const int WatchSeconds = 600;
     private const string Version = ResourceKind.Version;
 
+    private string? _clusterId;
+
     public IKubernetes Kubernetes => client;
+
+    public string OwnNamespace => ownNamespace;
 
     /// <summary>The namespaces that need a watch each. Null stands for the whole cluster.</summary>
     public IReadOnlyList<string?> Scopes { get; } = namespaces.Count == 0 ? [null] : [.. namespaces.Distinct()];
@@ -32,6 +37,35 @@ internal sealed class ResourceClient(IKubernetes client, IReadOnlyList<string> n
         object? json = await client.CustomObjects.GetNamespacedCustomObjectAsync(
             Group, Version, key.Namespace, key.Kind.Plural, key.Name, cancellationToken).OrNullAsync();
         return json is null ? null : new Resource(key.Kind, (JsonElement)json);
+    }
+
+    /// <summary>Lists the resources in the managed namespaces. A kind without a definition has none.</summary>
+    public async Task<List<Resource>> ListAsync(ResourceKind kind, CancellationToken cancellationToken)
+    {
+        object? json = await client.CustomObjects
+            .ListClusterCustomObjectAsync(Group, Version, kind.Plural, cancellationToken: cancellationToken)
+            .OrNullAsync();
+        if (json is not JsonElement list)
+        {
+            return [];
+        }
+
+        IEnumerable<Resource> all = list.GetProperty("items").EnumerateArray().Select(item => new Resource(kind, item));
+        return [.. all.Where(resource => Manages(resource.Namespace))];
+    }
+
+    /// <summary>Identifies this Kubernetes cluster among those that share a store.</summary>
+    /// <remarks>The namespace kube-system cannot be deleted, so its UID lasts as long as the cluster.</remarks>
+    public async Task<string> GetClusterIdAsync(CancellationToken cancellationToken)
+    {
+        if (_clusterId is null)
+        {
+            V1Namespace system =
+                await client.CoreV1.ReadNamespaceAsync("kube-system", cancellationToken: cancellationToken);
+            _clusterId = system.Uid();
+        }
+
+        return _clusterId;
     }
 
     /// <summary>Reports every existing resource and then every change, until the server ends the watch.</summary>

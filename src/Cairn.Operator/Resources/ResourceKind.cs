@@ -14,4 +14,9 @@ internal sealed record ResourceKind(string Name, string Plural)
     public static ResourceKind Bucket { get; } = new("Bucket", "buckets");
 
     public static ResourceKind AccessKey { get; } = new("AccessKey", "accesskeys");
+
+    public static ResourceKind ServiceAccountRole { get; } = new("ServiceAccountRole", "serviceaccountroles");
+
+    /// <summary>The kinds that refer to a store.</summary>
+    public static IReadOnlyList<ResourceKind> Dependents { get; } = [Bucket, AccessKey, ServiceAccountRole];
 }

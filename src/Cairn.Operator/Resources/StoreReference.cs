@@ -1,6 +1,6 @@
 namespace Cairn.Operator.Resources;
 
-/// <summary>The field spec.store of a Bucket or an AccessKey.</summary>
+/// <summary>The field spec.store of a Bucket, an AccessKey or a ServiceAccountRole.</summary>
 internal sealed record StoreReference(string Name, string? Namespace = null, string? Kind = null)
 {
     /// <summary>Returns the store that a resource refers to, or null if it names none or its spec is unreadable.</summary>

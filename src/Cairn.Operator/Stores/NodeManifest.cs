@@ -8,9 +8,17 @@ using k8s.Models;
 namespace Cairn.Operator.Stores;
 
 /// <summary>Builds the StatefulSet of one node.</summary>
-/// <remarks>Invariants: every pod meets the Pod Security Standard "restricted" and has no service account token.</remarks>
+/// <remarks>
+/// Invariants: every pod meets the Pod Security Standard "restricted". It has a service account token only if it
+/// verifies the tokens of others, because the API server does not give its signing keys to anonymous users.
+/// </remarks>
 internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, PodSettings settings)
 {
+    /// <summary>The revision of a pod or a template that the operator has not written in this form.</summary>
+    public const string UnknownRevision = "unknown";
+
+    private const string AccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
+    private const string DefaultMemoryLimit = "2Gi";
     private const string TemplateAnnotation = $"{ResourceKind.Group}/template";
     private const string CertificateFolder = "/etc/cairn/certs";
     private const string StateVolume = "state";
@@ -24,10 +32,27 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
     private IEnumerable<string> Drives => Enumerable.Range(1, spec.DrivesPerNode).Select(drive => $"data{drive}");
 
     /// <summary>Reads the template of a pod. A pod that has lost its annotation is reported as outdated.</summary>
-    public static NodeTemplate ReadTemplate(V1ObjectMeta pod) =>
-        pod.Annotations is { } annotations && annotations.TryGetValue(TemplateAnnotation, out string? json)
-            ? JsonSerializer.Deserialize<NodeTemplate>(json, Resource.JsonOptions)!
-            : new("unknown", StoreNames.MaxNodes);
+    public static NodeTemplate ReadTemplate(V1ObjectMeta pod)
+    {
+        NodeTemplate unknown = new(UnknownRevision, StoreNames.MaxNodes);
+        if (pod.Annotations is null || !pod.Annotations.TryGetValue(TemplateAnnotation, out string? json))
+        {
+            return unknown;
+        }
+
+        try
+        {
+            return JsonSerializer.Deserialize<NodeTemplate>(json, Resource.JsonOptions) ?? unknown;
+        }
+        catch (JsonException)
+        {
+            return unknown;
+        }
+    }
+
+    /// <summary>Returns the number of drives that the pod of a StatefulSet has.</summary>
+    public static int CountDrives(V1StatefulSet set) => CountInitialDrives(set)
+        + (set.Spec.Template.Spec.Volumes?.Count(volume => volume.PersistentVolumeClaim is not null) ?? 0);
 
     /// <summary>Returns the number of drives with which a StatefulSet was created.</summary>
     public static int CountInitialDrives(V1StatefulSet set) =>
@@ -46,7 +71,9 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
     public void Validate()
     {
         CheckVariables("spec.environment", settings.Environment?.Keys);
-        _ = BuildAffinity();
+        CheckKeys("spec.podLabels", settings.PodLabels);
+        CheckKeys("spec.podAnnotations", settings.PodAnnotations);
+        _ = Build(node: 0, new(UnknownRevision, spec.Nodes));
     }
 
     public V1StatefulSetSpec Build(int node, NodeTemplate template)
@@ -62,8 +89,8 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
             {
                 Metadata = new()
                 {
-                    Labels = labels,
-                    Annotations = new Dictionary<string, string>
+                    Labels = labels.Concat(settings.PodLabels ?? []).ToDictionary(),
+                    Annotations = new Dictionary<string, string>(settings.PodAnnotations ?? [])
                     {
                         [TemplateAnnotation] = JsonSerializer.Serialize(template, Resource.JsonOptions),
                     },
@@ -74,8 +101,11 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
         };
     }
 
-    public List<V1PersistentVolumeClaim> BuildClaims() =>
-        [.. Drives.Select(drive => BuildClaim(drive, spec.DriveSize)), BuildClaim(StateVolume, "1Gi")];
+    public List<V1PersistentVolumeClaim> BuildClaims()
+    {
+        ResourceQuantity size = Quantity.Parse("spec.driveSize", spec.DriveSize);
+        return [.. Drives.Select(drive => BuildClaim(drive, size)), BuildClaim(StateVolume, new("1Gi"))];
+    }
 
     private V1PodSpec BuildPod(V1Container container)
     {
@@ -89,27 +119,21 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
 
         return new()
         {
-            AutomountServiceAccountToken = false,
+            AutomountServiceAccountToken = settings.ServiceAccounts is not null,
 
             // Service links are variables such as CAIRN_PORT, which look like settings.
             EnableServiceLinks = false,
 
             // A node serves for 5 s, waits up to 30 s for requests in flight, and then closes its drives.
             TerminationGracePeriodSeconds = 60,
-            SecurityContext = new()
-            {
-                RunAsNonRoot = true,
-                RunAsUser = ImageUser,
-                RunAsGroup = ImageUser,
-                FsGroup = ImageUser,
-                FsGroupChangePolicy = "OnRootMismatch",
-                SeccompProfile = new() { Type = "RuntimeDefault" },
-            },
+            SecurityContext = BuildSecurityContext(),
+            PriorityClassName = settings.PriorityClassName,
             ImagePullSecrets = settings.ImagePullSecrets?.Select(name => new V1LocalObjectReference { Name = name }).ToList(),
             NodeSelector = settings.NodeSelector,
             Tolerations = Parse<List<V1Toleration>>("spec.tolerations", settings.Tolerations),
             Affinity = BuildAffinity(),
-            TopologySpreadConstraints =
+            TopologySpreadConstraints = Parse<List<V1TopologySpreadConstraint>>(
+                "spec.topologySpreadConstraints", settings.TopologySpreadConstraints) ??
             [
                 new()
                 {
@@ -122,6 +146,18 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
             Containers = [container],
             Volumes = volumes,
         };
+    }
+
+    // A context in the spec replaces the IDs, so an empty one leaves them to the platform.
+    private V1PodSecurityContext BuildSecurityContext()
+    {
+        V1PodSecurityContext context =
+            Parse<V1PodSecurityContext>("spec.podSecurityContext", settings.PodSecurityContext)
+            ?? new() { RunAsUser = ImageUser, RunAsGroup = ImageUser, FsGroup = ImageUser };
+        context.RunAsNonRoot = true;
+        context.FsGroupChangePolicy ??= "OnRootMismatch";
+        context.SeccompProfile ??= new() { Type = "RuntimeDefault" };
+        return context;
     }
 
     private V1Affinity BuildAffinity()
@@ -138,6 +174,7 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
     {
         Name = "cairn",
         Image = settings.Image,
+        ImagePullPolicy = settings.ImagePullPolicy,
         Args = ["server", names.Drives(template.Nodes, spec.DrivesPerNode)],
         EnvFrom =
         [
@@ -158,7 +195,7 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
             ReadOnlyRootFilesystem = true,
             Capabilities = new() { Drop = ["ALL"] },
         },
-        Resources = new() { Requests = ReadQuantities("requests"), Limits = ReadQuantities("limits") },
+        Resources = BuildResources(),
         VolumeMounts =
         [
             .. Drives.Select(drive => new V1VolumeMount { Name = drive, MountPath = $"/{drive}" }),
@@ -179,6 +216,15 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
 
         // The removal of an endpoint takes a few seconds to reach every kube-proxy.
         variables.TryAdd("CAIRN_LEAVE_SECONDS", "5");
+        if (settings.ServiceAccounts is { } accounts)
+        {
+            const string Discovery = "https://kubernetes.default.svc/.well-known/openid-configuration";
+            variables.TryAdd("CAIRN_IDENTITY_OPENID_CONFIG_URL_KUBERNETES", Discovery);
+            variables.TryAdd("CAIRN_IDENTITY_OPENID_TOKEN_PATH_KUBERNETES", $"{AccountFolder}/token");
+            variables["CAIRN_IDENTITY_OPENID_CLIENT_ID_KUBERNETES"] = accounts.Audience;
+            string trusted = variables.GetValueOrDefault("SSL_CERT_DIR", "/etc/ssl/certs");
+            variables["SSL_CERT_DIR"] = $"{AccountFolder}:{trusted}";
+        }
 
         // Kubernetes would expand $(NAME) in a value.
         return
@@ -209,19 +255,44 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
         FailureThreshold = failures,
     };
 
-    private V1PersistentVolumeClaim BuildClaim(string name, string size) => new()
+    private V1PersistentVolumeClaim BuildClaim(string name, ResourceQuantity size) => new()
     {
         Metadata = new() { Name = name },
         Spec = new()
         {
             AccessModes = ["ReadWriteOnce"],
             StorageClassName = spec.StorageClass,
-            Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = new(size) } },
+            Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = size } },
         },
     };
 
-    private Dictionary<string, ResourceQuantity>? ReadQuantities(string kind) =>
-        settings.Resources?.GetValueOrDefault(kind)?.ToDictionary(pair => pair.Key, pair => new ResourceQuantity(pair.Value.ToString()));
+    // Without a limit, a node would plan with the memory of the whole machine.
+    private V1ResourceRequirements BuildResources()
+    {
+        Dictionary<string, ResourceQuantity> requests = ReadQuantities("requests");
+        Dictionary<string, ResourceQuantity> limits = ReadQuantities("limits");
+        ResourceQuantity memory = new(DefaultMemoryLimit);
+        if (requests.GetValueOrDefault("memory") is { } requested && requested.ToDecimal() > memory.ToDecimal())
+        {
+            memory = requested;
+        }
+
+        limits.TryAdd("memory", memory);
+        return new() { Requests = requests, Limits = limits };
+    }
+
+    private Dictionary<string, ResourceQuantity> ReadQuantities(string kind) =>
+        (settings.Resources?.GetValueOrDefault(kind) ?? []).ToDictionary(
+            pair => pair.Key, pair => Quantity.Parse($"spec.resources.{kind}.{pair.Key}", pair.Value.ToString()));
+
+    private static void CheckKeys(string field, Dictionary<string, string>? values)
+    {
+        const string Prefix = $"{ResourceKind.Group}/";
+        if (values?.Keys.FirstOrDefault(key => key.StartsWith(Prefix, StringComparison.Ordinal)) is { } reserved)
+        {
+            throw ResourceException.Invalid(field, $"The operator controls keys with {Prefix}. Remove {reserved}.");
+        }
+    }
 
     private static T? Parse<T>(string field, JsonElement? json)
         where T : class

@@ -29,10 +29,17 @@ internal static class PodReading
         {
             Template = set is null ? null : NodeManifest.ReadTemplate(set.Spec.Template.Metadata),
             IsTemplateObserved = set?.Status?.ObservedGeneration >= set?.Metadata.Generation,
-            Pod = pod is null ? null : NodeManifest.ReadTemplate(pod.Metadata),
+            Pod = pod is null ? null : ReadTemplate(set, pod),
             Health = health,
             Problem = problem,
         };
+    }
+
+    private static NodeTemplate ReadTemplate(V1StatefulSet? set, V1Pod pod)
+    {
+        NodeTemplate template = NodeManifest.ReadTemplate(pod.Metadata);
+        bool hasDrifted = set is not null && NodeDrift.Affects(set, pod);
+        return hasDrifted ? template with { Revision = NodeManifest.UnknownRevision } : template;
     }
 
     private static string Explain(V1PodStatus? status)

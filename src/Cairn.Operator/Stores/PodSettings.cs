@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Cairn.Operator.Connections;
 using Cairn.Operator.Resources;
 
 namespace Cairn.Operator.Stores;
@@ -30,6 +31,20 @@ internal sealed record PodSettings
     public JsonElement? Tolerations { get; init; }
 
     public string? Restart { get; init; }
+
+    public string? ImagePullPolicy { get; init; }
+
+    public Dictionary<string, string>? PodLabels { get; init; }
+
+    public Dictionary<string, string>? PodAnnotations { get; init; }
+
+    public string? PriorityClassName { get; init; }
+
+    public JsonElement? PodSecurityContext { get; init; }
+
+    public JsonElement? TopologySpreadConstraints { get; init; }
+
+    public ServiceAccountOptions? ServiceAccounts { get; init; }
 
     /// <summary>The number of drives that each node has gained since the Store was created, or null for none.</summary>
     public int? AddedDrives { get; init; }

@@ -5,6 +5,7 @@ using Cairn.Operator.Control;
 using Cairn.Operator.Resources;
 using Cairn.Operator.Stores.Planning;
 using k8s.Autorest;
+using k8s.Models;
 
 namespace Cairn.Operator.Stores;
 
@@ -32,7 +33,7 @@ internal sealed class StorePass
         _spec = pass.Resource.ReadSpec<StoreSpec>();
         _settings = pass.Resource.ReadSpec<PodSettings>();
         _names = new(pass.Resource.Namespace, pass.Resource.Name);
-        _objects = new(pass.Kubernetes, pass.Resource, _names);
+        _objects = new(pass.Kubernetes, pass, _names);
         _zones = new(pass, _names, _objects);
         _status = pass.Resource.ReadStatus<StoreStatus>() with
         {
@@ -52,15 +53,23 @@ internal sealed class StorePass
         S3ClientOptions options = await new StoreAddress(_status.Endpoint, _status.CredentialsSecret, _status.CaSecret, _status.Region!)
             .ReadOptionsAsync(_pass.Kubernetes, _names.Namespace, cancellationToken);
         await _objects.ReadAsync(cancellationToken);
-        int? createdDrives = _objects.Sets.Min(set => (int?)NodeManifest.CountInitialDrives(set));
-        int initialDrives = _status.InitialDrivesPerNode ?? createdDrives ?? _spec.DrivesPerNode;
-        _status = _status with { InitialDrivesPerNode = initialDrives };
+        _status = _status with { InitialDrivesPerNode = _status.InitialDrivesPerNode ?? CountInitialDrives() };
         StoreRevisions revisions = new(_names, _spec, _settings, _status);
+        string? drift = await TryRepairNodesAsync(revisions, cancellationToken);
         StoreNodes nodes = new(_names, _objects, options, revisions.CountDrives(_status.Checkpoint?.Revision ?? ""));
         ObservedStore store = await ObserveAsync(nodes, revisions, cancellationToken);
         await SupplyPodsAsync(store, cancellationToken);
+        if (nodes.CanWrite)
+        {
+            await new SavedConnections(_pass.Resources).EnsureAsync(_pass.Resource, options, cancellationToken);
+        }
 
         StoreDecision decision = StorePlanner.Plan(store);
+        if (drift is not null && decision.Action is StoreAction.None or StoreAction.Wait)
+        {
+            decision = decision with { Reason = "Drifted", Message = drift, IsWarning = true };
+        }
+
         bool isCheckpointNew = _status.Checkpoint is null || decision.Checkpoint is not null;
         Report(store, nodes, revisions, decision);
         if (isCheckpointNew)
@@ -95,6 +104,64 @@ internal sealed class StorePass
         }
 
         return decision.Action == StoreAction.None ? IdlePeriod : TimeSpan.Zero;
+    }
+
+    // A Store that has adopted its StatefulSets has no status, from which the API server could refuse fewer drives.
+    private int CountInitialDrives()
+    {
+        int? mounted = _objects.Sets.Min(set => (int?)NodeManifest.CountDrives(set));
+        if (mounted > _spec.DrivesPerNode)
+        {
+            throw ResourceException.Invalid(
+                "spec.drivesPerNode", $"The existing nodes have {mounted} drives each. Specify at least as many.");
+        }
+
+        return _objects.Sets.Min(set => (int?)NodeManifest.CountInitialDrives(set)) ?? _spec.DrivesPerNode;
+    }
+
+    /// <returns>Null on success, and otherwise a sentence about a repair that Kubernetes has refused.</returns>
+    private async Task<string?> TryRepairNodesAsync(StoreRevisions revisions, CancellationToken cancellationToken)
+    {
+        if (_status.Checkpoint is not { } checkpoint)
+        {
+            return null;
+        }
+
+        string? refusal = null;
+        for (int node = 0; node < StoreNames.MaxNodes; node++)
+        {
+            if (_objects.FindSet(node) is not { } set || NodeDrift.IsChecked(set))
+            {
+                continue;
+            }
+
+            NodeTemplate template = NodeManifest.ReadTemplate(set.Spec.Template.Metadata);
+            if (template.Revision == NodeManifest.UnknownRevision)
+            {
+                int count = Math.Max(checkpoint.Nodes, node + 1);
+                template = new(checkpoint.Revision, count) { NeedsZone = !checkpoint.IsFormed };
+            }
+
+            // The settings of other revisions are no longer known, and the planner replaces such a template anyway.
+            bool isKnown = template.Revision == checkpoint.Revision || template.Revision == revisions.DesiredRevision;
+            NodeManifest manifest = revisions.CreateManifest(template.Revision, _status.DrivesPerNode);
+            V1StatefulSetSpec? wanted = isKnown ? manifest.Build(node, template) : null;
+            try
+            {
+                if (await _objects.RepairNodeAsync(node, wanted, cancellationToken))
+                {
+                    string message = $"Restored the StatefulSet {set.Name()}, which differed from the Store.";
+                    await _pass.RecordEventAsync("Repaired", message, isWarning: true, cancellationToken);
+                }
+            }
+            catch (HttpOperationException failure) when (!ApiCalls.IsConflict(failure))
+            {
+                // The pass continues, because a new spec may be what an admission policy demands.
+                refusal = $"The StatefulSet {set.Name()} cannot be restored. {ApiCalls.Describe(failure)}";
+            }
+        }
+
+        return refusal;
     }
 
     private async Task<ObservedStore> ObserveAsync(
@@ -137,7 +204,8 @@ internal sealed class StorePass
         foreach (ObservedNode node in store.Nodes.Where(node => node is { Template: not null, IsReady: false }))
         {
             NodeManifest manifest = new(_names, _spec, _settings);
-            await _objects.EnsureAddedClaimsAsync(node.Index, manifest.BuildClaims(), cancellationToken);
+            V1StatefulSetSpec set = _objects.FindSet(node.Index)!.Spec;
+            await _objects.EnsureAddedClaimsAsync(node.Index, set, manifest.BuildClaims(), cancellationToken);
         }
     }
 

@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Cairn.Operator.Resources;
+
 namespace Cairn.Operator.Stores;
 
 /// <summary>The fields of a Store's spec that are not pod settings. The CRD has their defaults and ranges.</summary>
@@ -7,6 +10,7 @@ internal sealed record StoreSpec
 
     public required int DrivesPerNode { get; init; }
 
+    [JsonConverter(typeof(QuantityConverter))]
     public required string DriveSize { get; init; }
 
     public string? ErasureCode { get; init; }

@@ -14,7 +14,10 @@ internal static partial class OperatorCommand
     {
         Option<string> kubeconfig = new("--kubeconfig") { Description = "A kubeconfig file. The default is the pod's service account." };
         Option<string[]> namespaces = new("--namespace") { Description = "A namespace to manage. Repeatable. The default is all of them." };
-        Option<string> health = new("--health-url") { Description = "Where to serve /health/live, such as http://*:8080." };
+        Option<string> health = new("--health-url")
+        {
+            Description = "Where to serve /health/live and /metrics, such as http://*:8080.",
+        };
         Option<int> lease = new("--lease-seconds")
         {
             Description = "How long a standby operator waits for a silent leader.",
@@ -22,7 +25,7 @@ internal static partial class OperatorCommand
         };
         CommandWithExamples command = new(
             "operator",
-            "Runs the Kubernetes operator, which manages Store, ExternalStore, Bucket and AccessKey resources.",
+            "Runs the Kubernetes operator, which manages stores, buckets, access keys and roles.",
             [new("Manage two namespaces", "cairn operator --namespace storage --namespace shop")])
         {
             kubeconfig, namespaces, health, lease,

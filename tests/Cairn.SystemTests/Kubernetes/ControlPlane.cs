@@ -38,6 +38,14 @@ internal sealed class ControlPlane : IAsyncDisposable
     /// <summary>The output of all operators that were started.</summary>
     public string OperatorLog => string.Join("\n---\n", _operators.Select(process => process.Log));
 
+    /// <summary>The address of the API server, which is also the issuer of its tokens.</summary>
+    public string Url => $"https://127.0.0.1:{_port}";
+
+    public string CertificatePath => _folder.Combine("public.crt");
+
+    /// <summary>The key with which the API server signs tokens.</summary>
+    public string SigningKeyPath => _folder.Combine("accounts.key");
+
     private string EtcdUrl => $"http://127.0.0.1:{_port + 1}";
 
     /// <summary>Starts the servers, creates the namespaces and installs the chart.</summary>
@@ -55,7 +63,7 @@ internal sealed class ControlPlane : IAsyncDisposable
         // The garbage collector looks for new kinds only every 30 seconds, so it starts after the chart has defined them.
         _servers.Add(new LoggedProcess(
             Program("kube-controller-manager"),
-            "--kubeconfig=admin.yaml", "--secure-port=0", "--leader-elect=false",
+            "--kubeconfig=admin.yaml", "--secure-port=0", "--leader-elect=false", "--kube-api-qps=200",
             "--controllers=statefulset,garbagecollector,namespace,serviceaccount,disruption,endpointslice,clusterrole-aggregation"));
         ProgramResult token = await Kubectl.CallAsync("create", "token", Release, "--namespace", OperatorNamespace);
         WriteKubeconfig("operator", token.Output.Trim(), OperatorNamespace);
@@ -70,7 +78,7 @@ internal sealed class ControlPlane : IAsyncDisposable
             $"--etcd-servers={EtcdUrl}", "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", $"--secure-port={_port}",
             "--endpoint-reconciler-type=none", "--tls-cert-file=public.crt", "--tls-private-key-file=private.key",
             "--token-auth-file=tokens.csv", "--authorization-mode=RBAC", "--service-cluster-ip-range=10.0.0.0/24",
-            "--service-account-issuer=https://kubernetes.test", "--service-account-key-file=accounts.key",
+            $"--service-account-issuer={Url}", "--service-account-key-file=accounts.key",
             "--service-account-signing-key-file=accounts.key");
         _servers.Add(server);
         await server.WaitForLogAsync("Serving securely");
@@ -93,6 +101,13 @@ internal sealed class ControlPlane : IAsyncDisposable
             ]);
         _operators.Add(process);
         return process;
+    }
+
+    /// <summary>Kills the leader and removes its lease, so that the next operator leads at once.</summary>
+    public async Task KillOperatorAsync(LoggedProcess leader)
+    {
+        await leader.DisposeAsync();
+        await Kubectl.CallAsync("-n", OperatorNamespace, "delete", $"lease/{Release}", "--ignore-not-found");
     }
 
     public async Task ApplyAsync(string yaml) => (await TryApplyAsync(yaml)).EnsureSuccess();

@@ -36,9 +36,7 @@ public sealed partial class OperatorTests
         await SetFinalizersAsync("blog", "accesskey/forced", "null");
         await store.DeleteAsync("blog", "accesskey/forced");
 
-        await Plane.ApplyAsync(Bucket("shop", "forced"));
-        await Plane.WaitForAsync("buckets", "shop", "forced", "Provisioned");
-        await AssertDeniedAsync(client.PutObjectAsync("forced", "a", Content, Token));
+        await Eventually.HoldsAsync(async () => !await CanWriteAsync(client, "forced"));
     }
 
     [Fact]
@@ -47,7 +45,7 @@ public sealed partial class OperatorTests
         await Plane.ApplyAsync(store.Store("gone") + Bucket("shop", "reused", store: "gone") + Key("shop", "reused", store: "gone"));
         using S3Client client = await store.ConnectAsync("shop", "reused");
         await store.DeleteAsync("storage", "externalstore/gone");
-        await store.DeleteAsync("shop", "bucket/reused", "accesskey/reused");
+        await Plane.WaitForAsync("buckets", "shop", "reused", "StoreNotFound");
         Assert.True(await client.HasBucketAsync("reused", Token));
 
         await store.Root.DeleteBucketAsync("reused", Token);

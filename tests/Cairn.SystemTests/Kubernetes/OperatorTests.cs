@@ -142,6 +142,7 @@ public sealed partial class OperatorTests(SharedStore store) : IClassFixture<Sha
     [Theory]
     [InlineData("get secrets -n shop", "yes")]
     [InlineData("get secrets -n default", "no")]
+    [InlineData("patch stores -n shop", "no")]
     [InlineData("list secrets -n shop", "no")]
     [InlineData("delete persistentvolumeclaims -n storage", "no")]
     public async Task The_chart_limits_the_operator(string request, string expected)

@@ -9,7 +9,7 @@ using k8s;
 namespace Cairn.SystemTests.Kubernetes;
 
 /// <summary>A store with TLS outside Kubernetes, which the namespaces shop and blog share through the operator.</summary>
-/// <remarks>The ExternalStores main and alias both lead to it. The chart restricts the operator to three namespaces.</remarks>
+/// <remarks>The ExternalStores main and alias both lead to it. The chart restricts the operator to some namespaces.</remarks>
 public sealed class SharedStore : IAsyncLifetime
 {
     private readonly ScratchFolder _folder = new();
@@ -24,22 +24,43 @@ public sealed class SharedStore : IAsyncLifetime
 
     internal LoggedProcess Leader { get; set; } = null!;
 
-    public async ValueTask InitializeAsync()
+    internal S3ClientOptions RootOptions { get; private set; } = null!;
+
+    internal string CertificatePath => _folder.Combine("public.crt");
+
+    public ValueTask InitializeAsync() => new(StartAsync(["storage", "shop", "blog", "doomed"], isRestricted: true));
+
+    internal async Task StartAsync(string[] namespaces, bool isRestricted)
     {
+        string managed = $"--set=namespaces={{{string.Join(',', namespaces)}}}";
+        await Plane.StartAsync(namespaces, isRestricted ? [managed] : []);
+
+        // This is what a kubelet mounts into a pod.
+        string account = _folder.CreateFolder("account");
+        File.Copy(Plane.CertificatePath, Path.Combine(account, "ca.crt"));
+        await Plane.Kubectl.CallAsync("-n", "storage", "create", "serviceaccount", "node");
+        ProgramResult token = await Plane.Kubectl.CallAsync("-n", "storage", "create", "token", "node");
+        await File.WriteAllTextAsync(Path.Combine(account, "token"), token.Output.Trim());
+
         TestCertificate certificate = new(_folder.Location);
         string pem = await File.ReadAllTextAsync(certificate.CertificatePath);
         Node = await ProcessNode.StartNewAsync(new ProcessNodeOptions
         {
             Certificate = certificate,
             DriveCount = 1,
-            Environment = new Dictionary<string, string> { ["SSL_CERT_FILE"] = certificate.CertificatePath },
+            Environment = new Dictionary<string, string>
+            {
+                ["SSL_CERT_FILE"] = certificate.CertificatePath,
+                ["SSL_CERT_DIR"] = account,
+                ["CAIRN_IDENTITY_OPENID_CONFIG_URL_KUBERNETES"] = $"{Plane.Url}/.well-known/openid-configuration",
+                ["CAIRN_IDENTITY_OPENID_CLIENT_ID_KUBERNETES"] = "cairn",
+                ["CAIRN_IDENTITY_OPENID_TOKEN_PATH_KUBERNETES"] = Path.Combine(account, "token"),
+            },
         });
         S3ClientOptions root = TestEndpoint.Of(Node).ToOptions() with { TrustedAuthorities = [X509Certificate2.CreateFromPem(pem)] };
         (Root, Admin) = (new S3Client(root), new AdminClient(root));
-        await Plane.StartAsync(["storage", "shop", "blog"], "--set", "namespaces={storage,shop,blog}");
-        await Plane.Kubectl.CallAsync(
-            "-n", "storage", "create", "secret", "generic", "root", $"--from-file=ca.crt={certificate.CertificatePath}",
-            $"--from-literal=CAIRN_ROOT_USER={Node.AccessKey}", $"--from-literal=CAIRN_ROOT_PASSWORD={Node.SecretKey}");
+        RootOptions = root;
+        await CreateRootSecretAsync("storage");
         await Plane.ApplyAsync(Store("main") + Store("alias"));
         Leader = Plane.StartOperator(leaseSeconds: 8);
         await Plane.WaitForAsync("externalstores", "storage", "main", "Connected");
@@ -62,12 +83,52 @@ public sealed class SharedStore : IAsyncLifetime
         Manifest("AccessKey", space, name, $"store: {{kind: ExternalStore, namespace: storage, name: {store}}}, "
             + $"buckets: [{{namespace: shop, name: {name}, access: {access}}}], {fields}");
 
+    /// <summary>A ServiceAccountRole for the account and for the Bucket in shop that have its name.</summary>
+    internal static string Role(string space, string name, string access = "ReadWrite", string store = "main") =>
+        Key(space, name, access, $"serviceAccountName: {name}", store)
+            .Replace("kind: AccessKey", "kind: ServiceAccountRole", StringComparison.Ordinal);
+
+    /// <summary>Returns whether the store accepts an upload, and throws for any failure but a refusal.</summary>
+    internal static async Task<bool> CanWriteAsync(S3Client client, string bucket)
+    {
+        try
+        {
+            await client.PutObjectAsync(bucket, "probe", new byte[1], TestContext.Current.CancellationToken);
+            return true;
+        }
+        catch (S3Exception failure) when (failure.Status == HttpStatusCode.Forbidden)
+        {
+            return false;
+        }
+    }
+
     internal static async Task AssertDeniedAsync(Task request) =>
         Assert.Equal(HttpStatusCode.Forbidden, (await Assert.ThrowsAsync<S3Exception>(() => request)).Status);
 
     internal string Store(string name, string namespaces = "shop, blog", string fields = "caSecret: root") => Manifest(
         "ExternalStore", "storage", name, $"endpoint: '{Node.Endpoint}', credentialsSecret: root, access: [{{namespaces: [{namespaces}], "
-            + $"create: ['*'], adopt: ['*'], allowPublic: true, replicationTargets: ['{Node.Endpoint}copies']}}], {fields}");
+            + $"create: ['*'], adopt: ['*'], allowPublic: true, replicationTargets: ['{Node.Endpoint}copies']}}], "
+            + $"serviceAccounts: {{audience: cairn}}, {fields}");
+
+    internal Task CreateRootSecretAsync(string space) => Plane.Kubectl.CallAsync(
+        "-n", space, "create", "secret", "generic", "root", $"--from-file=ca.crt={CertificatePath}",
+        $"--from-literal=CAIRN_ROOT_USER={Node.AccessKey}", $"--from-literal=CAIRN_ROOT_PASSWORD={Node.SecretKey}");
+
+    /// <summary>Replaces the operator, which then passes over all resources. The action runs in between.</summary>
+    internal async Task RestartOperatorAsync(
+        Func<Task>? whileAwayAsync = null, int healthPort = 0, int leaseSeconds = 8)
+    {
+        await Plane.KillOperatorAsync(Leader);
+        try
+        {
+            await (whileAwayAsync?.Invoke() ?? Task.CompletedTask);
+        }
+        finally
+        {
+            Leader = Plane.StartOperator(healthPort: healthPort, leaseSeconds: leaseSeconds);
+            await Leader.WaitForLogAsync("now the leader");
+        }
+    }
 
     internal async Task<Dictionary<string, string>> ReadSecretAsync(string space, string name)
     {

@@ -151,6 +151,8 @@ public sealed partial class StoreJourneyTests : IAsyncLifetime
             ("main", "environment: {CAIRN_ROOT_USER: me}", "InvalidSpec", "spec.environment: The operator controls CAIRN_ROOT_USER"),
             ("typo", "nodeAffinity: {required: {}}", "InvalidSpec", "spec.nodeAffinity.required"),
             ("cpu", "resources: {requests: {cpu: 2}, limits: {cpu: 500m}}", "InvalidSpec", "spec.resources.requests"),
+            ("lots", "resources: {limits: {memory: lots}}", "InvalidSpec", "spec.resources.limits.memory"),
+            ("label", "podLabels: {cairn.storage/store: main}", "InvalidSpec", "spec.podLabels"),
             ("taint", "tolerations: [{key: a, operator: Maybe}]", "InvalidSpec", "spec.tolerations[0].operator"),
             ("reader", "environmentSecret: other-root", "SecretNotFound", "spec.environmentSecret"),
             ("secure", "tlsSecret: missing", "SecretNotFound", "spec.tlsSecret"),

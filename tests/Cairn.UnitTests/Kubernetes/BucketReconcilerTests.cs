@@ -12,9 +12,9 @@ namespace Cairn.UnitTests.Kubernetes;
 public sealed class BucketReconcilerTests
 {
     [Theory]
-    [InlineData(null, typeof(ResourceException))]
-    [InlineData("photos", typeof(HttpRequestException))]
-    public async Task A_forbidden_bucket_reaches_the_store_only_if_it_can_have_keys(string? bucketName, Type expected)
+    [InlineData(null)]
+    [InlineData("photos")]
+    public async Task A_forbidden_bucket_does_not_reach_the_store(string? bucketName)
     {
         JsonElement json = JsonSerializer.SerializeToElement(
             new { metadata = new { @namespace = "shop", name = "photos", uid = "1" }, status = new { bucketName } });
@@ -27,9 +27,9 @@ public sealed class BucketReconcilerTests
             SecretKey = "password",
             ConnectAsync = _ => throw new IOException("The store is unreachable."),
         };
-        using ConnectedStore store = new(spec.Store.Resolve("shop"), options, rules: []);
+        using ConnectedStore store = new(spec.Store.Resolve("shop"), options, new StoreRules());
 
-        await Assert.ThrowsAsync(
-            expected, () => new BucketReconciler().ApplyAsync(pass, store, spec, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<ResourceException>(
+            () => new BucketReconciler().ApplyAsync(pass, store, spec, TestContext.Current.CancellationToken));
     }
 }

@@ -47,7 +47,7 @@ public sealed class KeyPolicyTests
         AccessRule rule = new() { Namespaces = ["shop", "blog", "wiki"], Create = ["photos"] };
         KeyPolicy policy = new(space, new(ResourceKind.Store, "storage", "main"), name => new NamespaceAccess([rule], name));
         policy.Add(0, permission, new Resource(ResourceKind.Bucket, JsonElement.Parse(bucket)));
-        Assert.Equal(policy.Refusal is null, policy.Build() is not null);
+        Assert.Equal(policy.Refusal is null, policy.Build("cluster") is not null);
         return policy.Refusal?.Reason;
     }
 }

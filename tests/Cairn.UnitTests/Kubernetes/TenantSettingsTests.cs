@@ -67,8 +67,24 @@ public sealed class TenantSettingsTests
 
     [Fact]
     public void Every_bucket_gets_the_ownership_tags_and_the_default_quota() => Assert.Equal(
-        """{"tags":{"cairn.storage/owner":"shop/photos","cairn.storage/uid":"1"},"quota":"1GiB"}""",
+        """{"tags":{"cairn.storage/owner":"shop/photos","cairn.storage/uid":"1","cairn.storage/cluster":""},"""
+            + "\"quota\":\"1GiB\"}",
         Read("{'tags': 'none'}", Strict).ToJsonString());
+
+    [Theory]
+    [InlineData("500Gi", "500GiB")]
+    [InlineData("1.5Ti", "1536GiB")]
+    [InlineData(".5Gi", "512MiB")]
+    [InlineData("1Pi", "1024TiB")]
+    [InlineData("1e9", "1000000000B")]
+    [InlineData("500G", "500GiB")]
+    public void Quotas_and_their_limits_can_be_quantities(string written, string expected)
+    {
+        AccessRule rule = Strict with { MaxQuota = written };
+
+        Assert.Equal(expected, (string?)Read($"{{'quota': '{written}'}}", rule)["quota"]);
+        Assert.Equal(expected, (string?)Read("{}", rule)["quota"]);
+    }
 
     [Theory]
     [InlineData("https://s3.test/shop-declared", null)]

@@ -28,6 +28,7 @@ spec:
               properties:
                 name: {type: string, maxLength: 63}
             spec:
+              description: The desired state.
               type: object
               required: [store, buckets]
               x-kubernetes-validations:
@@ -41,9 +42,21 @@ spec:
                   type: object
                   required: [name]
                   properties:
-                    kind: {type: string, enum: [Store, ExternalStore], default: Store}
-                    namespace: {type: string, maxLength: 63, pattern: "^[a-z0-9-]+$"}
-                    name: {type: string, maxLength: 253, pattern: "^[a-z0-9][a-z0-9.-]*$"}
+                    kind:
+                      description: The kind of the store's resource.
+                      type: string
+                      enum: [Store, ExternalStore]
+                      default: Store
+                    namespace:
+                      description: The namespace of the store's resource.
+                      type: string
+                      maxLength: 63
+                      pattern: "^[a-z0-9-]+$"
+                    name:
+                      description: The name of the store's resource.
+                      type: string
+                      maxLength: 253
+                      pattern: "^[a-z0-9][a-z0-9.-]*$"
                 secretName:
                   description: The Secret to create. It defaults to the name of this resource.
                   type: string
@@ -59,32 +72,59 @@ spec:
                     type: object
                     required: [name, access]
                     properties:
-                      name: {type: string, maxLength: 253, pattern: "^[a-z0-9][a-z0-9.-]*$"}
-                      namespace: {type: string, maxLength: 63, pattern: "^[a-z0-9-]+$"}
-                      access: {type: string, enum: [ReadOnly, WriteOnly, ReadWrite]}
+                      name:
+                        description: The name of the Bucket resource.
+                        type: string
+                        maxLength: 253
+                        pattern: "^[a-z0-9][a-z0-9.-]*$"
+                      namespace:
+                        description: The namespace of the Bucket. A Bucket of another namespace must grant the access.
+                        type: string
+                        maxLength: 63
+                        pattern: "^[a-z0-9-]+$"
+                      access:
+                        description: What may be done with the objects. WriteOnly allows uploads, but no deletions.
+                        type: string
+                        enum: [ReadOnly, WriteOnly, ReadWrite]
                       prefix: {type: string, maxLength: 128, description: Limits the access to object keys that begin with this text.}
                 rotation:
+                  description: When the key is replaced.
                   type: object
                   properties:
                     every: {type: string, description: "The age at which the key is replaced, such as 30d."}
                     overlap: {type: string, description: How long a replaced key keeps working. The default is 24h.}
                     revision: {type: integer, minimum: 0, maximum: 9999999999, description: Change this number to replace the key at once.}
             status:
+              description: The state that the operator last observed.
               type: object
               properties:
-                accessKeyId: {type: string}
-                issuedAt: {type: string, format: date-time}
-                previousKeyExpiresAt: {type: string, format: date-time}
-                observedGeneration: {type: integer}
+                accessKeyId: {type: string, description: The ID of the key in the Secret.}
+                issuedAt: {type: string, format: date-time, description: When the key was created.}
+                previousKeyExpiresAt:
+                  description: When the replaced key stops working.
+                  type: string
+                  format: date-time
+                observedGeneration: {type: integer, description: The generation of the spec that the operator had seen.}
                 conditions:
+                  description: The results of the last check. Ready means that the resource worked then.
                   type: array
                   items:
                     type: object
                     required: [type, status, reason, message, observedGeneration, lastTransitionTime]
                     properties:
-                      type: {type: string}
-                      status: {type: string}
-                      reason: {type: string}
-                      message: {type: string}
-                      observedGeneration: {type: integer}
-                      lastTransitionTime: {type: string, format: date-time}
+                      type:
+                        description: The name of the condition, such as Ready.
+                        type: string
+                      status:
+                        description: Whether the condition holds, as True or False.
+                        type: string
+                      reason:
+                        description: The cause, as one word for programs.
+                        type: string
+                      message:
+                        description: The cause and any remedy, for people.
+                        type: string
+                      observedGeneration:
+                        description: The generation of the spec that the operator had seen.
+                        type: integer
+                      lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}

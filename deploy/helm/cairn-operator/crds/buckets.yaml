@@ -28,6 +28,7 @@ spec:
               properties:
                 name: {type: string, maxLength: 63}
             spec:
+              description: The desired state.
               type: object
               required: [store]
               x-kubernetes-validations:
@@ -41,16 +42,32 @@ spec:
                   type: object
                   required: [name]
                   properties:
-                    kind: {type: string, enum: [Store, ExternalStore], default: Store}
-                    namespace: {type: string, maxLength: 63, pattern: "^[a-z0-9-]+$"}
-                    name: {type: string, maxLength: 253, pattern: "^[a-z0-9][a-z0-9.-]*$"}
+                    kind:
+                      description: The kind of the store's resource.
+                      type: string
+                      enum: [Store, ExternalStore]
+                      default: Store
+                    namespace:
+                      description: The namespace of the store's resource.
+                      type: string
+                      maxLength: 63
+                      pattern: "^[a-z0-9-]+$"
+                    name:
+                      description: The name of the store's resource.
+                      type: string
+                      maxLength: 253
+                      pattern: "^[a-z0-9][a-z0-9.-]*$"
                 bucketName:
                   description: The name in the store. It defaults to the name of this resource.
                   type: string
                   maxLength: 63
                   pattern: "^[a-z0-9][a-z0-9.-]+[a-z0-9]$"
                 adopt: {type: boolean, description: Takes over a bucket that exists and replaces its settings.}
-                deletionPolicy: {type: string, enum: [Retain, DeleteIfEmpty], default: Retain}
+                deletionPolicy:
+                  description: Whether deleting this resource also deletes an empty bucket. Objects are never deleted.
+                  type: string
+                  enum: [Retain, DeleteIfEmpty]
+                  default: Retain
                 settings:
                   description: The fields of a bucket in a file for cairn apply. Settings that are omitted are removed.
                   type: object
@@ -61,31 +78,52 @@ spec:
                   maxLength: 253
                   pattern: "^[a-z0-9][a-z0-9.-]*$"
                 grants:
-                  description: The access that AccessKeys of other namespaces may have.
+                  description: The access that AccessKeys and ServiceAccountRoles of other namespaces may have.
                   type: array
                   items:
                     type: object
                     required: [namespace, access]
                     properties:
-                      namespace: {type: string, maxLength: 63, pattern: "^[a-z0-9-]+$"}
-                      access: {type: string, enum: [ReadOnly, WriteOnly, ReadWrite]}
+                      namespace:
+                        description: The namespace that gets the access.
+                        type: string
+                        maxLength: 63
+                        pattern: "^[a-z0-9-]+$"
+                      access:
+                        description: The most that this namespace may do with the objects.
+                        type: string
+                        enum: [ReadOnly, WriteOnly, ReadWrite]
                       prefix: {type: string, maxLength: 128, description: Limits the access to object keys that begin with this text.}
             status:
+              description: The state that the operator last observed.
               type: object
               properties:
-                bucketName: {type: string}
-                bound: {type: boolean}
-                appliedVersion: {type: string}
-                observedGeneration: {type: integer}
+                bucketName: {type: string, description: The name in the store.}
+                bound: {type: boolean, description: Whether this resource owns the bucket.}
+                appliedVersion:
+                  description: The versions of the spec and of its Secret that were last applied.
+                  type: string
+                observedGeneration: {type: integer, description: The generation of the spec that the operator had seen.}
                 conditions:
+                  description: The results of the last check. Ready means that the resource worked then.
                   type: array
                   items:
                     type: object
                     required: [type, status, reason, message, observedGeneration, lastTransitionTime]
                     properties:
-                      type: {type: string}
-                      status: {type: string}
-                      reason: {type: string}
-                      message: {type: string}
-                      observedGeneration: {type: integer}
-                      lastTransitionTime: {type: string, format: date-time}
+                      type:
+                        description: The name of the condition, such as Ready.
+                        type: string
+                      status:
+                        description: Whether the condition holds, as True or False.
+                        type: string
+                      reason:
+                        description: The cause, as one word for programs.
+                        type: string
+                      message:
+                        description: The cause and any remedy, for people.
+                        type: string
+                      observedGeneration:
+                        description: The generation of the spec that the operator had seen.
+                        type: integer
+                      lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}

@@ -39,6 +39,7 @@ spec:
                 # The name is part of host names and labels, which are limited to 63 characters.
                 name: {type: string, maxLength: 48, pattern: "^[a-z][a-z0-9-]*$"}
             spec:
+              description: The desired state.
               type: object
               required: [image]
               x-kubernetes-validations:
@@ -80,12 +81,18 @@ spec:
                   pattern: "^(auto|keep|[1-9][0-9]?[+](0|[1-9][0-9]?)|EC:(0|[1-9][0-9]?))$"
                 driveSize:
                   description: The size of each data volume.
-                  type: string
-                  pattern: "^[1-9][0-9]{0,5}[GT]i?$"
+                  x-kubernetes-int-or-string: true
+                  minimum: 1
+                  pattern: '^[+]?(0*[1-9][0-9]*([.][0-9]*)?|0*[.]0*[1-9][0-9]*)([KMGTPE]i|[kMGTPE]|[eE][+]?[0-9]+)?$'
                   default: 100Gi
                   x-kubernetes-validations:
                     - {rule: self == oldSelf, message: This field is immutable. Expand the PersistentVolumeClaims instead.}
-                storageClass: {type: string, maxLength: 253, pattern: "^[a-z0-9][a-z0-9.-]*$"}
+                storageClass:
+                  description: >-
+                    The storage class of the volumes. It defaults to that of the cluster, and cannot be changed.
+                  type: string
+                  maxLength: 253
+                  pattern: "^[a-z0-9][a-z0-9.-]*$"
                 region: {type: string, pattern: "^[a-z0-9-]{1,64}$", description: The region that clients must sign requests for.}
                 tlsSecret:
                   description: A Secret with tls.crt, tls.key and optionally ca.crt. It needs the label cairn.storage/store.
@@ -103,19 +110,82 @@ spec:
                   pattern: "^[a-z0-9][a-z0-9.-]*$"
                 imagePullSecrets: {type: array, items: {type: string}, description: The names of Secrets for pulling the image.}
                 resources:
+                  description: The compute resources of each node.
                   type: object
                   default: {requests: {cpu: 250m}, limits: {memory: 2Gi}}
                   properties:
-                    requests: &quantities
+                    # No type of a schema covers both 0.5 and 500m, so the operator checks these quantities.
+                    requests:
+                      description: The quantities that each node requests, such as 0.5 for cpu.
                       type: object
-                      additionalProperties:
-                        x-kubernetes-int-or-string: true
-                        pattern: '^[0-9]{1,15}(\.[0-9]{1,3})?([mkMGT]|[KMGT]i)?$'
-                    limits: *quantities
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                    limits:
+                      description: >-
+                        The limits of each node, which sizes itself from the memory limit. That limit defaults to 2Gi,
+                        or to the requested memory if that is more.
+                      type: object
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                 shareMachines: {type: boolean, description: Whether several nodes may run on one machine.}
-                nodeSelector: {type: object, additionalProperties: {type: string}}
-                nodeAffinity: {type: object, x-kubernetes-preserve-unknown-fields: true}
-                tolerations: {type: array, items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+                nodeSelector:
+                  description: The labels that a machine must have to run a node.
+                  type: object
+                  additionalProperties: {type: string}
+                nodeAffinity:
+                  description: The machines on which nodes may run, as in the affinity of a pod.
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                tolerations:
+                  description: The taints that the pods tolerate.
+                  type: array
+                  items: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                topologySpreadConstraints:
+                  description: Replaces the default, which spreads the pods over zones where possible.
+                  type: array
+                  items: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                imagePullPolicy:
+                  description: When the image is pulled.
+                  type: string
+                  enum: [Always, IfNotPresent, Never]
+                priorityClassName: {type: string, description: The priority class of the pods.}
+                podLabels:
+                  description: Additional labels of the pods.
+                  type: object
+                  additionalProperties: {type: string}
+                podAnnotations:
+                  description: Additional annotations of the pods.
+                  type: object
+                  additionalProperties: {type: string}
+                podSecurityContext:
+                  description: >-
+                    Replaces the default user, group and volume group, which are 10001. An empty object leaves them to a
+                    platform such as OpenShift.
+                  type: object
+                  properties:
+                    runAsNonRoot:
+                      description: A node never runs as root, so this can only be true.
+                      type: boolean
+                      enum: [true]
+                    runAsUser: {type: integer, minimum: 1, description: The user ID of the nodes.}
+                    runAsGroup: {type: integer, minimum: 0, description: The group ID of the nodes.}
+                    fsGroup: {type: integer, minimum: 0, description: The group that owns the volumes.}
+                    fsGroupChangePolicy:
+                      description: When the volumes are given to that group. The default is OnRootMismatch.
+                      type: string
+                      enum: [OnRootMismatch, Always]
+                    supplementalGroups:
+                      description: Additional groups of the nodes.
+                      type: array
+                      items: {type: integer, minimum: 0}
+                    seccompProfile:
+                      description: The filter for system calls. The default is that of the container runtime.
+                      type: object
+                      required: [type]
+                      properties:
+                        type:
+                          description: Where the profile comes from.
+                          type: string
+                          enum: [RuntimeDefault, Localhost]
+                        localhostProfile: {type: string, description: The file of a Localhost profile.}
                 restart: {type: string, description: Any change of this text restarts the nodes one at a time.}
                 minReadySeconds:
                   description: How long a node must stay ready before the next one is restarted.
@@ -129,6 +199,17 @@ spec:
                   minimum: 10
                   maximum: 86400
                   default: 600
+                serviceAccounts:
+                  description: >-
+                    Allows ServiceAccountRoles. To fetch the cluster's signing keys, the nodes get the token of the
+                    namespace's default service account. A change restarts them one at a time.
+                  type: object
+                  required: [audience]
+                  properties:
+                    audience:
+                      description: The audience that tokens must have. Use a different one for each store.
+                      type: string
+                      pattern: "^[A-Za-z0-9._:/-]{1,253}$"
                 access:
                   description: What namespaces may do. In the lists, {namespace} stands for the namespace, and a final * for any text.
                   type: array
@@ -136,22 +217,52 @@ spec:
                     type: object
                     required: [namespaces]
                     properties:
-                      namespaces: {type: array, items: {type: string, pattern: "^[^*]*[*]?$"}}
-                      create: {type: array, items: {type: string, pattern: "^[^*]*[*]?$"}}
-                      adopt: {type: array, items: {type: string, pattern: "^[^*]*[*]?$"}}
-                      notificationTargets: {type: array, items: {type: string, pattern: "^[^*]*[*]?$"}}
-                      replicationTargets: {type: array, items: {type: string, pattern: "^[^*]*[*]?$"}}
-                      allowPublic: {type: boolean}
-                      allowObjectLock: {type: boolean}
-                      maxQuota: {type: string, pattern: "^[1-9][0-9]{0,5}[KMGT]iB$"}
+                      namespaces:
+                        description: The namespaces to which this rule applies.
+                        type: array
+                        items: {type: string, pattern: "^[^*]*[*]?$"}
+                      create:
+                        description: The buckets that the namespaces may create.
+                        type: array
+                        items: {type: string, pattern: "^[^*]*[*]?$"}
+                      adopt:
+                        description: >-
+                          The existing buckets that the namespaces may take over. A bucket that another namespace owned
+                          must be listed by its exact name.
+                        type: array
+                        items: {type: string, pattern: "^[^*]*[*]?$"}
+                      notificationTargets:
+                        description: The ARNs of the targets to which buckets may send events.
+                        type: array
+                        items: {type: string, pattern: "^[^*]*[*]?$"}
+                      replicationTargets:
+                        description: The URLs of the buckets to which buckets may replicate.
+                        type: array
+                        items: {type: string, pattern: "^[^*]*[*]?$"}
+                      allowPublic:
+                        description: >-
+                          Allows the settings anonymous, acl, ownership and website, and Allow statements in policy.
+                        type: boolean
+                      allowObjectLock:
+                        description: Allows the setting objectLock, which can keep even root from freeing the space.
+                        type: boolean
+                      maxQuota:
+                        description: >-
+                          The default and the largest quota of each bucket, such as 500Gi. As in a bucket's quota, k, M,
+                          G and T after a whole number are binary units.
+                        x-kubernetes-int-or-string: true
+                        minimum: 1
+                        pattern:
+                          '^[+]?(0*[1-9][0-9]*([.][0-9]*)?|0*[.]0*[1-9][0-9]*)([KMGTPE]i|[kMGTPE]|[eE][+]?[0-9]+)?$|^[1-9][0-9]*[KMGT]iB$'
             status:
+              description: The state that the operator last observed.
               type: object
               properties:
-                endpoint: {type: string}
-                credentialsSecret: {type: string}
-                caSecret: {type: string}
-                region: {type: string}
-                readyNodes: {type: integer}
+                endpoint: {type: string, description: The URL of the S3 API.}
+                credentialsSecret: {type: string, description: The Secret with the root credential.}
+                caSecret: {type: string, description: The Secret whose ca.crt verifies the store's certificate.}
+                region: {type: string, description: The region that clients must sign requests for.}
+                readyNodes: {type: integer, description: The number of nodes whose pods are ready.}
                 drivesPerNode: {type: integer, description: The number of drives of each node that may hold data.}
                 initialDrivesPerNode: {type: integer, description: The number of drives with which each node began.}
                 erasureCode:
@@ -171,16 +282,27 @@ spec:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                 checkpoint: {type: object, x-kubernetes-preserve-unknown-fields: true, description: The operator's progress.}
-                observedGeneration: {type: integer}
+                observedGeneration: {type: integer, description: The generation of the spec that the operator had seen.}
                 conditions:
+                  description: The results of the last check. Ready means that the resource worked then.
                   type: array
                   items:
                     type: object
                     required: [type, status, reason, message, observedGeneration, lastTransitionTime]
                     properties:
-                      type: {type: string}
-                      status: {type: string}
-                      reason: {type: string}
-                      message: {type: string}
-                      observedGeneration: {type: integer}
-                      lastTransitionTime: {type: string, format: date-time}
+                      type:
+                        description: The name of the condition, such as Ready.
+                        type: string
+                      status:
+                        description: Whether the condition holds, as True or False.
+                        type: string
+                      reason:
+                        description: The cause, as one word for programs.
+                        type: string
+                      message:
+                        description: The cause and any remedy, for people.
+                        type: string
+                      observedGeneration:
+                        description: The generation of the spec that the operator had seen.
+                        type: integer
+                      lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}

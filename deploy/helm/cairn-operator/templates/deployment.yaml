@@ -13,25 +13,37 @@ spec:
       labels:
         app.kubernetes.io/name: cairn-operator
         app.kubernetes.io/instance: {{ .Release.Name }}
+        {{- if .Values.podLabels }}
+        {{- include "operator.podLabels" . | nindent 8 }}
+        {{- end }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
       serviceAccountName: {{ .Release.Name }}
       enableServiceLinks: false
-      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        seccompProfile:
-          type: RuntimeDefault
+      {{- include "operator.podFields" . | nindent 6 }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{ toJson . }}
+      {{- end }}
       containers:
         - name: operator
           image: {{ quote .Values.image }}
+          {{- with .Values.imagePullPolicy }}
+          imagePullPolicy: {{ . }}
+          {{- end }}
           args:
             - operator
             - --health-url=http://*:8080
             {{- range .Values.namespaces }}
             - --namespace={{ . }}
             {{- end }}
+          {{- with .Values.extraEnv }}
+          env: {{ toJson . }}
+          {{- end }}
+          ports:
+            - name: metrics
+              containerPort: 8080
           livenessProbe:
             httpGet:
               path: /health/live
@@ -39,8 +51,5 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
+            {{- include "operator.securityContext" . | nindent 12 }}
           resources: {{ toJson .Values.resources }}

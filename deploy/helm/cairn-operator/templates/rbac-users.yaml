@@ -9,6 +9,6 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-{{ $role }}: "true"
 rules:
   - apiGroups: [cairn.storage]
-    resources: [buckets, accesskeys]
+    resources: [buckets, accesskeys, serviceaccountroles]
     verbs: [{{ $verbs }}]
 {{- end }}

@@ -1,13 +1,6 @@
 {{- define "operator.resourceRules" }}
 - apiGroups: [cairn.storage]
-  resources: [stores, externalstores, buckets, accesskeys]
-  verbs: [get, watch]
-- apiGroups: [cairn.storage]
-  resources: [stores/status, externalstores/status, buckets/status, accesskeys/status]
-  verbs: [patch]
-# The operator adds and removes its finalizer.
-- apiGroups: [cairn.storage]
-  resources: [buckets, accesskeys]
+  resources: [stores/status, externalstores/status]
   verbs: [patch]
 - apiGroups: [""]
   resources: [secrets]
@@ -34,6 +27,10 @@ rules:
     resources: [leases]
     resourceNames: [cairn-operator]
     verbs: [get, update]
+  # The operator saves its connection to each store, so that it can revoke keys after the store's resource is gone.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [get, list, create, update, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

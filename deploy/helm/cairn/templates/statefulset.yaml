@@ -1,4 +1,5 @@
 {{- /* An upgrade without --reuse-values falls back to four nodes, which would delete the pods of all others. */}}
+{{- /* shrink-policy.yaml refuses that with any tool. This check stops "helm upgrade" before it changes anything. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- if and (gt (int .spec.replicas) (int $.Values.nodes)) (not $.Values.drainedNodes) }}
 {{- fail (printf "The release has %d nodes, and nodes=%d would delete pods that hold data. Keep its values with --reuse-values. To shrink it, drain the last nodes first, and add --set drainedNodes=true." (int .spec.replicas) (int $.Values.nodes)) }}
@@ -12,6 +13,10 @@ metadata:
   name: {{ .Release.Name }}
   labels:
     {{- include "cairn.labels" . | nindent 4 }}
+  {{- if and .Values.shrinkPolicy (not .Values.drainedNodes) }}
+  annotations:
+    cairn/keep-nodes: "true"
+  {{- end }}
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ int .Values.nodes }}
@@ -30,10 +35,19 @@ spec:
     metadata:
       labels:
         {{- include "cairn.labels" . | nindent 8 }}
-      {{- with .Values.init }}
-      # Unlike a ConfigMap, an annotation changes one pod at a time, so an invalid file cannot keep the other pods from restarting.
+        {{- if .Values.podLabels }}
+        {{- include "cairn.podLabels" . | nindent 8 }}
+        {{- end }}
+      {{- if or .Values.init .Values.podAnnotations }}
       annotations:
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- with .Values.init }}
+        # Unlike a ConfigMap, an annotation changes one pod at a time, so an invalid file cannot keep the other pods
+        # from restarting.
         cairn/init: {{ toPrettyJson . | quote }}
+        {{- end }}
       {{- end }}
     spec:
       automountServiceAccountToken: false
@@ -41,33 +55,28 @@ spec:
       enableServiceLinks: false
       # By default, a stopping node serves for 3 s and drains requests for up to 30 s. It then needs time to close its drives.
       terminationGracePeriodSeconds: 60
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+      {{- include "cairn.podFields" . | nindent 6 }}
       topologySpreadConstraints:
+        {{- with .Values.topologySpreadConstraints }}
+        {{- toYaml . | nindent 8 }}
+        {{- else }}
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               {{- include "cairn.labels" . | nindent 14 }}
-      {{- if not .Values.shareMachines }}
+        {{- end }}
+      {{- with include "cairn.affinity" . }}
       affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels:
-                  {{- include "cairn.labels" . | nindent 18 }}
+        {{- . | nindent 8 }}
       {{- end }}
       containers:
         - name: cairn
           image: {{ .Values.image }}
+          {{- with .Values.imagePullPolicy }}
+          imagePullPolicy: {{ . }}
+          {{- end }}
           args:
             - server
             - {{ include "cairn.scheme" . }}://{{ .Release.Name }}-{{ $nodes }}.{{ .Release.Name }}-nodes:9000/data{{ $drives }}
@@ -96,6 +105,9 @@ spec:
             {{- range $name, $value := include "cairn.environment" . | fromJson }}
             - name: {{ $name }}
               value: {{ quote $value }}
+            {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
             - name: s3
@@ -137,10 +149,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
+            {{- include "cairn.securityContext" . | nindent 12 }}
           {{- with .Values.resources }}
           resources:
             {{- toYaml . | nindent 12 }}
@@ -165,6 +174,9 @@ spec:
               mountPath: /etc/cairn/init
               readOnly: true
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         # The query cache for table files.
         - name: cache
@@ -187,9 +199,14 @@ spec:
                 fieldRef:
                   fieldPath: metadata.annotations['cairn/init']
         {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     {{- range $drive := untilStep 1 (int (add .Values.drivesPerNode 1)) 1 }}
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data{{ $drive }}
       spec:
         accessModes: [ReadWriteOnce]
@@ -198,10 +215,12 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ $.Values.driveSize }}
+            storage: {{ toYaml $.Values.driveSize }}
     {{- end }}
     # Holds the node's state outside its drives, and audit records that have not been delivered yet.
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: state
       spec:
         accessModes: [ReadWriteOnce]

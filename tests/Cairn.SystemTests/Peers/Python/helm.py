@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from servers import Workspace, find_port, is_listening
+from servers import Workspace, find_port, is_listening, wait_until
 
 PROGRAMS = Path(os.environ["KUBERNETES_HOME"]) / "bin"
 REPOSITORY = Path(__file__).resolve().parents[4]
@@ -74,6 +74,56 @@ def check(workspace: Workspace) -> None:
     assert "replicas: 4" in helm(workspace, "get", "manifest", "cairn")
 
 
+def check_rendered(workspace: Workspace) -> None:
+    """Argo CD and Kustomize render the chart without access to the cluster, and apply the result."""
+
+    def apply(values: str, *options: str) -> str:
+        (workspace.folder / "rendered.yaml").write_text(helm(workspace, "template", "gitops", CHART, "--set", values))
+        return workspace.run([PROGRAMS / "kubectl", "apply", "--server-side", "-f", "rendered.yaml", *options], (0, 1))
+
+    def count_nodes() -> str:
+        return kubectl(workspace, "get", "statefulset/gitops", "--output=jsonpath={.spec.replicas}")
+
+    apply("nodes=8")
+    # The API server loads new policies once a second.
+    assert wait_until(lambda: "would delete pods that hold data" in apply("nodes=4", "--dry-run=server"), 60)
+    apply("nodes=4")
+    assert count_nodes() == "8"
+    apply("nodes=4,drainedNodes=true")
+    assert count_nodes() == "4"
+
+
+def check_pod_values(workspace: Workspace) -> None:
+    fields = {
+        "imagePullSecrets": [{"name": "registry"}],
+        "nodeSelector": {"disk": "ssd"},
+        "tolerations": [{"key": "storage", "operator": "Exists"}],
+        "priorityClassName": "storage",
+        "topologySpreadConstraints": [{"topologyKey": "rack", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}],
+    }
+    required = "requiredDuringSchedulingIgnoredDuringExecution"
+    values = {
+        **fields,
+        "enabled": True,
+        "podLabels": {"team": "a"},
+        "podAnnotations": {"note": "b"},
+        "podSecurityContext": {"runAsUser": None, "runAsGroup": None, "fsGroup": None},
+        "securityContext": {"readOnlyRootFilesystem": False},
+        "affinity": {"podAntiAffinity": {required: [{"topologyKey": "rack"}]}},
+        "extraEnv": [{"name": "TZ", "value": "UTC"}],
+    }
+    (workspace.folder / "pods.json").write_text(json.dumps(values))
+    for chart, kind, terms in [("cairn", "statefulset", 2), ("cairn-operator", "deployment", 1)]:
+        helm(workspace, "install", kind, CHART.parent / chart, "--values", "pods.json")
+        pod = json.loads(kubectl(workspace, "get", kind, kind, "--output=json"))["spec"]["template"]
+        spec, container = pod["spec"], pod["spec"]["containers"][0]
+        assert {name: spec[name] for name in fields} == fields, pod
+        assert pod["metadata"]["labels"]["team"] == "a" and pod["metadata"]["annotations"]["note"] == "b", pod
+        assert "10001" not in json.dumps(pod) and spec["securityContext"]["runAsNonRoot"], pod
+        assert not container["securityContext"]["readOnlyRootFilesystem"] and container["env"][-1]["name"] == "TZ", pod
+        assert len(spec["affinity"]["podAntiAffinity"][required]) == terms, pod
+
+
 def check_values(workspace: Workspace) -> None:
     for values, expected in {
         "zoneLabel=topology.kubernetes.io/zone": "fieldPath: metadata.labels['topology.kubernetes.io/zone']",
@@ -106,6 +156,8 @@ def main() -> None:
         check_values(workspace)
         with start_kubernetes(workspace):
             check(workspace)
+            check_rendered(workspace)
+            check_pod_values(workspace)
     print("ok")
 
 

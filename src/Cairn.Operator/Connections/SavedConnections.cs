@@ -1,0 +1,111 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using Cairn.Client.S3;
+using Cairn.Operator.Resources;
+using k8s;
+using k8s.Models;
+
+namespace Cairn.Operator.Connections;
+
+/// <summary>Keeps the last working connection to each store in a Secret of the operator's own namespace.</summary>
+/// <remarks>
+/// Purpose: access must be revocable after the store's resource, its Secrets or their whole namespace have been
+/// deleted. A finalizer on those Secrets would not do, because the operator's Role disappears with the namespace.
+/// </remarks>
+internal sealed class SavedConnections(ResourceClient resources)
+{
+    private const string Label = $"{ResourceKind.Group}/connection";
+
+    private ICoreV1Operations Api => resources.Kubernetes.CoreV1;
+
+    private string Space => resources.OwnNamespace;
+
+    public static string GetName(ResourceKey store) => $"cairn.{store.Kind.Plural}.{store.Namespace}.{store.Name}";
+
+    public static StoreRules ReadRules(V1Secret saved) =>
+        JsonSerializer.Deserialize<StoreRules>(Require(saved, "rules"), Resource.JsonOptions)!;
+
+    public static S3ClientOptions ReadOptions(V1Secret saved)
+    {
+        X509Certificate2Collection? authorities = null;
+        if (saved.FindText("ca.crt") is { } pem)
+        {
+            authorities = [];
+            authorities.ImportFromPem(pem);
+        }
+
+        return new S3ClientOptions
+        {
+            Endpoint = new Uri(Require(saved, "endpoint")),
+            AccessKey = Require(saved, "accessKey"),
+            SecretKey = Require(saved, "secretKey"),
+            Region = Require(saved, "region"),
+            TrustedAuthorities = authorities,
+            StallTimeout = StoreAddress.StallTimeout,
+        };
+    }
+
+    public Task<V1Secret?> FindAsync(ResourceKey store, CancellationToken cancellationToken) =>
+        Api.ReadNamespacedSecretAsync(GetName(store), Space, cancellationToken: cancellationToken).OrNullAsync();
+
+    public async Task<List<ResourceKey>> ListAsync(CancellationToken cancellationToken)
+    {
+        V1SecretList secrets =
+            await Api.ListNamespacedSecretAsync(Space, labelSelector: Label, cancellationToken: cancellationToken);
+        List<ResourceKey> stores = [];
+        foreach (V1Secret secret in secrets.Items)
+        {
+            if (secret.Name().Split('.', 4) is [_, _, var space, var name])
+            {
+                stores.Add(new StoreReference(name, Kind: secret.GetLabel(Label)).Resolve(space));
+            }
+        }
+
+        return stores;
+    }
+
+    /// <summary>Saves a connection that the store has just accepted.</summary>
+    public async Task EnsureAsync(Resource store, S3ClientOptions options, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> values = new()
+        {
+            // With the UID, a new resource always rewrites the Secret, which makes a concurrent removal fail.
+            ["uid"] = store.Uid,
+            ["endpoint"] = options.Endpoint.AbsoluteUri,
+            ["accessKey"] = options.AccessKey,
+            ["secretKey"] = options.SecretKey,
+            ["region"] = options.Region,
+            ["ca.crt"] = options.TrustedAuthorities?.ExportCertificatePems() ?? "",
+            ["rules"] = JsonSerializer.Serialize(store.ReadSpec<StoreRules>(), Resource.JsonOptions),
+        };
+        string name = GetName(store.Key);
+        V1Secret secret = await FindAsync(store.Key, cancellationToken) ?? new() { Metadata = new() { Name = name } };
+        if (secret.GetLabel(Label) == store.Key.Kind.Name
+            && values.All(value => (secret.FindText(value.Key) ?? "") == value.Value))
+        {
+            return;
+        }
+
+        secret.SetLabel(Label, store.Key.Kind.Name);
+        secret.Data = values.ToDictionary(value => value.Key, value => Encoding.UTF8.GetBytes(value.Value));
+        if (secret.ResourceVersion() is null)
+        {
+            await Api.CreateNamespacedSecretAsync(secret, Space, cancellationToken: cancellationToken);
+        }
+        else
+        {
+            await Api.ReplaceNamespacedSecretAsync(secret, name, Space, cancellationToken: cancellationToken);
+        }
+    }
+
+    /// <summary>Fails with a conflict if the Secret has changed since it was read.</summary>
+    public Task RemoveAsync(V1Secret saved, CancellationToken cancellationToken)
+    {
+        V1DeleteOptions options = new() { Preconditions = new() { ResourceVersion = saved.ResourceVersion() } };
+        return Api.DeleteNamespacedSecretAsync(saved.Name(), Space, options, cancellationToken: cancellationToken);
+    }
+
+    private static string Require(V1Secret saved, string key) => saved.FindText(key) ?? throw new ResourceException(
+        "InvalidSecret", $"The Secret {saved.Namespace()}/{saved.Name()} has lost the key {key}. Delete the Secret.");
+}
