@@ -445,6 +445,12 @@ public sealed class IdentityStore(
                 ?? KeyChanges.CheckLimitedAuthor(present, before.State, edit.State)
                 ?? await CheckGrantsAsync(present, before, edit, cancellationToken); // (3)
             problem ??= await AllowPolicyAsync(edit.NewPolicy, cancellationToken);
+            if (problem is null && edit.State.Roles.Count > before.State.Roles.Count
+                && await documents.AllowRolesAsync(cancellationToken) is { } obstacle)
+            {
+                problem = new IdentityProblem(IdentityError.Unavailable, obstacle);
+            }
+
             if (problem is not null)
             {
                 return problem;
@@ -484,7 +490,10 @@ public sealed class IdentityStore(
             || await TablesBucketMark.IsClosedAsync(documents, cancellationToken) is { IsOk: true, Value: false };
         PolicyDocument? policy =
             isOpen || FindBucketPolicyAsync is null ? null : await FindBucketPolicyAsync(TablesBucket, cancellationToken);
-        Grantor grantor = new(author.Identity, author.Policies, isOpen ? null : TablesBucket, policy);
+        Grantor grantor = new(author.Identity, author.Policies, isOpen ? null : TablesBucket, policy)
+        {
+            HasRoles = edit.State.Roles.Count > 0,
+        };
         return GrantRule.Check(grantor, before, edit.ToDirectory(), Now);
     }
 

@@ -21,6 +21,7 @@ public sealed record OpenIdSettings(string Ending)
     public const string PolicyClaim = "CLAIM_NAME";
     public const string GroupsClaim = "GROUPS_CLAIM";
     public const string RolePolicy = "ROLE_POLICY";
+    public const string TokenPath = "TOKEN_PATH";
     public const string Enable = "ENABLE";
 
     /// <summary>The values that are set, by the names above.</summary>
@@ -64,6 +65,11 @@ public sealed record OpenIdSettings(string Ending)
             refuse(Configuration, $"the name {name} is reserved; use a different suffix for this provider's variables");
         }
 
+        if (Values.ContainsKey(TokenPath) && uri.Scheme != Uri.UriSchemeHttps)
+        {
+            refuse(TokenPath, "the token would be sent unencrypted; use an https:// discovery URL");
+        }
+
         string[] clients = Split(Clients);
         if (clients.Length == 0)
         {
@@ -77,6 +83,7 @@ public sealed record OpenIdSettings(string Ending)
             RolePolicies = Split(RolePolicy),
             ClientSecret = Values.GetValueOrDefault(ClientSecret),
             Scopes = Split(Scopes),
+            TokenPath = Values.GetValueOrDefault(TokenPath),
             DisplayName = Values.GetValueOrDefault(DisplayName),
         };
     }

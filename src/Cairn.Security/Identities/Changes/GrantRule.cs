@@ -29,7 +29,8 @@ internal static class GrantRule
                     name,
                     (before.FindAttached(name, withDisabledGroups: true), before),
                     (after.FindAttached(name, withDisabledGroups: true), after),
-                    isRevived: false);
+                    isRevived: false)
+                ?? FindMissing(author, FindGainedRoles(name, before, after, isRevived));
             if (missing is not null)
             {
                 return Refuse($"the user {name}", missing);
@@ -55,8 +56,61 @@ internal static class GrantRule
             }
         }
 
-        return null;
+        return after.State.Roles.Keys
+            .Select(name => CheckRole(author, name, before, after))
+            .FirstOrDefault(problem => problem is not null);
     }
+
+    private static IdentityProblem? CheckRole(
+        Grantor author, string name, IdentityDirectory before, IdentityDirectory after)
+    {
+        KnownRole? former = before.FindRole(name);
+        KnownRole role = after.FindRole(name)!;
+
+        // A new trust policy can give anyone all permissions of the role, including those that bucket policies grant.
+        bool hasNewTrust = former?.Record.Trust != role.Record.Trust;
+        string? missing =
+            FindMissing(author, name, (former?.Policies ?? [], before), (role.Policies, after), hasNewTrust);
+        if (hasNewTrust)
+        {
+            missing ??= FindMissing(author, BuiltInPolicies.Find("readwrite")!.Statements);
+        }
+
+        return missing is null ? null : Refuse($"the role {name}", missing);
+    }
+
+    /// <summary>The roles that a change may have opened to a user.</summary>
+    private static IEnumerable<KnownRole> FindGainedRoles(
+        string user, IdentityDirectory before, IdentityDirectory after, bool isRevived)
+    {
+        if (after.State.Roles.Count == 0)
+        {
+            return [];
+        }
+
+        if (isRevived || HasChanged(withDisabledGroups: false) || HasChanged(withDisabledGroups: true))
+        {
+            return ReachableRoles.Find(after, user);
+        }
+
+        return before.GroupsOf(user).SequenceEqual(after.GroupsOf(user))
+            ? []
+            : ReachableRoles.Find(after, user).Where(role => ReachableRoles.DependsOnGroups(after, user, role));
+
+        bool HasChanged(bool withDisabledGroups)
+        {
+            var had = (before.FindAttached(user, withDisabledGroups), before);
+            var has = (after.FindAttached(user, withDisabledGroups), after);
+            return StatementsOf(Except(has, had), PolicyEffect.Allow)
+                .Concat(StatementsOf(Except(had, has), PolicyEffect.Deny))
+                .Any(ReachableRoles.IsAboutRoles);
+        }
+    }
+
+    private static string? FindMissing(Grantor author, IEnumerable<KnownRole> roles) => FindMissing(
+        author,
+        roles.SelectMany(role => StatementsOf([.. role.Policies, BuiltInPolicies.Find("readwrite")!], PolicyEffect.Allow)
+            .Concat(author.ListBucketGrants(role.Identity.Role))));
 
     private static (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) GetGroup(
         IdentityDirectory directory, string name, bool withDisabledGroups) =>
@@ -128,15 +182,16 @@ internal static class GrantRule
             rights = rights.Append(BuiltInPolicies.Find("readwrite")!);
         }
 
-        return FindMissing(author, StatementsOf(rights, PolicyEffect.Allow).Concat(author.ListBucketGrants(key.Owner)));
+        return FindMissing(author, StatementsOf(rights, PolicyEffect.Allow).Concat(author.ListBucketGrants(key.Owner)))
+            ?? FindMissing(author, ReachableRoles.Find(after, key.Owner));
     }
 
     private static IEnumerable<PolicyStatement> StatementsOf(IEnumerable<PolicyDocument> policies, PolicyEffect effect) =>
         policies.SelectMany(policy => policy.Statements).Where(statement => statement.Effect == effect && statement.Actions.Count > 0);
 
     private static string? FindMissing(Grantor author, IEnumerable<PolicyStatement> statements) => statements
-        .Select(statement =>
-            RightsCoverage.FindMissing(author.Policies, statement, author.Identity.Kind == IdentityKind.Root, author.ClosedBucket))
+        .Select(statement => RightsCoverage.FindMissing(
+            author.Policies, statement, author.Identity.Kind == IdentityKind.Root, author.ClosedBucket, author.HasRoles))
         .FirstOrDefault(missing => missing is not null);
 
     /// <summary>Policies that the others do not have, or have with another text.</summary>
@@ -144,6 +199,9 @@ internal static class GrantRule
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) all,
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) others) => all.Policies.Where(policy =>
             others.Policies.All(other => other.Name != policy.Name)
-            || all.Directory.State.Policies.GetValueOrDefault(policy.Name)?.Document
-                != others.Directory.State.Policies.GetValueOrDefault(policy.Name)?.Document);
+            || FindText(all.Directory.State, policy.Name) != FindText(others.Directory.State, policy.Name));
+
+    private static string? FindText(IdentityState state, string policy) => policy.Split('/') is ["role", var role]
+        ? state.Roles.GetValueOrDefault(role)?.InlinePolicy
+        : state.Policies.GetValueOrDefault(policy)?.Document;
 }
