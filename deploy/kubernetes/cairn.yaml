@@ -97,11 +97,11 @@ spec:
       # By default, a stopping node serves for 3 s and drains requests for up to 30 s. It then needs time to close its drives.
       terminationGracePeriodSeconds: 60
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
       topologySpreadConstraints:
@@ -115,11 +115,11 @@ spec:
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels:
-                  app.kubernetes.io/name: cairn
-                  app.kubernetes.io/instance: cairn
+          - labelSelector:
+              matchLabels:
+                app.kubernetes.io/instance: cairn
+                app.kubernetes.io/name: cairn
+            topologyKey: kubernetes.io/hostname
       containers:
         - name: cairn
           image: cairn:0.3.0-dev
@@ -179,9 +179,10 @@ spec:
             failureThreshold: 2
           securityContext:
             allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
             capabilities:
-              drop: [ALL]
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           resources:
             limits:
               memory: 2Gi
@@ -205,28 +206,36 @@ spec:
         - name: cache
           emptyDir: {}
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data1
       spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
             storage: 100Gi
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data2
       spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
             storage: 100Gi
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data3
       spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
             storage: 100Gi
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data4
       spec:
         accessModes: [ReadWriteOnce]
@@ -234,7 +243,9 @@ spec:
           requests:
             storage: 100Gi
     # Holds the node's state outside its drives, and audit records that have not been delivered yet.
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: state
       spec:
         accessModes: [ReadWriteOnce]
