@@ -11,11 +11,12 @@ internal sealed class TestCertificate
 
     /// <param name="folder">Where public.crt and private.key are written.</param>
     /// <param name="otherAddress">A second address for which the certificate is valid.</param>
-    public TestCertificate(string folder, IPAddress? otherAddress = null)
+    /// <param name="name">The subject, which must differ between certificates that one process trusts.</param>
+    public TestCertificate(string folder, IPAddress? otherAddress = null, string name = "127.0.0.1")
     {
         FolderPath = folder;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=127.0.0.1", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
         if (otherAddress is not null)

@@ -22,7 +22,7 @@ internal sealed class ControlPlane : IAsyncDisposable
 
     public ControlPlane()
     {
-        _ = new TestCertificate(_folder.Location);
+        _ = new TestCertificate(_folder.Location, name: "kubernetes");
         using var key = RSA.Create(2048);
         File.WriteAllText(_folder.Combine("accounts.key"), key.ExportRSAPrivateKeyPem());
         string token = RandomNumberGenerator.GetHexString(32);

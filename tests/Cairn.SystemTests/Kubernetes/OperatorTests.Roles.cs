@@ -28,7 +28,8 @@ public sealed partial class OperatorTests
 
         // The CLI keeps its session in this folder.
         using ScratchFolder pod = new();
-        Assert.Equal("text", (await RunAsync(token, Read, pod)).EnsureSuccess().Output);
+        ProgramResult read = await RunAsync(token, Read, pod);
+        Assert.True(read.Output == "text", $"{read.Errors}\n{store.Node.LogTail}");
         await ExpectAsync("403", token, "s3 cp s3://reports/private -", pod);
         await ExpectAsync("AccessDenied", token, "s3 cp token s3://reports/public/b", pod);
         await ExpectAsync("AccessDenied", token, "s3 rm s3://reports/public/a", pod);
