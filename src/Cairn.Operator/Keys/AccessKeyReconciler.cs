@@ -15,8 +15,6 @@ namespace Cairn.Operator.Keys;
 /// </remarks>
 internal sealed class AccessKeyReconciler : IReconciler
 {
-    private const string KeyRefused = "KeyRefused";
-
     // A younger key may not have reached every node yet. This also limits how often a key is replaced in vain.
     private static readonly TimeSpan MinAgeToReplace = TimeSpan.FromSeconds(15);
 
@@ -72,12 +70,13 @@ internal sealed class AccessKeyReconciler : IReconciler
         {
             S3ClientOptions options = store.Options with { AccessKey = key.AccessKey, SecretKey = state.SecretKey };
             failure = await TryKeyAsync(options, policy.Buckets, cancellationToken);
-            plan = plan with { NeedsNewKey = failure?.Reason == KeyRefused && MayReplace(resource, key) };
+            plan = plan with { NeedsNewKey = failure?.Reason == StoredKeys.KeyRefused && MayReplace(resource, key) };
         }
 
         if (plan.NeedsNewKey)
         {
-            state = new(await stored.CreateAsync(document, cancellationToken), plan.Current?.AccessKey ?? "", spec.Rotation.Revision);
+            string secretKey = await stored.CreateAsync(document, cancellationToken);
+            state = new(secretKey, plan.Current?.AccessKey ?? "", spec.Rotation.Revision);
         }
 
         // (4)
@@ -101,7 +100,7 @@ internal sealed class AccessKeyReconciler : IReconciler
 
     // One refusal is not enough, because an administrator may have disabled the key since this pass listed it.
     private static bool MayReplace(Resource resource, KeyReport key) =>
-        resource.Conditions.Any(condition => condition.Reason == KeyRefused)
+        resource.Conditions.Any(condition => condition.Reason == StoredKeys.KeyRefused)
         && DateTimeOffset.UtcNow - key.Created > MinAgeToReplace;
 
     /// <summary>Sends each bucket a request that every level of access allows, and returns the first failure.</summary>
@@ -118,7 +117,7 @@ internal sealed class AccessKeyReconciler : IReconciler
             }
             catch (S3Exception failure) when (failure.Code is "InvalidAccessKeyId" or "SignatureDoesNotMatch")
             {
-                return new(KeyRefused, $"The store refuses the key with {failure.Code}. The key will be replaced.");
+                return new(StoredKeys.KeyRefused, $"The key gets {failure.Code}, and will be replaced.");
             }
             catch (S3Exception failure) when (failure.Code is "AccessDenied" or "NoSuchBucket")
             {

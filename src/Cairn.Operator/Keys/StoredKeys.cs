@@ -10,6 +10,9 @@ namespace Cairn.Operator.Keys;
 /// <summary>Changes the keys that a store has for one AccessKey.</summary>
 internal sealed class StoredKeys(AdminClient admin, Resource resource, string cluster)
 {
+    /// <summary>The reason of an AccessKey whose key the store does not accept or does not create.</summary>
+    public const string KeyRefused = "KeyRefused";
+
     // As long as a secret key of AWS. In hexadecimal digits, that is 160 bits.
     private const int SecretKeyLength = 40;
 
@@ -89,8 +92,15 @@ internal sealed class StoredKeys(AdminClient admin, Resource resource, string cl
             Policy = policy,
             Description = IssuedKeys.Describe(resource),
         };
-        await admin.CreateKeyAsync(request, cancellationToken);
-        return secretKey;
+        try
+        {
+            await admin.CreateKeyAsync(request, cancellationToken);
+            return secretKey;
+        }
+        catch (AdminException failure)
+        {
+            throw new ResourceException(KeyRefused, $"The store refuses to create a key. {failure.Message}");
+        }
     }
 
     private async Task AddUserAsync(CancellationToken cancellationToken)

@@ -29,7 +29,8 @@ public sealed partial class OperatorTests
                 (await Plane.Kubectl.CallAsync("-n", "doomed", "get", "roles,secrets,externalstores")).Output is "");
         });
 
-        await Plane.Kubectl.CallAsync("wait", "--for=delete", "namespace/doomed", "--timeout=60s");
+        await Eventually.HoldsAsync(async () =>
+            (await Plane.Kubectl.CallAsync("get", "namespace/doomed", "--ignore-not-found")).Output is "");
         Assert.Empty(await store.ListKeysAsync("doomed", "doomed"));
         Assert.False(await CanWriteAsync(client, "doomed"));
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
@@ -166,24 +167,31 @@ internal sealed class RandomTenant(SharedStore store, int seed)
             return;
         }
 
-        const string Reference = $"store: {{kind: ExternalStore, name: {Name}}}";
-        string buckets = $"buckets: [{{name: {Name}, access: {(_random.Next(4) == 0 ? "ReadOnly" : "ReadWrite")}}}]";
-        string spec = kind switch
+        var reference = new { Kind = "ExternalStore", Name };
+        object[] buckets = [new { Name, Access = _random.Next(4) == 0 ? "ReadOnly" : "ReadWrite" }];
+        object spec = kind switch
         {
-            "ExternalStore" => $"endpoint: '{store.Node.Endpoint}', credentialsSecret: root, caSecret: root, "
-                + "serviceAccounts: {audience: cairn}, access: [{namespaces: ['*'], create: ['{namespace}']}]",
-            "Bucket" => $"{Reference}, bucketName: {_space}",
-            "AccessKey" => $"{Reference}, {buckets}",
-            Role => $"{Reference}, {buckets}, serviceAccountName: default",
-            _ => "image: 'cairn:1', nodes: 1, drivesPerNode: 1",
+            "ExternalStore" => new
+            {
+                store.Node.Endpoint,
+                CredentialsSecret = "root",
+                CaSecret = "root",
+                ServiceAccounts = new { Audience = "cairn" },
+                Access = new[] { new { Namespaces = new[] { _space }, Create = new[] { _space } } },
+            },
+            "Bucket" => new { Store = reference, BucketName = _space },
+            "AccessKey" => new { Store = reference, Buckets = buckets },
+            Role => new { Store = reference, Buckets = buckets, ServiceAccountName = "default" },
+            _ => new { Image = "cairn:1", Nodes = 1, DrivesPerNode = 1 },
         };
 
         // The operator polls a Store without pods every second, so only some seeds have one.
         if (kind != "Store" || seed % 5 == 0)
         {
-            string yaml = $"apiVersion: {Group}/{Version}\nkind: {kind}\nmetadata: {{name: {Name}}}\nspec: {{{spec}}}";
+            var resource = new { ApiVersion = $"{Group}/{Version}", Kind = kind, Metadata = new { Name }, Spec = spec };
+            string json = JsonSerializer.Serialize(resource, JsonSerializerOptions.Web);
             await Api.CustomObjects.PatchNamespacedCustomObjectAsync(
-                new V1Patch(yaml, V1Patch.PatchType.ApplyPatch), Group, Version, _space, Plural(kind), Name,
+                new V1Patch(json, V1Patch.PatchType.ApplyPatch), Group, Version, _space, Plural(kind), Name,
                 fieldManager: "test", force: true);
         }
     }
