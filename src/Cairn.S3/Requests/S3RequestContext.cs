@@ -197,7 +197,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
             _ => call.Request.Headers["x-amz-date"].ToString(),
         };
         return stamp is not null && SigV4Time.TryParse(stamp, out DateTimeOffset signed)
-            ? ConditionValue.Of((long)(call.Time.GetUtcNow() - signed).TotalMilliseconds)
+            ? ConditionValue.Of((long)call.Authenticator.Clock.GetAge(signed).TotalMilliseconds)
             : call.Signature.Mechanism == SignatureMechanism.None ? default
             : Refuse("s3:signatureAge");
     }

@@ -81,6 +81,22 @@ public sealed class ClockLinkTests : InProcessTest
         await AssertLastsAnHourAsync(Sign(Sdk, source), clock.Advance);
     }
 
+    [Fact]
+    public async Task A_policy_sees_the_age_of_a_signature_on_the_clock()
+    {
+        FakeTimeProvider clock = new();
+        using IAmazonS3 own = await StartWithPlainClientAsync(clock, pauses: 1);
+        const string Policy = """
+            {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:*",
+              "Resource": "arn:aws:s3:::photos/*", "Condition": {"NumericGreaterThan": {"s3:signatureAge": "600000"}}}]}
+            """;
+        await Sdk.PutBucketPolicyAsync(Bucket, Policy, Token);
+        Signed before = Sign(own, TimeProvider.System);
+        clock.Advance(Hour / 2);
+        await AssertAsync(before, works: false);
+        await AssertAsync(Sign(own, TimeProvider.System), works: true);
+    }
+
     private static Signed Sign(IAmazonS3 client, TimeProvider source)
     {
         DateTime end = source.GetUtcNow().UtcDateTime + Hour;
