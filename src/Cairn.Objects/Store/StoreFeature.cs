@@ -38,9 +38,9 @@ public enum StoreFeature
     /// <summary>Storage limits of access keys.</summary>
     KeyStorageLimits = ProtocolRange.WithKeyStorageLimits,
 
-    /// <summary>Storage classes and KMS key IDs that are labels, and lifecycle transitions.</summary>
-    Labels = ProtocolRange.WithLabels,
-
     /// <summary>The tables and views that docs/formats/versions.md lists for this version.</summary>
     PostgresTables = ProtocolRange.WithPostgresTables,
+
+    /// <summary>Storage classes and KMS key IDs that are labels, and lifecycle transitions.</summary>
+    Labels = PostgresTables,
 }
