@@ -50,7 +50,7 @@ public static class OperatorHost
             options.HealthUrl is null ? null : await ServeHealthAsync(options.HealthUrl, metrics);
         LeaderLease lease = new(client, resources.OwnNamespace, options.LeaseDuration, logger);
         await lease.RunAsync(
-            term => new Controller(resources, reconcilers, metrics, logger).RunAsync(term), cancellationToken);
+            term => new ControlLoop(resources, reconcilers, metrics, logger).RunAsync(term), cancellationToken);
     }
 
     // The lease, the watches and the passes share an HTTP/2 connection, which stays in use after a request has timed out.

@@ -33,6 +33,9 @@ internal sealed class ControlPlane : IAsyncDisposable
     /// <summary>A client with all permissions.</summary>
     public IKubernetes Client { get; }
 
+    /// <summary>Whether deleted claims lose their finalizer. A namespace with claims cannot end otherwise.</summary>
+    public bool ReleasesClaims { get; init; }
+
     public ForeignProgram Kubectl => Program("kubectl");
 
     /// <summary>The output of all operators that were started.</summary>
@@ -64,7 +67,8 @@ internal sealed class ControlPlane : IAsyncDisposable
         _servers.Add(new LoggedProcess(
             Program("kube-controller-manager"),
             "--kubeconfig=admin.yaml", "--secure-port=0", "--leader-elect=false", "--kube-api-qps=200",
-            "--controllers=statefulset,garbagecollector,namespace,serviceaccount,disruption,endpointslice,clusterrole-aggregation"));
+            "--controllers=statefulset,garbagecollector,namespace,serviceaccount,disruption,endpointslice,clusterrole-aggregation"
+                + (ReleasesClaims ? ",persistentvolumeclaim-protection-controller" : "")));
         ProgramResult token = await Kubectl.CallAsync("create", "token", Release, "--namespace", OperatorNamespace);
         WriteKubeconfig("operator", token.Output.Trim(), OperatorNamespace);
         V1Deployment deployment = await Client.AppsV1.ReadNamespacedDeploymentAsync(Release, OperatorNamespace);

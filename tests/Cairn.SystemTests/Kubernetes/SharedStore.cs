@@ -14,7 +14,7 @@ public sealed class SharedStore : IAsyncLifetime
 {
     private readonly ScratchFolder _folder = new();
 
-    internal ControlPlane Plane { get; } = new();
+    internal ControlPlane Plane { get; } = new() { ReleasesClaims = true };
 
     internal ProcessNode Node { get; private set; } = null!;
 

@@ -9,7 +9,7 @@ namespace Cairn.Operator;
 
 /// <summary>Watches the resources and runs their reconcilers for one term of leadership.</summary>
 /// <remarks>Failure: every watch begins with all existing resources, so a change during an outage is not missed.</remarks>
-internal sealed class Controller(
+internal sealed class ControlLoop(
     ResourceClient resources, IReadOnlyList<IReconciler> reconcilers, OperatorMetrics metrics, ILogger logger)
 {
     // An idle worker is only a waiting task, so there can be enough of them for more stores than any cluster has.
