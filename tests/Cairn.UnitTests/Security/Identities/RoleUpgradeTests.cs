@@ -24,7 +24,8 @@ public sealed class RoleUpgradeTests
                 IdentityItems items = new(fixture.Store, identities);
                 Assert.Same(RoleFields.Instance, items.FindFields(Name));
                 nodes!.Versions = node => (byte)(ProtocolRange.WithRoles - (node == "node2" ? 1 : 0));
-                await Assert.ThrowsAsync<IOException>(async () => await items.PutAsync(Name, Role, null, default));
+                await Assert.ThrowsAsync<IOException>(
+                    async () => await items.PutAsync(Name, Role, null, TestContext.Current.CancellationToken));
 
                 nodes.Versions = _ => ProtocolRange.WithRoles;
                 (ItemOutcome outcome, string? seen) = await items.PutAsync(Name, Role, null, default);
