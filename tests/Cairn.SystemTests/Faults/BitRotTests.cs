@@ -42,9 +42,8 @@ public sealed class BitRotTests
             await node.KillAsync();
         }
 
-        List<string> files = FilesOf(node.DriveFolders[0], kind);
-        Assert.NotEmpty(files);
-        files.ForEach(DriveSurgery.FlipBit);
+        int damaged = FilesOf(node.DriveFolders[0], kind).Count(DriveSurgery.TryFlipBit);
+        Assert.NotEqual(0, damaged);
         if (!isRunning)
         {
             await node.StartAsync();
@@ -60,11 +59,7 @@ public sealed class BitRotTests
         await objects.VerifyAsync();
     }
 
-    private static List<string> FilesOf(string drive, string kind)
-    {
-        IEnumerable<string> all = kind == "shards"
-            ? Directory.EnumerateFiles(Path.Combine(drive, "shards"), "*", SearchOption.AllDirectories)
-            : Directory.EnumerateFiles(drive, kind, SearchOption.AllDirectories);
-        return [.. all.Where(file => new FileInfo(file).Length > 0)];
-    }
+    private static string[] FilesOf(string drive, string kind) => kind == "shards"
+        ? Directory.GetFiles(Path.Combine(drive, "shards"), "*", SearchOption.AllDirectories)
+        : Directory.GetFiles(drive, kind, SearchOption.AllDirectories);
 }

@@ -5,15 +5,30 @@ namespace Cairn.SystemTests.Faults;
 /// <summary>Takes drive folders away from a node and gives them back.</summary>
 internal static class DriveSurgery
 {
+    private const int NotEmptyErrno = 39;
+
     public static void Take(ProcessNode node, int drive) => Directory.Move(node.DriveFolders[drive], Aside(node, drive));
 
     public static void Return(ProcessNode node, int drive) => Directory.Move(Aside(node, drive), node.DriveFolders[drive]);
 
     public static void Destroy(ProcessNode node, int drive)
     {
-        // Moved first: a process that keeps writing into the tree would race with its removal.
         Take(node, drive);
-        Directory.Delete(Aside(node, drive), recursive: true);
+
+        // A running node holds the folder open, so it can create and remove entries even after the move. It cannot
+        // create any in a folder that has been removed, so each pass leaves it fewer places.
+        string folder = Aside(node, drive);
+        while (Directory.Exists(folder))
+        {
+            try
+            {
+                Directory.Delete(folder, recursive: true);
+            }
+            catch (IOException failure) when (failure is DirectoryNotFoundException or { HResult: NotEmptyErrno })
+            {
+                // The node changed the folder during this pass.
+            }
+        }
     }
 
     public static void Replace(ProcessNode node, int drive) => Directory.CreateDirectory(node.DriveFolders[drive]);
@@ -33,15 +48,29 @@ internal static class DriveSurgery
         return snapshot;
     }
 
-    /// <summary>Turns one bit in the middle of a file around, without changing its length.</summary>
-    public static void FlipBit(string path)
+    /// <summary>Flips one bit in the middle of a file.</summary>
+    /// <returns>False if the file is empty, or if a running node has removed it since it was listed.</returns>
+    public static bool TryFlipBit(string path)
     {
-        using FileStream file = File.Open(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-        long middle = file.Length / 2;
-        file.Position = middle;
-        int value = file.ReadByte();
-        file.Position = middle;
-        file.WriteByte((byte)(value ^ 0x10));
+        try
+        {
+            using FileStream file = File.Open(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            long middle = file.Length / 2;
+            file.Position = middle;
+            int value = file.ReadByte();
+            if (value < 0)
+            {
+                return false;
+            }
+
+            file.Position = middle;
+            file.WriteByte((byte)(value ^ 0x10));
+            return true;
+        }
+        catch (FileNotFoundException)
+        {
+            return false;
+        }
     }
 
     private static string Aside(ProcessNode node, int drive) =>
