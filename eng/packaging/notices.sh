@@ -72,8 +72,7 @@ describe_openssl() {
 if [ "$platform" = nuget ]; then
   cat >"$work/files"
 else
-  # A compressed assembly belongs to the same component as the uncompressed one.
-  find "$folder" -type f | sed 's/[.]dll[.]br$/.dll/' >"$work/files"
+  find "$folder" -type f >"$work/files"
   describe_runtime >"$work/components"
 fi
 # The other libraries contain no NuGet package.

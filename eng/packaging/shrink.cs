@@ -1,12 +1,9 @@
 // Removes from a published, self-contained folder what Cairn never loads. Usage: dotnet run --file shrink.cs -- FOLDER
-// That is: the runtime's libraries for debuggers and its optional garbage collectors, the framework's assemblies that no other
-// assembly leads to, and the symbol tables of native libraries. The assemblies of Cairn and of NuGet packages all stay, but the
-// large ones that few installations use are compressed; Cairn.Server's CompressedAssemblies loads those.
-using System.IO.Compression;
+// That is the runtime's optional garbage collectors and tracing, and the framework's assemblies that no other assembly
+// leads to. The symbols of native libraries and the runtime's libraries for debuggers stay, because crash dumps need them.
 using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
-using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -43,26 +40,14 @@ while (unread.TryDequeue(out string? name))
     FollowNamesInText(assemblies[name].GetMetadataReader());
 }
 
-Regex optional = new("createdump|mscordaccore|mscordbi|clrgc|coreclrtraceptprovider|DiaSymReader|aspnetcorev2_inprocess");
+Regex optional = new("clrgc|coreclrtraceptprovider|DiaSymReader|aspnetcorev2_inprocess");
 foreach (JsonNode pack in runtimePacks)
 {
     Remove(pack["runtime"], file => !reached.Contains(Path.GetFileNameWithoutExtension(file)));
     Remove(pack["native"], optional.IsMatch);
 }
 
-// Only the operator, and the delivery of events to these servers, load these.
-foreach (string name in (string[])["KubernetesClient", "NATS.Client.Core", "Npgsql", "RabbitMQ.Client", "StackExchange.Redis"])
-{
-    Compress(Path.Combine(folder, name + ".dll"));
-    JsonNode package = libraries.Single(library => library.Key.StartsWith(name + "/", StringComparison.Ordinal)).Value!;
-    Remove(package["runtime"], file => Path.GetFileName(file) == name + ".dll");
-}
-
 File.WriteAllText(manifestPath, manifest.ToString());
-foreach (string library in Directory.GetFiles(folder, "*.so"))
-{
-    StripSymbols(library);
-}
 
 Dictionary<(string, string), string> ReadForwards()
 {
@@ -138,43 +123,4 @@ void Remove(JsonNode? files, Func<string, bool> isUnused)
         File.Delete(Path.Combine(folder, Path.GetFileName(file)));
         files!.AsObject().Remove(file);
     }
-}
-
-static void Compress(string path)
-{
-    // The highest quality, 11, would take ten times as long.
-    using BrotliStream output = new(File.Create(path + ".br"), new BrotliCompressionOptions { Quality = 9 });
-    output.Write(File.ReadAllBytes(path));
-}
-
-// Does what strip(1) does, which the SDK lacks and which handles only its own processor. The dynamic linker reads another table.
-// Linkers end a file with the symbols, their names, the sections' names and the section headers; any other file stays as it is.
-// See elf(5) for the offsets, which are those of 64-bit, little-endian files.
-static void StripSymbols(string path)
-{
-    const int HeaderBytes = 64, SymbolTable = 2;
-    byte[] file = File.ReadAllBytes(path);
-    int headers = (int)BitConverter.ToInt64(file, 0x28);
-    int count = BitConverter.ToUInt16(file, 0x3C);
-    int Header(int section) => headers + (section * HeaderBytes);
-    int Start(int section) => (int)BitConverter.ToInt64(file, Header(section) + 0x18);
-    int symbols = count - 3;
-    int names = count - 1;
-    if (symbols < 1
-        || BitConverter.ToInt32(file, Header(symbols) + 4) != SymbolTable
-        || BitConverter.ToUInt16(file, 0x3E) != names
-        || Enumerable.Range(0, symbols).Any(section => Start(section) > Start(symbols)))
-    {
-        return;
-    }
-
-    int end = Start(symbols);
-    byte[] nameTable = file.AsSpan(Start(names), (int)BitConverter.ToInt64(file, Header(names) + 0x20)).ToArray();
-    byte[] padding = new byte[-(end + nameTable.Length) & 7];
-    MemoryMarshal.Write(file.AsSpan(Header(names) + 0x18), (long)end);
-    MemoryMarshal.Write(file.AsSpan(0x28), (long)(end + nameTable.Length + padding.Length));
-    MemoryMarshal.Write(file.AsSpan(0x3C), (ushort)(symbols + 1));
-    MemoryMarshal.Write(file.AsSpan(0x3E), (ushort)symbols);
-    byte[] keptHeaders = [.. file[Header(0)..Header(symbols)], .. file[Header(names)..Header(count)]];
-    File.WriteAllBytes(path, [.. file.AsSpan(0, end), .. nameTable, .. padding, .. keptHeaders]);
 }

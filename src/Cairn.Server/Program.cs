@@ -21,6 +21,5 @@ if (OperatingSystem.IsLinux())
     }
 }
 
-CompressedAssemblies.Enable();
 return await CairnCommandLine.RunAsync(
     MinioStart.Translate(ImageCommand.Translate(args, ServerCommand.Variables), ServerCommand.Variables), NodeCommands.All);

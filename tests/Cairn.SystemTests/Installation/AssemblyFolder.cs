@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 
@@ -13,12 +12,12 @@ internal sealed class AssemblyFolder
 
     public AssemblyFolder(string folder)
     {
-        foreach (string file in Directory.EnumerateFiles(folder, "*.dll*"))
+        foreach (string file in Directory.EnumerateFiles(folder, "*.dll"))
         {
-            using PEReader image = new(Open(file));
+            using PEReader image = new(File.OpenRead(file));
             if (image.HasMetadata)
             {
-                Add(Path.GetFileName(file).Split(".dll")[0], image.GetMetadataReader());
+                Add(Path.GetFileNameWithoutExtension(file), image.GetMetadataReader());
             }
         }
     }
@@ -28,20 +27,6 @@ internal sealed class AssemblyFolder
     /// <summary>Describes each use of a type that the runtime would not find in the folder.</summary>
     public IEnumerable<string> FindMissingTypes() =>
         _used.Where(use => !Has(use.Assembly, use.Type)).Select(use => $"{use.User} uses {use.Type} of {use.Assembly}");
-
-    private static Stream Open(string file)
-    {
-        if (Path.GetExtension(file) != ".br")
-        {
-            return File.OpenRead(file);
-        }
-
-        using BrotliStream compressed = new(File.OpenRead(file), CompressionMode.Decompress);
-        MemoryStream image = new();
-        compressed.CopyTo(image);
-        image.Position = 0;
-        return image;
-    }
 
     private bool Has(string assembly, string type) =>
         _defined.Contains((assembly, type))

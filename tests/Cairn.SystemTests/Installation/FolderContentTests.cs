@@ -2,18 +2,12 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Installation;
 
-/// <summary>The shipped folders are small, and still hold everything that their code refers to.</summary>
+/// <summary>The shipped folders hold everything that their code refers to.</summary>
 /// <remarks>Not checked: assemblies whose names are computed at run time, and whether the clients run on their systems.</remarks>
 [Trait("suite", "release")]
 [Collection(PackagesGroup.Name)]
 public sealed class FolderContentTests(BuiltPackages built)
 {
-    [Fact]
-    public void The_installed_folder_has_at_most_230_MiB() => Assert.InRange(
-        new DirectoryInfo(built.Folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length),
-        1,
-        230 << 20);
-
     [Fact]
     public void The_installed_folder_has_every_type_that_its_assemblies_use() => AssertComplete(built.Folder);
 
@@ -25,7 +19,7 @@ public sealed class FolderContentTests(BuiltPackages built)
         Assert.True(File.Exists(Path.Combine(built.Folder, file)));
 
     [Fact]
-    public async Task The_operator_loads_its_compressed_Kubernetes_client()
+    public async Task The_operator_loads_its_Kubernetes_client()
     {
         using ScratchFolder home = new();
         File.WriteAllText(home.Combine("kubeconfig"), "apiVersion: v1\nkind: Config\ncurrent-context: absent\ncontexts: []\n");
