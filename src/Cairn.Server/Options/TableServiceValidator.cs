@@ -97,6 +97,7 @@ internal sealed class TableServiceValidator(SettingValues values, MinIODBConfigu
         return standard with
         {
             Folder = values[TableServiceSettings.Folder] is { Length: > 0 } folder ? Path.GetFullPath(folder) : standard.Folder,
+            DumpFolder = CrashDumps.FindFolder(),
             CacheBytes = (ReadNumber(TableServiceSettings.FolderSize, Mebibytes, 16, 1 << 30) << 20) ?? standard.CacheBytes,
             MemoryBytes = (ReadNumber(TableServiceSettings.Memory, Mebibytes, 64, 1 << 30) << 20) ?? standard.MemoryBytes,
             QueryTimeout = ReadNumber(TableServiceSettings.Timeout, Seconds, 1, 86_400) is { } seconds

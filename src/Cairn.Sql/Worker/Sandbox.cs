@@ -18,14 +18,21 @@ internal static unsafe partial class Sandbox
     ];
 
     /// <summary>Threads that the caller starts afterwards, such as DuckDB's, are confined like the caller.</summary>
-    public static void Enter(string readable, string writable)
+    public static void Enter(string readable, string writable, bool allowsCoreFile)
     {
         const int FileSizeLimit = 1, CoreLimit = 4;
         // The kernel ends this process first when memory runs out.
         TryWrite("/proc/self/oom_score_adj", "1000");
-        ulong* limit = stackalloc ulong[] { MaxFileBytes, MaxFileBytes, 0, 0 };
+        ulong* limit = stackalloc ulong[] { MaxFileBytes, MaxFileBytes };
         _ = setrlimit(FileSizeLimit, limit);
-        _ = setrlimit(CoreLimit, limit + 2);
+        ulong* core = stackalloc ulong[] { 0, 0 };
+        if (allowsCoreFile && getrlimit(CoreLimit, core) == 0)
+        {
+            // The soft limit is usually 0, and a process may raise it to the hard limit.
+            core[0] = core[1];
+        }
+
+        _ = setrlimit(CoreLimit, core);
         string[] runtime = [AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory()];
 
         // This also gives up gaining privileges, without which the kernel accepts no seccomp filter.
@@ -77,6 +84,9 @@ internal static unsafe partial class Sandbox
 
     [LibraryImport("libc")]
     private static partial nint syscall(nint number, nint first, nint second, nint third, nint fourth);
+
+    [LibraryImport("libc")]
+    private static partial int getrlimit(int resource, ulong* limits);
 
     [LibraryImport("libc")]
     private static partial int setrlimit(int resource, ulong* limits);

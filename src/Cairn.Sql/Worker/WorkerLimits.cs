@@ -27,6 +27,9 @@ internal sealed record WorkerLimits(long ProcessBytes, long StatementBytes, long
     /// <summary>A statement with lowered memory spills more, so it keeps the disk space of a statement of the default size.</summary>
     private const long MinLoweredSpillBytes = 8L << 30;
 
+    /// <summary>Whether the kernel may write a core file if the worker crashes.</summary>
+    public bool AllowsCoreFile { get; init; }
+
     /// <summary>Fits a worker into the share. A statement gets less than it wants only if too few workers would fit otherwise.</summary>
     /// <param name="wantedBytes">The most memory that a statement may get.</param>
     /// <param name="shareBytes">The memory of all workers together.</param>

@@ -43,7 +43,7 @@ public static class WorkerProgram
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
         using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = true);
         using Stream input = Console.OpenStandardInput(), output = Console.OpenStandardOutput();
-        Sandbox.Enter(cache, folder);
+        Sandbox.Enter(cache, folder, limits.AllowsCoreFile);
         using MemoryWatch watch = new(limits.ProcessBytes);
         using DuckDBConnection connection = new($"DataSource=:memory:;threads={limits.Threads}");
         // DuckDB starts its threads here.

@@ -13,6 +13,9 @@ public sealed record SqlEngineOptions
     /// <summary>Where cached and temporary files go; null for the system's temporary folder. Nothing there needs to last.</summary>
     public string? Folder { get; init; }
 
+    /// <summary>Where the core files of crashed workers are kept; null if workers must not write any.</summary>
+    public string? DumpFolder { get; init; }
+
     /// <summary>Returns the free and the total bytes of the folder's file system; null to ask the operating system.</summary>
     public Func<(long FreeBytes, long TotalBytes)>? ReadSpace { get; init; }
 

@@ -19,6 +19,7 @@ internal sealed class WorkerProcess : IDisposable
     private readonly Process _process;
     private readonly string _folder;
     private readonly string _root;
+    private readonly string? _dumpFolder;
     private readonly long _oomKills = ReadOomKills();
     private bool _isBroken;
 
@@ -26,8 +27,10 @@ internal sealed class WorkerProcess : IDisposable
     {
         (_folder, Limits) = (scratch.NewWorkerFolder(), limits);
         _root = Path.GetDirectoryName(_folder) + "/";
+        _dumpFolder = options.DumpFolder;
+        string limitsJson = JsonText.EncodeText(limits with { AllowsCoreFile = _dumpFolder is not null });
         ProcessStartInfo start =
-            new(options.WorkerCommand[0], [.. options.WorkerCommand.Skip(1), scratch.CachePath, _folder, JsonText.EncodeText(limits)])
+            new(options.WorkerCommand[0], [.. options.WorkerCommand.Skip(1), scratch.CachePath, _folder, limitsJson])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -129,6 +132,11 @@ internal sealed class WorkerProcess : IDisposable
 
     public void Dispose()
     {
+        if (_dumpFolder is not null && _process.HasExited)
+        {
+            CoreFiles.Keep(_folder, _process.Id, _dumpFolder);
+        }
+
         _process.Kill();
         _process.Dispose();
         ScratchFolder.Remove(_folder);

@@ -57,6 +57,8 @@ internal sealed class ProcessNode : IAsyncDisposable
     /// <summary>A folder beside the drives, for whatever a test wants to move away or keep.</summary>
     public string AsideFolder => _scratch.CreateFolder("aside");
 
+    public int ProcessId => _process!.Id;
+
     public bool IsRunning => _process is { HasExited: false };
 
     public string Log
@@ -136,22 +138,8 @@ internal sealed class ProcessNode : IAsyncDisposable
     public int CountDescriptors() => Directory.EnumerateFileSystemEntries($"/proc/{_process!.Id}/fd").Count();
 
     /// <summary>Whether threads of a name wait in the kernel for something that nothing but a device can end.</summary>
-    public bool HasHangingThread(string name) => Directory.EnumerateDirectories($"/proc/{_process!.Id}/task")
-        .Select(ReadThread)
+    public bool HasHangingThread(string name) => ProcessTree.ReadThreads(ProcessId, "stat")
         .Any(thread => thread.Contains($"({name}) D ", StringComparison.Ordinal));
-
-    private static string ReadThread(string folder)
-    {
-        try
-        {
-            return File.ReadAllText(Path.Combine(folder, "stat"));
-        }
-        catch (IOException)
-        {
-            // The thread has ended.
-            return string.Empty;
-        }
-    }
 
     /// <summary>Paths of the programs and libraries that the process has in memory.</summary>
     public IReadOnlyCollection<string> ReadLoadedFiles() =>

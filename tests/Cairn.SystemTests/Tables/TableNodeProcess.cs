@@ -52,16 +52,13 @@ internal sealed class TableNodeProcess : IAsyncDisposable
     {
         try
         {
-            string? child = Directory.EnumerateDirectories($"/proc/{_process!.Id}/task")
-                .SelectMany(thread => File.ReadAllText($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                .FirstOrDefault();
-            using Process? worker = child is null ? null : Process.GetProcessById(int.Parse(child));
+            using Process? worker = ProcessTree.ListChildren(_process!.Id).Select(Process.GetProcessById).FirstOrDefault();
             worker?.Kill();
             return worker is not null;
         }
-        catch (Exception failure) when (failure is IOException or ArgumentException)
+        catch (ArgumentException)
         {
-            // A thread or the worker has just ended.
+            // The worker has just ended.
             return false;
         }
     }
