@@ -4,12 +4,13 @@
 # The defaults are 1 node, 1,000 clients, 600 seconds and 512 MiB. With 0 MiB there is no limit and no query, for comparison.
 # It fails if an object reads back wrong, if a client sees an error other than SlowDown or makes no progress, if a health check
 # fails, if the query does not fail for memory, or if the kernel kills a process. It needs root, runc, jq, curl and ip.
+# The output of the load and the logs of the nodes are kept in a new folder below artifacts/memory.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 if [ -z "${IN_OWN_NETWORK:-}" ]; then
   . eng/prerequisites.sh
   ensure_dotnet
-  dotnet build tests/Cairn.MemoryLoad -c Release --nologo -v quiet >&2
+  build_project tests/Cairn.MemoryLoad
   IN_OWN_NETWORK=1 exec unshare --net eng/memory.sh "$@"
 fi
 nodes=${1:-1} clients=${2:-1000} seconds=${3:-600} mebibytes=${4:-512}
@@ -17,6 +18,8 @@ archive=${IMAGE:-$(ls -t artifacts/packages/cairn-*.oci.tar | head -1)}
 export CAIRN_ROOT_USER=trial CAIRN_ROOT_PASSWORD=trial-password
 table_key=trial-key-of-tables
 work=$(mktemp -d)
+logs=artifacts/memory/$(date -u +%Y%m%dT%H%M%S)
+mkdir -p "$logs"
 failures=0
 ip link set lo up
 
@@ -67,10 +70,10 @@ for node in $(seq "$nodes"); do
     | if $bytes > 0 then .linux.resources.memory = {limit: $bytes} else . end
     ' "$bundle/config.json" --args -- "${arguments[@]}" >"$bundle/changed.json"
   mv "$bundle/changed.json" "$bundle/config.json"
-  runc run --bundle "$bundle" --detach "cairn-memory-$$-$node" >"$bundle/log" 2>&1 </dev/null
+  runc run --bundle "$bundle" --detach "cairn-memory-$$-$node" >"$logs/node$node.log" 2>&1 </dev/null
 done
 for endpoint in "${endpoints[@]}"; do
-  get --fail --retry 90 --retry-delay 1 --retry-all-errors "$endpoint/health/ready" >/dev/null || { cat "$work"/node*/log && exit 1; }
+  get --fail --retry 90 --retry-delay 1 --retry-all-errors "$endpoint/health/ready" >/dev/null || { cat "$logs"/node*.log && exit 1; }
 done
 
 # Every ten seconds during the load: a health check of each node, and the query.
@@ -78,33 +81,37 @@ watch_nodes() {
   local query='{"sql": "SELECT len(list(range)) FROM range(536870912)"}' endpoint response
   while sleep 10; do
     for endpoint in "${endpoints[@]}"; do
-      response=$(get --fail-with-body "$endpoint/health/ready") || echo "the health check of $endpoint got: $response" >>"$work/problems"
+      response=$(get --fail-with-body "$endpoint/health/ready") || echo "the health check of $endpoint got: $response" >>"$logs/problems"
     done
     if [ "$mebibytes" -gt 0 ]; then
       response=$(get --header "X-API-Key: $table_key" --data "$query" http://127.0.0.1:8081/v1/query || true)
       echo "$response" >>"$work/queries"
-      [[ $response == *[Mm]emory* ]] || echo "the query got: $response" >>"$work/problems"
+      [[ $response == *[Mm]emory* ]] || echo "the query got: $response" >>"$logs/problems"
     fi
   done
 }
 watch_nodes &
-artifacts/bin/Cairn.MemoryLoad/release/Cairn.MemoryLoad "$clients" "$seconds" "${endpoints[@]}" || fail 'the load'
+artifacts/bin/Cairn.MemoryLoad/release/Cairn.MemoryLoad "$clients" "$seconds" "${endpoints[@]}" 2>&1 | tee "$logs/load.log" ||
+  fail 'the load'
 kill $!
 
-grep -h '^  Memory' "$work/node1/log" || true
+grep -h '^  Memory' "$logs/node1.log" || true
 [ ! -e "$work/queries" ] || echo "$(wc -l <"$work/queries") queries; the last one got: $(tail -1 "$work/queries")"
-[ ! -e "$work/problems" ] || fail "$(sort "$work/problems" | uniq -c)"
+[ ! -e "$logs/problems" ] || fail "$(sort "$logs/problems" | uniq -c)"
 for node in $(seq "$nodes"); do
   pid=$(runc state "cairn-memory-$$-$node" | jq .pid)
   if [ "$pid" -eq 0 ]; then
     fail "node $node has ended"
-    tail -20 "$work/node$node/log"
+    tail -20 "$logs/node$node.log"
     continue
   fi
   # The container sees its own cgroup there, in the layout of v1 or of v2.
   kills=$(cat "/proc/$pid/root/sys/fs/cgroup"/{memory/memory.oom_control,memory.events} 2>/dev/null | awk '$1 == "oom_kill" { print $2 }' || true)
   [ "$kills" = 0 ] || fail "the kernel killed $kills processes of node $node"
   echo "node $node: peak resident memory $(awk '$1 == "VmHWM:" { print int($2 / 1024) }' "/proc/$pid/status") MiB," \
-    "$(grep -c OutOfMemory "$work/node$node/log" || true) failed allocations"
+    "$(grep -c OutOfMemory "$logs/node$node.log" || true) failed allocations," \
+    "$(grep -c 'Stalled clients' "$logs/node$node.log" || true) rounds of disconnecting stalled clients"
 done
+grep --max-count 10 '^FAILED' "$logs/load.log" || true
+echo "The logs are in $logs."
 [ "$failures" -eq 0 ] && echo passed

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Cairn.Primitives.SigV4;
 
@@ -14,6 +15,8 @@ internal sealed class LoadClient(int number, HttpClient http, Uri endpoint, SigV
 
     private readonly Random _random = new(number);
     private readonly byte[] _buffer = new byte[64 << 10];
+    private readonly Stopwatch _sinceRequest = new();
+    private HttpMethod? _method;
 
     public int Verified { get; private set; }
 
@@ -24,13 +27,16 @@ internal sealed class LoadClient(int number, HttpClient http, Uri endpoint, SigV
         for (int round = 0; !end.IsCancellationRequested; round++)
         {
             string path = $"/load/{number}-{round}";
+            ReadOnlyMemory<byte> content = Source.AsMemory(_random.Next(MaxSize), DrawSize());
             try
             {
-                await RunOnceAsync(path, Source.AsMemory(_random.Next(MaxSize), DrawSize()), end);
+                await RunOnceAsync(path, content, end);
             }
             catch (Exception failure) when (failure is HttpRequestException or IOException or TaskCanceledException)
             {
-                counts.AddFailure($"{path}: {failure.Message} {failure.InnerException?.Message}");
+                counts.AddFailure(
+                    $"{_method} {new Uri(endpoint, path)} of {content.Length} bytes, after "
+                    + $"{_sinceRequest.Elapsed.TotalSeconds:F1} s: {failure.Message} {failure.InnerException?.Message}");
                 await Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None);
             }
         }
@@ -103,6 +109,8 @@ internal sealed class LoadClient(int number, HttpClient http, Uri endpoint, SigV
     {
         while (!end.IsCancellationRequested)
         {
+            _method = method;
+            _sinceRequest.Restart();
             using HttpRequestMessage request = new(method, Presign(method, path));
             request.Content = method == HttpMethod.Put ? new ReadOnlyMemoryContent(body) : null;
             HttpResponseMessage response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, CancellationToken.None);

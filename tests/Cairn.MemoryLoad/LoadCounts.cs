@@ -3,8 +3,6 @@ namespace Cairn.MemoryLoad;
 /// <summary>What all clients have seen so far.</summary>
 internal sealed class LoadCounts
 {
-    private const int MaxPrinted = 20;
-
     private long _bytes;
     private long _verified;
     private long _slowDowns;
@@ -24,10 +22,9 @@ internal sealed class LoadCounts
 
     public void AddFailure(string text)
     {
-        if (Interlocked.Increment(ref _failures) <= MaxPrinted)
-        {
-            Console.WriteLine($"FAILED: {text}");
-        }
+        // The time has the format of the nodes' logs, so that the two can be compared.
+        Interlocked.Increment(ref _failures);
+        Console.WriteLine($"FAILED: {DateTime.UtcNow:yyyy-MM-dd HH:mm:ss.fff} {text.ReplaceLineEndings(" ")}");
     }
 
     public override string ToString() => $"{_verified} objects verified, {Bytes >> 20} MiB, {_slowDowns} SlowDown, {Failures} failures";

@@ -19,20 +19,20 @@ public sealed class StallWatch(ConnectionLimit connections, MemoryBudget memory)
     /// <summary>How long a user may pause while only anonymous requests wait. It is below the time for which those wait.</summary>
     private static readonly TimeSpan UserStallTime = TimeSpan.FromSeconds(10);
 
-    public void Sweep()
+    /// <returns>The number of clients that were disconnected.</returns>
+    public int Sweep()
     {
+        int closed = 0;
         if (connections.IsCrowded())
         {
             List<ConnectionSlot> busy = connections.ListBusy();
-            CloseStalled(busy, maxCount: Math.Max(1, busy.Count / 4), StallTime);
+            closed = CloseStalled(busy, maxCount: Math.Max(1, busy.Count / 4), StallTime);
         }
 
-        Relieve(memory.SmallRequests);
-        Relieve(memory.LargeRequests);
-        Relieve(memory.Downloads);
+        return closed + Relieve(memory.SmallRequests) + Relieve(memory.LargeRequests) + Relieve(memory.Downloads);
     }
 
-    private static void CloseStalled(IEnumerable<ConnectionSlot> slots, int maxCount, TimeSpan userStallTime)
+    private static int CloseStalled(IEnumerable<ConnectionSlot> slots, int maxCount, TimeSpan userStallTime)
     {
         IEnumerable<ConnectionSlot> stalled = slots
             .Select(slot => (Slot: slot, Stall: slot.MeasureStall()))
@@ -40,24 +40,23 @@ public sealed class StallWatch(ConnectionLimit connections, MemoryBudget memory)
             .OrderBy(measured => measured.Slot.IsAuthenticated)
             .ThenByDescending(measured => measured.Stall)
             .Select(measured => measured.Slot);
-        foreach (ConnectionSlot slot in stalled.Take(maxCount))
-        {
-            slot.Close();
-        }
+        List<ConnectionSlot> closed = [.. stalled.Take(maxCount)];
+        closed.ForEach(slot => slot.Close());
+        return closed.Count;
     }
 
-    private void Relieve(MemoryShare share)
+    private int Relieve(MemoryShare share)
     {
         int waiting = share.Waiting;
         if (waiting == 0)
         {
-            return;
+            return 0;
         }
 
         // A client that copies an object stops reading its download while its upload waits for this node.
         bool sparesAuthenticated = share == memory.Downloads && memory.LargeRequests.Waiting > 0;
         IEnumerable<ConnectionSlot> holders = connections.ListBusy()
             .Where(slot => slot.HeldShare == share && !(sparesAuthenticated && slot.IsAuthenticated));
-        CloseStalled(holders, waiting, share.HasPriorityWaiter ? StallTime : UserStallTime);
+        return CloseStalled(holders, waiting, share.HasPriorityWaiter ? StallTime : UserStallTime);
     }
 }

@@ -69,7 +69,8 @@ internal static class TablesCommand
         using ILoggerFactory logs = NodeLog.Open(model.LogLevel, model.IsJsonLog);
         try
         {
-            using ProcessLimits limits = new(SystemLimits.FindDescriptors(), memory, TimeProvider.System);
+            using ProcessLimits limits =
+                new(SystemLimits.FindDescriptors(), memory, TimeProvider.System, logs.CreateLogger("Cairn.Server"));
             TableHostParts parts = new(model, new SystemEntropy(), new ThreadPoolScheduler(), logs)
             {
                 Memory = memory,

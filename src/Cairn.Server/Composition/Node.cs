@@ -257,7 +257,7 @@ internal sealed class Node : IAsyncDisposable
         DescriptorBudget descriptors = SystemLimits.FindDescriptors();
         int maxTransfers = descriptors.CountTransfers(model.Topology.AsGiven.Count);
         MemoryBudget memory = SystemMemory.Apply(model.Memory, hasTables: model.Tables is not null, maxTransfers);
-        ProcessLimits limits = new(descriptors, memory, TimeProvider.System);
+        ProcessLimits limits = new(descriptors, memory, TimeProvider.System, logger);
         NodeClock clock = new(TimeProvider.System, model.Topology.IsDistributed, logger);
         StoreEnvironment environment = new(clock, new SystemEntropy(), new ThreadPoolScheduler())
         {

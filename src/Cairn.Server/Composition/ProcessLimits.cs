@@ -2,6 +2,8 @@ using Cairn.Drives.Os;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Resources;
 using Cairn.Primitives.Scheduling;
+using Cairn.Server.Diagnostics;
+using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Composition;
 
@@ -23,13 +25,13 @@ internal sealed class ProcessLimits : IDisposable
     private int _capacity;
     private volatile FileCount? _openFiles;
 
-    public ProcessLimits(DescriptorBudget descriptors, MemoryBudget memory, TimeProvider time)
+    public ProcessLimits(DescriptorBudget descriptors, MemoryBudget memory, TimeProvider time, ILogger logger)
     {
         _descriptors = descriptors;
         _memory = memory;
         _time = time;
         Connections = new ConnectionLimit(GetCapacity, time);
-        _ = WatchAsync(new StallWatch(Connections, memory), _stop.Token);
+        _ = WatchAsync(new StallWatch(Connections, memory), logger, _stop.Token);
     }
 
     public ConnectionLimit Connections { get; }
@@ -48,14 +50,18 @@ internal sealed class ProcessLimits : IDisposable
         _stop.Dispose();
     }
 
-    private async Task WatchAsync(StallWatch watch, CancellationToken stop)
+    private async Task WatchAsync(StallWatch watch, ILogger logger, CancellationToken stop)
     {
         try
         {
             while (true)
             {
                 await Task.Delay(_time.GetAlignedDelay(StallWatch.Period), _time, stop);
-                watch.Sweep();
+                int disconnected = watch.Sweep();
+                if (disconnected > 0)
+                {
+                    Log.StalledClientsDisconnected(logger, disconnected);
+                }
             }
         }
         catch (OperationCanceledException)

@@ -102,4 +102,11 @@ internal static partial class Log
         "This node serves no tables, because a node of a cluster does so only on request. If you use tables, set "
             + "CAIRN_TABLES=on and restart the node.")]
     public static partial void TablesOffInCluster(ILogger logger);
+
+    [LoggerMessage(
+        9042,
+        LogLevel.Warning,
+        "Stalled clients were disconnected, because other requests need their memory or connections: {Count}. "
+            + "If this recurs, give the node more memory, or lower the concurrency of your clients.")]
+    public static partial void StalledClientsDisconnected(ILogger logger, int count);
 }

@@ -52,6 +52,7 @@ public sealed class SlowClientTests
             }
 
             Assert.InRange(node.CountDescriptors() - before, 0, 600);
+            await Eventually.HoldsAsync(() => node.CountInLog("Stalled clients were disconnected") > 0);
         }
         finally
         {
