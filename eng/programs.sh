@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs the third-party programs that a test suite runs: eng/programs.sh interop | release | soak | tpch | minio | lint
+# Installs the third-party programs that a test suite runs: eng/programs.sh system | interop | release | soak | tpch | minio | lint
 # They come from conda-forge, into artifacts/programs, and from npm; neither needs root. What conda-forge lacks comes from Debian:
 # root installs it, and anybody else is told the command. A second run finds everything in place.
 set -euo pipefail
@@ -45,6 +45,10 @@ ensure_trino() {
 }
 
 case ${1:-} in
+  system)
+    ensure_packages curl haproxy
+    ensure_environment postgres python=3.13 boto3=1.43.107 postgresql=16.14 psycopg=3.2.3
+    ;;
   interop)
     # The conda-forge packages of OpenLDAP and Prometheus have neither slapd nor promtool.
     ensure_packages curl chromium default-jdk-headless haproxy iproute2 libpostgresql-jdbc-java nats-server openssl prometheus slapd
@@ -99,7 +103,7 @@ case ${1:-} in
     ensure_environment lint actionlint=1.7.12 ruff=0.16.9 shellcheck=0.11.0
     ;;
   *)
-    echo "Usage: eng/programs.sh interop | release | soak | tpch | minio | analysts | lint" >&2
+    echo "Usage: eng/programs.sh system | interop | release | soak | tpch | minio | analysts | lint" >&2
     exit 2
     ;;
 esac

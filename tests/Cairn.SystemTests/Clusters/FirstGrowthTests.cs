@@ -1,9 +1,10 @@
 using Cairn.Client.Admin;
+using Cairn.SystemTests.Faults;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Clusters;
 
-/// <summary>A node that began with one plain path grows by one restart and one change of the layout.</summary>
+/// <summary>A node that began with plain paths grows by one restart and one change of the layout.</summary>
 [Trait("suite", "system")]
 public sealed class FirstGrowthTests
 {
@@ -25,6 +26,33 @@ public sealed class FirstGrowthTests
         await node.StartAsync();
         Assert.Equal(1, node.CountInLog("EC:0 has no effect, because the erasure code was changed to 2+2"));
         await objects.WriteAsync("after", 1);
+        await objects.VerifyAsync();
+    }
+
+    [Fact]
+    public async Task The_code_grows_from_2_plus_2_to_4_plus_4_under_load_and_the_old_drives_can_then_be_lost()
+    {
+        await using ProcessNode node = ProcessNode.Prepare(new ProcessNodeOptions { DriveCount = 8 });
+        StoredObjects objects = await FillAloneAsync(node, drives: 4);
+        node.DriveArguments = node.DriveFolders;
+        await node.StartAsync();
+        using AdminClient admin = new(TestEndpoint.Of(node).ToOptions());
+        Assert.Equal("2+2", (await admin.GetLayoutAsync(default)).Code);
+
+        await using SteadyLoad load = await SteadyLoad.StartAsync([TestEndpoint.Of(node)], workers: 1, size: 16_000);
+        await GrowAsync(admin, candidates: 1, new LayoutChangeRequest());
+        await load.StopAsync();
+        load.Everything().AssertNoFailure();
+        Assert.Equal("4+4", (await admin.GetLayoutAsync(default)).Code);
+
+        await Healing.WaitAsync(node);
+        await node.KillAsync();
+        foreach (string folder in node.DriveFolders.Take(4))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
+        await node.StartAsync();
         await objects.VerifyAsync();
     }
 
@@ -64,9 +92,9 @@ public sealed class FirstGrowthTests
         Assert.Equal(1, old.CountInLog($"These drives belong to node {old.Endpoint.Authority}"));
     }
 
-    private static async Task<StoredObjects> FillAloneAsync(ProcessNode node)
+    private static async Task<StoredObjects> FillAloneAsync(ProcessNode node, int drives = 1)
     {
-        node.DriveArguments = [node.DriveFolders[0]];
+        node.DriveArguments = [.. node.DriveFolders.Take(drives)];
         await node.StartAsync();
         StoredObjects objects = new(node);
         await objects.CreateBucketAsync();

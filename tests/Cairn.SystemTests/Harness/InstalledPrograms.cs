@@ -14,6 +14,9 @@ internal static class InstalledPrograms
     /// <summary>A Python with pandas, Polars, PyArrow and PostgreSQL's drivers, and with PostgreSQL beside it.</summary>
     public static string AnalystsPython { get; } = Find("analysts", "bin/python");
 
+    /// <summary>A Python with psycopg, and with PostgreSQL beside it.</summary>
+    public static string PostgresPython { get; } = Find("postgres", "bin/python");
+
     public static string PsycopgPython { get; } = Find("psycopg", "bin/python");
 
     public static string MotoServer { get; } = Find("moto", "bin/moto_server");

@@ -6,10 +6,14 @@ namespace Cairn.SystemTests.Peers;
 internal static class AnalystScript
 {
     /// <returns>What the script printed.</returns>
-    public static async Task<string> RunAsync(string script, params string[] arguments)
+    public static Task<string> RunAsync(string script, params string[] arguments) =>
+        RunWithAsync(InstalledPrograms.AnalystsPython, script, arguments);
+
+    /// <returns>What the script printed.</returns>
+    public static async Task<string> RunWithAsync(string interpreter, string script, params string[] arguments)
     {
         using ScratchFolder scratch = new();
-        ForeignProgram python = new(InstalledPrograms.AnalystsPython, scratch.Location, new Dictionary<string, string>
+        ForeignProgram python = new(interpreter, scratch.Location, new Dictionary<string, string>
         {
             ["CAIRN_EXECUTABLE"] = CairnExecutable.FilePath,
             ["TMPDIR"] = scratch.Location,

@@ -17,12 +17,23 @@ public sealed class RollingUpdateTests
 {
     private const int Nodes = 4;
 
+    /// <summary>The commit and the version of each line of RELEASES.txt, oldest first.</summary>
+    internal static IReadOnlyList<(string Commit, string Version)> Releases { get; } =
+    [
+        .. File.ReadLines(Path.Combine(RepositoryFolder.Root, "RELEASES.txt"))
+            .Where(line => line is [>= '0' and <= '9', ..])
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Select(fields => (fields[1], fields[0])),
+    ];
+
+    public static TheoryData<string, string> AllReleases => [.. Releases];
+
     [Theory]
-    [InlineData("acf2481", "0.1.0", 0)]
-    [InlineData("d2ce8137", "0.2.0", 0)]
-    [InlineData("3b1aacda", "0.2.0", 1)]
-    public async Task Nodes_of_a_release_are_updated_and_one_goes_back_without_a_failed_request(
-        string release, string version, int followers)
+    [MemberData(nameof(AllReleases))]
+    public Task Nodes_of_a_release_are_updated_and_one_goes_back_without_a_failed_request(
+        string release, string version) => UpdateAndRollBackAsync(release, version);
+
+    internal static async Task UpdateAndRollBackAsync(string release, string version)
     {
         string released = FindRelease(release);
         await using DevProcess dev = await DevProcess.StartAsync(Nodes, drives: 1, released);
@@ -43,7 +54,8 @@ public sealed class RollingUpdateTests
         Assert.All((await StatusAsync(dev)).Nodes, node => Assert.Equal(current, node.Version));
         await objects.WriteAsync("updated", 1);
 
-        // The update must not start to track usage. Only the latest release does so in a new store.
+        // The update must not start to track usage. The first two releases do not track it in a new store.
+        int followers = release is "acf2481" or "d2ce8137" ? 0 : 1;
         using AdminClient admin = new(dev.Endpoints[0].ToOptions());
         Assert.Equal(followers, (await admin.ListFollowersAsync(default)).Length);
 

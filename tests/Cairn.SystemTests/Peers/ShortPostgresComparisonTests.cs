@@ -1,0 +1,14 @@
+using Cairn.SystemTests.Harness;
+
+namespace Cairn.SystemTests.Peers;
+
+/// <summary>The first tenth of the cases of <see cref="PostgresComparisonTests"/>, for every change.</summary>
+[Trait("suite", "system")]
+public sealed class ShortPostgresComparisonTests
+{
+    [Fact]
+    public async Task Random_expressions_and_statements_agree_with_PostgreSQL() => Assert.Contains(
+        "equal results",
+        await AnalystScript.RunWithAsync(InstalledPrograms.PostgresPython, "sql_differential.py", "--cases", "2000"),
+        StringComparison.Ordinal);
+}
