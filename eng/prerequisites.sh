@@ -65,9 +65,17 @@ ensure_dotnet() {
   find_runtime
 }
 
-# Builds a project and those that it references. The analyzers, which take half of the time, are left to ./test.sh.
+# Runs a compiler or tests with settings of the .NET runtime that suit short-lived processes: short_lived COMMAND...
+# The runtime optimizes only the hottest methods, but at once and without profiles, and it does not remap its code for every change.
+# The processes share few processors, so idle threads sleep instead of spinning, and no collector runs in the background.
+short_lived() {
+  DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_TC_CallCountingDelayMs=0 DOTNET_EnableWriteXorExecute=0 \
+    DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_gcConcurrent=0 "$@"
+}
+
+# Builds a project and those that it references. The analyzers, which are slow, are left to ./test.sh.
 build_project() {
-  (cd "$repository" && dotnet build "$1" -c Release --nologo -v quiet -p:RunAnalyzers=false >&2)
+  (cd "$repository" && short_lived dotnet build "$1" -c Release --nologo -v quiet -p:RunAnalyzers=false >&2)
 }
 
 build_program() {
@@ -79,4 +87,11 @@ build_program() {
 find_library() {
   # awk reads to the end, or ldconfig could die of SIGPIPE, which would silently end the calling script.
   PATH=$PATH:/usr/sbin:/sbin ldconfig -p | awk -v name="^$1\$" '$1 ~ name && !found++ { print $NF }'
+}
+
+# Clones the checkout in the current folder, with its uncommitted changes and without what Git ignores: copy_checkout FOLDER
+copy_checkout() {
+  git clone --quiet --no-checkout --no-hardlinks . "$1"
+  git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -T - -c | tar -x -C "$1"
+  git -C "$1" reset --quiet
 }

@@ -1,16 +1,18 @@
 #!/bin/bash
-# Builds old commits into artifacts/releases/COMMIT, unless they are there: eng/release.sh [COMMIT...]
+# Builds old commits into artifacts/releases/COMMIT, unless they are there: eng/release.sh [COMMIT... | previous]
 # Without an argument it builds those that the suite "release" updates from: the releases in RELEASES.txt and one more.
-# It needs the history of this clone.
+# "previous" is the newest release. The script needs the history of this clone.
 # CAIRN_RELEASE_<COMMIT> names the executable of a commit that is already built somewhere else.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 . eng/prerequisites.sh
 ensure_dotnet
+mapfile -t releases < <(awk '/^[0-9]/ { print $2 }' RELEASES.txt)
 if [ $# -eq 0 ]; then
-  mapfile -t releases < <(awk '/^[0-9]/ { print $2 }' RELEASES.txt)
   # RollingUpdateTests also needs 48af523, which was never released.
   set -- "${releases[@]}" 48af523
+elif [ "$*" = previous ]; then
+  set -- "${releases[-1]}"
 fi
 
 source=$(mktemp -d)
@@ -24,7 +26,8 @@ for commit; do
   mkdir -p "$source/$commit"
   git archive "$commit" | tar -x -C "$source/$commit"
   # ContinuousIntegrationBuild stays off: it looks for a git repository.
-  env -u CI dotnet build "$source/$commit/src/Cairn.Server/Cairn.Server.csproj" -c Release --nologo -v quiet -p:RunAnalyzers=false >&2
+  short_lived env -u CI dotnet build "$source/$commit/src/Cairn.Server/Cairn.Server.csproj" -c Release --nologo -v quiet \
+    -p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false -p:GenerateDocumentationFile=false -p:DebugType=none >&2
   rm -rf "$output.new"
   cp -r "$source/$commit/artifacts/bin/Cairn.Server/release" "$output.new"
   mv "$output.new" "$output"

@@ -13,10 +13,10 @@ public sealed class SuiteTests
     [Fact]
     public void Every_test_class_is_in_exactly_one_suite_that_is_run()
     {
-        string script = Repository.Read("test.sh");
+        string table = Repository.Read("tests/suites.txt");
         TidyAssert.None(
             from project in Repository.Files("Tests.csproj").Select(Path.GetFileNameWithoutExtension)
-            from problem in FindProblems(project, script)
+            from problem in FindProblems(project, table)
             select problem);
     }
 
@@ -29,7 +29,7 @@ public sealed class SuiteTests
         where attribute.Parent?.Parent is not ClassDeclarationSyntax type || !HasModifier(type, "sealed")
         select $"{file.At(attribute)} names a suite, but not for a sealed class");
 
-    private static IEnumerable<string> FindProblems(string project, string script)
+    private static IEnumerable<string> FindProblems(string project, string table)
     {
         ClassDeclarationSyntax[] types =
         [
@@ -58,9 +58,9 @@ public sealed class SuiteTests
             {
                 yield return $"{parts.Key} names {suites.Length} suites: give it one attribute such as [Trait(\"suite\", \"system\")]";
             }
-            else if (!Regex.IsMatch(script, $@"(?m)^{Regex.Escape(suites[0])} +{Regex.Escape(project)} +[1-9]"))
+            else if (Regex.Count(table, $@"(?m)^{Regex.Escape(suites[0])}/\S+ +{Regex.Escape(project)} +[1-9]\d*$") != 1)
             {
-                yield return $"{parts.Key} is in the suite {suites[0]}, which test.sh does not run for {project}";
+                yield return $"{parts.Key} needs one part of {suites[0]} without patterns in tests/suites.txt";
             }
         }
     }
