@@ -75,11 +75,10 @@ folder=$unfinished/cairn
 
 # Publishes Cairn and the runtime into the folder: publish RID [MSBUILD-OPTION...]
 publish() {
-  # The intermediate files are apart, because the restore for one runtime must not disturb the development build.
-  # All runtimes share the compiled libraries there. Analyzers take half the time of a build, and ./test.sh runs them.
-  dotnet publish src/Cairn.Server/Cairn.Server.csproj -c Release --nologo -v quiet -r "$1" --self-contained \
-    -p:RunAnalyzers=false -p:DebugType=none -p:GenerateDocumentationFile=true \
-    -p:ArtifactsPath="$PWD/artifacts/publish" -o "$folder" "${@:2}"
+  # All runtimes share the libraries of the development build, so they are compiled only once.
+  build_project src/Cairn.Server/Cairn.Server.csproj
+  short_lived dotnet publish src/Cairn.Server/Cairn.Server.csproj -c Release --nologo -v quiet -r "$1" --self-contained \
+    -p:RunAnalyzers=false -p:BuildProjectReferences=false -o "$folder" "${@:2}"
   rm -f "$folder"/*.xml "$folder"/*.pdb
   dotnet run --file eng/packaging/shrink.cs -- "$folder"
   cp -r LICENSE README.md CHANGELOG.md SECURITY.md docs "$folder/"
