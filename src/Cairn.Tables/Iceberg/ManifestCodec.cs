@@ -1,5 +1,5 @@
 using System.Text;
-using Cairn.Primitives.Avro;
+using Cairn.Tables.Avro;
 
 namespace Cairn.Tables.Iceberg;
 

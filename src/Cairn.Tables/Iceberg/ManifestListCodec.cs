@@ -1,4 +1,4 @@
-using Cairn.Primitives.Avro;
+using Cairn.Tables.Avro;
 
 namespace Cairn.Tables.Iceberg;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Numerics;
-using Cairn.Primitives.Avro;
+using Cairn.Tables.Avro;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Iceberg;

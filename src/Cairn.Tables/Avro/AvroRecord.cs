@@ -1,7 +1,7 @@
-namespace Cairn.Primitives.Avro;
+namespace Cairn.Tables.Avro;
 
 /// <summary>The fields of a record, by their ids. A field that is missing or of another type reads as null.</summary>
-public sealed class AvroRecord
+internal sealed class AvroRecord
 {
     public Dictionary<int, object?> Fields { get; } = [];
 

@@ -3,10 +3,10 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Cairn.Primitives.Avro;
+namespace Cairn.Tables.Avro;
 
 /// <summary>Avro's container format. Libraries for .NET drop the attributes that Iceberg needs in the schema.</summary>
-public static class AvroFile
+internal static class AvroFile
 {
     private const int MarkerBytes = 16;
     private const int MaxContentBytes = 128 << 20;

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Text;
 
-namespace Cairn.Primitives.Avro;
+namespace Cairn.Tables.Avro;
 
 /// <summary>Avro's binary encoding. The caller writes the fields in the order of its schema.</summary>
-public sealed class AvroWriter
+internal sealed class AvroWriter
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();
 

@@ -1,12 +1,12 @@
 using System.Text.Json;
 
-namespace Cairn.Primitives.Avro;
+namespace Cairn.Tables.Avro;
 
 /// <summary>A parsed Avro schema. Floating-point numbers count as fixed bytes, since no field that we use has them.</summary>
 /// <param name="Name">The Avro type, or union.</param>
 /// <param name="Parts">Fields with their ids, branches, or the type of the items.</param>
 /// <param name="Size">For fixed.</param>
-public sealed record AvroType(string Name, IReadOnlyList<(int Id, AvroType Type)> Parts, int Size = 0)
+internal sealed record AvroType(string Name, IReadOnlyList<(int Id, AvroType Type)> Parts, int Size = 0)
 {
     /// <summary>The ids of a schema's fields, by the names on the way to each.</summary>
     public static Dictionary<string, int> IdsOf(string schema)
@@ -31,8 +31,7 @@ public sealed record AvroType(string Name, IReadOnlyList<(int Id, AvroType Type)
             using JsonDocument schema = JsonDocument.Parse(json);
             return Parse(schema.RootElement, "", ids, []);
         }
-        catch (Exception failure) when (failure is JsonException or InvalidOperationException or KeyNotFoundException
-            or FormatException or ArgumentException or OverflowException)
+        catch (Exception failure) when (JsonText.IsMalformed(failure))
         {
             throw new InvalidDataException("The schema of the Avro file cannot be read.", failure);
         }

@@ -1,13 +1,13 @@
 using System.Text;
 
-namespace Cairn.Primitives.Avro;
+namespace Cairn.Tables.Avro;
 
 /// <summary>Decodes Avro's binary encoding by the writer's schema.</summary>
 /// <remarks>
 /// A record becomes a dictionary by Iceberg's field ids, because writers do not agree on the names.
 /// Failure: InvalidDataException, for any input. Time and memory are bounded by the size of the input.
 /// </remarks>
-public sealed class AvroReader(ReadOnlyMemory<byte> input)
+internal sealed class AvroReader(ReadOnlyMemory<byte> input)
 {
     private const int MaxDepth = 32;
     private const int MaxValuesPerByte = 16;
