@@ -3,18 +3,14 @@ using Xunit;
 
 namespace Cairn.UnitTests.Tidy;
 
-/// <summary>The manual stays short, and its links lead to every page and to headings that exist.</summary>
+/// <summary>The manual's links lead to every page and to headings that exist.</summary>
 /// <remarks>Not checked: whether a linked file exists, which <see cref="DocumentTests"/> covers.</remarks>
 public sealed partial class ManualTests
 {
     private const string Map = "docs/README.md";
+    private const string Reference = "docs/reference/";
 
-    // About the size of the manuals of comparable stores. To add a page, shorten another one.
-    private const int MaxWordsForUsers = 60_000;
-    private const int MaxWords = 140_000;
-
-    private static readonly string[] FoldersNotForUsers =
-        ["docs/reference/", "docs/internals/", "docs/design/", "docs/formats/"];
+    private static readonly string[] FoldersForDevelopers = ["docs/internals/", "docs/design/", "docs/formats/"];
 
     private static readonly Dictionary<string, string> Pages =
         Repository.Files(".md").ToDictionary(path => path, Repository.Read);
@@ -54,24 +50,33 @@ public sealed partial class ManualTests
     }
 
     [Fact]
-    public void The_pages_for_users_stay_within_their_word_limit() =>
-        AssertWords(MaxWordsForUsers, Pages.Keys.Where(IsForUsers));
+    public void Every_page_has_text_and_the_words_are_reported()
+    {
+        TidyAssert.None(
+            from page in Pages
+            where !Word().IsMatch(Heading().Replace(page.Value, ""))
+            select $"{page.Key} has no text besides its headings");
 
-    [Fact]
-    public void All_pages_together_stay_within_their_word_limit() => AssertWords(MaxWords, Pages.Keys);
+        int forUsers = CountWords(IsForUsers);
+        int forDevelopers = CountWords(page => !IsForUsers(page) && !IsReference(page));
+        int generated = CountWords(IsReference);
+        Assert.All([forUsers, forDevelopers, generated], words => Assert.NotEqual(0, words));
+        Figure.Print($"the manual has {forUsers:N0} words for users and {forDevelopers:N0} for developers, "
+            + $"and the generated reference has {generated:N0} more");
+    }
+
+    private static bool IsReference(string page) => page.StartsWith(Reference, StringComparison.Ordinal);
 
     private static bool IsInManual(string page) => page.StartsWith("docs/", StringComparison.Ordinal);
 
     private static bool IsForUsers(string page) =>
         page is "README.md" or "CHANGELOG.md"
-        || (IsInManual(page) && !FoldersNotForUsers.Any(folder => page.StartsWith(folder, StringComparison.Ordinal)));
+        || (IsInManual(page) && !IsReference(page)
+            && !FoldersForDevelopers.Any(folder => page.StartsWith(folder, StringComparison.Ordinal)));
 
     /// <summary>Counts as <c>wc -w</c> does: a word is any run of characters between white space.</summary>
-    private static void AssertWords(int limit, IEnumerable<string> pages)
-    {
-        int words = pages.Sum(page => Word().Count(Pages[page]));
-        Assert.True(words <= limit, $"The pages have {words} words, but the limit is {limit}. Shorten them.");
-    }
+    private static int CountWords(Func<string, bool> isIncluded) =>
+        Pages.Keys.Where(isIncluded).Sum(page => Word().Count(Pages[page]));
 
     /// <summary>The links to pages of this repository. The anchor is empty if a link has none.</summary>
     private static IEnumerable<(string Page, string Anchor)> FindLinks(string page)

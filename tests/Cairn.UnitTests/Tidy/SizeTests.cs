@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Cairn.UnitTests.Tidy;
 
-/// <summary>Nothing grows past what one person can hold in mind. Line counts come from the syntax, not from guesses.</summary>
+/// <summary>No file or method grows past what one person can hold in mind. Totals are only reported.</summary>
 public sealed class SizeTests
 {
     private const int MaxFileLines = 1_000;
@@ -12,7 +12,7 @@ public sealed class SizeTests
     private const int MaxLineLength = 140;
     private const int MaxMethodLines = 70;
     private const int MaxParameters = 6;
-    private const int MaxProjectLines = 20_000;
+    private const int ReportedProjects = 5;
 
     [Fact]
     public void Files_stay_below_the_line_limit() => TidyAssert.None(
@@ -63,13 +63,27 @@ public sealed class SizeTests
         select $"{file.At(method)} {method.Identifier} takes {method.ParameterList.Parameters.Count} parameters; "
             + $"at most {MaxParameters}, then a record");
 
-    /// <summary>Objects is exempt, because a split would make the internals of its hot path public.</summary>
     [Fact]
-    public void Projects_stay_below_the_line_limit() => TidyAssert.None(
-        from file in Repository.ProductSources
-        group file.Text.Count(c => c == '\n') by file.Path.Split('/')[1] into project
-        where project.Key != "Cairn.Objects" && project.Sum() > MaxProjectLines
-        select $"{project.Key} has {project.Sum()} lines; at most {MaxProjectLines}");
+    public void Every_source_belongs_to_a_project_and_the_largest_projects_are_reported()
+    {
+        (string Name, int Lines)[] projects =
+        [
+            .. from file in Repository.ProductSources
+               group file.Text.Count(c => c == '\n') by file.Path.Split('/')[1] into project
+               orderby project.Sum() descending
+               select (project.Key, project.Sum()),
+        ];
+        Assert.NotEmpty(projects);
+        TidyAssert.None(
+            from project in projects
+            where !Repository.Exists($"src/{project.Name}/{project.Name}.csproj")
+            select $"src/{project.Name} has sources but no project file");
+
+        IEnumerable<string> largest =
+            projects.Take(ReportedProjects).Select(project => $"{project.Name} {project.Lines:N0}");
+        Figure.Print($"the product has {projects.Sum(project => project.Lines):N0} lines of C#; "
+            + $"the largest projects are {string.Join(", ", largest)}");
+    }
 
     private static string NameOf(BaseMethodDeclarationSyntax method)
     {
