@@ -7,7 +7,7 @@
 version: "3.8"
 
 x-node: &node
-  image: ${CAIRN_IMAGE:-cairn:0.3.0-dev}
+  image: ${CAIRN_IMAGE:-cairn:0.4.0-dev}
   command: server http://node{1...4}:9000/data{1...4}
   environment: &environment
     CAIRN_ROOT_USER_FILE: /run/secrets/cairn-root-user

@@ -4,7 +4,7 @@
 version: "3.8"
 
 x-tables: &tables
-  image: ${CAIRN_IMAGE:-cairn:0.3.0-dev}
+  image: ${CAIRN_IMAGE:-cairn:0.4.0-dev}
   command: tables
   environment:
     CAIRN_TABLES_STORE: http://haproxy:80
