@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Cairn.Objects;
 using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Http.Bodies;
 
@@ -124,7 +125,7 @@ public sealed class BodyDigests : IDisposable
         }
         finally
         {
-            await tag.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await tag.WithoutThrowing();
             await sha256;
         }
 

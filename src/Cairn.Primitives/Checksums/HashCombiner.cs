@@ -99,6 +99,19 @@ public abstract class HashCombiner
     /// <summary>Appends the piece of each stream to its message.</summary>
     private protected abstract void Hash(ReadOnlySpan<HashStream> streams);
 
+    /// <summary>Puts the message and the piece of each stream into its lane.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private protected static void Gather<T>(
+        ReadOnlySpan<HashStream> streams, Span<T> messages, Span<ReadOnlyMemory<byte>> pieces)
+        where T : BlockHash
+    {
+        for (int lane = 0; lane < streams.Length; lane++)
+        {
+            messages[lane] = (T)streams[lane].Message;
+            pieces[lane] = streams[lane].Piece;
+        }
+    }
+
     private int TakeBatch(Span<HashStream> batch)
     {
         lock (_lock)

@@ -7,16 +7,9 @@ public sealed class Md5Combiner() : HashCombiner(Md5Lanes.LaneCount)
 
     private protected override void Hash(ReadOnlySpan<HashStream> streams)
     {
-        Lanes<Md5> messageLanes = default;
-        Lanes<ReadOnlyMemory<byte>> pieceLanes = default;
-        Span<Md5> messages = messageLanes;
-        Span<ReadOnlyMemory<byte>> pieces = pieceLanes;
-        for (int lane = 0; lane < streams.Length; lane++)
-        {
-            messages[lane] = (Md5)streams[lane].Message;
-            pieces[lane] = streams[lane].Piece;
-        }
-
+        Lanes<Md5> messages = default;
+        Lanes<ReadOnlyMemory<byte>> pieces = default;
+        Gather<Md5>(streams, messages, pieces);
         Md5Lanes.Append(messages[..streams.Length], pieces[..streams.Length]);
     }
 }

@@ -19,16 +19,9 @@ public sealed class Sha256Combiner() : HashCombiner(Sha256Kernel.LaneCount)
 
     private protected override void Hash(ReadOnlySpan<HashStream> streams)
     {
-        Lanes<Sha256> messageLanes = default;
-        Lanes<ReadOnlyMemory<byte>> pieceLanes = default;
-        Span<Sha256> messages = messageLanes;
-        Span<ReadOnlyMemory<byte>> pieces = pieceLanes;
-        for (int lane = 0; lane < streams.Length; lane++)
-        {
-            messages[lane] = (Sha256)streams[lane].Message;
-            pieces[lane] = streams[lane].Piece;
-        }
-
+        Lanes<Sha256> messages = default;
+        Lanes<ReadOnlyMemory<byte>> pieces = default;
+        Gather<Sha256>(streams, messages, pieces);
         Sha256.Append(messages[..streams.Length], pieces[..streams.Length]);
     }
 }

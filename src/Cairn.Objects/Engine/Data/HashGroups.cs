@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine.Data;
@@ -33,12 +32,9 @@ internal sealed class HashGroups(IWorkScheduler work)
         Array.ForEach(group, static batch => batch.Begin());
         foreach (Batch batch in group)
         {
-            await Settle(batch.Hashing!);
+            await batch.Hashing!.WithoutThrowing();
         }
     }
-
-    private static ConfiguredTaskAwaitable Settle(Task task) =>
-        task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
     private void StartIfDue()
     {
@@ -61,7 +57,7 @@ internal sealed class HashGroups(IWorkScheduler work)
     private async Task RunAsync(Batch[] group)
     {
         Task running = RunOnSchedulerAsync(group);
-        await Settle(running);
+        await running.WithoutThrowing();
         lock (_gate)
         {
             _running--;

@@ -109,14 +109,7 @@ internal readonly record struct StripeRange
                 }
 
                 int column = (int)((stripe * StripeGeometry.ChunkSize) + (from - chunkStart) - ColumnOffset);
-                if (opening is null)
-                {
-                    run.AppendTo(destination, shard, column, (int)(to - from));
-                }
-                else
-                {
-                    opening.Append(destination, run[shard].Span.Slice(column, (int)(to - from)));
-                }
+                run.AppendTo(destination, shard, column, (int)(to - from), opening);
             }
         }
     }

@@ -46,16 +46,17 @@ internal sealed class StripeRun(long offset, int length, int total) : IDisposabl
     public ReadOnlyMemory<byte> this[int index] => _computed[index] ?? _shards[index] ?? default;
 
     /// <summary>Appends some columns of a shard to a pipe. A client's connection sends a whole chunk without a copy.</summary>
-    public void AppendTo(IBufferWriter<byte> pipe, int index, int column, int count)
+    /// <remarks>If an opening is given, it decrypts the columns into the pipe.</remarks>
+    public void AppendTo(IBufferWriter<byte> pipe, int index, int column, int count, PieceOpening? opening)
     {
         Memory<byte> bytes = (_computed[index] ?? _shards[index])!.Value.Slice(column, count);
-        if (count == StripeGeometry.ChunkSize && !IsChecked)
+        if (opening is null && count == StripeGeometry.ChunkSize && !IsChecked)
         {
             BlockHandover.Append(pipe, _buffers.Lend(bytes));
         }
         else
         {
-            pipe.Append(bytes.Span);
+            pipe.Append(bytes.Span, opening);
         }
     }
 

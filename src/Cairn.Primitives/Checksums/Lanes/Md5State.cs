@@ -8,7 +8,7 @@ namespace Cairn.Primitives.Checksums.Lanes;
 [StructLayout(LayoutKind.Sequential)]
 internal struct Md5State
 {
-    public const int BlockSize = 64;
+    public const int BlockSize = BlockHash.BlockSize;
     public const int DigestSize = 16;
 
     public uint A;
