@@ -47,28 +47,31 @@ internal sealed class DevicePace(int limit, Func<long> countSleeps)
     {
         if (!TryEnter())
         {
-            return new ValueTask<T>(threads.RunAsync(() =>
-            {
-                CallStart dequeued = Begin();
-                T result = call();
-                Record(dequeued);
-                return result;
-            }));
+            return new ValueTask<T>(RunOnThreadAsync(threads, call, static work => work()));
         }
 
-        CallStart started = Begin();
-        try
-        {
-            return ValueTask.FromResult(call());
-        }
-        finally
-        {
-            Exit(started);
-        }
+        using InlineCall inline = BeginInline();
+        return ValueTask.FromResult(call());
     }
 
+    /// <summary>Runs work that consists of one or more calls on the drive's threads, and measures it there.</summary>
+    /// <remarks>The state spares the caller a closure of its own.</remarks>
+    public Task<T> RunOnThreadAsync<TState, T>(
+        DriveThreads threads, TState state, Func<TState, T> work, int calls = 1) =>
+        threads.RunAsync(() =>
+        {
+            CallStart dequeued = Begin();
+            T result = work(state);
+            Record(dequeued, calls);
+            return result;
+        });
+
+    /// <summary>Starts to measure the consecutive calls that <see cref="TryEnter"/> has admitted.</summary>
+    public InlineCall BeginInline(int calls = 1) => new(this, Begin(), calls);
+
     /// <summary>
-    /// Admits a call to run on the caller's thread. After a success, the caller must call <see cref="Exit"/>.
+    /// Admits a call to run on the caller's thread. After a success, the caller must call <see cref="Exit"/>,
+    /// or dispose the result of <see cref="BeginInline"/>.
     /// </summary>
     public bool TryEnter()
     {
@@ -116,4 +119,10 @@ internal sealed class DevicePace(int limit, Func<long> countSleeps)
     /// <param name="Timestamp">When the call started.</param>
     /// <param name="Sleeps">How often its thread had slept by then; null if that was not counted.</param>
     public readonly record struct CallStart(long Timestamp, long? Sleeps);
+
+    /// <summary>A call on the caller's thread. Disposing it records its duration and frees its place.</summary>
+    public readonly ref struct InlineCall(DevicePace pace, CallStart start, int calls)
+    {
+        public void Dispose() => pace.Exit(start, calls);
+    }
 }

@@ -136,20 +136,12 @@ internal sealed class RocksDbIndex : IDriveIndex
 
         if (!_readPace.TryEnter())
         {
-            await FillOnThreadAsync(family, keys, values, absent);
-            return values;
+            return await FillOnThreadAsync(family, keys, values, absent);
         }
 
-        DevicePace.CallStart started = _readPace.Begin();
-        try
-        {
-            Fill(family, keys, BlockUse.NotKept, values, absent);
-            return values;
-        }
-        finally
-        {
-            _readPace.Exit(started, absent.Count);
-        }
+        using DevicePace.InlineCall inline = _readPace.BeginInline(absent.Count);
+        Fill(family, keys, BlockUse.NotKept, values, absent);
+        return values;
     }
 
     public async ValueTask WriteAsync(IndexBatch batch)
@@ -338,14 +330,17 @@ internal sealed class RocksDbIndex : IDriveIndex
         throw new DriveIoException(DriveFault.Corrupt, $"Pack {place.Pack} is missing.") { IsOfIndex = true };
     }
 
-    private Task FillOnThreadAsync(
+    private Task<byte[]?[]> FillOnThreadAsync(
         IndexFamily family, IReadOnlyList<ReadOnlyMemory<byte>> keys, byte[]?[] values, List<int> absent) =>
-        _threads.RunAsync(() =>
-        {
-            DevicePace.CallStart started = _readPace.Begin();
-            Fill(family, keys, BlockUse.Kept, values, absent);
-            _readPace.Record(started, absent.Count);
-        });
+        _readPace.RunOnThreadAsync(
+            _threads,
+            (index: this, family, keys, values, absent),
+            static call =>
+            {
+                call.index.Fill(call.family, call.keys, BlockUse.Kept, call.values, call.absent);
+                return call.values;
+            },
+            absent.Count);
 
     private void Fill(
         IndexFamily family, IReadOnlyList<ReadOnlyMemory<byte>> keys, BlockUse use, byte[]?[] values, List<int> absent)
@@ -415,45 +410,30 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     private byte[]? GetHere(IndexFamily family, ReadOnlySpan<byte> key)
     {
-        DevicePace.CallStart started = _readPace.Begin();
-        try
-        {
-            TryGet(family, key, BlockUse.NotKept, out byte[]? value);
-            return value;
-        }
-        finally
-        {
-            _readPace.Exit(started);
-        }
+        using DevicePace.InlineCall inline = _readPace.BeginInline();
+        TryGet(family, key, BlockUse.NotKept, out byte[]? value);
+        return value;
     }
 
-    private Task<byte[]?> GetOnThreadAsync(IndexFamily family, ReadOnlyMemory<byte> key) => _threads.RunAsync(() =>
-    {
-        DevicePace.CallStart started = _readPace.Begin();
-        TryGet(family, key.Span, BlockUse.Kept, out byte[]? value);
-        _readPace.Record(started);
-        return value;
-    });
+    private Task<byte[]?> GetOnThreadAsync(IndexFamily family, ReadOnlyMemory<byte> key) =>
+        _readPace.RunOnThreadAsync(_threads, (index: this, family, key), static call =>
+        {
+            call.index.TryGet(call.family, call.key.Span, BlockUse.Kept, out byte[]? value);
+            return value;
+        });
 
     private void AppendHere(ReadOnlySpan<byte> record)
     {
-        DevicePace.CallStart started = _writePace.Begin();
-        try
-        {
-            _log.Append(record);
-        }
-        finally
-        {
-            _writePace.Exit(started);
-        }
+        using DevicePace.InlineCall inline = _writePace.BeginInline();
+        _log.Append(record);
     }
 
-    private Task AppendOnThreadAsync(ReadOnlyMemory<byte> record) => _writeThread.RunAsync(() =>
-    {
-        DevicePace.CallStart started = _writePace.Begin();
-        _log.Append(record.Span);
-        _writePace.Record(started);
-    });
+    private Task<bool> AppendOnThreadAsync(ReadOnlyMemory<byte> record) =>
+        _writePace.RunOnThreadAsync(_writeThread, (index: this, record), static call =>
+        {
+            call.index._log.Append(call.record.Span);
+            return true;
+        });
 
     private async ValueTask MakeRoomAsync()
     {
