@@ -84,7 +84,7 @@ internal static class StandardViews
     {
         foreach ((int index, RelationColumn column) in table.Columns.Index())
         {
-            PostgresType type = DeclaredType.Of(column).Type;
+            PostgresType type = AttributeType.Of(column).Type;
             (int Precision, int Scale)? digits = ColumnTypes.FindDecimal(column.Type.ToLowerInvariant());
 
             // These are the precision, the scale and the radix of a number, and the decimal places of a time.

@@ -89,7 +89,7 @@ internal static class SystemFunctions
         "to_regtype" => TypeOid,
         "to_regnamespace" => FindCast("regnamespace", wantsOid: true),
         "format_type" => $"regexp_replace({Lookup("pg_type", "oid", "sqlname")}, '^([^[]+)', '\\1' || CASE "
-            + $"WHEN {{1}} >= 4 AND {{0}} = {DeclaredType.VarcharOid} THEN '(' || ({{1}} - 4) || ')' "
+            + $"WHEN {{1}} >= 4 AND {{0}} = {AttributeType.VarcharOid} THEN '(' || ({{1}} - 4) || ')' "
             + "WHEN {1} >= 4 THEN '(' || (({1} - 4) >> 16) || ',' || (({1} - 4) & 65535) || ')' ELSE '' END)",
         "pg_table_size" or "pg_relation_size" or "pg_total_relation_size" or "pg_indexes_size" or "pg_database_size" =>
             $"({NoText})::BIGINT",

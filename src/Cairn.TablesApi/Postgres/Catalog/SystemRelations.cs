@@ -185,7 +185,7 @@ internal static class SystemRelations
         from owner in catalog.Relations.Select(item => (item.Oid, Columns: item.Relation.Columns.AsEnumerable()))
             .Concat(catalog.Keys.Select(key => (key.Oid, Columns: key.Columns.Select(part => part.Column))))
         from column in owner.Columns.Index()
-        let declared = DeclaredType.Of(column.Item)
+        let declared = AttributeType.Of(column.Item)
         select Row(
             owner.Oid, column.Item.Name, column.Index + 1, declared.Type.Oid, declared.Type.SizeBytes,
             declared.Modifier,

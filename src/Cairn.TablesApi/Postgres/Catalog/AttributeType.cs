@@ -6,11 +6,11 @@ namespace Cairn.TablesApi.Postgres.Catalog;
 /// <summary>The type that the catalog shows for a column.</summary>
 /// <param name="Type">The type without its size.</param>
 /// <param name="Modifier">The size in the encoding of atttypmod, or -1.</param>
-internal sealed record DeclaredType(PostgresType Type, int Modifier)
+internal sealed record AttributeType(PostgresType Type, int Modifier)
 {
     public const int VarcharOid = 1043;
 
-    public static DeclaredType Of(RelationColumn column) => column is { Type: "VARCHAR", Rules.MaxLength: { } length }
+    public static AttributeType Of(RelationColumn column) => column is { Type: "VARCHAR", Rules.MaxLength: { } length }
         ? new(PostgresType.Find(VarcharOid)!, length + sizeof(int))
         : new(PostgresType.Of(column.Type), PostgresType.ModifierOf(column.Type));
 }
