@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Tables.Storage;
 
@@ -10,6 +11,8 @@ internal static class StoreCalls
 
     // Deletes that come together share the syncs of the drives, and hold no content.
     private const int DeletesAtOnce = 64;
+
+    private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(8), TimeSpan.FromMilliseconds(1024));
 
     public static async Task<List<ListedObject>> ListAllAsync(this ITableStore store, string prefix, CancellationToken cancellationToken)
     {
@@ -71,8 +74,12 @@ internal static class StoreCalls
     }
 
     /// <summary>Waits for a random time that doubles with each attempt, up to a second, so that rivals fall out of step.</summary>
-    public static Task BackOffAsync(this TableEnvironment parts, int attempt, CancellationToken cancellationToken) => Task.Delay(
-        TimeSpan.FromMilliseconds(1 + (long)(parts.Entropy.NextUInt64() % (8UL << Math.Min(attempt, 7)))), parts.Time, cancellationToken);
+    public static Task BackOffAsync(this TableEnvironment parts, int attempt, CancellationToken cancellationToken)
+    {
+        ulong maxMs = (ulong)Retries.After(attempt + 1).TotalMilliseconds;
+        long delayMs = 1 + (long)(parts.Entropy.NextUInt64() % maxMs);
+        return Task.Delay(TimeSpan.FromMilliseconds(delayMs), parts.Time, cancellationToken);
+    }
 
     /// <summary>A UUID of version 7, which sorts by time.</summary>
     public static string NewId(this TableEnvironment parts)

@@ -3,6 +3,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Sites.Intents;
 
@@ -50,8 +51,8 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
 
             // Rivals that have each got some votes must not meet again. The more they are, the longer the pauses have to be.
             double share = engine.Environment.Entropy.NextUInt64() % 1024 / 1024.0;
-            long most = Math.Min(time.GetElapsedTime(started).Ticks << (attempt - 1), LongestPause.Ticks);
-            await Task.Delay(TimeSpan.FromTicks(most) * share, time, cancellationToken);
+            TimeSpan longest = new Backoff(time.GetElapsedTime(started), LongestPause).After(attempt);
+            await Task.Delay(longest * share, time, cancellationToken);
         }
     }
 
