@@ -50,7 +50,6 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
         "aws:Referer" => Header("Referer"),
         "aws:CurrentTime" or "aws:EpochTime" => ConditionValue.Of(call.Time.GetUtcNow()),
         "aws:RequestedRegion" => ConditionValue.Of(call.Options.Region),
-        "aws:MultiFactorAuthPresent" or "aws:ViaAWSService" or "aws:PrincipalIsAWSService" => ConditionValue.Of(false),
         "s3:authType" => ConditionValue.Of(AuthType),
         "s3:signatureversion" => ConditionValue.Of(SignatureVersion),
         "s3:signatureAge" => FindSignatureAge(),
@@ -79,7 +78,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
             FindEncryption(name["s3:".Length..]),
         _ => name.StartsWith(HeaderKey, StringComparison.Ordinal)
             ? ConditionValue.Of(call.Header(name["s3:".Length..]))
-            : default,
+            : FindConstant(name),
     };
 
     private string? AuthType => call.Signature.Mechanism switch

@@ -17,4 +17,12 @@ public abstract class RequestContext
     /// <param name="tag">The tag whose value is asked for; empty for other keys.</param>
     /// <returns>Nothing when the request has no such value.</returns>
     public abstract ConditionValue Find(string key, string tag);
+
+    /// <summary>The value of a key that is the same in every request, because Cairn lacks that AWS feature.</summary>
+    /// <returns>Nothing for any other key.</returns>
+    protected static ConditionValue FindConstant(string key) => key switch
+    {
+        "aws:MultiFactorAuthPresent" or "aws:ViaAWSService" or "aws:PrincipalIsAWSService" => ConditionValue.Of(false),
+        _ => default,
+    };
 }

@@ -16,7 +16,6 @@ internal sealed class TrustContext(SessionRecord session, AssumedRole role) : Re
         "aws:Referer" => ConditionValue.Of(role.Referer),
         "aws:RequestedRegion" => ConditionValue.Of(role.Region),
         "aws:CurrentTime" or "aws:EpochTime" => ConditionValue.Of(session.Started),
-        "aws:MultiFactorAuthPresent" or "aws:ViaAWSService" or "aws:PrincipalIsAWSService" => ConditionValue.Of(false),
-        _ => default,
+        _ => FindConstant(key),
     };
 }
