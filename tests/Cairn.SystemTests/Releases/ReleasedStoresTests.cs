@@ -24,11 +24,18 @@ public sealed class ReleasedStoresTests
         return [.. samples.DistinctBy(sample => (Path.GetFileName(sample.Folder), sample.Kind))];
     }
 
+    /// <summary>The release and the kind of every sample in this repository.</summary>
+    public static TheoryData<string, string> OwnSamples()
+    {
+        IEnumerable<(string Release, string Kind)> samples =
+            from folder in Directory.GetDirectories(RepositoryFolder.Source("Releases"))
+            from manifest in Directory.GetFiles(folder, "*.json")
+            select (Path.GetFileName(folder), Path.GetFileNameWithoutExtension(manifest));
+        return [.. samples.Order()];
+    }
+
     [Theory]
-    [InlineData("acf2481", "node")]
-    [InlineData("acf2481", "cluster")]
-    [InlineData("acf2481", "log")]
-    [InlineData("acf2481", "grown")]
+    [MemberData(nameof(OwnSamples))]
     public async Task Store_of_a_release_is_read_back_without_a_difference(string release, string kind)
     {
         ProgramResult result = await RunAsync("check.sh", release, kind);

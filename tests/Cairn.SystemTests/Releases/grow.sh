@@ -1,5 +1,5 @@
 #!/bin/bash
-# Grows the sample of a release from 2+2 to 4+4: grow.sh CAIRN_EXECUTABLE FOLDER KIND
+# Grows the sample of a release to 4+4: grow.sh CAIRN_EXECUTABLE FOLDER KIND
 # It reads everything back after the change, without two and then four of the sample's drives, and when they are back.
 # It needs a python3 with boto3 on the path.
 set -euo pipefail
@@ -85,13 +85,19 @@ tar -C "$work" -xf "$folder/$kind.tar.xz"
 list_shards >"$work/old-shards"
 [ -s "$work/old-shards" ]
 
+# Release 0.1.0 kept its code when it grew to six drives. Since 0.3.0, a store that grows is re-encoded.
+old_code=2+2
+if [ "$kind" = grown ] && [ "$(basename "$folder")" != acf2481 ]; then
+  old_code=3+3
+fi
+
 start "$kind" 8
 waiting=1
 if [ "$kind" = cluster ]; then
   launch_members 8 5 6 7 8
   waiting=4
 fi
-eventually layout_has "layout['code'] == '2+2' and len(layout['candidates']) == $waiting"
+eventually layout_has "layout['code'] == '$old_code' and len(layout['candidates']) == $waiting"
 "$cairn" admin layout apply --endpoint "$endpoint"
 eventually layout_has "layout['code'] == '4+4' and layout['state'] == 'at rest'"
 eventually is_whole

@@ -42,6 +42,15 @@ public sealed class ReleaseListTests
                 + $"Give every change since that release the version {released + 1}.");
     }
 
+    [Theory]
+    [InlineData("node")]
+    [InlineData("cluster")]
+    public void The_last_release_has_a_stored_sample(string kind) => TidyAssert.None(
+        from ending in (string[])["tar.xz", "json"]
+        let path = $"tests/Cairn.SystemTests/Releases/{LastRelease[1]}/{kind}.{ending}"
+        where !Repository.Exists(path)
+        select $"{path} is missing. Run tests/Cairn.SystemTests/Releases/make.sh with a build of that release.");
+
     /// <summary>Not checked: a new feature that reuses the constant of an older one.</summary>
     [Fact]
     public void No_feature_joins_a_released_wire_version()
