@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
-using System.Globalization;
-using System.Text;
 using Cairn.Operator.Resources;
+using Cairn.Telemetry.Metrics;
 
 namespace Cairn.Operator;
 
@@ -43,33 +42,29 @@ internal sealed class OperatorMetrics(IReadOnlyList<ResourceKind> kinds)
 
     public string Render()
     {
-        StringBuilder text = new();
-        Describe("leader", "gauge", "Whether this process is the leader.");
-        Write("leader", _isLeader ? 1 : 0);
-        Describe("resources", "gauge", "Resources by their Ready condition. Only the leader counts them.");
+        MetricText text = new();
+        Describe("leader", MetricKind.Gauge, "Whether this process is the leader.");
+        text.Add(_isLeader ? 1 : 0);
+        Describe("resources", MetricKind.Gauge, "Resources by their Ready condition. Only the leader counts them.");
         foreach (ResourceKind kind in kinds)
         {
             bool[] states = [.. _isReady.Where(entry => entry.Key.Kind == kind).Select(entry => entry.Value)];
-            Write($"resources{{kind=\"{kind.Name}\",ready=\"true\"}}", states.Count(isReady => isReady));
-            Write($"resources{{kind=\"{kind.Name}\",ready=\"false\"}}", states.Count(isReady => !isReady));
+            text.Add(states.Count(isReady => isReady), ("kind", kind.Name), ("ready", "true"));
+            text.Add(states.Count(isReady => !isReady), ("kind", kind.Name), ("ready", "false"));
         }
 
         foreach ((string name, string help) in Counters)
         {
-            Describe(name, "counter", help);
+            Describe(name, MetricKind.Counter, help);
             foreach (ResourceKind kind in name == SweepFailures ? kinds.Except(ResourceKind.Dependents) : kinds)
             {
-                Write($"{name}{{kind=\"{kind.Name}\"}}", _counts.GetValueOrDefault((name, kind)));
+                text.Add(_counts.GetValueOrDefault((name, kind)), ("kind", kind.Name));
             }
         }
 
         return text.ToString();
 
-        void Describe(string name, string type, string help) => text
-            .Append(CultureInfo.InvariantCulture, $"# HELP cairn_operator_{name} {help}\n")
-            .Append(CultureInfo.InvariantCulture, $"# TYPE cairn_operator_{name} {type}\n");
-
-        void Write(string series, double value) =>
-            text.Append(CultureInfo.InvariantCulture, $"cairn_operator_{series} {value}\n");
+        void Describe(string name, MetricKind kind, string help) =>
+            text.Begin(new MetricFamily($"cairn_operator_{name}", kind, help));
     }
 }

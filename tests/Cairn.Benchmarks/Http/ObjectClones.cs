@@ -1,4 +1,4 @@
-using System.Text;
+using Cairn.Cli.Bench;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index;
 using Cairn.Drives.Index.RocksDb;
@@ -26,6 +26,7 @@ internal sealed class ObjectClones
 
     private const int BatchRows = 2_000;
 
+    private readonly BenchKeys _keys = new(Prefix, Folders);
     private readonly Dictionary<int, (RegisterHead Head, ShardRow Shard)> _originals = [];
     private readonly IndexBatch _batch = new();
     private readonly RocksDbHandle _index;
@@ -71,8 +72,11 @@ internal sealed class ObjectClones
         return RegisterKey.FromEncoded(objects.Key.ToArray()).Bucket;
     }
 
-    private RegisterKey KeyOf(int number) =>
-        RegisterKey.Of(RegisterSpace.Objects, _bucket, Encoding.ASCII.GetBytes($"{Prefix}{number % Folders:D4}/{number:D10}"));
+    private RegisterKey KeyOf(int number)
+    {
+        Span<byte> name = stackalloc byte[64];
+        return RegisterKey.Of(RegisterSpace.Objects, _bucket, name[.._keys.Write(number, name)]);
+    }
 
     private void ReadOriginals()
     {
