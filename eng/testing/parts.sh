@@ -53,6 +53,12 @@ run_tests() {
     command+=(-noAutoReporters -reporter journal -junit "$report")
   fi
 
+  # These tests spend much of their time waiting for timers, drives and other processes.
+  case $suite/$project in
+    system/*) command+=(-maxThreads 5) ;;
+    gate/Cairn.UnitTests | gate/Cairn.FunctionalTests | slow/*) command+=(-maxThreads 2x) ;;
+  esac
+
   # The limit only guards against a hang. In the foreground, Ctrl+C reaches the tests and the nodes that they start.
   local limit=3h
   if [[ $suite =~ ^(gate|slow|system)$ ]]; then

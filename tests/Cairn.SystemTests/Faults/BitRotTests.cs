@@ -29,7 +29,7 @@ public sealed class BitRotTests
     private static async Task RotAsync(string kind, bool isRunning)
     {
         await using ProcessNode node = await ProcessNode.StartNewAsync(
-            new ProcessNodeOptions { Arguments = ["--scrub-seconds", "1"] });
+            new ProcessNodeOptions { Arguments = ["--scrub-seconds", "1"], Environment = ProcessNodeOptions.ShortWaits });
         var objects = new StoredObjects(node);
         await objects.CreateBucketAsync();
         await objects.WriteAsync("old", 2);

@@ -13,9 +13,10 @@ internal static class CairnExecutable
     public static string FilePath { get; } = Find();
 
     /// <summary>The version that its nodes report, with the first eight digits of the commit.</summary>
-    public static string ReadVersion()
+    /// <param name="executable">Another build; null for the one under test.</param>
+    public static string ReadVersion(string? executable = null)
     {
-        string[] parts = FileVersionInfo.GetVersionInfo(FilePath + ".dll").ProductVersion!.Split('+');
+        string[] parts = FileVersionInfo.GetVersionInfo($"{executable ?? FilePath}.dll").ProductVersion!.Split('+');
         return parts is [string version, string commit] ? $"{version}+{commit[..8]}" : parts[0];
     }
 

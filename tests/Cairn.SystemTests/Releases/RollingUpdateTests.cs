@@ -33,9 +33,11 @@ public sealed class RollingUpdateTests
     public Task Nodes_of_a_release_are_updated_and_one_goes_back_without_a_failed_request(
         string release, string version) => UpdateAndRollBackAsync(release, version);
 
-    internal static async Task UpdateAndRollBackAsync(string release, string version)
+    internal static async Task UpdateAndRollBackAsync(string release, string listedVersion)
     {
         string released = FindRelease(release);
+        string version = CairnExecutable.ReadVersion(released);
+        Assert.StartsWith(listedVersion, version, StringComparison.Ordinal);
         await using DevProcess dev = await DevProcess.StartAsync(Nodes, drives: 1, released);
         await using Balancer balancer = await Balancer.StartHaproxyAsync(dev.Endpoints);
         Assert.All((await StatusAsync(dev)).Nodes, node => Assert.Equal(version, node.Version));

@@ -22,12 +22,12 @@ public sealed class ProjectTests
     [Fact]
     public void Every_test_project_is_run_with_a_minimum_count()
     {
-        string script = Repository.Read("test.sh");
+        string table = Repository.Read("tests/suites.txt");
         TidyAssert.None(Repository.Files("Tests.csproj")
             .Where(path => !path.StartsWith("samples/", StringComparison.Ordinal))
             .Select(path => Path.GetFileNameWithoutExtension(path))
-            .Where(project => !Regex.IsMatch(script, $@"\b{Regex.Escape(project)} +[1-9][0-9]*\b"))
-            .Select(project => $"{project} is not in test.sh with the least number of tests it must run"));
+            .Where(project => !Regex.IsMatch(table, $@"\b{Regex.Escape(project)} +[1-9][0-9]*\b"))
+            .Select(project => $"{project} is not in tests/suites.txt with the least number of tests it must run"));
     }
 
     [Fact]
