@@ -32,6 +32,7 @@ internal sealed class AgreedLayout(DocumentAgreement agreement, IFormationNodes 
             return false;
         }
 
+        LayoutInvariants.CheckSuccessor(present, successor);
         AgreedDocument next = known.Document with
         {
             Version = known.Document.Version + 1,

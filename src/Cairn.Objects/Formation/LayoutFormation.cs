@@ -176,6 +176,7 @@ public sealed class LayoutFormation
             return layout; // (6)
         }
 
+        LayoutInvariants.CheckSuccessor(layout, taken);
         AgreedDocument next = new(agreed.Deployment, agreed.Version + 1, LayoutCodec.Encode(taken)); // (5)
         ChangeResult result = await _agreement!.TryChangeAsync(next, cancellationToken);
         _version = next.Version;

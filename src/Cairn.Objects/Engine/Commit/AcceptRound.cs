@@ -99,6 +99,15 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         Ask(asksAll ? Proposal.Positions & Partition.WritableAtAll() : preferred);
     }
 
+    /// <summary>Checks that the drives that hold the proposal are enough to acknowledge it.</summary>
+    public void CheckHolders()
+    {
+        lock (Gate)
+        {
+            CommitInvariants.CheckHolders(Partition, Proposal, Accepted);
+        }
+    }
+
     protected override DriveStep Step => DriveStep.WriteRecord;
 
     protected override ValueTask<DriveResult<AcceptReply>> CallAsync(int position) =>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
@@ -77,6 +78,17 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     /// </summary>
     public void Send(Partition partition, Proposal proposal, PositionSet holders)
     {
+        try
+        {
+            CommitInvariants.CheckHolders(partition, proposal, holders);
+        }
+        catch (UnreachableException broken)
+        {
+            // This runs on the thread of a drive or a timer, where no request would catch the exception.
+            background.NoteFailure(broken);
+            return;
+        }
+
         PositionSet missing = partition.All - holders;
         DriveId[] missed = Tell(partition, missing, proposal.IsOutdated);
         Start(

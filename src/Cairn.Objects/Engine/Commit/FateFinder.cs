@@ -27,6 +27,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
     {
         if (attempt.IsChosen)
         {
+            attempt.CheckHolders();
             return ProposalFate.Chosen;
         }
 
@@ -74,8 +75,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             }
 
             PositionSet without = WithoutIn(views, proposal, since);
-            (ProposalFate fate, above) = await DecideAsync(
-                attempt, views, without, round.Ballot, cancellationToken);
+            (ProposalFate fate, above) = await DecideAsync(attempt, views, without, round.Ballot, cancellationToken);
 
             // A drive that had promised a higher ballot did not report its entries, which may decide the outcome.
             above = round.Highest > above ? round.Highest : above;

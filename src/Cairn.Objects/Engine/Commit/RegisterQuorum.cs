@@ -238,6 +238,7 @@ internal sealed class RegisterQuorum
 
     private static Proposal ProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)
     {
+        CommitInvariants.CheckPromises(prepared.Views!);
         Ballot? keptBirth = draft.OwnBirth;
         if (draft is { Slot: { IsNull: true }, KeepsBirth: true })
         {
@@ -300,6 +301,7 @@ internal sealed class RegisterQuorum
     private async ValueTask<AcceptRound> ProposeWithDataAsync(
         Partition partition, Proposal proposal, long? prepared, CancellationToken cancellationToken)
     {
+        CommitInvariants.CheckNewValue(proposal, isPrepared: prepared is not null);
         AcceptRound round = await Settler.ProposeAsync(partition, proposal, cancellationToken);
         if (round.IsChosen || round.LackingShards.IsEmpty)
         {
@@ -331,6 +333,7 @@ internal sealed class RegisterQuorum
     private async ValueTask<ObjectError> PrepareRetryAsync(
         AcceptRound round, ProposalFate fate, StorePlacement placement, CancellationToken cancellationToken)
     {
+        CommitInvariants.CheckFate(round, fate);
         ObjectError error = fate == ProposalFate.Unknown ? ObjectError.OutcomeUnknown : ReasonOf(round);
         if (error != ObjectError.None || !round.IsFenced)
         {

@@ -205,6 +205,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
     public async ValueTask<AcceptRound> WriteBackAsync(
         ReplicaViews views, ValueGroup group, Ballot ballot, CancellationToken cancellationToken)
     {
+        CommitInvariants.CheckPromises(views);
         Proposal proposal = views.ToProposal(group, ballot);
         AcceptRound round = new(views.Partition, proposal, engine.Commits, engine) { CanRestoreShards = true };
         round.Start();
