@@ -12,28 +12,31 @@ cd "$copy"
 
 build() { env -u CI dotnet build "tests/$1" -c Release --nologo -v quiet -p:RunAnalyzers=false >build.log || { cat build.log; exit 2; }; }
 
-# Prints the first finding; nothing if there is none.
+# Prints the first failure that matches the pattern, or nothing: check KIND WHAT PATTERN
 check() {
   if [ "$1" != swarm ]; then
-    "artifacts/bin/$1/release/$1" -noColor -stopOnFail -class "$2" >check.log || grep -m1 '\[FAIL\]$' check.log || true
+    "artifacts/bin/$1/release/$1" -noColor -class "$2" >check.log || true
+    grep -m1 -oE "($3).*\[FAIL\]$" check.log || true
     return
   fi
+  # The seeds are fixed, so that the result depends only on the code.
   for ((start = 0; start < 200; start += 10)); do
-    if ! artifacts/bin/Cairn.Swarm/release/Cairn.Swarm swarm --seeds 10 --start "$start" --workload "$2" >check.log; then
-      grep -m1 '^seed ' check.log || true
+    artifacts/bin/Cairn.Swarm/release/Cairn.Swarm swarm --seeds 10 --start "$start" --workload "$2" >check.log || true
+    if grep -m1 -E "^seed [0-9]+: .*($3)" check.log; then
       return
     fi
   done
 }
 
 status=0
-while read -r title && read -r file && read -r good && read -r bad && read -r kind what; do
+while read -r title && read -r file && read -r good && read -r bad && read -r kind what pattern; do
   name=${title%%:*}
   [ $# -eq 0 ] || [[ " $* " == *" $name "* ]] || continue
+  [ -n "$pattern" ] || { echo "$name does not name the failure that must catch it." >&2; exit 2; }
   source=$(<"$file")
   printf '%s\n' "${source/"$good"/"$bad"}" >"$file"
   build "${kind/#swarm/Cairn.Swarm}" </dev/null
-  finding=$(check "$kind" "$what" </dev/null)
+  finding=$(check "$kind" "$what" "$pattern" </dev/null)
   printf '%-16s %.120s\n' "$name" "${finding:-NOT CAUGHT}"
   [ -n "$finding" ] || status=1
   printf '%s\n' "$source" >"$file"
