@@ -12,13 +12,8 @@ namespace Cairn.SimulationTests;
 public sealed class DeterminismTests
 {
     [Fact]
-    public void Store_replays_a_seed_exactly()
-    {
-        for (ulong seed = 0; seed < 30; seed++)
-        {
-            Assert.Equal(TraceOf(seed), TraceOf(seed));
-        }
-    }
+    public void Store_replays_a_seed_exactly() =>
+        Sweep.PassInOrder(30, seed => Assert.Equal(TraceOf(seed), TraceOf(seed)));
 
     [Theory]
     [InlineData(2)]

@@ -9,20 +9,14 @@ namespace Cairn.SimulationTests;
 public sealed class SiteSeedTests
 {
     [Fact]
-    public void Sites_end_up_equal_and_nothing_is_lost_or_comes_back()
-    {
-        var (failures, _) = SeedSweep.Run(0, 24, 1, seed => SitesRun.Run(new World(seed), SiteMutation.None));
-        Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
-    }
+    public void Sites_end_up_equal_and_nothing_is_lost_or_comes_back() =>
+        Sweep.Pass(24, seed => SitesRun.Run(new World(seed), SiteMutation.None));
 
     [Theory]
     [InlineData(false, 12UL)]
     [InlineData(true, 3UL)]
-    public void No_merge_shortens_a_compliance_retention_or_gives_back_a_permission(bool hasCluster, ulong seeds)
-    {
-        var (failures, _) = SeedSweep.Run(0, seeds, 1, seed => ProtectionRun.Run(new World(seed), hasCluster));
-        Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
-    }
+    public void No_merge_shortens_a_compliance_retention_or_gives_back_a_permission(bool hasCluster, ulong seeds) =>
+        Sweep.Pass(seeds, seed => ProtectionRun.Run(new World(seed), hasCluster));
 
     // The drives of one site refuse a bucket that its catalog still shows, and only other sites write to it afterwards.
     [Fact]
@@ -34,11 +28,12 @@ public sealed class SiteSeedTests
 
     // In seed 3 two nodes note a new bucket at the same time, while its client waits for the other sites.
     [Fact]
-    public void So_they_do_where_one_of_them_is_a_cluster()
-    {
-        var (failures, _) = SeedSweep.Run(0, 6, 1, seed => SitesRun.Run(new World(seed), SiteMutation.None, hasCluster: true));
-        Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
-    }
+    public void A_bucket_that_two_nodes_note_at_once_reaches_all_sites() =>
+        SitesRun.Run(new World(3), SiteMutation.None, hasCluster: true);
+
+    [Fact]
+    public void So_they_do_where_one_of_them_is_a_cluster() =>
+        Sweep.Pass(6, seed => SitesRun.Run(new World(seed), SiteMutation.None, hasCluster: true));
 
     [Theory]
     [InlineData(nameof(SiteMutation.GracePeriod), "came back|shows again|differ")]

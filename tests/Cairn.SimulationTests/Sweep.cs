@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Cairn.SimulationTests;
 
-/// <summary>What a test says about many seeds.</summary>
+/// <summary>Runs a test under many seeds.</summary>
+/// <remarks>Tests of the suite "sim" take fresh seeds. All others start at 0, so that CI is deterministic.</remarks>
 internal static class Sweep
 {
     /// <summary>
@@ -13,34 +14,71 @@ internal static class Sweep
     /// </summary>
     private const ulong MaxSearchedSeeds = 3_000;
 
-    /// <summary>No seed breaks a rule; otherwise the first one is shown whole and the others by name.</summary>
+    private static bool IsLongRun =>
+        TestContext.Current.Test!.Traits.GetValueOrDefault("suite")?.Contains("sim") == true;
+
+    private static ulong FirstSeed => IsLongRun ? FreshSeeds.First : 0;
+
+    /// <summary>Runs seeds in parallel. The first failure is shown in full, and the others in one line each.</summary>
     public static void Pass(ulong seeds, Action<ulong> run)
     {
-        (SortedDictionary<ulong, SimulationFailure> failures, _) = SeedSweep.Run(0, seeds, failureLimit: 10, run);
-        Assert.True(
-            failures.Count == 0,
-            failures.Values.FirstOrDefault()?.Message
-            + string.Join('\n', failures.Select(f => $"seed {f.Key}: {f.Value.Reason.Split('\n')[0]}")));
+        var (failures, _) = SeedSweep.Run(FirstSeed, seeds, failureLimit: 10, run);
+        if (failures.Count > 0)
+        {
+            (ulong seed, SimulationFailure first) = failures.First();
+            string all = string.Join('\n', failures.Values.Select(Summarize));
+            Assert.Fail($"{DescribeReplay(seed)}\n{first.Message}{all}");
+        }
     }
 
-    /// <summary>Tries seeds until one breaks a rule.</summary>
-    /// <param name="run">Runs one seed with a mutation.</param>
-    /// <param name="finding">A pattern that the reason of the failure must match. The search goes on past other failures.</param>
-    public static void Catch(Action<ulong> run, string finding = "")
+    /// <summary>Runs seeds in order, for tests that share state between seeds or assert outside a world.</summary>
+    public static void PassInOrder(ulong seeds, Action<ulong> run)
     {
-        string? other = null;
-        (SortedDictionary<ulong, SimulationFailure> failures, ulong seeds) = SeedSweep.Run(0, MaxSearchedSeeds, failureLimit: 1, seed =>
+        ulong first = FirstSeed;
+        for (ulong seed = first; seed - first < seeds; seed++)
         {
             try
             {
                 run(seed);
             }
-            catch (SimulationFailure failure) when (!Regex.IsMatch(failure.Reason, finding))
+            catch (Exception failure)
+            {
+                throw new InvalidOperationException(DescribeReplay(seed), failure);
+            }
+        }
+    }
+
+    /// <summary>Tries seeds until one shows the violation that a mutation must cause.</summary>
+    /// <remarks>The search always starts at 0, so that its outcome and its cost depend only on the code.</remarks>
+    /// <param name="run">Runs one seed with a mutation.</param>
+    /// <param name="finding">A pattern for the first line of the violation. Other violations are skipped.</param>
+    public static void Catch(Action<ulong> run, string finding)
+    {
+        Assert.DoesNotMatch(finding, "");
+        string? other = null;
+        var (failures, seeds) = SeedSweep.Run(0, MaxSearchedSeeds, failureLimit: 1, seed =>
+        {
+            try
+            {
+                run(seed);
+            }
+            catch (SimulationFailure failure) when (!Regex.IsMatch(Summarize(failure), finding))
             {
                 other = failure.Message;
             }
         });
-        Assert.True(failures.Count > 0, $"None of {seeds} seeds catches the mutation. Other finding: {other ?? "none"}");
-        TestContext.Current.TestOutputHelper?.WriteLine($"Seed {failures.Keys.First()} catches the mutation.");
+        Assert.True(failures.Count > 0, $"None of {seeds} seeds finds '{finding}'. Other finding: {other ?? "none"}");
+        TestContext.Current.TestOutputHelper?.WriteLine($"Caught by {Summarize(failures.Values.First())}");
+    }
+
+    private static string Summarize(SimulationFailure failure) =>
+        $"seed {failure.Seed}: {failure.Reason.Split('\n')[0]}";
+
+    private static string DescribeReplay(ulong seed)
+    {
+        ITestContext test = TestContext.Current;
+        string variable = IsLongRun ? $"{FreshSeeds.Variable}={seed} " : "";
+        return $"Seed {seed} fails. To replay it: {variable}dotnet run --project tests/Cairn.SimulationTests "
+            + $"-c Release -- -method {test.TestClass!.TestClassName}.{test.TestMethod!.MethodName}";
     }
 }

@@ -9,18 +9,15 @@ namespace Cairn.SimulationTests;
 public sealed class TableSeedTests
 {
     [Fact]
-    public void Every_acknowledged_row_is_there_exactly_once()
-    {
-        var (failures, _) = SeedSweep.Run(0, 16, 1, seed => TablesRun.Run(new World(seed), TableMutation.None));
-        Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
-    }
+    public void Every_acknowledged_row_is_there_exactly_once() =>
+        Sweep.Pass(16, seed => TablesRun.Run(new World(seed), TableMutation.None));
 
     [Theory]
     [InlineData(nameof(TableMutation.BlindCommit))]
     [InlineData(nameof(TableMutation.EarlyRoot))]
     [InlineData(nameof(TableMutation.EarlyAnswer))]
     public void A_store_that_breaks_its_promise_is_caught(string mutation) => Sweep.Catch(
-        seed => TablesRun.Run(new World(seed), Enum.Parse<TableMutation>(mutation)), "The row|is not in the store|is missing");
+        seed => TablesRun.Run(new World(seed), Enum.Parse<TableMutation>(mutation)), "The row .* must be between");
 
     [Fact]
     public void Tables_replay_a_seed_exactly()

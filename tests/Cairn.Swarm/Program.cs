@@ -17,14 +17,15 @@ static int Usage()
         """
         Runs seeds of the deterministic simulation.
 
-          swarm --seeds 10000 [--start 0] [--workload NAME] [--mutation NAME]
+          swarm --seeds 10000 [--start SEED] [--workload NAME] [--mutation NAME]
               Runs many seeds on two threads. With a mutation: until one seed catches it.
+              The first seed is that of --start, or else that of CAIRN_SIM_SEED, or else random.
           replay SEED [--workload NAME] [--mutation NAME] [--trace 200]
               Runs one seed twice, checks that both runs are the same, and prints its end.
 
         Workloads: store (unless named), origins, links, elastic, drive, members, cluster, elastic-cluster, documents, tables, sites,
         cluster-sites, memory, memory-links, safety, recode, recode-cluster.
-        Mutations: see docs/internals/testing.md.
+        Mutations: see docs/internals/simulation.md.
         """);
     return 2;
 }

@@ -9,7 +9,8 @@ internal sealed record SwarmArguments
 {
     public ulong Seeds { get; init; } = 100;
 
-    public ulong Start { get; init; }
+    /// <summary>The first seed, or null for a fresh one.</summary>
+    public ulong? Start { get; init; }
 
     public string Workload { get; init; } = "store";
 
@@ -37,7 +38,8 @@ internal sealed record SwarmArguments
             SwarmArguments? next = text[i] switch
             {
                 "--seeds" when isNumber => arguments with { Seeds = (ulong)number },
-                "--start" when isNumber => arguments with { Start = (ulong)number },
+                "--start" when ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out ulong seed) =>
+                    arguments with { Start = seed },
                 "--trace" when isNumber && number > 0 => arguments with { Trace = number },
                 "--workload" when value is "store" or "origins" or "links" or "elastic" or "drive" or "members" or "cluster"
                     or "elastic-cluster" or "documents" or "tables" or "sites" or "cluster-sites" or "memory" or "memory-links"

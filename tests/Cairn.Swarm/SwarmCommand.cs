@@ -14,16 +14,30 @@ internal static class SwarmCommand
 
     public static int Run(SwarmArguments arguments)
     {
+        try
+        {
+            arguments = arguments with { Start = arguments.Start ?? FreshSeeds.First };
+        }
+        catch (FormatException invalid)
+        {
+            Console.Error.WriteLine(invalid.Message);
+            return 2;
+        }
+
         bool isHunt = arguments.MutationName != StoreMutation.None.Name;
         long started = Stopwatch.GetTimestamp();
         (SortedDictionary<ulong, SimulationFailure> failures, ulong seeds) = SeedSweep.Run(
-            arguments.Start, arguments.Seeds, isHunt ? 1 : FailuresShown, seed => RunAndTell(seed, arguments, started));
+            arguments.Start.Value,
+            arguments.Seeds,
+            isHunt ? 1 : FailuresShown,
+            seed => RunAndTell(seed, arguments, started));
         TimeSpan elapsed = Stopwatch.GetElapsedTime(started);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{arguments.Workload}, mutation {arguments.MutationName}: {seeds} seeds, {failures.Count} violations, "
             + $"{elapsed.TotalSeconds:F1} s, {elapsed.TotalMilliseconds / seeds:F1} ms per seed"));
         ShowOutcomes();
+        Excuse.WriteCounts(Console.Out);
         ShowFailures(arguments, failures);
         return isHunt
             ? (failures.Count > 0 ? 0 : 3)
@@ -71,6 +85,7 @@ internal static class SwarmCommand
         }
 
         Console.WriteLine(
-            $"To see the first again: replay {failures.First().Key} --workload {arguments.Workload} --mutation {arguments.MutationName}");
+            "To replay the first: dotnet run --project tests/Cairn.Swarm -c Release -- "
+            + $"replay {failures.First().Key} --workload {arguments.Workload} --mutation {arguments.MutationName}");
     }
 }

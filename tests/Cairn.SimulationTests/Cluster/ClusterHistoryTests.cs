@@ -34,13 +34,13 @@ public sealed class ClusterHistoryTests
     public void Seed_that_broke_a_rule_passes(ulong seed) => ClusterRun.Run(new World(seed), StoreMutation.None);
 
     [Theory]
-    [InlineData("no-promise")]
-    [InlineData("ack-early")]
-    [InlineData("drop-old")]
-    [InlineData("blind-heal")]
-    public void Broken_rule_is_caught(string mutation)
+    [InlineData("no-promise", Findings.NotLinearizable)]
+    [InlineData("ack-early", Findings.LostWrite + "|has forgotten its follower")]
+    [InlineData("drop-old", Findings.LostWrite)]
+    [InlineData("blind-heal", Findings.NotLinearizable)]
+    public void Broken_rule_is_caught(string mutation, string finding)
     {
         StoreMutation broken = StoreMutation.Find(mutation)!;
-        Sweep.Catch(seed => ClusterRun.Run(new World(seed), broken));
+        Sweep.Catch(seed => ClusterRun.Run(new World(seed), broken), finding);
     }
 }

@@ -19,7 +19,7 @@ public sealed class DocumentAgreementTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]
-    public void Agreed_changes_form_one_history_that_keeps_each_of_them_once(int nodes) => SeedsOf(60, seed =>
+    public void Agreed_changes_form_one_history_that_keeps_each_of_them_once(int nodes) => Sweep.PassInOrder(60, seed =>
     {
         World world = new(seed);
         AgreementHistory history = new();
@@ -38,7 +38,7 @@ public sealed class DocumentAgreementTests
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
-    public void Replaced_nodes_lose_nothing_that_was_agreed(int nodes) => SeedsOf(60, seed =>
+    public void Replaced_nodes_lose_nothing_that_was_agreed(int nodes) => Sweep.PassInOrder(60, seed =>
     {
         World world = new(seed);
         AgreementHistory history = new();
@@ -66,7 +66,7 @@ public sealed class DocumentAgreementTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Voters_that_come_and_go_one_at_a_time_keep_one_history(int founders) => SeedsOf(150, seed =>
+    public void Voters_that_come_and_go_one_at_a_time_keep_one_history(int founders) => Sweep.PassInOrder(150, seed =>
     {
         World world = new(seed);
         AgreementHistory history = new();
@@ -172,7 +172,7 @@ public sealed class DocumentAgreementTests
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
-    public void Every_read_beside_changes_finds_the_newest_document(int nodes) => SeedsOf(20, seed =>
+    public void Every_read_beside_changes_finds_the_newest_document(int nodes) => Sweep.PassInOrder(20, seed =>
     {
         World world = new(seed);
         world.Run(async () =>
@@ -201,7 +201,7 @@ public sealed class DocumentAgreementTests
 
     // Regression: each look heard other two of the three, took the difference for progress, and went on looking for ever.
     [Fact]
-    public void Document_that_every_voter_accepted_in_another_round_is_read() => SeedsOf(10, seed =>
+    public void Document_that_every_voter_accepted_in_another_round_is_read() => Sweep.PassInOrder(10, seed =>
     {
         World world = new(seed);
         world.Run(async () =>
@@ -353,13 +353,5 @@ public sealed class DocumentAgreementTests
             : !voters.Contains(node) ? $"+{node};"
             : voters.Count > 2 ? $"-{node};"
             : "";
-    }
-
-    private static void SeedsOf(int count, Action<ulong> run)
-    {
-        for (ulong seed = 0; seed < (ulong)count; seed++)
-        {
-            run(seed);
-        }
     }
 }

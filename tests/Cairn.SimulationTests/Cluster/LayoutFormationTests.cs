@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Cairn.Cluster.Topology;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
@@ -31,6 +32,20 @@ public sealed class LayoutFormationTests
             Assert.All(layouts[0].Drives, drive => Assert.Contains(
                 drive.Id, formation.Descriptions.Single(node => node.Name == drive.Node).Drives));
         }));
+
+    [Fact]
+    public void Layout_that_breaks_an_invariant_is_not_stored() => Seeds(1, (world, _) => world.Run(async () =>
+    {
+        SimFormation formation = new(world, 1, 2);
+        formation.Heal();
+        await StartAllAsync(formation, 1);
+        StoreLayout first = (await formation.Registers[0].ReadAsync(default))!;
+        ushort[] swapped = [.. first.Table.ToArray().Select(drive => (ushort)(1 - drive))];
+        StoreLayout broken = first.Next(first.Drives, swapped, first.Progress);
+        await Assert.ThrowsAsync<UnreachableException>(
+            () => formation.Registers[0].TryChangeAsync(first, broken, default).AsTask());
+        AssertSame(first, (await formation.Registers[0].ReadAsync(default))!);
+    }));
 
     [Fact]
     public void Replaced_drives_of_several_nodes_take_their_places_one_change_after_the_other() => Seeds(30, (world, _) =>
@@ -416,12 +431,10 @@ public sealed class LayoutFormationTests
     private static void AssertSame(StoreLayout expected, StoreLayout actual) =>
         Assert.Equal(LayoutCodec.Encode(expected), LayoutCodec.Encode(actual));
 
-    private static void Seeds(int count, Action<World, SimRandom> run)
-    {
-        for (ulong seed = 0; seed < (ulong)count; seed++)
+    private static void Seeds(int count, Action<World, SimRandom> run) =>
+        Sweep.PassInOrder((ulong)count, seed =>
         {
             World world = new(seed);
             run(world, world.Random);
-        }
-    }
+        });
 }

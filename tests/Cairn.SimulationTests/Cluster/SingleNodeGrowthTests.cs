@@ -173,12 +173,10 @@ public sealed class SingleNodeGrowthTests
         return layout;
     }
 
-    private static void Run(ulong seeds, Func<World, SimFormation, Task> test)
-    {
-        for (ulong seed = 0; seed < seeds; seed++)
+    private static void Run(ulong seeds, Func<World, SimFormation, Task> test) =>
+        Sweep.PassInOrder(seeds, seed =>
         {
             World world = new(seed);
             world.Run(() => test(world, new SimFormation(world, Nodes, drivesPerNode: 2)));
-        }
-    }
+        });
 }

@@ -51,7 +51,7 @@ public sealed class CalmMoveTests
         seeds: 1);
 
     private static void Run(Func<StoreScenario, string, Task> step, BucketVersioning versioning, int seeds) =>
-        StoreScenario.RunElastic(
+        Sweep.PassInOrder((ulong)seeds, seed => StoreScenario.RunElastic(
             async scenario =>
             {
                 (await scenario.Store.CallAsync(store =>
@@ -67,7 +67,7 @@ public sealed class CalmMoveTests
                     }
                 }
             },
-            seeds);
+            seed));
 
     private static async Task MoveAsync(StoreScenario scenario, SimElasticity layout)
     {

@@ -37,28 +37,28 @@ public sealed class StoreHistoryTests
         Sweep.Pass(ElasticSeeds, seed => StoreRun.Run(new World(seed), StoreMutation.None, isElastic: true));
 
     [Theory]
-    [InlineData("ack-early")]
-    [InlineData("drop-old")]
-    [InlineData("trust-pending")]
-    [InlineData("no-promise")]
-    [InlineData("small-quorum")]
-    [InlineData("hasty-recovery")]
-    [InlineData("note-at-accept")]
-    [InlineData("trust-snapshot")]
-    public void Broken_commit_order_is_caught(string mutation)
+    [InlineData("ack-early", Findings.LostWrite)]
+    [InlineData("drop-old", Findings.LostWrite)]
+    [InlineData("trust-pending", Findings.NotLinearizable)]
+    [InlineData("no-promise", Findings.NotLinearizable)]
+    [InlineData("small-quorum", Findings.NotLinearizable)]
+    [InlineData("hasty-recovery", Findings.LostWrite)]
+    [InlineData("note-at-accept", "The change log does not lead to what the store holds")]
+    [InlineData("trust-snapshot", Findings.LostWrite)]
+    public void Broken_commit_order_is_caught(string mutation, string finding)
     {
         StoreMutation broken = StoreMutation.Find(mutation)!;
-        Sweep.Catch(seed => StoreRun.Run(new World(seed), broken));
+        Sweep.Catch(seed => StoreRun.Run(new World(seed), broken), finding);
     }
 
     // Without the fence it takes a coordinator that is held up, in the middle of a write, for as long as a whole move takes:
     // one of some hundred seeds has it. LayoutsApartTests tells it step by step instead.
     [Theory]
-    [InlineData("half-joint")]
-    [InlineData("blind-finish")]
-    public void Broken_change_of_the_layout_is_caught(string mutation)
+    [InlineData("half-joint", Findings.LostWrite + "|The layout does not come to rest")]
+    [InlineData("blind-finish", Findings.LostWrite + "|A listed version .* cannot be described")]
+    public void Broken_change_of_the_layout_is_caught(string mutation, string finding)
     {
         StoreMutation broken = StoreMutation.Find(mutation)!;
-        Sweep.Catch(seed => StoreRun.Run(new World(seed), broken, isElastic: true));
+        Sweep.Catch(seed => StoreRun.Run(new World(seed), broken, isElastic: true), finding);
     }
 }

@@ -28,7 +28,7 @@ internal static class SeedSweep
             lock (gate)
             {
                 seed = next;
-                bool isLeft = next < start + count && failures.Count < failureLimit;
+                bool isLeft = next - start < count && failures.Count < failureLimit;
                 next += isLeft ? 1UL : 0;
                 return isLeft;
             }

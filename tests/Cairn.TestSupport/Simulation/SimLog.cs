@@ -12,7 +12,8 @@ internal sealed class SimLog(World world) : ILogger
         string text = formatter(state, exception);
         world.Record("log", text);
         bool isOfRestore = world.HasRestoredDisk && eventId.Name is "Restored" or "RebuildWaits";
-        if (logLevel >= LogLevel.Warning && !isOfRestore && !(exception is not null && world.ExpectsFailure(exception)))
+        if (logLevel >= LogLevel.Warning
+            && !Excuse.ExpectedWarning.UseIf(isOfRestore || (exception is not null && world.ExpectsFailure(exception))))
         {
             world.Fail(text, exception);
         }

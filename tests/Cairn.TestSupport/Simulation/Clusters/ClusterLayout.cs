@@ -35,9 +35,10 @@ internal sealed class ClusterLayout(SimCluster cluster)
             bool isPlan = IsCodeDue || (plans > 0 && _random.Chance(0.7));
             plans -= isPlan ? 1 : 0;
             bool isStopped = _random.Chance(0.3);
-            await TryAsync(administration => isPlan
+            bool isDone = await TryAsync(administration => isPlan
                 ? administration.ApplyAsync(DrawWish(), null, CancellationToken.None)
                 : administration.StopAsync(isStopped, CancellationToken.None));
+            Excuse.LayoutRequestFails.UseIf(!isDone);
             await Task.WhenAny(work, _world.DelayAsync(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(5))));
         }
     }

@@ -90,6 +90,7 @@ internal sealed class ClusterNemesis
         // As the operator is told to: an empty drive that was not there when its node started gets its place at the next start.
         foreach (SimNode node in _cluster.Nodes.Where(node => node.IsStarted && node.Disks.Any(SimDrive.IsEmpty)))
         {
+            Excuse.EmptyDriveNeedsRestart.Use();
             node.Kill(losesPower: false);
         }
 
@@ -247,7 +248,8 @@ internal sealed class ClusterNemesis
         {
             // A whole node's disks are one loss where no partition has two of them.
             bool isWhole = _random.Chance(0.3) && _nodeParity > 1;
-            if (_lost >= _freshParity || !node.IsUp || node.Disks.Any(_struckDisks.Contains))
+            if (Excuse.LossExceedsBudget.UseIf(_lost >= _freshParity)
+                || !node.IsUp || node.Disks.Any(_struckDisks.Contains))
             {
                 return;
             }
@@ -273,7 +275,8 @@ internal sealed class ClusterNemesis
         await snapshots[0].TryAwaitOutdatedAsync(_cluster.Disks);
         _lost = _cluster.IsWhole ? 0 : _lost;
         bool areOutdated = snapshots.All(snapshot => snapshot.IsOutdated(_cluster.Disks));
-        if (!areOutdated || _lost >= _freshParity || !node.IsUp || node.Disks.Any(_struckDisks.Contains))
+        if (!areOutdated || Excuse.LossExceedsBudget.UseIf(_lost >= _freshParity)
+            || !node.IsUp || node.Disks.Any(_struckDisks.Contains))
         {
             return;
         }

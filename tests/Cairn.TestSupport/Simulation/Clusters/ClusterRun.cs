@@ -128,7 +128,7 @@ internal sealed class ClusterRun
         await BlackOutAsync();
         await ReadThroughAllAsync("auditor after a blackout");
         // A clock that is ahead makes what it left half done look fresh: until then nobody clears it away.
-        if (!_faults.ClockJumps)
+        if (!Excuse.ClockJumps.UseIf(_faults.ClockJumps))
         {
             await ReadWithoutParityAsync();
         }
@@ -175,6 +175,7 @@ internal sealed class ClusterRun
         ObjectError error = first is null ? ObjectError.None : ObjectError.Conflict;
         for (int attempt = 0; attempt < MostAttempts && error is not (ObjectError.None or ObjectError.PreconditionFailed); attempt++)
         {
+            Excuse.SetupRepeated.UseIf(attempt > 0);
             error = (await first!.CreateAsync(DocumentWorkload.Names[0])).Error;
         }
 

@@ -37,6 +37,7 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
             {
                 // Whether it took effect stays unknown in the history.
                 workload.Outcomes.Count("document", "killed");
+                Excuse.RequestInterrupted.Use();
             }
         }
     }
@@ -136,10 +137,12 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
                 operation.Succeed(ObjectStep.ObserveContent(0), "there is none");
                 break;
             case ObjectError.OutcomeUnknown:
+                Excuse.RequestFails.Use();
                 operation.LeaveUnknown();
                 break;
             case ObjectError.Conflict or ObjectError.ReadQuorumLost or ObjectError.WriteQuorumLost or ObjectError.StorageFull
                 or ObjectError.NodesOutdated:
+                Excuse.RequestFails.Use();
                 operation.Fail();
                 break;
             default:
@@ -171,6 +174,7 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
         }
         else
         {
+            Excuse.RequestFails.Use();
             operation.Fail();
         }
 
@@ -201,6 +205,7 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
             workload.Outcomes.Count("document list", page.Error.ToString());
             if (!page.IsOk)
             {
+                Excuse.RequestFails.Use();
                 return;
             }
 

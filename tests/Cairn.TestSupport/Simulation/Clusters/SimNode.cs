@@ -208,6 +208,7 @@ internal sealed class SimNode
         }
         catch (Exception refused) when (refused is DriveIoException or FormationException or IOException)
         {
+            Excuse.StartFails.Use();
             Problem = refused.Message;
             _cluster.World.Record(Name, "does not start", refused.Message);
             if (process == Process && IsStarted)

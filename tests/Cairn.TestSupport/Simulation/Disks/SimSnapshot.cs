@@ -38,6 +38,7 @@ internal sealed class SimSnapshot(SimDisk disk)
     /// <returns>False if that has not happened after a few seconds, for example because the store is idle.</returns>
     public async Task<bool> TryAwaitOutdatedAsync(IEnumerable<SimDisk> disks)
     {
+        Excuse.SnapshotTooRecent.UseIf(!IsOutdated(disks));
         TimeSpan end = disk.World.Now + MarkTimeout;
         while (!IsOutdated(disks) && disk.World.Now < end)
         {

@@ -410,7 +410,7 @@ internal sealed class DriveClient
 
     private void AssertExcused(DriveFault fault, DataId data)
     {
-        if (fault is DriveFault.NotFound or DriveFault.Corrupt || !_run.HasFaults)
+        if (fault is DriveFault.NotFound or DriveFault.Corrupt || !Excuse.DriveReadFails.UseIf(_run.HasFaults))
         {
             throw _world.Fail($"Register {Number}: shard {data} of an entry cannot be read: {fault}.");
         }
@@ -418,7 +418,7 @@ internal sealed class DriveClient
 
     // Another register that was forgotten in the meantime has raised the floor, which stands for all that have no row.
     private bool IsBelowFloor(Ballot highest, Ballot ballot) =>
-        Model.IsNew && highest >= ballot && highest.Incarnation != ballot.Incarnation;
+        Excuse.BallotBelowFloor.UseIf(Model.IsNew && highest >= ballot && highest.Incarnation != ballot.Incarnation);
 
     private void Tell(string what, Ballot ballot, string outcome) =>
         _world.Record("client " + Number, what, outcome, (long)ballot.Clock);
@@ -432,6 +432,7 @@ internal sealed class DriveClient
         }
         catch (Exception e) when (e is ProcessKilledException or OperationCanceledException)
         {
+            Excuse.RequestInterrupted.Use();
             return false;
         }
     }

@@ -108,6 +108,12 @@ internal sealed class DriveRun
             await client.VerifyAsync();
         }
 
+        // A drive records a clean stop only after its sweep has ended.
+        if (_random.Chance(0.5))
+        {
+            await World.DelayAsync(TimeSpan.FromMinutes(1));
+        }
+
         // An orderly stop, and what it leaves behind when the power fails right after it.
         await CallAsync(async drive => await drive.DisposeAsync());
         if (_disk.OpenFiles.Count != 0)
@@ -118,7 +124,7 @@ internal sealed class DriveRun
         _isUp = NewGate();
         _process.Kill();
         _disk.LosePower();
-        if (_disk.Tables.Find(IndexFamily.System, SystemRow.CleanKey) is not null)
+        if (!Excuse.OrphansAfterUncleanStop.UseIf(_disk.Tables.Find(IndexFamily.System, SystemRow.CleanKey) is null))
         {
             AssertNoOrphans("after an orderly stop");
         }

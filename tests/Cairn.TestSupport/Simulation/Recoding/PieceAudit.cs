@@ -13,16 +13,10 @@ using Cairn.TestSupport.Simulation.Stores;
 namespace Cairn.TestSupport.Simulation.Recoding;
 
 /// <summary>Checks that a code change has left each value on every position, with the new code.</summary>
-/// <remarks>
-/// A piece may keep an older code only if it arrived after the re-encoding had begun, because its upload outlasted a
-/// stage. A piece may have more parity than the code, because a write adds parity while drives are offline.
-/// </remarks>
 internal sealed class PieceAudit
 {
     private readonly SimStore _store;
     private readonly HashSet<(RegisterSpace Space, BucketId Bucket)> _spaces = [];
-    private readonly Dictionary<DataId, (RegisterKey Key, Ballot Birth)> _arrivals = [];
-    private readonly Dictionary<DataId, long> _lateIn = [];
 
     public PieceAudit(SimStore store)
     {
@@ -39,7 +33,8 @@ internal sealed class PieceAudit
         Dictionary<(RegisterKey Key, VersionId Slot), List<RegisterEntry>> values = [];
 
         // Nothing waits for a drive that has left the layout, so it may still be offline.
-        foreach (DriveBay bay in _store.Bays.Where(bay => !_store.Elasticity!.HasLeft(bay.Id)))
+        foreach (DriveBay bay in _store.Bays.Where(
+            bay => !Excuse.DriveHasLeft.UseIf(_store.Elasticity!.HasLeft(bay.Id))))
         {
             foreach ((RegisterKey key, RegisterEntry entry) in await ListLiveAsync(bay))
             {
@@ -52,21 +47,20 @@ internal sealed class PieceAudit
 
         foreach (((RegisterKey key, VersionId slot), List<RegisterEntry> held) in values)
         {
-            // A drive whose commit has failed still holds the value, under the ballot that others have committed.
             List<RegisterEntry> entries =
                 held.FindAll(entry => held.Exists(other => other.IsCommitted && other.Ballot == entry.Ballot));
-            if (entries.Count == 0)
+            if (Excuse.UncommittedValue.UseIf(entries.Count == 0))
             {
                 continue;
             }
 
             if (key.Space == RegisterSpace.Parts && !values.ContainsKey((UploadOf(key), VersionId.Null)))
             {
-                // The upload has ended, so nothing can use the part, and the next sweep removes it.
-                outcomes.Count("piece at the end", "part without an upload");
+                Excuse.PartWithoutUpload.Use();
                 continue;
             }
 
+            Excuse.CommitMissed.UseIf(entries.Exists(one => !one.IsCommitted));
             RegisterEntry entry = entries[0];
             string name = $"{RegisterSpaces.Find(key.Space)!.Describe("", key.Name)} ({slot})";
             if (CountPositions(entries, entry) != layout.Width)
@@ -77,15 +71,16 @@ internal sealed class PieceAudit
 
             IReadOnlyList<DataPiece> pieces =
                 entry.Data.Count == 0 ? [] : new RecordPieces().GetPieces(key.Space, entry.Body);
-            foreach ((DataPiece piece, DataId id) in pieces.Zip(entry.Data))
+            foreach (DataPiece piece in pieces)
             {
                 bool isNew = piece.Code.Total == layout.Width && piece.Code.DataShards <= layout.Standard.DataShards;
-                if (!isNew && _lateIn.GetValueOrDefault(id) != layout.Progress.CodeEpoch)
+                if (!isNew)
                 {
                     throw _store.World.Fail($"A piece was not re-encoded: {name} still has the code {piece.Code}.");
                 }
 
-                outcomes.Count("piece at the end", isNew ? "new code" : "old code, after a late upload");
+                Excuse.ExtraParity.UseIf(piece.Code.DataShards < layout.Standard.DataShards);
+                outcomes.Count("piece at the end", "new code");
             }
         }
     }
@@ -102,7 +97,7 @@ internal sealed class PieceAudit
             ];
             string? unused = disk.Names.Files().Select(file => file.Path)
                 .FirstOrDefault(path => path.StartsWith("shards/", StringComparison.Ordinal) && !used.Contains(path));
-            if (unused is not null && !_store.Elasticity!.HasLeft(bay.Id))
+            if (unused is not null && !Excuse.DriveHasLeft.UseIf(_store.Elasticity!.HasLeft(bay.Id)))
             {
                 throw _store.World.Fail($"{disk.Name} keeps {unused}, to which no value refers.");
             }
@@ -137,7 +132,6 @@ internal sealed class PieceAudit
         return live;
     }
 
-    // A write that is retried gets a new birth. Healing and settling keep the birth, and a completion changes the key.
     private void OnAccepted(AcceptRequest request)
     {
         (RegisterKey key, RegisterEntry entry) = (request.Key, request.Entry);
@@ -145,22 +139,6 @@ internal sealed class PieceAudit
         if (key.Space is not (RegisterSpace.Changes or RegisterSpace.Documents))
         {
             _spaces.Add((key.Space, key.Bucket));
-        }
-
-        StoreLayout layout = _store.Layout;
-        foreach (DataId id in entry.Data)
-        {
-            if (_arrivals.TryGetValue(id, out (RegisterKey Key, Ballot Birth) known)
-                && (!known.Key.Equals(key) || known.Birth >= entry.Birth))
-            {
-                continue;
-            }
-
-            _arrivals[id] = (key, entry.Birth);
-            bool isEarly = layout.CodeChange is { } change
-                && (change.Stage == CodeChangeStage.Announced
-                    || (change.Stage == CodeChangeStage.Encoding && layout.Progress.Floor < change.Since));
-            _lateIn[id] = isEarly ? 0 : layout.Progress.CodeEpoch;
         }
     }
 }

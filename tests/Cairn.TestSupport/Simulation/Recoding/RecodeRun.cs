@@ -256,8 +256,7 @@ internal sealed class RecodeRun
             return;
         }
 
-        _workload.Outcomes.Count("archive", "reported again");
-        if (IsCalm)
+        if (!Excuse.ChangeReportedAgain.UseIf(!IsCalm))
         {
             throw _world.Fail($"The change log reports {change.Key} {change.Version}, which no client has changed.");
         }

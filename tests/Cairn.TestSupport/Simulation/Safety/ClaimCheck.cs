@@ -38,6 +38,7 @@ internal sealed class ClaimCheck(SimCluster cluster, StoreWorkload workload, Las
         };
         if (claim is not { } margin)
         {
+            Excuse.NoMarginClaimed.Use();
             workload.Outcomes.Count(kind, "no claim");
             return;
         }
@@ -119,7 +120,7 @@ internal sealed class ClaimCheck(SimCluster cluster, StoreWorkload workload, Las
 
         if (error == ObjectError.StorageFull && mayRunFull && kind != "delete")
         {
-            workload.Outcomes.Count(kind, "larger than the free space");
+            Excuse.ObjectExceedsFreeSpace.Use();
         }
         else if (error != ObjectError.None)
         {

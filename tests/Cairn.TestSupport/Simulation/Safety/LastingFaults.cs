@@ -73,7 +73,7 @@ internal sealed class LastingFaults(SimCluster cluster)
         }
 
         // With 2+1, a write that is interrupted during the rebuild may stay undecided (docs/design/commit-proof.md).
-        if (cluster.FreshParity == 0)
+        if (Excuse.RebuildMayNotEnd.UseIf(cluster.FreshParity == 0))
         {
             return;
         }

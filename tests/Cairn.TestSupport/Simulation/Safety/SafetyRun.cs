@@ -81,7 +81,7 @@ internal sealed class SafetyRun
             await _world.DelayAsync(WriteAge);
             bool wereWritesHeldUp = _faults.AreWritesHeldUp;
             _faults.End(chance: 0.5);
-            if (wereWritesHeldUp)
+            if (Excuse.WritesStillInFlight.UseIf(wereWritesHeldUp))
             {
                 await _world.DelayAsync(WriteAge);
             }

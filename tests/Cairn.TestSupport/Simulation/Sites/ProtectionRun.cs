@@ -86,6 +86,7 @@ internal sealed class ProtectionRun
             catch (ProcessKilledException)
             {
                 // Whether it took effect is unknown, and either is right.
+                Excuse.RequestInterrupted.Use();
             }
         }
     }

@@ -33,7 +33,7 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
             catch (ProcessKilledException)
             {
                 // The history has the operation with an unknown outcome.
-                continue;
+                Excuse.RequestInterrupted.Use();
             }
         }
     }
@@ -72,6 +72,7 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
         operation.Error = federation.Tell(operation.Error);
         operation.End = operation.Error == ObjectError.OutcomeUnknown ? operation.End : World.Now;
         World.Record("client", operation.ToString());
+        Excuse.SiteWriteFails.UseIf(!operation.IsAcknowledged);
         history.CheckOutcome(operation);
         if (operation.IsAcknowledged && replaced is not null)
         {

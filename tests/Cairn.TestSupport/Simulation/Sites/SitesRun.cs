@@ -121,9 +121,15 @@ internal sealed class SitesRun
             await WorkAsync(_world.Now + TimeSpan.FromSeconds(12));
         }
 
-        // In async mode a site takes with it what it has not sent.
-        await (_mode == ReplicationMode.Async || isRestored ? AwaitSentAsync() : Task.CompletedTask);
-        await (_mode == ReplicationMode.Async || isRestored ? Task.CompletedTask : CutOffAsync(victim));
+        if (Excuse.UnsentSiteWrites.UseIf(_mode == ReplicationMode.Async || isRestored))
+        {
+            await AwaitSentAsync();
+        }
+        else
+        {
+            await CutOffAsync(victim);
+        }
+
         await (isRestored && _random.Chance(0.7) ? AwaitForgottenAsync() : Task.CompletedTask);
         _logged.UnionWith((await SimFederation.ConflictsOfAsync(victim)).Select(entry => entry.Write.ETag));
         _world.Record(victim.Name, isRestored ? "is restored from its backup" : "is destroyed");
@@ -131,7 +137,7 @@ internal sealed class SitesRun
         victim.Restore(backup);
         _history.NoteReset(victim);
 
-        // A site that has lost its memory votes for what it never saw.
+        Excuse.SiteLostItsVotes.UseIf(_history.IsOrdered);
         _history.IsOrdered = false;
         _federation.Network.Faults.Clear();
         await victim.StartAsync();

@@ -76,6 +76,7 @@ internal sealed class ChangeAudit(StoreWorkload workload, StoreAccess access)
             {
                 // What was confirmed may be read once more.
                 workload.Outcomes.Count("read changes", "killed");
+                Excuse.RequestInterrupted.Use();
             }
         }
 
@@ -122,6 +123,7 @@ internal sealed class ChangeAudit(StoreWorkload workload, StoreAccess access)
             throw _world.Fail($"The change log ({error}) or the versions cannot be read {when}.");
         }
 
+        Excuse.LateFollower.UseIf(_first is not null);
         (string Key, VersionId Version)[] compared = _first is null
             ? [.. listed.Keys.Union(_last.Keys)]
             : [.. listed.Keys.Union(_first.Keys).Where(id => Show(listed.GetValueOrDefault(id)) != Show(_first.GetValueOrDefault(id)))];
@@ -189,6 +191,7 @@ internal sealed class ChangeAudit(StoreWorkload workload, StoreAccess access)
 
         if (!page.IsOk)
         {
+            Excuse.ChangeLogUnavailable.Use();
             return (page.Error, 0);
         }
 

@@ -22,7 +22,7 @@ internal sealed class FinalChecks(
     {
         // Drives that kept silent are asked again from time to time; commits and repairs on their way arrive.
         await WaitAsync(IsSettled);
-        if (!await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30)) && !nemesis.HasRotted)
+        if (!await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30)) && !Excuse.FlippedBits.UseIf(nemesis.HasRotted))
         {
             throw _world.Fail("The store does not become whole: " + store.Condition());
         }
@@ -33,7 +33,7 @@ internal sealed class FinalChecks(
         }
 
         // What dead or impatient writers have left is settled without a client.
-        if (!nemesis.HasRotted && store.FindHalfDone(TimeSpan.FromMinutes(1)) is { } bay)
+        if (store.FindHalfDone(TimeSpan.FromMinutes(1)) is { } bay && !Excuse.FlippedBits.UseIf(nemesis.HasRotted))
         {
             throw _world.Fail($"{bay.Name} still holds a value that waits for its commit.");
         }
@@ -75,7 +75,7 @@ internal sealed class FinalChecks(
     private async Task AuditWithoutParityAsync()
     {
         // What rots unnoticed may be out of reach together with another drive: that takes a scrub.
-        if (nemesis.HasRotted)
+        if (Excuse.FlippedBits.UseIf(nemesis.HasRotted))
         {
             return;
         }
@@ -110,7 +110,7 @@ internal sealed class FinalChecks(
         // after that.
         bool isWhole = await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30));
         await store.StopAsync();
-        if (!isWhole)
+        if (Excuse.OrphansBeforeRebuild.UseIf(!isWhole))
         {
             return;
         }

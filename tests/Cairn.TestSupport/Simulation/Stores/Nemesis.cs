@@ -355,6 +355,7 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
         int limit = plan.ExceedsParity ? store.Disks.Count
             : forGood ? FreshParity
             : GetCodes().Min(code => code.ParityShards);
+        Excuse.LossExceedsBudget.UseIf(forGood && _impaired.Count >= limit);
         int place = _random.Next(store.Disks.Count);
         return _impaired.Count < limit && store.Disks[place].IsPresent && _impaired.Add(place) ? place : null;
     }

@@ -128,6 +128,7 @@ internal sealed class SimElasticity : ILayoutRegister
             return false;
         }
 
+        LayoutInvariants.CheckSuccessor(present, successor);
         Agreed = _mutation.SkipWork(LayoutCodec.Decode(LayoutCodec.Encode(successor)));
         _world.Record("layout", $"epoch {successor.Epoch}, floor {successor.Progress.Floor}, {successor.Progress.Joints.Count} joint, "
             + $"{successor.Progress.Leftovers.Count} left over, {(successor.Progress.Target.IsEmpty ? "at rest" : "moving")}"
@@ -159,6 +160,7 @@ internal sealed class SimElasticity : ILayoutRegister
         }
         catch (ArgumentException)
         {
+            Excuse.LayoutRequestFails.Use();
             return false;
         }
     }

@@ -178,7 +178,8 @@ internal sealed class SimStore : StoreAccess
     /// <summary>A drive that holds a value whose commit nobody cares for any more; null when there is none.</summary>
     /// <remarks>What is on a drive that has left the layout is nobody's business.</remarks>
     public DriveBay? FindHalfDone(TimeSpan age) => _bays.FirstOrDefault(bay =>
-        Elasticity?.HasLeft(bay.Id) is not true && bay.FindPending(age).Count > 0);
+        bay.FindPending(age).Count > 0
+            && !Excuse.DriveHasLeft.UseIf(Elasticity?.HasLeft(bay.Id) is true));
 
     private async Task<ObjectStore> OpenAsync(SimProcess process)
     {

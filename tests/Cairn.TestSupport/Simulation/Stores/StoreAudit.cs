@@ -16,6 +16,7 @@ internal sealed class StoreAudit(StoreWorkload workload)
         ObjectError error = ObjectError.OutcomeUnknown;
         for (int attempt = 0; attempt < MostAttempts && error is ObjectError.OutcomeUnknown; attempt++)
         {
+            Excuse.SetupRepeated.UseIf(attempt > 0);
             error = await TryCreateBucketAsync();
         }
 

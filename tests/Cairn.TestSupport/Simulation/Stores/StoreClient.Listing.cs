@@ -110,6 +110,7 @@ internal sealed partial class StoreClient
             // A key whose versions are spread over pages was read at several times: nothing to be said about it as a whole.
             bool isWholeAtStart = ByteOrder(key, query.AfterKey) > 0;
             bool isWholeAtEnd = page.NextKey is null || ByteOrder(key, page.NextKey) < 0;
+            Excuse.VersionsSpanPages.UseIf(byKey.Contains(key) && !(isWholeAtStart && isWholeAtEnd));
             if (isWholeAtStart && isWholeAtEnd)
             {
                 workload.Listings.Add(new VersionListing(

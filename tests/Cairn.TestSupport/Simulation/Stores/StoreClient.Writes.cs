@@ -98,6 +98,8 @@ internal sealed partial class StoreClient
         }
         catch (DataUnavailableException) when (write.Kind == "copy" && workload.IsLossExcused())
         {
+            Excuse.DataUnavailable.Use();
+
             // In the middle of the source, so before anything of the copy was accepted.
             write.Operation.Fail();
             return;
@@ -120,6 +122,7 @@ internal sealed partial class StoreClient
                 break;
             // The clock of the node is far behind.
             case ObjectError.DateAhead when write.Kind == HandOver:
+                Excuse.DateAhead.Use();
                 write.Operation.Fail();
                 break;
             // The source of a copy is gone, or is another one by now.

@@ -34,11 +34,13 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
             {
                 // What was in flight stays of unknown outcome in the history; the next call waits for the restart.
                 workload.Outcomes.Count("any", "killed");
+                Excuse.RequestInterrupted.Use();
             }
             catch (Exception failure) when (SimMemory.IsInjected(failure))
             {
                 // The client gets an error, and the outcome stays unknown as well.
                 workload.Outcomes.Count("any", "out of memory");
+                Excuse.RequestInterrupted.Use();
             }
         }
     }
@@ -109,6 +111,7 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             workload.Outcomes.Count("any", "cancelled");
+            Excuse.RequestInterrupted.Use();
             return null;
         }
     }
@@ -136,13 +139,12 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
     {
         workload.Outcomes.Count(kind, error.ToString());
 
-        if (workload.HasLateRivals && error is ObjectError.OutcomeUnknown or ObjectError.WriteQuorumLost)
-        {
-            return;
-        }
-
-        if (workload.MustServe && error is (ObjectError.OutcomeUnknown or ObjectError.Conflict
-            or ObjectError.ReadQuorumLost or ObjectError.WriteQuorumLost or ObjectError.StorageFull))
+        bool mayBeOutbid = error is ObjectError.OutcomeUnknown or ObjectError.WriteQuorumLost;
+        bool isUnserved =
+            mayBeOutbid || error is ObjectError.Conflict or ObjectError.ReadQuorumLost or ObjectError.StorageFull;
+        if (isUnserved
+            && !Excuse.RequestFails.UseIf(!workload.MustServe)
+            && !Excuse.WriteLosesToRecoding.UseIf(workload.HasLateRivals && mayBeOutbid))
         {
             throw _world.Fail($"{kind} fails with {error} although there is no fault.");
         }

@@ -36,28 +36,32 @@ internal sealed class StoreScenario
     /// <param name="steps">Are told one by one.</param>
     /// <param name="seeds">How many schedules.</param>
     /// <param name="wrap">Puts a fault between the store and a drive.</param>
-    public static void Run(int drives, Func<StoreScenario, Task> steps, int seeds = 20, Func<IDrive, IDrive>? wrap = null) =>
-        Run(StoreShape.Of(drives), steps, seeds, wrap is null ? StoreMutation.None : StoreMutation.Of(wrap));
-
-    /// <summary>The same on four drives and a spare, with several coordinators and a layout that the steps can change.</summary>
-    public static void RunElastic(Func<StoreScenario, Task> steps, int seeds) =>
-        Run(StoreShape.Of(4, spares: 1), steps, seeds, StoreMutation.None);
-
-    private static void Run(StoreShape shape, Func<StoreScenario, Task> steps, int seeds, StoreMutation mutation)
+    public static void Run(
+        int drives, Func<StoreScenario, Task> steps, int seeds = 20, Func<IDrive, IDrive>? wrap = null)
     {
+        StoreMutation mutation = wrap is null ? StoreMutation.None : StoreMutation.Of(wrap);
         for (int seed = 0; seed < seeds; seed++)
         {
-            var world = new World((ulong)seed);
-            world.Run(async () =>
-            {
-                var scenario = new StoreScenario(world, shape, mutation);
-                await scenario.Store.StartAsync();
-                ObjectResult<BucketDescription> made = await scenario.Store.CallAsync(
-                    store => store.CreateBucketAsync(Bucket, CancellationToken.None));
-                _ = made.IsOk ? made : throw world.Fail($"The bucket cannot be made: {made.Error}.");
-                await steps(scenario);
-            });
+            Run(StoreShape.Of(drives), steps, (ulong)seed, mutation);
         }
+    }
+
+    /// <summary>Runs one seed with four drives, a spare, several coordinators, and a layout that can change.</summary>
+    public static void RunElastic(Func<StoreScenario, Task> steps, ulong seed) =>
+        Run(StoreShape.Of(4, spares: 1), steps, seed, StoreMutation.None);
+
+    private static void Run(StoreShape shape, Func<StoreScenario, Task> steps, ulong seed, StoreMutation mutation)
+    {
+        var world = new World(seed);
+        world.Run(async () =>
+        {
+            var scenario = new StoreScenario(world, shape, mutation);
+            await scenario.Store.StartAsync();
+            ObjectResult<BucketDescription> made = await scenario.Store.CallAsync(
+                store => store.CreateBucketAsync(Bucket, CancellationToken.None));
+            _ = made.IsOk ? made : throw world.Fail($"The bucket cannot be made: {made.Error}.");
+            await steps(scenario);
+        });
     }
 
     public async Task<ObjectError> PutAsync(string key, Content content, bool mustNotExist = false)

@@ -93,7 +93,7 @@ internal sealed class StoreWorkload
     public void ReportUnavailable(string key, int content, Exception thrown, bool isExcused)
     {
         Outcomes.Count("get", "data unavailable");
-        if (!isExcused)
+        if (!Excuse.DataUnavailable.UseIf(isExcused))
         {
             throw World.Fail($"{key}: content {content} is unavailable although parity covers the faults.", thrown);
         }

@@ -21,7 +21,8 @@ internal sealed class VersionAudit(StoreWorkload workload)
     {
         foreach (IGrouping<string, UndecidedWrite> writes in workload.Undecided.GroupBy(w => w.Key))
         {
-            UndecidedWrite[] known = [.. writes.Where(w => workload.Order.IdOf(w.Write) is not null)];
+            UndecidedWrite[] known =
+                [.. writes.Where(w => !Excuse.VersionIdUnknown.UseIf(workload.Order.IdOf(w.Write) is null))];
             VersionListing[] listings = [.. workload.Listings.Where(l => l.Key == writes.Key)];
             foreach (UndecidedWrite write in known)
             {
@@ -85,11 +86,9 @@ internal sealed class VersionAudit(StoreWorkload workload)
                 // Of one that was removed before, nobody can tell any more when it was born.
                 bool isGone = workload.Removals.TryGetValue(earlier.Write, out long removal)
                     && removal < later.Operation.Start;
-                if (!isGone
-                    && later.Operation.IsAnswered
-                    && !later.IsHandedOver
-                    && earlier.Operation.End < later.Operation.Start
-                    && workload.Order.IdOf(earlier.Write)!.Value.Birth > workload.Order.IdOf(later.Write)!.Value.Birth)
+                if (earlier.Operation.End < later.Operation.Start
+                    && workload.Order.IdOf(earlier.Write)!.Value.Birth > workload.Order.IdOf(later.Write)!.Value.Birth
+                    && !Excuse.VersionOrderUnknown.UseIf(isGone || !later.Operation.IsAnswered || later.IsHandedOver))
                 {
                     return $"{later.Key}: version {later.Write} is older than {earlier.Write}, which ended before it began.";
                 }

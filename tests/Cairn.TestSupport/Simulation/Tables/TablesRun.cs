@@ -62,6 +62,7 @@ internal sealed class TablesRun
         catch (Exception failure) when (failure is ProcessKilledException
             or TableException { Error: TableError.Unavailable or TableError.Busy or TableError.Conflict })
         {
+            Excuse.TableRequestFails.Use();
             return false;
         }
     }

@@ -25,10 +25,16 @@ internal sealed class DroppingDrive(IDrive inner) : PassingDrive(inner)
         return accepted;
     }
 
-    public override ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken)
+    public override async ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken)
     {
-        _pending.Remove((request.Key, request.Slot, request.Ballot));
-        return Inner.CommitAsync(request, cancellationToken);
+        // The drive below ignores a second commit. Without its note, every run would fail for that reason alone.
+        if (_pending.Remove((request.Key, request.Slot, request.Ballot)) && request.Noted != ChangeKind.None)
+        {
+            ChangeNote note = new(request.Key, request.Slot, request.Ballot, request.Noted);
+            await Inner.AddNotesAsync([note], cancellationToken);
+        }
+
+        return await Inner.CommitAsync(request, cancellationToken);
     }
 
     public override async ValueTask<DriveResult<RegisterView>> ReadAsync(
