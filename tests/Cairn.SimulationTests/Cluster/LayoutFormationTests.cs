@@ -228,10 +228,10 @@ public sealed class LayoutFormationTests
             return LayoutSteps.NextVoters(layout, ready.Contains);
         }
 
-        StoreLayout next = LayoutSteps.Begin(layout, LayoutSteps.NextMoves(layout, 1024));
-        next = LayoutSteps.RaiseFloor(next, next.Epoch);
-        next = LayoutSteps.Finish(next, next.Progress.Joints.Keys);
-        return LayoutSteps.Drop(next, next.Progress.Leftovers);
+        StoreLayout next = LayoutSteps.Finish(layout, layout.Progress.Joints.Keys);
+        next = LayoutSteps.Drop(next, next.Progress.Leftovers);
+        next = LayoutSteps.Begin(next, LayoutSteps.NextMoves(next, 1024));
+        return LayoutSteps.RaiseFloor(next, next.Epoch);
     }
 
     private static async Task<StoreLayout?> TakeInAsync(ILayoutRegister register, NodeDescription node)

@@ -86,6 +86,12 @@ internal sealed class DriveRun
     {
         if (isFaulty && _random.Chance(0.5))
         {
+            // A client may be restarting the drive, and nothing would repeat a start that an I/O error has failed.
+            while (!_isUp.Task.IsCompleted)
+            {
+                await _isUp.Task;
+            }
+
             HasFaults = true;
             _disk.Faults.ReadErrorChance = _random.Pick([0, 0.02, 0.2]);
             _disk.Faults.WriteErrorChance = _random.Pick([0, 0.01, 0.1]);
