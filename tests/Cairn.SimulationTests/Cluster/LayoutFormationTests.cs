@@ -43,7 +43,7 @@ public sealed class LayoutFormationTests
         ushort[] swapped = [.. first.Table.ToArray().Select(drive => (ushort)(1 - drive))];
         StoreLayout broken = first.Next(first.Drives, swapped, first.Progress);
         await Assert.ThrowsAsync<UnreachableException>(
-            () => formation.Registers[0].TryChangeAsync(first, broken, default).AsTask());
+            () => formation.Registers[0].TryChangeAsync(first, broken, CancellationToken.None).AsTask());
         AssertSame(first, (await formation.Registers[0].ReadAsync(default))!);
     }));
 
