@@ -35,8 +35,10 @@ print_filter() {
 
 # Runs tests, and writes a JUnit report: run_tests SUITE PROJECT REPORT JOURNAL FILTER...
 run_tests() {
-  local suite=$1 project=$2 report=$3 variables=(NO_COLOR=1 "TEST_JOURNAL=$PWD/$4") command
+  local suite=$1 project=$2 report=$3 variables=(NO_COLOR=1 "TEST_JOURNAL=$PWD/$4") launcher=(short_lived env) command
   if uses_shipped_build "$suite"; then
+    # The nodes inherit the environment, and must run with the settings that they ship with. This one is among them.
+    launcher=(env DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0)
     variables+=("CAIRN_EXECUTABLE=${CAIRN_EXECUTABLE:-$PWD/artifacts/cairn/cairn}")
   fi
   if [ "$project" = memory-drives ]; then
@@ -64,7 +66,7 @@ run_tests() {
   if [[ $suite =~ ^(gate|slow|system)$ ]]; then
     limit=40m
   fi
-  short_lived env "${variables[@]}" timeout --foreground --kill-after 30 "$limit" "${command[@]}"
+  "${launcher[@]}" "${variables[@]}" timeout --foreground --kill-after 30 "$limit" "${command[@]}"
 }
 
 # Succeeds if tests/allowed-skips.txt lets this user skip the test.

@@ -207,9 +207,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
     {
         CommitInvariants.CheckPromises(views);
         Proposal proposal = views.ToProposal(group, ballot);
-        AcceptRound round = new(views.Partition, proposal, engine.Commits, engine) { CanRestoreShards = true };
-        round.Start();
-        await round.WaitAsync(cancellationToken);
+        AcceptRound round = await ProposeAsync(views.Partition, proposal, cancellationToken, canRestoreShards: true);
         if (round.IsChosen || round.LackingShards.IsEmpty)
         {
             return round;
@@ -230,9 +228,14 @@ internal sealed class RegisterSettler(StoreEngine engine)
 
     /// <summary>Sends a proposal and waits until it is chosen or has failed.</summary>
     public async ValueTask<AcceptRound> ProposeAsync(
-        Partition partition, Proposal proposal, CancellationToken cancellationToken, AcceptRound? earlier = null)
+        Partition partition, Proposal proposal, CancellationToken cancellationToken, AcceptRound? earlier = null,
+        bool canRestoreShards = false)
     {
-        AcceptRound round = new(partition, proposal, engine.Commits, engine) { Earlier = earlier };
+        AcceptRound round = new(partition, proposal, engine.Commits, engine)
+        {
+            Earlier = earlier,
+            CanRestoreShards = canRestoreShards,
+        };
         round.Start();
         await round.WaitAsync(cancellationToken);
         return round;
