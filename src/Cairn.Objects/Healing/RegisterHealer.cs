@@ -113,7 +113,8 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
     private async ValueTask<HealOutcome> HealOpenAsync(
         RegisterKey key, VersionId slot, DriveHandle target, CancellationToken cancellationToken)
     {
-        PreparedRegister prepared = await engine.Quorum.Settler.PrepareAsync(key, slot, cancellationToken);
+        PreparedRegister prepared = await engine.Quorum.Settler.PrepareAsync(
+            key, slot, cancellationToken, awaitsCommits: true);
         if (prepared.Error != ObjectError.None)
         {
             return new HealOutcome(HealVerdict.Unavailable);

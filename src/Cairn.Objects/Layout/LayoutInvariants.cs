@@ -7,6 +7,7 @@ namespace Cairn.Objects.Layout;
 /// Purpose: an agreed layout cannot be withdrawn, so a bug in a step must stop the change before it is proposed.
 /// Only the difference between the layouts is checked. A layout that an older release stored thus blocks no change.
 /// One change may combine several steps, but it must not rely on a floor that it raises itself.
+/// A single node renames itself before it serves, without an agreement, and that step is not checked.
 /// Failure: a broken rule throws UnreachableException.
 /// See: docs/design/elastic-layout.md, docs/design/code-change.md.
 /// </remarks>

@@ -27,7 +27,6 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
     {
         if (attempt.IsChosen)
         {
-            attempt.CheckHolders();
             return ProposalFate.Chosen;
         }
 

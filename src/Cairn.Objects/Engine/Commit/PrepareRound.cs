@@ -34,9 +34,15 @@ internal sealed class PrepareRound(
 
     /// <summary>Waits for one more of the slow or quarantined drives, and adds its entries to the views.</summary>
     /// <returns>False if no drive is left that may respond, or if a drive has promised a higher ballot.</returns>
-    public async ValueTask<bool> HearMoreAsync(ReplicaViews views, CancellationToken cancellationToken)
+    public ValueTask<bool> HearMoreAsync(ReplicaViews views, CancellationToken cancellationToken)
     {
         Ask(Partition.ReachableAtAll());
+        return HearSlowAsync(views, cancellationToken);
+    }
+
+    /// <summary>Like <see cref="HearMoreAsync"/>, but waits only for drives that have already been asked.</summary>
+    public async ValueTask<bool> HearSlowAsync(ReplicaViews views, CancellationToken cancellationToken)
+    {
         int heard = views.Heard.Count;
         while (true)
         {

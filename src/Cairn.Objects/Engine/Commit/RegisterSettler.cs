@@ -26,8 +26,12 @@ internal sealed class RegisterSettler(StoreEngine engine)
 
     private readonly ShardRestorer _restorer = new(engine);
 
+    /// <remarks>
+    /// A write-back repeats a value's event unless a write quorum has shown its commit. Background work that writes
+    /// back a chosen value therefore sets awaitsCommits, which waits for the slow drives that could show it.
+    /// </remarks>
     public async ValueTask<PreparedRegister> PrepareAsync(
-        RegisterKey key, VersionId? slot, CancellationToken cancellationToken)
+        RegisterKey key, VersionId? slot, CancellationToken cancellationToken, bool awaitsCommits = false)
     {
         Partition partition = engine.PartitionOf(key);
         for (int attempt = 0; attempt < engine.Options.MaxAttempts; attempt++)
@@ -55,6 +59,12 @@ internal sealed class RegisterSettler(StoreEngine engine)
             }
 
             // (2)
+            bool mayHearMore = awaitsCommits;
+            while (mayHearMore && slot is { } awaited && views.WouldBeNotedAgain(awaited))
+            {
+                mayHearMore = await round.HearSlowAsync(views, cancellationToken);
+            }
+
             RegisterJudgement judgement = await JudgeAsync(views, slot);
             while (judgement.OpenVerdict.Certainty == SlotCertainty.TooThin
                 && (await round.HearMoreAsync(views, cancellationToken) || views.TryMarkFinal()))
@@ -238,6 +248,11 @@ internal sealed class RegisterSettler(StoreEngine engine)
         };
         round.Start();
         await round.WaitAsync(cancellationToken);
+        if (round.IsChosen)
+        {
+            round.CheckHolders();
+        }
+
         return round;
     }
 

@@ -534,6 +534,10 @@ internal sealed class ReplicaViews(
     /// <summary>Whether a drive has committed the value under any of its ballots, and has thus noted it.</summary>
     public bool IsNoted(ValueGroup group) => !FindCommitted(group).IsEmpty;
 
+    /// <summary>Whether a write-back from these views would note the slot's value a second time.</summary>
+    public bool WouldBeNotedAgain(VersionId slot) =>
+        Judge(slot).Winner is { } winner && IsNoted(winner) && !IsCommittedByQuorum(winner);
+
     /// <summary>Returns the value with the inline shards that arrived in the views.</summary>
     public RegisterValue ToValue(ValueGroup group)
     {

@@ -59,6 +59,29 @@ public sealed class RegisterHealerTests
         Assert.Empty((await drives[3].ListNotesAsync(Ballot.Zero, 10, default)).Value);
     });
 
+    // The target has promised a higher ballot, so the value is written back. Its third commit is on a slow drive.
+    [Fact]
+    public void A_slow_drive_does_not_get_a_committed_value_noted_again() => QuorumFixture.Run(4, async store =>
+    {
+        store.Engine.Commits.KindOf = static (_, _, _, _) => ChangeKind.Put;
+        store.Engine.Commits.IsFollowed = static () => ValueTask.FromResult(true);
+        FaultyDrive[] drives = store.DrivesOf(Key);
+        drives[3].Miss(("Accept", 1));
+        await store.WriteAsync(Key, "one");
+        await store.SettleAsync();
+        await drives[3].PrepareAsync(Key, store.Engine.Clock.Next(), null, default);
+        drives[2].Hang("Prepare");
+
+        Task<HealOutcome> healing = new RegisterHealer(store.Engine)
+            .HealSlotAsync(Key, VersionId.Null, store.Engine.HandleOf(drives[3].Id), default).AsTask();
+        await store.DelayAsync(TimeSpan.FromSeconds(3));
+        drives[2].Release();
+
+        Assert.Equal(HealVerdict.Healed, (await healing).Verdict);
+        await store.SettleAsync();
+        Assert.Empty((await drives[3].ListNotesAsync(Ballot.Zero, 10, default)).Value);
+    });
+
     // Regression: one of three that was only slow was not asked at all, and the other alone is no quorum.
     [Fact]
     public void A_drive_that_is_set_aside_has_its_say_where_others_are_too_few() => QuorumFixture.Run(3, async store =>
