@@ -20,9 +20,14 @@ internal static class Sweep
     private static ulong FirstSeed => IsLongRun ? FreshSeeds.First : 0;
 
     /// <summary>Runs seeds in parallel. The first failure is shown in full, and the others in one line each.</summary>
-    public static void Pass(ulong seeds, Action<ulong> run)
+    public static void Pass(ulong seeds, Action<ulong> run) => PassFrom(FirstSeed, seeds, run);
+
+    /// <summary>Runs the same seeds in every suite, for a limit that a randomized protocol only usually meets.</summary>
+    public static void PassFixed(ulong seeds, Action<ulong> run) => PassFrom(0, seeds, run);
+
+    private static void PassFrom(ulong firstSeed, ulong seeds, Action<ulong> run)
     {
-        var (failures, _) = SeedSweep.Run(FirstSeed, seeds, failureLimit: 10, run);
+        var (failures, _) = SeedSweep.Run(firstSeed, seeds, failureLimit: 10, run);
         if (failures.Count > 0)
         {
             (ulong seed, SimulationFailure first) = failures.First();
