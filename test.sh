@@ -136,10 +136,11 @@ ensure_shipped_build() {
   if [ -n "${CAIRN_EXECUTABLE:-}" ] || is_current folder artifacts/cairn; then
     return
   fi
-  # With --no-build after an edit, the last folder is as good as the last tests.
-  if is_current solution || [ ! -x artifacts/cairn/cairn ]; then
-    prepare 'build the shipped folder' ./build.sh folder && stamp folder
+  # With --no-build after an edit, the folder only has to be as new as the tests.
+  if ! $must_build && ! is_current solution && is_untouched_since artifacts/folder.stamp artifacts/cairn; then
+    return
   fi
+  prepare 'build the shipped folder' ./build.sh folder && stamp folder
 }
 
 prepare_suite() {
@@ -162,8 +163,10 @@ if [ ! -e /usr/share/zoneinfo/Europe/Berlin ]; then
   ensure_packages tzdata
 fi
 mkdir -p "$results"
+
 # An interrupted runner reports only the tests that it began, so its part must not be judged.
-trap 'printf "\nThe run was interrupted. To resume it, add --continue.\n" >&2; exit 130' INT TERM
+journal=''
+trap 'printf "\nThe run was interrupted. To resume it, add --continue.\n"; discard_if_edited "$journal"; exit 130' INT TERM
 
 if [ ${#classes[@]} -gt 0 ]; then
   mapfile -t filter < <(find_classes "${classes[@]}" | sed -E 's|.*/(.*)[.]cs$|-class\n*.\1|')
@@ -216,5 +219,6 @@ while read -r part project minimum; do
   fi
   mapfile -t filter < <(print_filter "$part" "$project")
   run_part "$part" "$project" "$minimum" "$journal" "${filter[@]}"
+  discard_if_edited "$journal"
 done < <(list_selected_parts)
 finish

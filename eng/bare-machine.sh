@@ -38,6 +38,10 @@ if [ "$(id -u)" -ne 0 ]; then
   exit 3
 fi
 ensure_dotnet
+if ldd "$(node -p process.execPath)" | grep libnode >/dev/null; then
+  echo "bare-machine.sh: this Node.js cannot be copied. Put a build from https://nodejs.org/en/download on the path." >&2
+  exit 3
+fi
 ensure_packages debootstrap git
 umask 022
 root=$(mktemp -d /var/tmp/cairn-bare.XXXXXX)

@@ -69,7 +69,7 @@ ensure_dotnet() {
 # The runtime optimizes only the hottest methods, but at once and without profiles, and it does not remap its code for every change.
 # The processes share few processors, so idle threads sleep instead of spinning, and no collector runs in the background.
 short_lived() {
-  DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_TC_CallCountingDelayMs=0 DOTNET_EnableWriteXorExecute=0 \
+  DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_TC_CallCountingDelayMs=1 DOTNET_EnableWriteXorExecute=0 \
     DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_gcConcurrent=0 "$@"
 }
 

@@ -19,15 +19,24 @@ journals=artifacts/test-journals/$sources
 # Notes that a build has the present sources: stamp BUILD
 stamp() { echo "$sources" >"artifacts/$1.stamp"; }
 
-# Succeeds if a build has the present sources, and no other build has replaced a file since: is_current BUILD [FOLDER]
-is_current() {
-  [ "$(cat "artifacts/$1.stamp" 2>/dev/null)" = "$sources" ] &&
-    [ -z "$(find artifacts/bin/*/release "${@:2}" -maxdepth 1 -name '*.dll' -cnewer "artifacts/$1.stamp" 2>&1)" ]
-}
+# Succeeds if no build has replaced an assembly since the stamp: is_untouched_since STAMP [FOLDER]
+is_untouched_since() { [ -z "$(find artifacts/bin/*/release "${@:2}" -maxdepth 1 -name '*.dll' -cnewer "$1" 2>&1)" ]; }
+
+# Succeeds if a build has the present sources: is_current BUILD [FOLDER]
+is_current() { grep -qsxF "$sources" "artifacts/$1.stamp" && is_untouched_since "artifacts/$1.stamp" "${@:2}"; }
 
 journal_of() { echo "$journals/${1/\//-}"; }
 
-# Succeeds if every test of the part has run and passed: has_passed PART
+# Tests and later builds read the checkout, so a result from during an edit belongs to neither state: discard_if_edited JOURNAL
+discard_if_edited() {
+  local present
+  if present=$(hash_sources) && [ "$present" != "$sources" ]; then
+    rm -f "$1" artifacts/*.stamp
+    echo 'The sources changed during the run, so this result is not recorded.'
+  fi
+}
+
+# Succeeds if every test of the part that this machine can run has passed: has_passed PART
 has_passed() {
   grep -qs '^complete ' "$(journal_of "$1")" && ! grep -q '^skipped ' "$(journal_of "$1")"
 }

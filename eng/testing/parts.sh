@@ -36,9 +36,11 @@ print_filter() {
 # Runs tests, and writes a JUnit report: run_tests SUITE PROJECT REPORT JOURNAL FILTER...
 run_tests() {
   local suite=$1 project=$2 report=$3 variables=(NO_COLOR=1 "TEST_JOURNAL=$PWD/$4") launcher=(short_lived env) command
-  if uses_shipped_build "$suite"; then
-    # The nodes inherit the environment, and must run with the settings that they ship with. This one is among them.
+  if [[ $suite =~ ^(interop|release|soak)$ ]]; then
+    # Nodes inherit the environment, and in the long suites they keep the settings that they ship with. This is one of those.
     launcher=(env DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0)
+  fi
+  if uses_shipped_build "$suite"; then
     variables+=("CAIRN_EXECUTABLE=${CAIRN_EXECUTABLE:-$PWD/artifacts/cairn/cairn}")
   fi
   if [ "$project" = memory-drives ]; then
@@ -69,14 +71,12 @@ run_tests() {
   "${launcher[@]}" "${variables[@]}" timeout --foreground --kill-after 30 "$limit" "${command[@]}"
 }
 
-# Succeeds if tests/allowed-skips.txt lets this user skip the test.
+# Succeeds if tests/allowed-skips.txt lists the test under the condition: may_skip CONDITION TEST
 may_skip() {
   local condition pattern
   while read -r condition pattern; do
-    if [ "$condition" = always ] || { [ "$condition" = not-root ] && [ "$(id -u)" -ne 0 ]; }; then
-      # shellcheck disable=SC2053 # The pattern is a glob.
-      [[ ${1// /_} == $pattern ]] && return 0
-    fi
+    # shellcheck disable=SC2053 # The pattern is a glob.
+    [[ $condition == "$1" && ${2// /_} == $pattern ]] && return 0
   done <tests/allowed-skips.txt
   return 1
 }
@@ -85,7 +85,7 @@ may_skip() {
 run_part() {
   local part=$1 project=$2 minimum=$3 journal=$4 filter=("${@:5}") started=$SECONDS
   local log=$results/${part/\//-}.log report=$results/${part/\//-}.xml
-  local earlier=0 good=0 bad=0 left_out=0 problems='' code=0 outcome name count
+  local earlier=0 good=0 bad=0 left_out=0 needs_root=false problems='' code=0 outcome name count
   while read -r _ name count _; do
     filter+=(-class- "$name")
     earlier=$((earlier + count))
@@ -101,8 +101,11 @@ run_part() {
       good=$((good + 1))
     elif [ "$outcome" = failed ]; then
       bad=$((bad + 1))
-    elif may_skip "$name"; then
+    elif may_skip always "$name"; then
       left_out=$((left_out + 1))
+    elif [ "$(id -u)" -ne 0 ] && may_skip not-root "$name"; then
+      left_out=$((left_out + 1))
+      needs_root=true
     else
       bad=$((bad + 1))
       problems+="$name was skipped, which tests/allowed-skips.txt does not allow."$'\n'
@@ -123,10 +126,15 @@ run_part() {
   if [ "$bad" -gt 0 ]; then
     grep -E --after-context 12 '\[FAIL\]$|^ FAIL ' "$log" | cut -c1-300 | head -n 200
     printf '%s' "$problems"
+    if uses_shipped_build "${part%/*}"; then
+      echo "To repeat what failed on the shipped build, run: ./test.sh --continue $part"
+    fi
     grep -q '^failed ' "$journal" || echo "failed $project $bad $seconds" >>"$journal"
   else
     # The console's tests have no classes, so they count as one.
     [ "$project" != console ] || echo "passed console $good $seconds" >>"$journal"
+    # What this machine cannot run leaves nothing to continue, but what needs root does.
+    $needs_root || sed -i 's/^skipped /passed /' "$journal"
     echo "complete $seconds" >>"$journal"
   fi
   passed=$((passed + good))

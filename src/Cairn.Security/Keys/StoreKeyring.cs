@@ -37,7 +37,7 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
 
     private volatile RootPasswords _passwords = new(password, oldPassword is null ? [] : [oldPassword]);
 
-    /// <summary>The cost of the derivation for new keys. Only a store that never reaches a device may lower it.</summary>
+    /// <summary>The cost of the derivation for new keys. Only a store for tests may lower it.</summary>
     public int Iterations { get; init; } = DefaultIterations;
 
     /// <summary>The present password of root.</summary>

@@ -140,7 +140,11 @@ public sealed class S3Server : IAsyncLifetime
             Serving = serving ?? new ServingState(),
             Credentials = new CredentialDirectory(
                 new Credential(AccessKey, SecretKey),
-                new IdentityStore(Store.Documents, environment, new StoreKeyring(SecretKey, null, environment), AccessKey)),
+                new IdentityStore(
+                    Store.Documents,
+                    environment,
+                    new StoreKeyring(SecretKey, null, environment) { Iterations = 1 },
+                    AccessKey)),
             Cluster = Parts.Cluster with { Questions = null, AutoDrainAfter = TimeSpan.Zero },
             Audit = audit,
             OpenId = openId ?? [],

@@ -31,7 +31,8 @@ internal sealed class ForeignProgram(string filePath, string homeFolder, IReadOn
         start.Environment["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
         start.Environment["HOME"] = homeFolder;
         // The server finds the .NET runtime by the first, and test.sh sets the others to make it start sooner.
-        foreach (string name in (string[])["DOTNET_ROOT", "DOTNET_TieredPGO", "DOTNET_TC_CallCountThreshold"])
+        foreach (string name in (string[])
+            ["DOTNET_ROOT", "DOTNET_TieredPGO", "DOTNET_TC_CallCountThreshold", "DOTNET_EnableWriteXorExecute"])
         {
             if (Environment.GetEnvironmentVariable(name) is { } value)
             {

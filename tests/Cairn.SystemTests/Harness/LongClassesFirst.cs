@@ -6,13 +6,15 @@ using Xunit.v3;
 
 namespace Cairn.SystemTests.Harness;
 
-/// <summary>Starts the classes that take minutes first, so that a run does not end with one of them alone.</summary>
+/// <summary>Starts the longest classes first, so that a run does not end with one of them alone.</summary>
 public sealed class LongClassesFirst : ITestCollectionOrderer
 {
     private static readonly Type[] LongClasses =
     [
         typeof(Clusters.ElasticTests), typeof(Clusters.FourNodesTests), typeof(Events.ReplicationTests),
         typeof(Faults.BitRotTests), typeof(Faults.DriveLossTests), typeof(Sites.TwoSitesTests),
+        typeof(BadInput.CutOffBodyTests), typeof(Clusters.FirstGrowthTests), typeof(Clusters.RestoredNodeTests),
+        typeof(Faults.BadMomentTests), typeof(Faults.FullDriveTests),
     ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)

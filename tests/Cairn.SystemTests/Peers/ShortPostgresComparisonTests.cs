@@ -3,6 +3,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Peers;
 
 /// <summary>The first tenth of the cases of <see cref="PostgresComparisonTests"/>, for every change.</summary>
+[Collection(AloneGroup.Name)]
 [Trait("suite", "system")]
 public sealed class ShortPostgresComparisonTests
 {

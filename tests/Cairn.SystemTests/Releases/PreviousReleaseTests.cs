@@ -1,6 +1,9 @@
+using Cairn.SystemTests.Harness;
+
 namespace Cairn.SystemTests.Releases;
 
 /// <summary>The case of <see cref="RollingUpdateTests"/> that every change must pass.</summary>
+[Collection(AloneGroup.Name)]
 [Trait("suite", "system")]
 public sealed class PreviousReleaseTests
 {

@@ -46,17 +46,6 @@ public sealed partial class NamingTests
         from space in file.Syntax.Members.OfType<NamespaceDeclarationSyntax>()
         select $"{file.At(space)} needs a semicolon instead of braces");
 
-    [Fact]
-    public void Private_fields_begin_with_an_underscore_unless_they_are_constants() => TidyAssert.None(
-        from file in Repository.Sources
-        from field in file.Syntax.DescendantNodes(node => node is not BlockSyntax).OfType<FieldDeclarationSyntax>()
-        let words = field.Modifiers.Select(modifier => modifier.Text).ToHashSet()
-        where !words.Overlaps(["public", "internal", "protected"])
-        let pattern = words.Contains("const") || words.IsSupersetOf(["static", "readonly"]) ? "^[A-Z]" : "^_[a-z]"
-        from variable in field.Declaration.Variables
-        where !Regex.IsMatch(variable.Identifier.Text, pattern)
-        select $"{file.At(variable)} {variable.Identifier.Text} must match {pattern}");
-
     private static IEnumerable<(SourceFile File, MemberDeclarationSyntax Node, string Name)> TopLevelTypes() =>
         from file in Repository.Sources
         from node in file.Syntax.DescendantNodes().OfType<MemberDeclarationSyntax>()

@@ -201,7 +201,8 @@ public sealed class AccountTests
         AccountAdministration.CreateBucketAsync(store, Tenant, new NewBucket(bucket), default);
 
     private static IdentityStore Open(StoreFixture store, ObjectStore node, string password = Password, string? old = null) => new(
-        node.Documents, store.Environment, new StoreKeyring(password, old, store.Environment), Root.AccessKey);
+        node.Documents, store.Environment,
+        new StoreKeyring(password, old, store.Environment) { Iterations = 1 }, Root.AccessKey);
 
     private static AccountAdministration Administer(ObjectStore store, IdentityStore own) => new(store, own.Accounts);
 

@@ -221,7 +221,8 @@ public sealed class IdentityStoreTests
         seeds: 1);
 
     private static IdentityStore Open(StoreFixture store, ObjectStore node, string password = "password", string? old = null) =>
-        new(node.Documents, store.Environment, new StoreKeyring(password, old, store.Environment), RootKey);
+        new(node.Documents, store.Environment,
+            new StoreKeyring(password, old, store.Environment) { Iterations = 1 }, RootKey);
 
     private static Task<IdentityProblem?> AddAsync(IdentityStore identities, string name) => identities.ChangeAsync(
         edit => UserChanges.Add(edit, name, ["readwrite"], expires: null)

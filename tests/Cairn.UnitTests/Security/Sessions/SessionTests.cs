@@ -245,7 +245,8 @@ public sealed class SessionTests
         arePeers: true);
 
     private static IdentityStore Open(StoreFixture store, ObjectStore node) =>
-        new(node.Documents, store.Environment, new StoreKeyring("password", null, store.Environment), "root");
+        new(node.Documents, store.Environment,
+            new StoreKeyring("password", null, store.Environment) { Iterations = 1 }, "root");
 
     private static IdentityProblem? Add(IdentityEdit edit, string name, string secret) =>
         UserChanges.Add(edit, name, ["readwrite"], expires: null)
