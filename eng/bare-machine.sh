@@ -26,8 +26,9 @@ follow_readme() {
     sleep 1
   done
   echo "./run.sh started a node after $SECONDS s."
-  sed -n '/^## First session/,/^## /p' README.md | grep '^[.]/cairn ' >~/session.sh
-  bash -ex ~/session.sh
+  sed -n '/^## First session/,/^## /p' README.md |
+    awk -v RS='```' '/^sh\n/ && /\n[.]\/cairn / { print substr($0, 4) }' | grep . >~/session.sh
+  bash -e ~/session.sh
   kill "$node"
   wait "$node"
   ./test.sh "$@"

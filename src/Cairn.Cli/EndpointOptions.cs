@@ -45,6 +45,7 @@ internal sealed class EndpointOptions(string endpoint, string withoutKey = "")
             SessionToken = accessKey == environment("AWS_ACCESS_KEY_ID") && environment("AWS_SESSION_TOKEN") is { Length: > 0 } token
                 ? token
                 : null,
+            IsAnonymous = accessKey.Length == 0 && withoutKey.Length > 0,
             MaxAttempts = MaxAttempts,
             Region = parsed.GetValue(Region)!,
             AcceptsAnyCertificate = parsed.GetValue(Insecure),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Cairn.Cli.Bench;
@@ -79,6 +80,12 @@ internal static class BenchCommand
         catch (Exception failure) when (failure is S3Exception or HttpRequestException)
         {
             await Console.Error.WriteLineAsync($"cairn bench: {plan.Target.Endpoint}: {EndpointFailure.Describe(plan.Target, failure)}");
+            if (plan.Target.IsAnonymous && failure is S3Exception { Status: HttpStatusCode.Forbidden })
+            {
+                await Console.Error.WriteLineAsync(
+                    "The requests were not signed. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.");
+            }
+
             return ExitCodes.Unavailable;
         }
     }

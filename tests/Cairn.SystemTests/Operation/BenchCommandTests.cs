@@ -8,6 +8,18 @@ namespace Cairn.SystemTests.Operation;
 public sealed class BenchCommandTests
 {
     [Fact]
+    public async Task Without_credentials_the_requests_are_anonymous_and_a_refusal_names_the_remedy()
+    {
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new ProcessNodeOptions { DriveCount = 1 });
+        ForeignProgram program = new(CairnExecutable.FilePath, node.HomeFolder, new Dictionary<string, string>());
+
+        ProgramResult result = await program.RunAsync(["bench", "--endpoint", node.Endpoint.ToString()]);
+
+        Assert.NotEqual(0, result.ExitCode);
+        Assert.Contains("not signed. Set AWS_ACCESS_KEY_ID", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_fixed_amount_of_work_is_counted_completely()
     {
         await using ProcessNode node = await ProcessNode.StartNewAsync(new ProcessNodeOptions { DriveCount = 1 });
