@@ -10,6 +10,6 @@ public sealed class ShortPostgresComparisonTests
     [Fact]
     public async Task Random_expressions_and_statements_agree_with_PostgreSQL() => Assert.Contains(
         "equal results",
-        await AnalystScript.RunWithAsync(InstalledPrograms.PostgresPython, "sql_differential.py", "--cases", "2000"),
+        await PeerScript.RunWithAsync(InstalledPrograms.PostgresPython, "sql_differential.py", "--cases", "2000"),
         StringComparison.Ordinal);
 }

@@ -155,6 +155,8 @@ def convert(cluster: Cluster) -> None:
     cluster.wait_for_log(WORKER, missing)
     assert not list(cluster.folder.glob("nodes/?/d?/.cairn")), "A node wrote before all had agreed."
 
+    # The nodes exchange their progress twice a second. Over a fast link, a whole phase could pass unseen, or end before a kill.
+    cluster.workspace.run(f"tc qdisc add dev node{WORKER} root tbf rate 100mbit burst 256kb latency 200ms".split())
     cluster.start(OTHER, CAIRN, CONVERT)
     for killed, witness in [(WORKER, OTHER), (OTHER, WORKER)]:
         cluster.wait_for_log(WORKER, HALFWAY)
@@ -166,6 +168,7 @@ def convert(cluster: Cluster) -> None:
     cluster.wait(lambda: cluster.is_ready("/minio/health/ready"))
     assert not any("starts over" in cluster.read_log(node) for node in NODES)
     assert re.search(HALFWAY, cluster.read_log(2)), "The other nodes do not show the progress."
+    cluster.workspace.run(f"tc qdisc delete dev node{WORKER} root".split())
 
 
 def check(cluster: Cluster) -> None:
