@@ -93,7 +93,8 @@ run_part() {
 
   printf '%-32s' "$part"
   rm -f "$report"
-  run_tests "${part%/*}" "$project" "$report" "$journal" "${filter[@]}" >"$log" 2>&1 </dev/null || code=$?
+  # The subshell keeps the message about an interruption out of the log.
+  (run_tests "${part%/*}" "$project" "$report" "$journal" "${filter[@]}") >"$log" 2>&1 </dev/null || code=$?
   touch "$report"
   reports+=("$report")
   while IFS=$'\t' read -r outcome _ name; do
