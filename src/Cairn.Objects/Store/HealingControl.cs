@@ -35,6 +35,9 @@ public sealed class HealingControl
         remove => _healer.Changed -= value;
     }
 
+    /// <summary>Whether a version waits for a repair, or for its re-encoding after a late write.</summary>
+    internal bool HasQueuedWork => _engine.Repairs.Count > 0;
+
     /// <summary>Reports that a drive was added, came back or went offline, so that it receives the writes it missed.</summary>
     public void OnDriveChanged() => _healer.OnDriveChanged();
 

@@ -2,6 +2,7 @@ using Cairn.Objects;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Stores;
 using Xunit;
 
@@ -92,7 +93,7 @@ public sealed class CalmMoveTests
         {
             error = await scenario.PutAsync(key, scenario.Contents.Create(100));
         }
-        while (error == ObjectError.OutcomeUnknown);
+        while (Excuse.StalledPut.UseIf(error == ObjectError.OutcomeUnknown));
         Assert.Equal(ObjectError.None, error);
     }
 }

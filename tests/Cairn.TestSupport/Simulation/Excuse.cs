@@ -35,6 +35,9 @@ internal sealed class Excuse
     public static Excuse RequestFails { get; } = Add(
         "A request may lose its quorum or a race, unless the run has no faults and no shared keys.");
 
+    public static Excuse StalledPut { get; } = Add(
+        "A move can clear away a stalled put, whose outcome is then unknown. See the limits in commit-proof.md.");
+
     public static Excuse RequestInterrupted { get; } = Add(
         "A request that is killed, canceled or out of memory may or may not take effect.");
 

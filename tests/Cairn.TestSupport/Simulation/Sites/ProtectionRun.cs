@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Locks;
@@ -124,7 +125,14 @@ internal sealed class ProtectionRun
 
     private async ValueTask<string> DescribeAsync(ObjectStore store)
     {
-        BucketDescription bucket = (await store.GetBucketAsync(Bucket, default)).Demand();
+        // The nodes of a cluster that has just restarted need a moment to connect. The caller asks again.
+        ObjectResult<BucketDescription> found = await store.GetBucketAsync(Bucket, default);
+        if (Excuse.RequestFails.UseIf(found.Error == ObjectError.ReadQuorumLost))
+        {
+            return "without a quorum";
+        }
+
+        BucketDescription bucket = found.Demand();
         JsonArray statements = StatementsIn((await store.GetBucketSettingsAsync(bucket, default)).Demand());
         Check(statements);
         Retention? retention = (await store.DescribeAsync(Bucket, Key, null, default)).Demand().Retention;

@@ -78,9 +78,9 @@ internal sealed class SimStore : StoreAccess
     /// <summary>Every drive is there, and nothing is known to be missing on any.</summary>
     public bool IsWhole => IsUp && _store!.Healing.GetStatus().IsWhole;
 
-    /// <summary>No coordinator has anything to heal, or a layout to learn.</summary>
-    public bool IsEveryoneIdle =>
-        _stores.All(store => store.Layout.Epoch == Layout.Epoch && store.Healing.GetStatus().IsWhole);
+    /// <summary>No coordinator has anything to heal or to re-encode, or a layout to learn.</summary>
+    public bool IsEveryoneIdle => _stores.All(store =>
+        store.Layout.Epoch == Layout.Epoch && store.Healing.GetStatus().IsWhole && !store.Healing.HasQueuedWork);
 
     public override async Task<T> CallAsync<T>(Func<ObjectStore, Task<T>> call)
     {
