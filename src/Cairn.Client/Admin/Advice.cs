@@ -1,3 +1,5 @@
+using Cairn.Primitives.Remedies;
+
 namespace Cairn.Client.Admin;
 
 /// <summary>Something that an operator should see to.</summary>
@@ -13,4 +15,7 @@ public sealed record Advice(string Code, string Subject, string Message, string 
 {
     /// <summary>By when; null: there is no date.</summary>
     public DateTimeOffset? Deadline { get; init; }
+
+    /// <summary>The command that the message advises, if there is one.</summary>
+    public Remedy? Remedy { get; init; }
 }

@@ -127,8 +127,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version that accepts frames that are authenticated but not encrypted.</summary>
     public const byte WithPlainFrames = 22;
 
+    /// <summary>The first version with the messages and records that recovery needs. See versions.md.</summary>
+    public const byte WithRecovery = 23;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithSafety);
+    public static ProtocolRange Current => new(1, WithRecovery);
 
     /// <summary>Returns the highest version in both ranges, or null if there is none.</summary>
     public byte? Agree(ProtocolRange other)
