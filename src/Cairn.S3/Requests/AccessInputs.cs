@@ -28,24 +28,20 @@ internal static class AccessInputs
         IRequestEndpoint endpoint,
         Func<S3Call, IRequestEndpoint, S3Error?> prepare)
     {
-        if (ReferenceEquals(error, Authenticator.IdentitiesNotLoaded))
-        {
-            error = await authenticator.LoadIdentitiesAsync(call) ?? prepare(call, endpoint);
-        }
-
+        error = await LoadUsersAsync(error);
         if (VendedTable.IsUnread(call))
         {
-            error = await VendedTable.ReadAsync(call) ?? prepare(call, endpoint);
+            error = await VendedTable.ReadAsync(call) ?? await DecideAsync();
         }
 
         if (error is not null && call is { LacksUpload: true, IsUploadRead: false })
         {
-            error = await ReadUploadAsync(call) ?? prepare(call, endpoint);
+            error = await ReadUploadAsync(call) ?? await DecideAsync();
         }
 
         if (error is not null && call is { LacksDocument: true, Document: null })
         {
-            error = await ReadDocumentAsync(call) ?? prepare(call, endpoint);
+            error = await ReadDocumentAsync(call) ?? await DecideAsync();
         }
 
         if (error is not null && call is { LacksStored: true, Stored: null })
@@ -55,7 +51,7 @@ internal static class AccessInputs
             if (error is null)
             {
                 (error, call.Stored) = await ReadAsync(call, call.Bucket, call.Key, version);
-                error ??= prepare(call, endpoint);
+                error ??= await DecideAsync();
             }
 
             // A list of the object might have let the caller in. Whoever may not list the bucket hears of a denial all the same.
@@ -69,10 +65,18 @@ internal static class AccessInputs
         // A statement may ask about the body only once its conditions on the object's tags have held.
         if (error is not null && call is { LacksDocument: true, Document: null })
         {
-            error = await ReadDocumentAsync(call) ?? prepare(call, endpoint);
+            error = await ReadDocumentAsync(call) ?? await DecideAsync();
         }
 
         return await MissingKeys.ExplainAsync(call, error);
+
+        // Each attempt authenticates again, and the users may have changed since the previous one.
+        ValueTask<S3Error?> DecideAsync() => LoadUsersAsync(prepare(call, endpoint));
+
+        async ValueTask<S3Error?> LoadUsersAsync(S3Error? outcome) =>
+            ReferenceEquals(outcome, Authenticator.IdentitiesNotLoaded)
+                ? await authenticator.LoadIdentitiesAsync(call) ?? prepare(call, endpoint)
+                : outcome;
     }
 
     private static async ValueTask<S3Error?> ReadDocumentAsync(S3Call call)

@@ -49,6 +49,31 @@ public sealed class BodyConditionTests(S3Server server)
     }
 
     [Fact]
+    public async Task Request_is_served_if_other_users_change_while_its_body_arrives()
+    {
+        string bucket = await server.NewBucketAsync();
+        await server.Raw.PutAsync($"/{bucket}/k", "x");
+        using TestUser user = await TestUser.AddWithAsync(
+            server, Statement("Allow", """ "StringEquals":{"s3:RequestObjectTag/class":"public"} """));
+        RawRequest put = new RawRequest("PUT", $"/{bucket}/k")
+        {
+            Query = "tagging",
+            Signer = user.Signer,
+            Headers = [("expect", "100-continue")],
+        }.WithText(Tagging("public"));
+
+        // This request loads the users, so that the next one finds them in memory.
+        Assert.Equal(403, (await user.GetAsync($"/{bucket}/k")).Status);
+        using RawConnection connection = await server.Raw.ConnectAsync();
+        await connection.SendAsync(server.Raw.EncodeHead(put, out _));
+        Assert.Equal(100, (await connection.ReceiveAsync()).Status);
+        using TestUser other = await TestUser.AddWithAsync(server, Everything);
+        await connection.SendAsync(put.Body);
+
+        Assert.Equal(200, (await connection.ReceiveAsync()).Status);
+    }
+
+    [Fact]
     public async Task Batch_delete_sees_the_tags_of_each_object()
     {
         string bucket = await server.NewBucketAsync();
