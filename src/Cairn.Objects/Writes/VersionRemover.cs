@@ -16,6 +16,8 @@ namespace Cairn.Objects.Writes;
 /// </remarks>
 internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, TimeProvider time)
 {
+    private const int MaxRepeats = 4;
+
     private static readonly RegisterDraft RemoveNull = new() { Slot = VersionId.Null, IsRemoval = true };
 
     public async ValueTask<ObjectResult<DeleteReceipt>> DeleteAsync(
@@ -61,7 +63,7 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
             (error, made) = (written.Error, written.Value);
             if (error == ObjectError.OutcomeUnknown && !isMarker)
             {
-                error = await ConfirmAbsenceAsync(bucket, key, VersionId.Null, cancellationToken);
+                error = await ConfirmAbsenceAsync(bucket, key, cancellationToken);
             }
         }
         else
@@ -95,32 +97,51 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
     {
         RegisterDraft draft = version.IsNull ? RemoveNull : new RegisterDraft { Slot = version, IsRemoval = true };
         bool wasMarker = false;
+        RegisterValue? target = null;
         ObjectError error = (await writes.MutateAsync(bucket, key, version, condition, Remove, cancellationToken)).Error;
         if (error == ObjectError.OutcomeUnknown && condition is null)
         {
-            error = await ConfirmAbsenceAsync(bucket, key, version, cancellationToken);
+            for (int repeat = 0; repeat < MaxRepeats && error == ObjectError.OutcomeUnknown; repeat++)
+            {
+                error = (await writes.MutateAsync(bucket, key, version, condition, Repeat, cancellationToken)).Error;
+            }
+
+            error = error == ObjectError.None ? error : ObjectError.OutcomeUnknown;
         }
 
         return error != ObjectError.None ? error : new DeleteReceipt(version, wasMarker, bucket.ShowsVersions());
 
         MutationDecision Remove(ResolvedRegister state)
         {
+            target = state.Slot;
             wasMarker = state.Slot is not null && VersionRecordCodec.DecodeHead(state.Slot.Body.Span).IsDeleteMarker;
             return state.Slot is null && condition is null ? MutationDecision.Nothing
                 : IsLocked(state.Slot, bypassesGovernance) ? MutationDecision.Stop(ObjectError.VersionLocked)
                 : Decide(condition, state.Slot, draft);
+        }
+
+        // A version that was removed and then written again has new data IDs, and must not be removed a second time.
+        MutationDecision Repeat(ResolvedRegister state)
+        {
+            if (state.Slot is not { } present)
+            {
+                return MutationDecision.Nothing;
+            }
+
+            bool wasNeverRemoved = target is { Data.Count: > 0 } && present.Data.SequenceEqual(target.Data);
+            return wasNeverRemoved ? Remove(state) : MutationDecision.Stop(ObjectError.Conflict);
         }
     }
 
     /// <summary>Settles a removal whose outcome is unknown. Without a condition, it is enough that the version is gone.</summary>
     /// <remarks>Healing and moves finish removals that they meet, and the drives then forget whose removal it was.</remarks>
     private async ValueTask<ObjectError> ConfirmAbsenceAsync(
-        BucketDescription bucket, string key, VersionId version, CancellationToken cancellationToken)
+        BucketDescription bucket, string key, CancellationToken cancellationToken)
     {
         ObjectResult<RegisterValue?> confirmed = await writes.MutateAsync(
             bucket,
             key,
-            version,
+            VersionId.Null,
             condition: null,
             static state => state.Slot is null ? MutationDecision.Nothing : MutationDecision.Stop(ObjectError.OutcomeUnknown),
             cancellationToken);
