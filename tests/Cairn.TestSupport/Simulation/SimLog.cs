@@ -13,7 +13,7 @@ internal sealed class SimLog(World world) : ILogger
         world.Record("log", text);
         bool isOfRestore = world.HasRestoredDisk && eventId.Name is "Restored" or "RebuildWaits";
         if (logLevel >= LogLevel.Warning
-            && !Excuse.ExpectedWarning.UseIf(isOfRestore || (exception is not null && world.ExpectsFailure(exception))))
+            && !Excuse.ExpectedWarning.UseIf(isOfRestore || (exception is null ? world.NeedsOperator : world.ExpectsFailure(exception))))
         {
             world.Fail(text, exception);
         }

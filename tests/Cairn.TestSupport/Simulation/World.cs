@@ -57,6 +57,9 @@ internal sealed class World
     /// <summary>A disk went back in time. Until then, a warning that says so is a false alarm and fails the run.</summary>
     public bool HasRestoredDisk { get; set; }
 
+    /// <summary>The faults need an operator, so the log may warn. A job that throws still fails the run.</summary>
+    public bool NeedsOperator { get; set; }
+
     /// <summary>True virtual time since the start, without any process's skew.</summary>
     public TimeSpan Now => new(Scheduler.NowTicks);
 

@@ -38,6 +38,9 @@ internal sealed class SimCluster
 
     public int Count { get; }
 
+    /// <summary>The parity of the first layout, or null for the default.</summary>
+    public int? Parity { get; init; }
+
     public IReadOnlyList<string> Names { get; }
 
     public ClusterArguments Arguments { get; }

@@ -3,6 +3,7 @@ using Cairn.Cluster.Questions;
 using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
+using Cairn.Drives.Bays;
 using Cairn.Drives.Fencing;
 using Cairn.Drives.Os;
 using Cairn.Objects.Engine;
@@ -79,6 +80,9 @@ internal sealed class SimNode
     public ObjectStore? Store => _machinery?.Store;
 
     public StoreLayout? Layout => _machinery?.Layout;
+
+    /// <summary>The drives of the process that serves, in the order of the disks.</summary>
+    public IReadOnlyList<DriveBay> Bays => _machinery?.Bays ?? [];
 
     public bool IsWhole => Store is { } store && store.Healing.GetStatus().IsWhole;
 
@@ -264,7 +268,7 @@ internal sealed class SimNode
 
         LinkedNodes nodes = new(_cluster.Names, [.. others.Select(other => other?.Link)], service, process.Time);
         FormedLayout formed = await LayoutFormation.RunAsync(
-            nodes, acceptor, (null, null), environment, wait => Problem = "waits for " + wait, CancellationToken.None);
+            nodes, acceptor, (_cluster.Parity, null), environment, wait => Problem = "waits for " + wait, CancellationToken.None);
         if (set.Plan.IsNew)
         {
             await FreshDrives.EndFirstRecoveryAsync(set.Bays, formed.Layout);
