@@ -186,8 +186,6 @@ fi
 
 if $must_build && ! is_current solution; then
   rm -rf "${results:?}"/* artifacts/system-tests artifacts/*.stamp
-fi
-if $must_build; then
   prepare build short_lived dotnet build Cairn.slnx -c Release --nologo -v quiet -p:RestoreLockedMode=true || finish
   stamp solution
 fi
