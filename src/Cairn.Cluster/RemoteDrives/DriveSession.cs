@@ -213,10 +213,11 @@ internal sealed partial class DriveSession : IServiceSession
         return Answer<DriveFault[]>(drive, faults, DriveReplyCodec.WriteFaults);
     }
 
-    private static async ValueTask<CallReply> PrepareAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
+    private async ValueTask<CallReply> PrepareAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (RegisterKey key, Ballot ballot, VersionId? slot) = Read(body, DriveRequestCodec.ReadPrepare);
-        return Answer(drive, await drive.PrepareAsync(key, ballot, slot, token), DriveReplyCodec.WritePrepare);
+        DriveResult<PrepareReply> result = await drive.PrepareAsync(key, ballot, slot, token);
+        return Answer(drive, result.IsOk ? result.Value.For(_peer.Version) : result, DriveReplyCodec.WritePrepare);
     }
 
     private static ValueTask<CallReply> ForgetAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
@@ -225,13 +226,14 @@ internal sealed partial class DriveSession : IServiceSession
         return FaultAsync(drive, drive.ForgetAsync(key, slot, ballot, token));
     }
 
-    private static async ValueTask<CallReply> ReadAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
+    private async ValueTask<CallReply> ReadAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (RegisterKey key, VersionId? slot, bool withInline) = Read(body, DriveRequestCodec.ReadRead);
-        return Answer(drive, await drive.ReadAsync(key, slot, withInline, token), DriveReplyCodec.WriteView);
+        DriveResult<RegisterView> result = await drive.ReadAsync(key, slot, withInline, token);
+        return Answer(drive, result.IsOk ? result.Value.For(_peer.Version) : result, DriveReplyCodec.WriteView);
     }
 
-    private static async ValueTask<CallReply> ListAsync(IDrive drive, ListRequest request, CancellationToken token)
+    private async ValueTask<CallReply> ListAsync(IDrive drive, ListRequest request, CancellationToken token)
     {
         if (request.Limit is < 1 or > 10_000)
         {
@@ -240,7 +242,9 @@ internal sealed partial class DriveSession : IServiceSession
 
         DriveResult<ListReply> result = await drive.ListAsync(request, token);
         return Answer(
-            drive, result.IsOk ? ListPage.Cut(result.Value, request, MaxListBytes) : result, DriveReplyCodec.WriteList);
+            drive,
+            result.IsOk ? ListPage.Cut(result.Value, request, MaxListBytes).For(_peer.Version) : result,
+            DriveReplyCodec.WriteList);
     }
 
     private static ValueTask<CallReply> RestoreInlineAsync(

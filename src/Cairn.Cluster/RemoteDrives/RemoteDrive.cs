@@ -88,7 +88,7 @@ public sealed partial class RemoteDrive : IDrive
 
         int capacity = request.Inline.Length + request.Entry.Body.Length + request.Key.Encoded.Length;
         Frame frame = Request(DriveCallKind.Accept, capacity, epoch);
-        DriveRequestCodec.WriteAccept(frame, request);
+        DriveRequestCodec.WriteAccept(frame, request.For(session.Version));
         if (request.HasInline)
         {
             DriveRequestCodec.WriteInlineChecksum(frame, request.Inline.Span, session.Version);

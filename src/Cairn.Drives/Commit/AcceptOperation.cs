@@ -17,6 +17,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
     private readonly Ballot _ballot;
     private readonly bool _excludesYounger;
     private readonly Ballot? _aloneSince;
+    private readonly int _spareShards;
     private readonly byte[]? _inlineKey;
     private readonly byte[]? _inlineRow;
 
@@ -27,6 +28,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         _ballot = request.Entry.Ballot;
         _excludesYounger = request.Entry.ExcludesYounger;
         _aloneSince = request.Entry.AloneSince;
+        _spareShards = request.Entry.SpareShards;
         if (request.HasInline)
         {
             _inlineKey = ShardRow.Key(request.Entry.Data[0]);
@@ -120,6 +122,9 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         {
             ExcludesYounger = _excludesYounger,
             AloneSince = _aloneSince,
+
+            // A delayed accept must not demand spare shards again after its coordinator has waived them.
+            SpareShards = Math.Min(_spareShards, same?.SpareShards ?? _spareShards),
         };
         if (same is not null)
         {

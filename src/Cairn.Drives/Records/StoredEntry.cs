@@ -15,12 +15,20 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
     private const byte InlineFlag = 2;
     private const byte ExcludingFlag = 4;
     private const byte AloneFlag = 8;
+    private const int SpareShardsShift = 4;
 
     /// <summary>See RegisterEntry. This flag belongs to the ballot, not to the value.</summary>
     public bool ExcludesYounger { get; init; }
 
     /// <summary>See RegisterEntry.</summary>
     public Ballot? AloneSince { get; init; }
+
+    /// <summary>See RegisterEntry.</summary>
+    public int SpareShards
+    {
+        get => IsCommitted ? 0 : field;
+        init;
+    }
 
     public VersionId Slot => Value.Slot;
 
@@ -48,6 +56,7 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
         {
             ExcludesYounger = (flags & ExcludingFlag) != 0,
             AloneSince = aloneSince,
+            SpareShards = flags >> SpareShardsShift,
         };
     }
 
@@ -55,7 +64,8 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
     {
         writer.Byte((byte)(
             (IsCommitted ? CommittedFlag : 0) | (HasInline ? InlineFlag : 0)
-            | (ExcludesYounger ? ExcludingFlag : 0) | (AloneSince is null ? 0 : AloneFlag)));
+            | (ExcludesYounger ? ExcludingFlag : 0) | (AloneSince is null ? 0 : AloneFlag)
+            | (SpareShards << SpareShardsShift)));
         writer.Ballot(Ballot);
         if (AloneSince is { } aloneSince)
         {
@@ -72,6 +82,7 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
         Ballot = Ballot,
         ExcludesYounger = ExcludesYounger,
         AloneSince = AloneSince,
+        SpareShards = SpareShards,
         IsCommitted = IsCommitted,
         IsRemoved = Value.IsRemoved,
         ShardIndex = Value.ShardIndex,

@@ -12,6 +12,9 @@ namespace Cairn.Drives.Registers;
 /// </remarks>
 public sealed record RegisterEntry
 {
+    /// <summary>The largest value of <see cref="SpareShards"/> that a drive can store.</summary>
+    public const int MaxSpareShards = 15;
+
     /// <summary>The version this entry belongs to.</summary>
     public required VersionId Slot { get; init; }
 
@@ -37,6 +40,12 @@ public sealed record RegisterEntry
     /// prepare, and for a tombstone that a caller requested.
     /// </summary>
     public Ballot? AloneSince { get; init; }
+
+    /// <summary>
+    /// The value is chosen under this ballot only once this many drives hold it, beyond the k that its data needs. If
+    /// it is 0, a write quorum is enough. It is 0 for a committed entry, and wherever an older release was involved.
+    /// </summary>
+    public int SpareShards { get; init; }
 
     /// <summary>True if this drive knows that the value reached its write quorum.</summary>
     public bool IsCommitted { get; init; }

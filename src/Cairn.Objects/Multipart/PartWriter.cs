@@ -3,6 +3,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Recoding;
 using Cairn.Objects.Records;
 using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
@@ -21,6 +22,8 @@ namespace Cairn.Objects.Multipart;
 internal sealed class PartWriter(
     RegisterQuorum registers, DataStore data, BucketWrites buckets, UploadCatalog uploads, ObjectKeys keys, QuotaGuard quotas)
 {
+    public required ExtraParity Parity { get; init; }
+
     public async ValueTask<ObjectResult<ObjectPart>> PutAsync(
         PartRequest request, IObjectBody body, CancellationToken cancellationToken)
     {
@@ -94,6 +97,7 @@ internal sealed class PartWriter(
             Staged = staged,
         };
         ObjectResult<RegisterValue> written = await registers.WriteAsync(register, draft, CancellationToken.None);
+        written = await Parity.EnsureAsync(register, written, isEncrypted: encryption is not null);
         if (written.Error == ObjectError.None)
         {
             return HeldPart.Of(partNumber, written.Value!.Birth, record, isSealed: encryption is not null);

@@ -13,7 +13,7 @@ namespace Cairn.Objects.Recoding;
 
 /// <summary>The pieces of one value in a new erasure code, from their staging until the swap.</summary>
 /// <remarks>
-/// Invariants: a piece that already has the code is not copied. Every other piece has a shard for every position.
+/// Invariants: a piece that already has the code is not copied. Every other piece has a shard for every target.
 /// Ownership: disposing removes the staged shards, unless IsKept is set.
 /// </remarks>
 /// <param name="engine">The store's engine.</param>
@@ -29,6 +29,12 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
 
     /// <summary>All pieces of the value, in order. Staging replaces the outdated ones.</summary>
     public IReadOnlyList<DataPiece> Pieces => _pieces;
+
+    /// <summary>The positions that must take a shard of each new piece.</summary>
+    public PositionSet Targets { get; init; } = PositionSet.First(code.Total);
+
+    /// <summary>Staging failed because a drive is full.</summary>
+    public bool IsFull { get; private set; }
 
     /// <summary>The size of the staged pieces before erasure coding.</summary>
     public long StagedBytes => _staged.Sum(staged => staged.Piece.Size);
@@ -86,7 +92,8 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
     {
         Slot = value.Slot,
         KeepsBirth = true,
-        AsksEveryDrive = true,
+        IsSwap = true,
+        AsksEveryDrive = Targets.Count == code.Total,
         Body = body,
         Staged = _pieces.Length == 1 ? _staged[0] : null,
         Data = _pieces.Length == 1 ? [] : [.. _pieces.Select(piece => piece.Id)],
@@ -113,11 +120,12 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
         using BodyStager stager = new(engine, _partition, code, seal: null, body)
         {
             MayInline = _pieces.Length == 1,
-            NeedsEveryShard = true,
+            Targets = Targets,
         };
         ObjectResult<StagedData> staged = await stager.RunAsync(cancellationToken);
         if (!staged.IsOk)
         {
+            IsFull = staged.Error == ObjectError.StorageFull;
             return false;
         }
 

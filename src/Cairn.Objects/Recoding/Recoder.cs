@@ -179,9 +179,7 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
                 return null;
             }
 
-            PartRecord part = PartRecordCodec.Decode(present);
-            DataId? sealedId = upload.Fields.Encryption is null ? null : part.SealedId ?? part.Piece.Id;
-            return PartRecordCodec.Encode(part with { Piece = pieces[0], SealedId = sealedId });
+            return RecordPieces.EncodeRecodedPart(present, pieces[0], upload.Fields.Encryption is not null);
         }
     }
 

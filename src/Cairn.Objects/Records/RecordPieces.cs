@@ -61,6 +61,14 @@ internal sealed class RecordPieces : IRecordPieces
         return record with { Fields = fields };
     }
 
+    /// <summary>Returns the record of a part with another piece that has the same stored bytes.</summary>
+    public static byte[] EncodeRecodedPart(RegisterValue present, DataPiece piece, bool isEncrypted)
+    {
+        PartRecord part = PartRecordCodec.Decode(present);
+        DataId? sealedId = isEncrypted ? part.SealedId ?? part.Piece.Id : null;
+        return PartRecordCodec.Encode(part with { Piece = piece, SealedId = sealedId });
+    }
+
     private static IReadOnlyList<DataId> SealedIdsOf(VersionRecord record, RegisterValue value) =>
         record.Fields.Encryption is { } key ? key.Home?.Pieces ?? value.Data : [];
 }

@@ -96,7 +96,8 @@ public sealed class ObjectStore : IAsyncDisposable
         _reader = new VersionReader(registers, data, _catalog, _keys);
         KeyVersions versions = new(registers);
         _origins = new OriginWriter(registers, writes, versions, _buckets, _requirement, engine.Clock, engine.Environment.Time);
-        _writer = new VersionWriter(writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock);
+        ExtraParity parity = new(engine, _requirement);
+        _writer = new(writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock) { Parity = parity };
         _remover = new VersionRemover(writes, _buckets, engine.Environment.Time);
         _copier = new VersionCopier(writes, _buckets, _reader, _writer, _keys, _requirement);
         _changer = new VersionChanger(writes, _buckets);
@@ -110,7 +111,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _uploads = new UploadCatalog(registers, engine.Clock, _origins, _buckets, _keys, _requirement);
         UploadWithdrawal withdrawal = new(registers);
         _uploadReader = new UploadReader(_catalog, _uploads, _keys);
-        _parts = new PartWriter(registers, data, _buckets, _uploads, _keys, quotas);
+        _parts = new PartWriter(registers, data, _buckets, _uploads, _keys, quotas) { Parity = parity };
         _completion = new UploadCompletion(writes, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover, quotas)
         {
             SmallestPart = parts.SmallestPart,

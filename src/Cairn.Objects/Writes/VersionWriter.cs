@@ -4,6 +4,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Recoding;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Usage;
@@ -31,6 +32,8 @@ internal sealed class VersionWriter(
     QuotaGuard quotas,
     HybridClock clock)
 {
+    public required ExtraParity Parity { get; init; }
+
     public async ValueTask<ObjectResult<PutReceipt>> PutAsync(
         PutRequest request, IObjectBody body, CancellationToken cancellationToken)
     {
@@ -159,6 +162,7 @@ internal sealed class VersionWriter(
             written = await CommitAsync(bucket, register, draft, request);
         }
 
+        written = await Parity.EnsureAsync(register, written, isEncrypted: encryption is not null);
         return written.IsOk
             ? Descriptions.Receipt(written.Value, record, bucket.ShowsVersions())
             : await buckets.ExplainAsync(bucket, written.Error, CancellationToken.None);

@@ -22,14 +22,6 @@ internal sealed class Excuse
         _reason = reason;
     }
 
-    // Known defects of the product. The fix of each one removes its entry.
-
-    public static Excuse WriteLosesToRecoding { get; } = Add(
-        "Known defect. Re-encoding can outbid a delayed write, which then fails on a healthy store.");
-
-    public static Excuse RebuildMayNotEnd { get; } = Add(
-        "Known defect. If the write quorum equals k, an interrupted write can block a rebuild, so no drive is lost.");
-
     // Failures that a checker accepts.
 
     public static Excuse RequestFails { get; } = Add(

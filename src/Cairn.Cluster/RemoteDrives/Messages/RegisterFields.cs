@@ -19,7 +19,7 @@ internal static class RegisterFields
     private const byte BallotIsBirth = 16;
     private const byte Excluding = 32;
     private const byte IsAlone = 64;
-    private const byte KnownFlags = 127;
+    private const byte HasSpareShards = 128;
 
     // An entry has at least its birth, its flags, the shard index, the length of the body and the number of data IDs.
     private const int MinEntrySize = Ballot.Size + 4;
@@ -63,6 +63,7 @@ internal static class RegisterFields
         flags |= entry.Ballot == entry.Birth ? BallotIsBirth : (byte)0;
         flags |= entry.ExcludesYounger ? Excluding : (byte)0;
         flags |= entry.AloneSince is null ? (byte)0 : IsAlone;
+        flags |= entry.SpareShards == 0 ? (byte)0 : HasSpareShards;
         writer.Byte(flags);
         writer.Ballot(entry.Birth);
         if ((flags & (SlotIsNull | SlotIsBirth)) == 0)
@@ -80,6 +81,11 @@ internal static class RegisterFields
             writer.Ballot(aloneSince);
         }
 
+        if (entry.SpareShards != 0)
+        {
+            writer.Byte((byte)entry.SpareShards);
+        }
+
         writer.Byte(entry.ShardIndex);
         writer.Bytes(entry.Body.Span);
         writer.DataIds(entry.Data);
@@ -88,11 +94,6 @@ internal static class RegisterFields
     public static RegisterEntry Entry(this ref ByteReader reader)
     {
         byte flags = reader.Byte();
-        if ((flags & ~KnownFlags) != 0)
-        {
-            throw new MessageFormatException($"An entry has unknown flags {flags:x2}.");
-        }
-
         Ballot birth = reader.Ballot();
         VersionId slot = (flags & SlotIsNull) != 0 ? VersionId.Null
             : (flags & SlotIsBirth) != 0 ? new VersionId(birth) : reader.Slot();
@@ -102,6 +103,7 @@ internal static class RegisterFields
             Birth = birth,
             Ballot = (flags & BallotIsBirth) != 0 ? birth : reader.Ballot(),
             AloneSince = (flags & IsAlone) != 0 ? reader.Ballot() : null,
+            SpareShards = (flags & HasSpareShards) != 0 ? ReadSpareShards(ref reader) : 0,
             ExcludesYounger = (flags & Excluding) != 0,
             IsCommitted = (flags & Committed) != 0,
             IsRemoved = (flags & Removed) != 0,
@@ -155,5 +157,13 @@ internal static class RegisterFields
         }
 
         return data;
+    }
+
+    private static int ReadSpareShards(ref ByteReader reader)
+    {
+        int count = reader.Byte();
+        return count is > 0 and <= RegisterEntry.MaxSpareShards
+            ? count
+            : throw new MessageFormatException($"An entry has an invalid number of spare shards, {count}.");
     }
 }

@@ -7,8 +7,8 @@ namespace Cairn.Objects.Engine.Commit;
 
 /// <summary>Phase 2: sends one proposal to the drives of its partition and records the outcome.</summary>
 /// <remarks>
-/// Invariants: IsChosen means that a write quorum of voting drives holds the proposal durably under its ballot. Once
-/// true, it stays true.
+/// Invariants: IsChosen means that a write quorum of voting drives holds the proposal durably under its ballot, and that
+/// enough drives hold it for its spare shards. Once true, it stays true.
 /// Commit: after the proposal is chosen, the round sends a commit to every drive that accepted it. The commit names the
 /// drives that missed the proposal. It is sent when all drives have responded, or after the straggler delay. A drive
 /// that accepts later gets its commit then. All of this happens even if the caller no longer waits.
@@ -16,6 +16,7 @@ namespace Cairn.Objects.Engine.Commit;
 internal sealed class AcceptRound : DriveRound<AcceptReply>
 {
     private readonly CommitSender _commits;
+    private readonly long _began;
     private bool _isCommitSent;
 
     public AcceptRound(Partition partition, Proposal proposal, CommitSender commits, StoreEngine engine)
@@ -27,7 +28,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
                 engine.PiecesOf(proposal.Key, proposal.Body, proposal.Data).Select(piece => piece.Code))
             : proposal.DataShards;
         Proposal = proposal;
-        Began = engine.Environment.Time.GetTimestamp();
+        _began = engine.Environment.Time.GetTimestamp();
     }
 
     public Proposal Proposal { get; }
@@ -35,11 +36,11 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     /// <summary>No coordinator can choose the value with fewer accepts than this, whatever its quorum.</summary>
     public int RequiredHolders { get; }
 
-    /// <summary>The timestamp at which this round began.</summary>
-    public long Began { get; }
+    /// <summary>The timestamp at which the proposal was first sent.</summary>
+    public long Began => Earlier?.Began ?? _began;
 
     /// <summary>
-    /// An earlier round for the same proposal, in which some drives lacked the data. A drive that accepted the proposal
+    /// An earlier round for the same proposal, which too few drives accepted. A drive that accepted the proposal
     /// in that round still holds it, whatever it responds now: it may have promised a higher ballot or gone offline
     /// since.
     /// </summary>
@@ -74,7 +75,17 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         }
     }
 
-    public bool IsChosen => IsEnough(Votes);
+    public bool IsChosen => IsEnough(Votes) && HasSpareShards(Accepted);
+
+    /// <summary>A write quorum has accepted the proposal, which may still lack its spare shards.</summary>
+    public bool HasQuorum => IsEnough(Votes) || Earlier is { HasQuorum: true };
+
+    /// <summary>The proposal has its quorum, and lacks its spare shards because drives are failing or slow.</summary>
+    /// <remarks>A drive that refuses the ballot, or lacks the data, can take its shard in another attempt.</remarks>
+    public bool MayWaiveSpareShards => !IsChosen
+        && IsEnough(Votes)
+        && Highest < Proposal.Ballot
+        && !(CanRestoreShards && !LackingShards.IsEmpty);
 
     /// <summary>No drive holds the proposal and none ever will, so the attempt left nothing behind.</summary>
     public bool IsWithoutTrace => Without == Partition.All;
@@ -95,7 +106,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     public void Start()
     {
         PositionSet preferred = Proposal.Positions & Partition.Writable();
-        bool asksAll = Proposal.AsksEveryDrive || !IsEnough(preferred);
+        bool asksAll = Proposal.AsksEveryDrive || !IsEnough(preferred) || !HasSpareShards(preferred);
         Ask(asksAll ? Proposal.Positions & Partition.WritableAtAll() : preferred);
     }
 
@@ -153,9 +164,17 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     protected override PositionSet NextToAsk() =>
         IsEnough(Votes | Outstanding) ? default : Proposal.Positions & Partition.WritableAtAll();
 
-    // Keep waiting, up to the deadline, as long as the proposal can still be chosen.
-    protected override bool AssessLate(TimeSpan age) =>
-        !IsEnough(Votes | Outstanding) || (CanRestoreShards && IsEnough(Votes | LackingShards));
+    // Keep waiting, up to the deadline, as long as the proposal can still get a write quorum.
+    protected override bool AssessLate(TimeSpan age)
+    {
+        if (IsEnough(Votes))
+        {
+            PositionSet awaited = Outstanding & Partition.Writable();
+            return age >= SpareShards.Patience || !HasSpareShards(Accepted | awaited);
+        }
+
+        return !IsEnough(Votes | Outstanding) || (CanRestoreShards && IsEnough(Votes | LackingShards));
+    }
 
     protected override void OnFinished() => CommitIfChosen();
 
@@ -168,6 +187,8 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     private bool IsEnough(PositionSet votes) =>
         Partition.Quorums.CanWrite(votes, Math.Max(RequiredHolders, Proposal.LeastHolders));
+
+    private bool HasSpareShards(PositionSet holders) => holders.Count >= Proposal.DataShards + Proposal.SpareShards;
 
     private bool IsSurelyNotTaken(int position) => Replies[position].Fault switch
     {

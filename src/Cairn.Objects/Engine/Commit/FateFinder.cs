@@ -25,7 +25,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
 {
     public async ValueTask<ProposalFate> FindAsync(AcceptRound attempt, CancellationToken cancellationToken)
     {
-        if (attempt.IsChosen)
+        if (attempt.IsChosen || (attempt.HasQuorum && await TryConfirmAsync(attempt, cancellationToken)))
         {
             return ProposalFate.Chosen;
         }
@@ -52,12 +52,15 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             }
 
             // (1)
-            PrepareRound round = new(partition, proposal.Key, engine.Clock.Next(), proposal.Slot, engine);
+            PrepareRound round = new(partition, proposal.Key, engine.Clock.Next(), proposal.Slot, engine)
+            {
+                HasData = true,
+            };
             round.Start();
             await round.WaitAsync(cancellationToken);
             ReplicaViews views = round.ToViews();
             above = round.Highest;
-            if (engine.Environment.Time.GetElapsedTime((attempt.Earlier ?? attempt).Began) > engine.Options.OperationDeadline)
+            if (engine.Environment.Time.GetElapsedTime(attempt.Began) > engine.Options.OperationDeadline)
             {
                 // By now, a drive that accepted the proposal may have a voting replacement that never saw it.
                 return ProposalFate.Unknown;
@@ -91,6 +94,21 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         }
 
         return ProposalFate.Unknown;
+    }
+
+    // Below its grace ballot, every coordinator respects a value that a write quorum has accepted. Whatever is certain
+    // under such a ballot is therefore the proposal or one of its successors.
+    private async ValueTask<bool> TryConfirmAsync(AcceptRound attempt, CancellationToken cancellationToken)
+    {
+        Proposal proposal = attempt.Proposal;
+        Ballot grace = SpareShards.GetGraceBallot(proposal.Ballot);
+        if (!engine.Follow(attempt.Highest) || engine.Clock.Next() >= grace)
+        {
+            return false;
+        }
+
+        PreparedRegister prepared = await settler.PrepareAsync(proposal.Key, proposal.Slot, cancellationToken);
+        return prepared.Error == ObjectError.None && prepared.Ballot < grace;
     }
 
     /// <returns>
@@ -131,7 +149,12 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
                 ? (ProposalFate.Chosen, default)
                 : await ForceAsync(
                     views.Partition,
-                    proposal with { Ballot = ballot, ExcludesYounger = views.HasNothingYounger(proposal.Birth) },
+                    proposal with
+                    {
+                        Ballot = ballot,
+                        ExcludesYounger = views.HasNothingYounger(proposal.Birth),
+                        SpareShards = views.CountSpareShards(winner),
+                    },
                     ProposalFate.Chosen,
                     cancellationToken);
         }

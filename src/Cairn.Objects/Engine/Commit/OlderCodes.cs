@@ -78,7 +78,7 @@ internal sealed class OlderCodes(StoreEngine engine)
             : piece.Code != standard);
     }
 
-    private IReadOnlyList<DataPiece> PiecesOf(RegisterKey key, RegisterDraft draft) =>
+    public IReadOnlyList<DataPiece> PiecesOf(RegisterKey key, RegisterDraft draft) =>
         draft is { Staged: { } staged, Data.Count: 0 }
             ? [staged.Piece]
             : engine.PiecesOf(key, draft.Body, draft.AllData);

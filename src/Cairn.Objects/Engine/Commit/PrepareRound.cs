@@ -15,29 +15,40 @@ internal sealed class PrepareRound(
     Partition partition, RegisterKey key, Ballot ballot, VersionId? slot, StoreEngine engine)
     : DriveRound<PrepareReply>(partition, engine)
 {
+    private static readonly TimeSpan GraceStep = TimeSpan.FromMilliseconds(50);
+
     private readonly StoreEngine _engine = engine;
     private TaskCompletionSource? _nextAnswer;
 
     public Ballot Ballot => ballot;
 
-    /// <summary>The highest ballot that a drive reported when it refused the promise.</summary>
+    /// <summary>The coordinator has the data of its own proposal, and completes it however few drives hold it.</summary>
+    public bool HasData { get; init; }
+
+    /// <summary>The ballot that the next attempt must exceed, usually because a drive has promised it.</summary>
     public Ballot Highest { get; private set; }
 
     public void Start() => Ask(Partition.Reachable());
 
     public ReplicaViews ToViews()
     {
-        ReplicaViews views = new(key, slot, Partition, _engine.Records) { IsPromised = true };
+        ReplicaViews views = new(key, slot, Partition, _engine.Records)
+        {
+            IsPromised = true,
+            RulingBallot = HasData ? Ballot.Zero : ballot,
+        };
         AddTo(views);
         return views;
     }
 
     /// <summary>Waits for one more of the slow or quarantined drives, and adds its entries to the views.</summary>
-    /// <returns>False if no drive is left that may respond, or if a drive has promised a higher ballot.</returns>
+    /// <returns>False if no drive is left that may respond, or if the next attempt needs a higher ballot.</returns>
     public ValueTask<bool> HearMoreAsync(ReplicaViews views, CancellationToken cancellationToken)
     {
         Ask(Partition.ReachableAtAll());
-        return HearSlowAsync(views, cancellationToken);
+        return views.WantedBallot is { } grace
+            ? AwaitGraceAsync(views, grace, cancellationToken)
+            : HearSlowAsync(views, cancellationToken);
     }
 
     /// <summary>Like <see cref="HearMoreAsync"/>, but waits only for drives that have already been asked.</summary>
@@ -99,6 +110,31 @@ internal sealed class PrepareRound(
         }
 
         answer?.TrySetResult();
+    }
+
+    // Safety needs only the higher ballot. The wait keeps the clock from running ahead, and lets a slow writer finish.
+    private async ValueTask<bool> AwaitGraceAsync(ReplicaViews views, Ballot grace, CancellationToken cancellationToken)
+    {
+        int heard = views.Heard.Count;
+        for (TimeSpan waited = TimeSpan.Zero; ; waited += GraceStep)
+        {
+            lock (Gate)
+            {
+                AddTo(views);
+                if (views.Heard.Count > heard || Highest > Ballot)
+                {
+                    return views.Heard.Count > heard;
+                }
+
+                if (waited >= SpareShards.Grace || _engine.Clock.LeadOf(grace) <= TimeSpan.Zero)
+                {
+                    Highest = grace;
+                    return false;
+                }
+            }
+
+            await Task.Delay(GraceStep, _engine.Environment.Time, cancellationToken);
+        }
     }
 
     private void AddTo(ReplicaViews views)

@@ -64,6 +64,9 @@ internal sealed record Proposal
         init;
     }
 
+    /// <inheritdoc cref="RegisterEntry.SpareShards"/>
+    public int SpareShards { get; init; }
+
     /// <summary>The shards that are sent with the accept, by position.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>>? InlineShards { get; init; }
 
@@ -166,6 +169,7 @@ internal sealed record Proposal
             Ballot = Ballot,
             ExcludesYounger = ExcludesYounger,
             AloneSince = AloneSince,
+            SpareShards = SpareShards,
             IsRemoved = IsRemoved,
             ShardIndex = (byte)position,
             Body = Body,

@@ -33,6 +33,9 @@ internal sealed record RegisterDraft
     /// <summary>Quarantined drives are asked too, even if the others form a quorum.</summary>
     public bool AsksEveryDrive { get; init; }
 
+    /// <summary>The draft only gives the present value other pieces, which is no news for the change log.</summary>
+    public bool IsSwap { get; init; }
+
     public ReadOnlyMemory<byte> Body { get; init; }
 
     /// <summary>Newly staged data that the value will own.</summary>

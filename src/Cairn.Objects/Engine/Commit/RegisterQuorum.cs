@@ -84,7 +84,7 @@ internal sealed class RegisterQuorum
 
             using StorePlacement.Use use = _engine.Enter();
             Partition partition = use.Placement.PartitionOf(key);
-            Proposal proposal = MarkIfOutdated(Proposal.Of(key, draft, _engine.Clock.Next()), draft, partition);
+            Proposal proposal = AdaptToCode(Proposal.Of(key, draft, _engine.Clock.Next()), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
                 return ObjectError.WriteQuorumLost;
@@ -94,7 +94,7 @@ internal sealed class RegisterQuorum
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
             if (fate == ProposalFate.Chosen)
             {
-                return proposal.ToValue();
+                return ToValue(proposal, round);
             }
 
             ObjectError error = await PrepareRetryAsync(round, fate, use.Placement, cancellationToken);
@@ -164,7 +164,7 @@ internal sealed class RegisterQuorum
 
             // Use the partition that gave the promises. A later layout may assign other drives, which promised nothing.
             Partition partition = prepared.Views!.Partition;
-            Proposal proposal = MarkIfOutdated(ProposalOf(key, draft, prepared), draft, partition);
+            Proposal proposal = AdaptToCode(ProposalOf(key, draft, prepared), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
                 return ObjectError.WriteQuorumLost;
@@ -186,7 +186,8 @@ internal sealed class RegisterQuorum
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
             if (fate == ProposalFate.Chosen)
             {
-                return new ObjectResult<RegisterValue?>(ObjectError.None, proposal.IsRemoved ? null : proposal.ToValue());
+                RegisterValue? written = proposal.IsRemoved ? null : ToValue(proposal, round);
+                return new ObjectResult<RegisterValue?>(ObjectError.None, written);
             }
 
             ObjectError error = await PrepareRetryAsync(round, fate, use.Placement, cancellationToken);
@@ -250,11 +251,13 @@ internal sealed class RegisterQuorum
         // acknowledged long ago.
         Proposal proposal = Proposal.Of(key, draft, prepared.Ballot, keptBirth);
         Check.Invariant(draft.OwnBirth is null || proposal.Birth < proposal.Ballot);
-        bool isNew = !draft.IsRemoval && draft.OwnBirth is null && FindLive(prepared.Judgement, proposal.Slot) is null;
+        ValueGroup? present = FindLive(prepared.Judgement, proposal.Slot);
+        bool isNew = !draft.IsRemoval && draft.OwnBirth is null && present is null;
         return proposal with
         {
             IsNewVersion = proposal.IsNewVersion || isNew,
-            IsAmendment = draft.KeepsBirth && FindLive(prepared.Judgement, proposal.Slot) is { IsCommitted: true },
+            IsAmendment = draft is { KeepsBirth: true, IsSwap: false } && present is { IsCommitted: true },
+            IsNoted = draft.IsSwap && present is not null && prepared.Views!.IsCommittedByQuorum(present),
             ExcludesYounger = prepared.Views!.HasNothingYounger(proposal.Birth),
 
             // A requested removal has no AloneSince, so a drive that collects it raises its floor to the removal's own
@@ -263,8 +266,24 @@ internal sealed class RegisterQuorum
         };
     }
 
-    private Proposal MarkIfOutdated(Proposal proposal, RegisterDraft draft, Partition partition) =>
-        _olderCodes.IsOutdated(partition.Layout, proposal.Key, draft) ? proposal with { IsOutdated = true } : proposal;
+    private Proposal AdaptToCode(Proposal proposal, RegisterDraft draft, Partition partition)
+    {
+        bool isNewData = proposal.DataShards > 0 && (draft.IsSwap || !draft.KeepsBirth);
+        if (isNewData && partition.Quorums.NeedsSpareShards(proposal.DataShards) && _engine.Options.WaitsForSpareShards)
+        {
+            IReadOnlyList<DataPiece> pieces = _olderCodes.PiecesOf(proposal.Key, draft);
+            proposal = proposal with { SpareShards = SpareShards.CountFor(partition, pieces) };
+        }
+
+        bool isOutdated = _olderCodes.IsOutdated(partition.Layout, proposal.Key, draft);
+        return isOutdated ? proposal with { IsOutdated = true } : proposal;
+    }
+
+    private static RegisterValue ToValue(Proposal proposal, AcceptRound round)
+    {
+        bool hasSpareShards = proposal.SpareShards == 0 || round is { IsChosen: true, Proposal.SpareShards: > 0 };
+        return hasSpareShards ? proposal.ToValue() : proposal.ToValue() with { MayLackSpareShards = true };
+    }
 
     // Whether the draft refers to other data than its slot has now.
     private static bool BringsData(RegisterDraft draft, PreparedRegister prepared)

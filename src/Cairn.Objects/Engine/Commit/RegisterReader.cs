@@ -63,7 +63,9 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
             // (3)
             // While the code changes, the first drives to respond may be those that the quorum does not lack.
             PositionSet unheard = partition.Reachable() - views.Heard;
-            int missing = partition.Layout.CodeChange is null ? partition.Quorums.CountMissingToWrite(views.Voting) : unheard.Count;
+            bool isQuorumEnough = partition.Layout.CodeChange is null
+                && judgement.OpenVerdict.Winner is not { SpareShards: > 0 };
+            int missing = isQuorumEnough ? partition.Quorums.CountMissingToWrite(views.Voting) : unheard.Count;
             ReadRound rest = round.Again(Math.Max(1, missing));
             rest.Start(unheard, default);
             await rest.WaitAsync(cancellationToken);

@@ -248,6 +248,13 @@ internal sealed class RegisterSettler(StoreEngine engine)
         };
         round.Start();
         await round.WaitAsync(cancellationToken);
+        if (round.MayWaiveSpareShards)
+        {
+            // The holders must record the waiver before the value counts, or a coordinator could still rule it out.
+            Proposal waived = proposal with { SpareShards = 0, Positions = round.Accepted, AsksEveryDrive = true };
+            return await ProposeAsync(partition, waived, cancellationToken, earlier: round);
+        }
+
         if (round.IsChosen)
         {
             round.CheckHolders();

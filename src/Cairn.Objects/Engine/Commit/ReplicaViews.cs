@@ -44,6 +44,12 @@ internal sealed class ReplicaViews(
     /// <summary>The responding drives promised to accept nothing below the ballot of the request.</summary>
     public bool IsPromised { get; init; }
 
+    /// <summary>The promised ballot, if values may be ruled out because they lack their spare shards.</summary>
+    public Ballot RulingBallot { get; init; }
+
+    /// <summary>The ballot under which a value that was judged too thin could be ruled out, if there is one.</summary>
+    public Ballot? WantedBallot { get; private set; }
+
     /// <summary>The drives that were asked again after all others had responded.</summary>
     public PositionSet AskedAgain { get; init; }
 
@@ -51,6 +57,7 @@ internal sealed class ReplicaViews(
 
     public void Add(int position, RegisterView view)
     {
+        WantedBallot = null;
         Heard = Heard.With(position);
         Voting = view.IsVoting ? Voting.With(position) : Voting;
         _views[position] = view;
@@ -278,9 +285,11 @@ internal sealed class ReplicaViews(
 
             int dataShards = DataShardsOf(group.Entry);
             int holders = partition.IsWidening ? CountHoldersFor(group.Entry) : dataShards;
+            bool hasSpareShards = group.HoldersAtBallot.Count >= dataShards + group.SpareShards;
+            PositionSet votes = hasSpareShards ? group.VotersAtBallot : group.WaivingVoters;
 
             // Added positions may have taken a version that the old quorums ruled out, so counting them is not enough.
-            if (partition.Quorums.CanWrite(group.VotersAtBallot, holders) && !IsExcluded(group.Entry))
+            if (partition.Quorums.CanWrite(votes, holders) && !IsExcluded(group.Entry))
             {
                 return new SlotVerdict(SlotCertainty.Certain, group, hasLeftovers, group.Entry);
             }
@@ -294,9 +303,15 @@ internal sealed class ReplicaViews(
                 || (!IsExcluded(group.Entry)
                     && partition.Quorums.MayHaveChosen(PossibleVotersOf(group, groups) | unheard, holders)))
             {
-                return HoldersOfData(group).Count >= dataShards
-                    ? new SlotVerdict(SlotCertainty.MaybeChosen, group, hasLeftovers)
-                    : JudgeThin(groups, index, hasLeftovers);
+                if (HoldersOfData(group).Count >= dataShards)
+                {
+                    return new SlotVerdict(SlotCertainty.MaybeChosen, group, hasLeftovers);
+                }
+
+                if (!TryRuleOut(group, PossibleVotersOf(group, groups) | unheard))
+                {
+                    return JudgeThin(groups, index, hasLeftovers);
+                }
             }
 
             hasLeftovers = true;
@@ -304,6 +319,30 @@ internal sealed class ReplicaViews(
 
         return new SlotVerdict(SlotCertainty.Certain, null, hasLeftovers);
     }
+
+    // Rules out a value that a write quorum may hold, but that cannot have had its spare shards.
+    private bool TryRuleOut(ValueGroup group, PositionSet possibleHolders)
+    {
+        int spare = CountSpareShards(group);
+        int holders = (possibleHolders | HoldersOfData(group)).Count;
+        if (!IsPromised || !HasQuorum || spare == 0 || holders >= DataShardsOf(group.Entry) + spare)
+        {
+            return false;
+        }
+
+        Ballot grace = SpareShards.GetGraceBallot(group.Ballot);
+        WantedBallot = RulingBallot < grace ? grace : WantedBallot;
+        return RulingBallot >= grace;
+    }
+
+    /// <summary>
+    /// Returns the spare shards that every entry of the value demands. If a write quorum has waived them, a drive of
+    /// every read quorum shows that, and the result is 0.
+    /// </summary>
+    public int CountSpareShards(ValueGroup group) => group.SpareShards == 0
+        ? 0
+        : _held.Where(held => held.Entry.Slot == group.Entry.Slot && group.IsSameValue(held.Entry))
+            .Min(held => held.Entry.SpareShards);
 
     /// <summary>
     /// Returns the youngest open version above this slot. It must be settled before the slot is used or changed.
@@ -523,6 +562,7 @@ internal sealed class ReplicaViews(
         return Proposal.Again(key, group.Entry, DataShardsOf(group.Entry), ballot) with
         {
             ExcludesYounger = HasNothingYounger(group.Entry.Birth),
+            SpareShards = CountSpareShards(group),
             IsNoted = isCommitted,
             IsOutdated = !isCommitted && OlderCodes.MayBeOutdated(partition.Layout, group.Entry),
             AloneSince = group.Entry.AloneSince ?? (group.Entry.IsRemoved ? null : group.Ballot.Next),
@@ -562,8 +602,9 @@ internal sealed class ReplicaViews(
         return RegisterValue.Of(entry) with { InlineShards = shards ?? [] };
     }
 
-    // The notes of a write quorum survive whenever the value does. Added positions copy the value without a note.
-    private bool IsCommittedByQuorum(ValueGroup group) =>
+    /// <summary>Whether a write quorum has noted the value, so that its notes survive whenever it does.</summary>
+    /// <remarks>Added positions copy the value without a note.</remarks>
+    public bool IsCommittedByQuorum(ValueGroup group) =>
         (FindCommitted(group) & partition.Quorums.Established).Count >= partition.Quorums.Rules[0].Write;
 
     private PositionSet FindCommitted(ValueGroup group)

@@ -36,6 +36,15 @@ internal sealed class ValueGroup(RegisterEntry entry)
     /// <summary>All drives that hold the value.</summary>
     public PositionSet Holders { get; private set; }
 
+    /// <summary>Those of VotersAtBallot whose entry demands no spare shards.</summary>
+    public PositionSet WaivingVoters { get; private set; }
+
+    /// <summary>The drives that hold the value under Entry's ballot, whether or not they vote.</summary>
+    public PositionSet HoldersAtBallot { get; private set; }
+
+    /// <summary>The most spare shards that an entry of the value demands.</summary>
+    public int SpareShards { get; private set; }
+
     public bool IsSameValue(RegisterEntry other) =>
         Entry.Birth == other.Birth
         && Entry.IsRemoved == other.IsRemoved
@@ -47,11 +56,18 @@ internal sealed class ValueGroup(RegisterEntry entry)
         LowestBallot = held.Entry.Ballot;
         Holders = Holders.With(held.Position);
         Committed ??= held.Entry.IsCommitted ? held.Entry : null;
+        SpareShards = Math.Max(SpareShards, held.Entry.SpareShards);
+        Voters = held.IsVoting ? Voters.With(held.Position) : Voters;
+        if (held.Entry.Ballot != Entry.Ballot || held.IsHalf)
+        {
+            return;
+        }
+
+        HoldersAtBallot = HoldersAtBallot.With(held.Position);
         if (held.IsVoting)
         {
-            bool isVote = held.Entry.Ballot == Entry.Ballot && !held.IsHalf;
-            Voters = Voters.With(held.Position);
-            VotersAtBallot = isVote ? VotersAtBallot.With(held.Position) : VotersAtBallot;
+            VotersAtBallot = VotersAtBallot.With(held.Position);
+            WaivingVoters = held.Entry.SpareShards == 0 ? WaivingVoters.With(held.Position) : WaivingVoters;
         }
     }
 }

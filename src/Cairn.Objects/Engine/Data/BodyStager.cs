@@ -31,8 +31,8 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
     /// <summary>If false, the shards are written as files, however small they are.</summary>
     public bool MayInline { get; init; } = true;
 
-    /// <summary>The write fails unless every position of the code takes its shard file.</summary>
-    public bool NeedsEveryShard { get; init; }
+    /// <summary>If set, only these positions get shard files, and the write fails unless all of them take theirs.</summary>
+    public PositionSet? Targets { get; init; }
 
     public async ValueTask<ObjectResult<StagedData>> RunAsync(CancellationToken cancellationToken)
     {
@@ -144,10 +144,10 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
     /// <param name="cancellationToken">Cancellation leaves nothing on the drives.</param>
     private async ValueTask<ObjectResult<StagedData>> StreamAsync(BatchPipeline batches, bool isEnd, CancellationToken cancellationToken)
     {
-        int leastHolders = NeedsEveryShard ? code.Total : Math.Max(partition.Layout.LeastHolders, code.DataShards);
+        int leastHolders = Targets?.Count ?? Math.Max(partition.Layout.LeastHolders, code.DataShards);
         await using ShardSetWriter writer = new(engine, partition, _id, leastHolders);
         long hint = body.Length is { } length ? new StripeGeometry(StoredSizeOf(length), code.DataShards).ShardLength : 0;
-        PositionSet encoded = PositionSet.First(code.Total);
+        PositionSet encoded = Targets ?? PositionSet.First(code.Total);
         PositionSet preferred = partition.Writable() & encoded;
         await writer.OpenAsync(preferred, hint);
         if (!writer.IsEnough)

@@ -50,7 +50,9 @@ internal sealed class DataStore(StoreEngine engine)
             return ObjectError.WriteQuorumLost;
         }
 
-        using BodyStager stager = new(_engine, partition, WithParityFor(code, code.Total - writable.Count), seal, body)
+        bool needsSpareShards = partition.Quorums.NeedsSpareShards(code.DataShards);
+        int holders = needsSpareShards ? CountWithSpace(partition, writable) : writable.Count;
+        using BodyStager stager = new(_engine, partition, WithParityFor(partition, code, holders), seal, body)
         {
             MayInline = mayInline,
         };
@@ -91,11 +93,31 @@ internal sealed class DataStore(StoreEngine engine)
 
     /// <summary>
     /// Replaces one data shard with a parity shard for each missing drive. The new data then survives as many further
-    /// drive losses as if all drives were online.
+    /// drive losses as if all drives were online, and at least as many as writes survive.
     /// </summary>
-    private static ErasureCode WithParityFor(ErasureCode code, int missing)
+    private static ErasureCode WithParityFor(Partition partition, ErasureCode code, int holders)
     {
-        byte dataShards = (byte)Math.Max(1, code.DataShards - missing);
+        if (holders == code.Total)
+        {
+            return code;
+        }
+
+        byte dataShards = (byte)Math.Max(1, holders - Math.Max(code.ParityShards, partition.Quorums.Tolerance));
         return new ErasureCode(dataShards, (byte)(code.Total - dataShards));
+    }
+
+    // A full drive would refuse its shard, and the data would have to be encoded a second time.
+    private int CountWithSpace(Partition partition, PositionSet writable)
+    {
+        PositionSet withSpace = writable;
+        foreach (int position in writable)
+        {
+            if (_engine.Usages.Find(partition.Drives[position].Members[0].Drive) is { IsFull: true })
+            {
+                withSpace = withSpace.Without(position);
+            }
+        }
+
+        return partition.Quorums.CanWrite(withSpace) ? withSpace.Count : writable.Count;
     }
 }

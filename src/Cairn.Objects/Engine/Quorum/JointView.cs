@@ -67,7 +67,7 @@ internal sealed record JointView : RegisterView
             {
                 merged.Add(entry);
             }
-            else if (entry.IsCommitted)
+            else if (entry.IsCommitted || entry.SpareShards < merged[known].SpareShards)
             {
                 merged[known] = entry;
             }
@@ -84,7 +84,7 @@ internal sealed record JointView : RegisterView
         {
             if (held.Slot == entry.Slot && held.Ballot == entry.Ballot)
             {
-                return true;
+                return entry.IsCommitted || held.SpareShards == entry.SpareShards;
             }
         }
 

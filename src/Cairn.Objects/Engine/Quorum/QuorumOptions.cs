@@ -46,6 +46,9 @@ public sealed record QuorumOptions
     /// <summary>The maximum number of commits in flight. New writes wait while the limit is reached.</summary>
     public int CommitBacklog { get; init; } = 4096;
 
+    /// <summary>If false, a write quorum chooses every value, as in release 0.3.0. Only tests turn this off.</summary>
+    internal bool WaitsForSpareShards { get; init; } = true;
+
     /// <summary>
     /// The time after which no operation can still rely on a drive's earlier responses. A replacement drive waits this
     /// long before its accepts count.

@@ -23,6 +23,12 @@ internal sealed class Quorums(IReadOnlyList<QuorumRule> rules)
     /// <summary>The positions that any rule counts.</summary>
     public PositionSet Counted { get; } = PositionSet.First(rules[^1].Width);
 
+    /// <summary>The number of positions whose loss writes survive (F).</summary>
+    public int Tolerance { get; } = rules.Min(rule => rule.Width - rule.Write);
+
+    /// <summary>Whether k shards of a value might not survive the loss of F drives of its write quorum.</summary>
+    public bool NeedsSpareShards(int dataShards) => dataShards + Tolerance > Math.Max(_older.Write, _newer.Write);
+
     /// <summary>Whether the positions overlap every set that can choose a value.</summary>
     public bool CanRead(PositionSet votes) => CountMissingToRead(votes) <= 0;
 

@@ -147,7 +147,6 @@ internal sealed class RecodeRun
         _world.Root.Work.Start(_moments.WatchAsync);
         _layouts.IsCalm = !HasFaults;
         _layouts.Calls.AreLate = _random.Chance(0.5);
-        _workload.HasLateRivals = _layouts.Calls.AreLate;
         _change = Task.WhenAny(ChangeLaterAsync(), _world.DelayAsync(ChangeLimit)).Unwrap();
         int clients = IsCalm ? _workload.Keys.Count : _random.Between(2, 4);
         Task work = Task.WhenAll(Enumerable.Range(0, clients).Select(RunClientAsync));
@@ -157,7 +156,6 @@ internal sealed class RecodeRun
         await Task.WhenAll(work, changes.RunAsync(work), faults, CutAsync(), _change);
         _layouts.IsCalm = true;
         _layouts.Calls.AreLate = false;
-        _workload.HasLateRivals = false;
         await _nemesis.HealAsync();
         if (_administrator.CodesLeft.Count() > 1)
         {

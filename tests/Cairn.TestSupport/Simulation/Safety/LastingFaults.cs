@@ -72,12 +72,6 @@ internal sealed class LastingFaults(SimCluster cluster)
             return;
         }
 
-        // With 2+1, a write that is interrupted during the rebuild may stay undecided (docs/design/commit-proof.md).
-        if (Excuse.RebuildMayNotEnd.UseIf(cluster.FreshParity == 0))
-        {
-            return;
-        }
-
         node.Kill(losesPower: _random.Chance(0.5));
         if (_snapshot is { } snapshot)
         {

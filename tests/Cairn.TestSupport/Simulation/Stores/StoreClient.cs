@@ -139,12 +139,9 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
     {
         workload.Outcomes.Count(kind, error.ToString());
 
-        bool mayBeOutbid = error is ObjectError.OutcomeUnknown or ObjectError.WriteQuorumLost;
-        bool isUnserved =
-            mayBeOutbid || error is ObjectError.Conflict or ObjectError.ReadQuorumLost or ObjectError.StorageFull;
-        if (isUnserved
-            && !Excuse.RequestFails.UseIf(!workload.MustServe)
-            && !Excuse.WriteLosesToRecoding.UseIf(workload.HasLateRivals && mayBeOutbid))
+        bool isUnserved = error is ObjectError.OutcomeUnknown or ObjectError.WriteQuorumLost or ObjectError.Conflict
+            or ObjectError.ReadQuorumLost or ObjectError.StorageFull;
+        if (isUnserved && !Excuse.RequestFails.UseIf(!workload.MustServe))
         {
             throw _world.Fail($"{kind} fails with {error} although there is no fault.");
         }

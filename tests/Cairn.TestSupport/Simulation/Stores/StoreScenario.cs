@@ -50,6 +50,10 @@ internal sealed class StoreScenario
     public static void RunElastic(Func<StoreScenario, Task> steps, ulong seed) =>
         Run(StoreShape.Of(4, spares: 1), steps, seed, StoreMutation.None);
 
+    /// <summary>Runs one seed on a store of any shape.</summary>
+    public static void Run(StoreShape shape, Func<StoreScenario, Task> steps, ulong seed) =>
+        Run(shape, steps, seed, StoreMutation.None);
+
     private static void Run(StoreShape shape, Func<StoreScenario, Task> steps, ulong seed, StoreMutation mutation)
     {
         var world = new World(seed);

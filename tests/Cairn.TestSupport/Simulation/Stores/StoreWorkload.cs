@@ -44,12 +44,6 @@ internal sealed class StoreWorkload
     /// <summary>Nothing is wrong and no two clients share a key, so every request must be served.</summary>
     public bool MustServe { get; init; }
 
-    /// <summary>
-    /// Calls are delayed while re-encoding reads and writes the clients' keys. A delayed write can then be outbid, as
-    /// in any race. Its outcome may be unknown, or it may fail because the drives that took it have dropped its shards.
-    /// </summary>
-    public bool HasLateRivals { get; set; }
-
     /// <summary>May hold up a client during an upload or a download, and between the parts of an upload.</summary>
     public Func<Task> StallAsync { get; init; } = static () => Task.CompletedTask;
 
