@@ -1,3 +1,4 @@
+using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.Agreement;
@@ -65,6 +66,28 @@ public sealed class AgreementAcceptor(IAcceptorStore store)
         if (await store.LoadAsync(cancellationToken) is null)
         {
             await SaveAsync(state, cancellationToken);
+        }
+    }
+
+    /// <summary>Stores an agreed document that this node has missed. A blank node stays blank.</summary>
+    /// <remarks>This breaks no promise, because every higher ballot carries an agreed document forward.</remarks>
+    /// <param name="agreed">A state that a majority has accepted.</param>
+    /// <param name="cancellationToken">After cancellation, the document may or may not be stored.</param>
+    /// <exception cref="IOException">The drives failed.</exception>
+    public async ValueTask LearnAsync(AcceptorState agreed, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(agreed);
+        if (_state?.Document.Version >= agreed.Document.Version)
+        {
+            return;
+        }
+
+        using AsyncLock.Holder held = await _gate.AcquireAsync(cancellationToken);
+        _state ??= await store.LoadAsync(cancellationToken);
+        if (_state is { } state && state.Accepted < agreed.Accepted)
+        {
+            Ballot promised = state.Promised > agreed.Accepted ? state.Promised : agreed.Accepted;
+            await SaveAsync(agreed with { Promised = promised }, cancellationToken);
         }
     }
 

@@ -14,14 +14,14 @@ namespace Cairn.Cluster.Agreement;
 /// predecessor's vote is lost.
 /// (3) The node starts from that result, with a promise higher than any that its predecessor can have made.
 /// Failure: the node stays blank while too few other nodes respond. If half of a store's nodes are blank, they stay
-/// blank, and an operator must decide what to do.
+/// blank until an operator re-forms the cluster.
 /// </remarks>
 public sealed class AgreementEntry
 {
     /// <summary>
     /// The furthest that a promise of this node's predecessor can be ahead of this node's wall clock.
     /// </summary>
-    private static readonly TimeSpan MaxLead = TimeSpan.FromHours(1);
+    public static readonly TimeSpan MaxLead = TimeSpan.FromHours(1);
 
     private readonly AgreementAcceptor _acceptor;
     private readonly OtherPeers _others;

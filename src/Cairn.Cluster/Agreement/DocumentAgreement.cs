@@ -35,8 +35,13 @@ public sealed class DocumentAgreement(
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(20);
 
+    private readonly Lock _gate = new();
     private DeploymentId _deployment = deployment;
     private volatile Electorate _electorate = peers.ElectorateOf(AgreedDocument.None);
+    private volatile AcceptorState _agreed = AcceptorState.Empty;
+
+    /// <summary>The newest state that this node knows a majority to have accepted.</summary>
+    public AcceptorState Agreed => _agreed;
 
     /// <summary>
     /// Returns the agreed document, which is at least as new as any that was agreed before the call. Returns null if no
@@ -68,7 +73,7 @@ public sealed class DocumentAgreement(
             // If a majority accepted the document under the same ballot, it is agreed, and nothing has to be written.
             if (states!.All(state => state.Accepted == newest.Accepted))
             {
-                return Learn(newest.Document);
+                return Learn(newest.Accepted, newest.Document);
             }
 
             // Another node is changing the document. A write from here would delay that change, so wait unless the
@@ -143,7 +148,7 @@ public sealed class DocumentAgreement(
                 AgreementRequest offer = new(outcome.Deployment, ballot, outcome);
                 if (await AskAsync(electorate, offer, AcceptorVote.Granted, cancellationToken) is not null) // (3)
                 {
-                    Learn(outcome);
+                    Learn(ballot, outcome);
                     return (ballot, new ChangeResult(
                         isOffer ? ChangeOutcome.Changed
                         : wasOffered && outcome.Version > next!.Version ? ChangeOutcome.Unknown
@@ -174,8 +179,13 @@ public sealed class DocumentAgreement(
         return promises?.MaxBy(state => state.Accepted)!.Document;
     }
 
-    private AgreedDocument Learn(AgreedDocument document)
+    private AgreedDocument Learn(Ballot ballot, AgreedDocument document)
     {
+        lock (_gate)
+        {
+            _agreed = ballot > _agreed.Accepted ? new AcceptorState(ballot, ballot, document) : _agreed;
+        }
+
         _deployment = document.Deployment;
         _electorate = peers.ElectorateOf(document);
         return document;

@@ -19,6 +19,10 @@ public sealed class Electorate(params IReadOnlyList<string>[] groups)
     public bool IsMajority(IReadOnlyCollection<string> names) =>
         _groups.All(group => group.Count(names.Contains) > group.Count / 2);
 
+    /// <summary>Returns whether every majority of each group includes one of these nodes.</summary>
+    public bool OverlapsEveryMajority(IReadOnlyCollection<string> names) =>
+        _groups.All(group => 2 * group.Count(names.Contains) >= group.Count);
+
     /// <summary>
     /// Returns whether this electorate contains every group of the other one, so that any majority of this one is also
     /// a majority of the other.

@@ -27,4 +27,7 @@ public static class ServiceNumbers
 
     /// <summary>The conversion of MinIO's drives. Only nodes that take part in one, or have done so, have it.</summary>
     public const byte Conversion = 7;
+
+    /// <summary>The re-formation of a cluster. Nodes before ProtocolRange.WithRecovery do not have it.</summary>
+    public const byte Reform = 8;
 }

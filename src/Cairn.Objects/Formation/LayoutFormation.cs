@@ -5,6 +5,7 @@ using Cairn.Objects.Layout;
 using Cairn.Primitives;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Remedies;
 
 namespace Cairn.Objects.Formation;
 
@@ -35,6 +36,9 @@ public sealed class LayoutFormation
     /// <summary>This covers a reconnection and a failed attempt to vote, each of which takes up to about three seconds.</summary>
     private static readonly TimeSpan VoterTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>A reachable node connects within this time.</summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+
     private readonly IFormationNodes _nodes;
     private readonly AgreementAcceptor _acceptor;
     private readonly HybridClock _clock;
@@ -45,21 +49,25 @@ public sealed class LayoutFormation
     private DocumentAgreement? _agreement;
     private IReadOnlyList<string> _voters = [];
     private readonly Action<string> _waiting;
+    private readonly Action<string, Remedy?> _advising;
+    private readonly long _started;
     private long _version;
     private long? _allMetAt;
     private DeploymentId _deployment;
     private int _turn;
 
     private LayoutFormation(
-        IFormationNodes nodes, AgreementAcceptor acceptor, StoreEnvironment environment, Action<string> waiting)
+        IFormationNodes nodes, AgreementAcceptor acceptor, StoreEnvironment environment, Action<string, Remedy?> waiting)
     {
         _nodes = nodes;
         _acceptor = acceptor;
         _time = environment.Time;
         _entropy = environment.Entropy;
         _clock = new HybridClock(_time, _entropy);
-        _waiting = waiting;
-        _singleNode = new SingleNodeStart(nodes, acceptor, _clock, environment, waiting);
+        _advising = waiting;
+        _waiting = what => waiting(what, null);
+        _started = _time.GetTimestamp();
+        _singleNode = new SingleNodeStart(nodes, acceptor, _clock, environment, _waiting);
     }
 
     /// <summary>Wished for the first layout; null: by its width.</summary>
@@ -69,7 +77,7 @@ public sealed class LayoutFormation
     /// <param name="acceptor">Of this node.</param>
     /// <param name="parity">Wished for STANDARD and REDUCED_REDUNDANCY; null: by the width.</param>
     /// <param name="environment">Time and chance of this node.</param>
-    /// <param name="waiting">Told, again and again, what the node is waiting for: the end of "waiting for ".</param>
+    /// <param name="waiting">Repeatedly receives the text after "waiting for ", and the remedy that it names.</param>
     /// <param name="cancellationToken">Gives up; what was agreed stays.</param>
     /// <exception cref="FormationException">The nodes contradict each other.</exception>
     /// <exception cref="IOException">This node's drives failed.</exception>
@@ -78,7 +86,7 @@ public sealed class LayoutFormation
         AgreementAcceptor acceptor,
         (int? Standard, int? Reduced) parity,
         StoreEnvironment environment,
-        Action<string> waiting,
+        Action<string, Remedy?> waiting,
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(nodes);
@@ -91,7 +99,8 @@ public sealed class LayoutFormation
             if (await formation.TryStepWithDrivesAsync(cancellationToken) is { } layout)
             {
                 VoterEntry entry = new(nodes.Names[nodes.Self], formation._entry!, layout);
-                LayoutWatch watch = new(formation._agreement!, formation._version, entry, time);
+                LayoutWatch watch = new(formation._agreement!, acceptor, formation._version, entry, time);
+                await watch.StoreAsync(cancellationToken);
                 AgreedLayout register = new(formation._agreement!, nodes);
                 return new FormedLayout(formation._deployment, layout, watch, register)
                 {
@@ -135,13 +144,24 @@ public sealed class LayoutFormation
         NodeDescription self = known[_nodes.Self]!;
         await MeetAsync(voters.Count > 0 ? voters : _nodes.Names, self, cancellationToken);
         bool isFormed = voters.Count > 0 || await _acceptor.HasServedAsync(cancellationToken);
+
+        // Rounds without a majority cannot succeed, but their ballots would keep aborting a re-formation.
+        if (_turn > 0 && voters.Count > 0 && await _agreement!.PeekVersionAsync(cancellationToken) is null)
+        {
+            await CatchUpAsync(self, cancellationToken);
+            _turn++;
+            return WaitForMajority(known);
+        }
+
         if (_voters.Contains(_nodes.Names[_nodes.Self]) && !await _entry!.TryEnterAsync(isFormed, cancellationToken))
         {
             _turn++;
-            return isFormed ? Wait(known, "to learn the agreed layout", Forgotten) : Wait(known, "to learn the agreed layout");
+            return isFormed && voters.Count == 0
+                ? Wait(known, "to learn the agreed layout", Forgotten)
+                : Wait(known, "to learn the agreed layout");
         }
 
-        await CatchUpAsync(cancellationToken);
+        await CatchUpAsync(self, cancellationToken);
         if (await _agreement!.ReadAsync(cancellationToken) is not { } agreed) // (2)
         {
             _turn++;
@@ -151,6 +171,20 @@ public sealed class LayoutFormation
         if (agreed.Version == 0)
         {
             return await TryBeginAsync(known, cancellationToken); // (3)
+        }
+
+        return await TryJoinAsync(agreed, known, cancellationToken);
+    }
+
+    private async ValueTask<StoreLayout?> TryJoinAsync(
+        AgreedDocument agreed, NodeDescription?[] known, CancellationToken cancellationToken)
+    {
+        // The only voter needs nobody to start, but only the other nodes know whether its drives were retired.
+        NodeDescription self = known[_nodes.Self]!;
+        if (_voters.SequenceEqual([self.Name]) && known.Any(node => node is null)
+            && _time.GetElapsedTime(_started) < ConnectTimeout)
+        {
+            return null;
         }
 
         // The links may have connected during this step. The node must not join without having compared its arguments.
@@ -188,7 +222,7 @@ public sealed class LayoutFormation
     /// A node that was restored from a snapshot has lost its later votes. Together with a node that missed the same change, it would
     /// form a majority for the old layout, although a node that knows the new one is reachable.
     /// </remarks>
-    private async ValueTask CatchUpAsync(CancellationToken cancellationToken)
+    private async ValueTask CatchUpAsync(NodeDescription self, CancellationToken cancellationToken)
     {
         if (await _acceptor.GetStateAsync(cancellationToken) is not { Document: { Version: > 0 } own })
         {
@@ -201,6 +235,20 @@ public sealed class LayoutFormation
         if (newest is not null && newest.Document.Version > own.Version)
         {
             await _nodes.AskAsync(_nodes.Self, new AgreementRequest(own.Deployment, newest.Accepted, newest.Document), cancellationToken);
+        }
+
+        // A node with retired drives may never find a majority that confirms this, because its vote does not count.
+        RefuseRetired(Decode(newest is { Document.Version: > 0 } ? newest.Document : own), self.Name, self.Drives);
+    }
+
+    private static void RefuseRetired(StoreLayout layout, string node, IReadOnlyList<DriveId> present)
+    {
+        if (present.Where(layout.IsRetired).ToArray() is [DriveId retired, ..])
+        {
+            throw new FormationException(
+                $"Drive {retired} on {node} was retired when the cluster was re-formed, and can never rejoin. "
+                + "Start this node with its replacement drives. The data on the retired drive is not erased, and "
+                + "'cairn salvage' can read it.");
         }
     }
 
@@ -290,13 +338,15 @@ public sealed class LayoutFormation
         }
 
         AcceptorState? held = await _acceptor.GetStateAsync(cancellationToken);
-        if (held is { Document: { Version: > 0 } accepted })
-        {
-            RefuseOtherName(Decode(accepted), self);
-        }
-
         _voters = [.. voters];
         VotingPeers peers = new(_nodes, _voters);
+        if (held is { Document: { Version: > 0 } accepted })
+        {
+            StoreLayout layout = Decode(accepted);
+            RefuseOtherName(layout, self);
+            peers.NoteRetired(layout);
+        }
+
         _agreement = new DocumentAgreement(peers, _clock, _time, _entropy, held?.Document.Deployment ?? default);
         _entry = new AgreementEntry(_acceptor, peers, _nodes.Names[_nodes.Self], _clock, _time, _entropy);
     }
@@ -366,6 +416,7 @@ public sealed class LayoutFormation
         LayoutDrive[] own = [.. layout.Drives.Where(drive => drive.Node == node && drive.Duty != LayoutDuty.Left)];
         LayoutDrive[] gone = [.. own.Where(drive => !present.Contains(drive.Id))];
         DriveId[] fresh = [.. present.Where(id => !layout.HasHad(id))];
+        RefuseRetired(layout, node, present);
         RefuseStrangers(layout, node, present);
         if (fresh.Length < gone.Length)
         {
@@ -402,11 +453,20 @@ public sealed class LayoutFormation
         }
     }
 
+    private StoreLayout? WaitForMajority(NodeDescription?[] known)
+    {
+        Remedy remedy = ClusterReform.RemedyFor(_nodes.Names[_nodes.Self]);
+        string why = "to reach a majority. If nodes have lost their drives for good, start them with empty drives "
+            + $"and re-form the cluster. {remedy.Describe()}";
+        return Wait(known, why, "nodes that still have their drives", remedy);
+    }
+
     // While nobody is missing, it is on those who are there.
-    private StoreLayout? Wait(NodeDescription?[] known, string why, string onWhom = "the other nodes")
+    private StoreLayout? Wait(
+        NodeDescription?[] known, string why, string onWhom = "the other nodes", Remedy? remedy = null)
     {
         string[] missing = [.. _nodes.Names.Take(known.Length).Where((_, node) => known[node] is null)];
-        _waiting($"{(missing.Length == 0 ? onWhom : string.Join(", ", missing))} {why}");
+        _advising($"{(missing.Length == 0 ? onWhom : string.Join(", ", missing))} {why}", remedy);
         return null;
     }
 

@@ -10,15 +10,22 @@ public sealed class LayoutWatch
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
+    // A hanging drive must not keep the node from using a new layout.
+    private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(1);
+
     private readonly DocumentAgreement _agreement;
+    private readonly AgreementAcceptor _acceptor;
     private readonly VoterEntry _entry;
     private readonly TimeProvider _time;
     private long _version;
+    private Task _storing = Task.CompletedTask;
     // Its continuations run inside: who waits with a token must not be sent to another thread first.
     private volatile TaskCompletionSource _hurry = new();
 
-    internal LayoutWatch(DocumentAgreement agreement, long version, VoterEntry entry, TimeProvider time)
+    internal LayoutWatch(
+        DocumentAgreement agreement, AgreementAcceptor acceptor, long version, VoterEntry entry, TimeProvider time)
     {
+        _acceptor = acceptor;
         _entry = entry;
         _agreement = agreement;
         _version = version;
@@ -53,11 +60,35 @@ public sealed class LayoutWatch
             && agreed.Version > _version)
         {
             StoreLayout layout = LayoutFormation.Decode(agreed);
+            await StoreAsync(stop);
             await changed(layout);
             _version = agreed.Version;
             _entry.Take(layout);
         }
 
         await _entry.TryEnterAsync(stop);
+        await StoreAsync(stop);
+    }
+
+    /// <summary>Stores the agreed layout if this node has not voted for it, so that it outlives the voters.</summary>
+    internal async ValueTask StoreAsync(CancellationToken stop)
+    {
+        if (_storing.IsCompleted)
+        {
+            _storing = TryStoreAsync(stop);
+            await _storing.EndsWithinAsync(StoreTimeout, _time);
+        }
+    }
+
+    private async Task TryStoreAsync(CancellationToken stop)
+    {
+        try
+        {
+            await _acceptor.LearnAsync(_agreement.Agreed, stop);
+        }
+        catch (IOException)
+        {
+            // The next look tries again, and the failing drives are reported elsewhere.
+        }
     }
 }

@@ -188,6 +188,19 @@ public sealed class LinkedNodes(
         }
     }
 
+    /// <summary>Connects to a node at once, instead of after the backoff of its link.</summary>
+    internal void Hurry(string name)
+    {
+        if (Find(name) is { } node)
+        {
+            _links[node]?.Hurry();
+        }
+    }
+
+    /// <summary>Calls another node, with the usual deadline.</summary>
+    internal ValueTask<CallReply> CallAsync(int node, Frame request, CancellationToken cancellationToken) =>
+        CallAsync(_links[node]!, request, cancellationToken);
+
     private async Task<bool> TryForgetAsync(NodeLink link, string record, CancellationToken cancellationToken)
     {
         using CallReply reply = await CallAsync(link, FormationMessages.EncodeForget(record), cancellationToken);

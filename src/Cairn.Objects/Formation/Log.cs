@@ -37,4 +37,9 @@ internal static partial class Log
         "{Setting}: EC:{Wanted} has no effect, because the erasure code was changed to {DataShards}+{ParityShards}. "
             + "Remove the setting.")]
     public static partial void ParityIgnored(ILogger logger, string setting, int wanted, int dataShards, int parityShards);
+
+    [LoggerMessage(
+        4010, LogLevel.Warning, "An operator has re-formed the cluster from {Survivors}, and replaced {Replacements}")]
+    public static partial void Reformed(
+        ILogger logger, IReadOnlyList<string> survivors, IReadOnlyList<string> replacements);
 }

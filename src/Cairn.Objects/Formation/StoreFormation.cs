@@ -90,10 +90,11 @@ public sealed class StoreFormation : IAsyncDisposable
         environment.Resources.Add(() => InodeShortage.Find(bays));
         MarkExchange marks = new(bays, environment, parts.Logger);
         FormationService service = new(description, acceptor, ownDrives.Standing, new Candidates(environment.Time)) { Marks = marks };
+        ReformService reform = new(acceptor, ownDrives.Standing, bays, environment.Time);
         JobService jobs = new(parts.Own.Name);
         ClusterQuestions questions = new(parts.Own.Name, environment.Time);
         ClusterConnections? connections = parts.Topology.IsDistributed // (1)
-            ? ClusterConnections.Open(parts, parts.OpenPort(), ownDrives.Fenced, [service, jobs, questions, .. parts.Services])
+            ? ClusterConnections.Open(parts, parts.OpenPort(), ownDrives.Fenced, [service, reform, jobs, questions, .. parts.Services])
             : null;
         try
         {
@@ -101,13 +102,8 @@ public sealed class StoreFormation : IAsyncDisposable
             LinkedNodes nodes = new(names, connections?.Links ?? [null], service, environment.Time);
             connections?.Linked = nodes.Add;
             nodes.Connect = name => connections?.Reach(name);
-            FormedLayout formed = await LayoutFormation.RunAsync( // (2)
-                nodes,
-                acceptor,
-                (parts.Standard.Parity, parts.Reduced.Parity),
-                environment,
-                new WaitingLog(parts.Logger).Tell,
-                stop);
+            reform.Reform = new ClusterReform(nodes, reform, environment, parts.Logger);
+            FormedLayout formed = await AgreeAsync(parts, nodes, acceptor, stop); // (2)
             StoreLayout layout = formed.Layout;
             if (parts.Drives.Plan.IsNew)
             {
@@ -177,6 +173,14 @@ public sealed class StoreFormation : IAsyncDisposable
     // A node that was drained and switched off keeps its link, but nobody should miss it.
     private IEnumerable<(string Node, NodeLink Link)> GetOthers() =>
         Connections?.GetOthers().Where(other => other.Link.IsConnected || Layout.HasNode(other.Node)) ?? [];
+
+    private static Task<FormedLayout> AgreeAsync(
+        StoreFormationParts parts, LinkedNodes nodes, AgreementAcceptor acceptor, CancellationToken stop)
+    {
+        WaitingLog log = new(parts.Logger);
+        (int?, int?) parity = (parts.Standard.Parity, parts.Reduced.Parity);
+        return LayoutFormation.RunAsync(nodes, acceptor, parity, parts.Environment, (what, _) => log.Tell(what), stop);
+    }
 
     private static ObjectStore OpenStore(
         StoreFormationParts parts,

@@ -169,6 +169,11 @@ public static class LayoutCodec
             json.WriteStartArray();
             json.WriteStringValue(drive.Id.Value);
             json.WriteNumberValue(drive.Index);
+            if (drive.IsRetired)
+            {
+                json.WriteBooleanValue(true);
+            }
+
             json.WriteEndArray();
         }
 
@@ -188,8 +193,11 @@ public static class LayoutCodec
 
     private static FormerDrive[] ReadFormer(JsonElement root) =>
         root.TryGetProperty("former", out JsonElement former)
-            ? [.. former.EnumerateArray().Select(row => new FormerDrive(new DriveId(row[0].GetGuid()), row[1].GetInt32()))]
+            ? [.. former.EnumerateArray().Select(ReadFormerDrive)]
             : [];
+
+    private static FormerDrive ReadFormerDrive(JsonElement row) =>
+        new(new DriveId(row[0].GetGuid()), row[1].GetInt32(), row.GetArrayLength() > 2 && row[2].GetBoolean());
 
     private static string[] ReadVoters(JsonElement voters) =>
         [.. voters.EnumerateArray().Select(voter => voter.GetString()!)];

@@ -42,7 +42,9 @@ internal static class LayoutInvariants
             LayoutDrive after = next.Drives[number];
             if (after.Id != before.Id)
             {
-                Check.Invariant(next.Former.Contains(new FormerDrive(before.Id, number)), "A replacement is recorded.");
+                Check.Invariant(
+                    next.Former.Any(former => former.Id == before.Id && former.Index == number),
+                    "A replacement is recorded.");
             }
             else if (before.Duty == LayoutDuty.Left)
             {

@@ -229,6 +229,21 @@ public sealed class StoreLayout
         return new StoreLayout(this, drives, _table, Progress) { Former = [.. Former, new FormerDrive(gone, index)] };
     }
 
+    /// <summary>Whether a re-formation has replaced the drive.</summary>
+    internal bool IsRetired(DriveId id) => Former.Any(former => former.IsRetired && former.Id == id);
+
+    /// <summary>The layout of a re-formed cluster. Its floor shuts out the calls of the lost nodes.</summary>
+    internal StoreLayout Reform(IReadOnlyList<LayoutDrive> drives, IEnumerable<FormerDrive> lost, long epoch) =>
+        new(epoch, drives, Width, StandardParity, ReducedParity, _table)
+        {
+            LeastVersion = LeastVersion,
+            IsNew = IsNew,
+            Voters = Voters,
+            FormerVoters = FormerVoters,
+            Progress = Progress with { Floor = epoch, HasBegun = true },
+            Former = [.. Former, .. lost.Select(drive => drive with { IsRetired = true })],
+        };
+
     /// <summary>From now on programs must speak at least this version of the messages to take part.</summary>
     internal StoreLayout Demand(byte version) => new(this, Drives, _table, Progress) { LeastVersion = version };
 

@@ -17,6 +17,7 @@ using Cairn.Objects.Safety;
 using Cairn.Objects.Snapshots;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Remedies;
 using Cairn.TestSupport.Links;
 using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Drives;
@@ -49,6 +50,7 @@ internal sealed class SimNode
     private readonly int _number;
     private readonly List<SimDisk> _disks = [];
     private ClusterMachinery? _machinery;
+    private ClusterReform? _reform;
     private int _starts;
 
     public SimNode(SimCluster cluster, int number, int drives)
@@ -104,6 +106,9 @@ internal sealed class SimNode
     /// <summary>Why it does not serve, as it says itself.</summary>
     public string Problem { get; private set; } = "";
 
+    /// <summary>The command that the node names while it waits for a majority, or null.</summary>
+    public Remedy? WaitingRemedy { get; private set; }
+
     /// <summary>Starts what runs beside the store, inside each new process, before it serves.</summary>
     public Func<ObjectStore, SimProcess, Task> Opened { get; set; } = static (_, _) => Task.CompletedTask;
 
@@ -143,6 +148,22 @@ internal sealed class SimNode
         return Process.RunAsync(() => machinery.Store.Safety.ReadAsync(machinery.Questions, CancellationToken.None));
     }
 
+    /// <summary>Runs cairn cluster reform --yes through this node, which may still be waiting.</summary>
+    /// <param name="confirmAsync">Sees a plan that is ready, and decides whether it is applied.</param>
+    /// <exception cref="ProcessKilledException">Whether the call took effect is unknown.</exception>
+    public async Task<ReformPlan> ReformAsync(Func<ReformPlan, Task<bool>>? confirmAsync = null)
+    {
+        ClusterReform reform = _reform ?? throw new ProcessKilledException(Name);
+        SimProcess process = Process;
+        ReformPlan plan = await process.RunAsync(() => reform.PlanAsync(CancellationToken.None));
+        if (plan.Outcome != ReformOutcome.Ready || (confirmAsync is not null && !await confirmAsync(plan)))
+        {
+            return plan;
+        }
+
+        return await process.RunAsync(() => reform.ApplyAsync([.. plan.Retired.Keys], CancellationToken.None));
+    }
+
     /// <summary>Finds the disk that holds a drive of this node; null if the node is down or has no such drive.</summary>
     public SimDisk? FindDisk(DriveId drive) => _machinery?.Bays.Zip(_disks).FirstOrDefault(pair => pair.First.Id == drive).Second;
 
@@ -161,6 +182,8 @@ internal sealed class SimNode
     {
         IsStarted = false;
         _machinery = null;
+        _reform = null;
+        WaitingRemedy = null;
         Process.Kill();
         Killed(losesPower);
         if (losesPower)
@@ -254,7 +277,8 @@ internal sealed class SimNode
         ];
         JobService jobs = new(Name);
         ClusterQuestions questions = new(Name, process.Time);
-        INodeService[] newer = isOlder ? [] : [jobs, questions];
+        ReformService reform = new(acceptor, standing, set.Bays, process.Time);
+        INodeService[] newer = isOlder ? [] : [jobs, questions, reform];
         NodeServer server = new(
             parts,
             _cluster.Network.Listen(Address),
@@ -267,8 +291,7 @@ internal sealed class SimNode
         }
 
         LinkedNodes nodes = new(_cluster.Names, [.. others.Select(other => other?.Link)], service, process.Time);
-        FormedLayout formed = await LayoutFormation.RunAsync(
-            nodes, acceptor, (_cluster.Parity, null), environment, wait => Problem = "waits for " + wait, CancellationToken.None);
+        FormedLayout formed = await AgreeAsync(nodes, acceptor, reform, environment);
         if (set.Plan.IsNew)
         {
             await FreshDrives.EndFirstRecoveryAsync(set.Bays, formed.Layout);
@@ -291,6 +314,23 @@ internal sealed class SimNode
         machinery.Store.Safety.Serve(questions);
         machinery.Store.Changes.Peers.Start(questions);
         return machinery;
+    }
+
+    private async Task<FormedLayout> AgreeAsync(
+        LinkedNodes nodes, AgreementAcceptor acceptor, ReformService reform, StoreEnvironment environment)
+    {
+        _reform = new ClusterReform(nodes, reform, environment, _cluster.World.Log);
+        reform.Reform = _reform;
+        FormedLayout formed = await LayoutFormation.RunAsync(
+            nodes, acceptor, (_cluster.Parity, null), environment, NoteWait, CancellationToken.None);
+        WaitingRemedy = null;
+        return formed;
+
+        void NoteWait(string what, Remedy? remedy)
+        {
+            Problem = "waits for " + what;
+            WaitingRemedy = remedy;
+        }
     }
 
     private void Open(

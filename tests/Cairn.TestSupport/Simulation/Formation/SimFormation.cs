@@ -115,7 +115,8 @@ internal sealed class SimFormation
         try
         {
             FormedLayout formed = await LayoutFormation.RunAsync(
-                new Nodes(this, node), _network.AcceptorOf(node), (null, null), EnvironmentOf(process), Waits.Add, stop);
+                new Nodes(this, node), _network.AcceptorOf(node), (null, null), EnvironmentOf(process),
+                (what, _) => Waits.Add(what), stop);
             Watches[node] = formed.Watch;
             Registers[node] = formed.Register;
             _ = _descriptions[node].Drives.Any(formed.Layout.IsSuccessor) ? Successors.Add(node) : Successors.Remove(node);

@@ -103,7 +103,7 @@ public sealed class LateDrivesTests
             acceptor,
             (null, null),
             new StoreEnvironment(process.Time, process.Entropy, process.Work),
-            _waits.Add,
+            (what, _) => _waits.Add(what),
             CancellationToken.None);
         if (set.Plan.LeavesOut)
         {

@@ -46,7 +46,7 @@ public sealed class RenamedNodeTests
                     acceptor,
                     (null, null),
                     new StoreEnvironment(world.Root.Time, world.Root.Entropy, world.Root.Work),
-                    static _ => { },
+                    static (_, _) => { },
                     CancellationToken.None);
             }
         });
