@@ -2,6 +2,7 @@ using Cairn.Drives.Local;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Remedies;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Bays;
@@ -21,7 +22,7 @@ namespace Cairn.Drives.Bays;
 /// must be rebuilt.
 /// (5) Keep a full drive open for reads until it has free space. If it were reopened earlier, its next write would
 /// fail.
-/// (6) Keep a drive that was restored to an older state open, but report it as Offline until the store has it emptied.
+/// (6) Keep a drive that was restored to an older state open, but report it as Offline until the store has pruned it.
 /// Invariants: at most one drive is open, and only the drive with the bay's ID is ever put into service.
 /// Concurrency: any thread may call. One loop monitors the drive.
 /// </remarks>
@@ -34,7 +35,6 @@ public sealed class DriveBay : IDrive
     private volatile MountedDrive? _mounted;
     private volatile bool _isIndexDamaged;
     private volatile bool _needsTrust;
-    private volatile LocalDrive? _toEmpty;
     private string? _problem;
     private bool _toldDamage;
     private bool _toldFull;
@@ -65,15 +65,26 @@ public sealed class DriveBay : IDrive
     {
         get => Drive switch
         {
+            not null when Obstacle is { } obstacle => obstacle.Message,
+            { Marks.IsRefused: true } => $"The drive at {Name} belongs to another copy of this store, and is not used.",
             { Marks.IsRestored: true } =>
-                $"The drive at {Name} went back in time, as after a restore from a snapshot. It will be rebuilt once the other drives "
-                + "hold everything. If you restored the whole store, stop the node and run 'cairn drive accept --accept-losses'.",
+                $"The drive at {Name} went back in time, as after a restore from a snapshot. It keeps its data, and "
+                + "will be rebuilt once it has been compared with the other drives.",
             { Marks.IsTrusted: false } when _needsTrust =>
                 $"The drive at {Name} will be used once enough nodes have confirmed that it is not an old snapshot.",
             _ => _problem,
         };
         private set => _problem = value;
     }
+
+    /// <summary>The reason why the open drive cannot return to service by itself. The store sets it.</summary>
+    public DriveObstacle? Obstacle { get; set; }
+
+    /// <summary>The command that would make the open drive vote again, if one is advised.</summary>
+    public Remedy? Remedy => Drive is null ? null : Obstacle?.Remedy;
+
+    /// <summary>Whether the store has read quorums without this drive. An open index is recreated only then.</summary>
+    public Func<bool> IsDispensable { get; set; } = static () => true;
 
     /// <summary>
     /// True if the drive's index is damaged. It is recreated as soon as all other drives are healthy and healed.
@@ -214,13 +225,6 @@ public sealed class DriveBay : IDrive
         _toldState = State;
     }
 
-    /// <summary>Replaces the index of a restored drive with an empty one, unless that drive has been closed since.</summary>
-    public void Empty(LocalDrive restored)
-    {
-        _toEmpty = restored;
-        Wake();
-    }
-
     /// <summary>Makes the bay check its drive and report changes at once.</summary>
     public void Wake() => Volatile.Read(ref _wake).TrySetResult();
 
@@ -271,15 +275,8 @@ public sealed class DriveBay : IDrive
             await UnmountAsync($"The drive at {Name} is missing. It will be used again when you put it back.");
         }
 
-        if (_isIndexDamaged && await _parts.MayRenewIndexAsync(_closing.Token))
+        if (_isIndexDamaged && (Drive is null || IsDispensable()) && await _parts.MayRenewIndexAsync(_closing.Token))
         {
-            await RenewIndexAsync();
-        }
-
-        // (6) An attempt that failed after it had removed the index is repeated.
-        if (_toEmpty is { } restored && (Drive == restored || (Drive is null && _isIndexDamaged)))
-        {
-            await UnmountAsync($"The drive at {Name} went back in time and is being emptied.");
             await RenewIndexAsync();
         }
 
@@ -340,7 +337,6 @@ public sealed class DriveBay : IDrive
         {
             _mounted = await _parts.MountAsync(OnFault);
             Problem = null;
-            _toEmpty = null;
             IsLockedByOther = false;
         }
         catch (DriveIoException e)

@@ -199,8 +199,8 @@ internal sealed class BatchScope(
         return versions.Count > limit ? versions[..limit] : versions;
     }
 
-    /// <summary>Removes a referrer from the data, and drops the data if that was the last one.</summary>
-    public async ValueTask ReleaseAsync(DataId data, ShardReferrer referrer)
+    /// <summary>Removes a referrer from the data, and drops the data if that was the last one and it is not retained.</summary>
+    public async ValueTask ReleaseAsync(DataId data, ShardReferrer referrer, bool isRetained)
     {
         byte[] key = ShardRow.Key(data);
 
@@ -217,7 +217,7 @@ internal sealed class BatchScope(
         }
 
         ShardRow rest = shard.Without(referrer);
-        if (rest.Referrers.Count != 0)
+        if (rest.Referrers.Count != 0 || isRetained)
         {
             Put(IndexFamily.Shards, key, rest.Encode(key));
             return;

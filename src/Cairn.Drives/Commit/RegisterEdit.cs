@@ -88,7 +88,7 @@ internal sealed class RegisterEdit
     public void Replace(StoredEntry before, StoredEntry after) => _entries[_entries.IndexOf(before)] = after;
 
     /// <summary>Removes an entry, and releases its data unless another entry of the slot refers to that data.</summary>
-    public async ValueTask RemoveAsync(StoredEntry entry)
+    public async ValueTask RemoveAsync(StoredEntry entry, bool keepsShards = false)
     {
         _entries.Remove(entry);
         ShardReferrer referrer = new(Key, entry.Slot);
@@ -96,7 +96,7 @@ internal sealed class RegisterEdit
         {
             if (!_entries.Exists(other => other.Slot == entry.Slot && other.Value.Data.Contains(data)))
             {
-                await _scope.ReleaseAsync(data, referrer);
+                await _scope.ReleaseAsync(data, referrer, keepsShards);
             }
         }
     }

@@ -7,6 +7,9 @@ internal static class DriveFolders
 
     public const string Shards = Drives.Shards.ShardFiles.Root;
 
+    /// <summary>Holds the inline shards of a damaged index until they are in the new one.</summary>
+    public const string Retained = "retained";
+
     public const string Documents = "documents";
 
     /// <summary>

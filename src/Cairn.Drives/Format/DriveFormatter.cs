@@ -57,7 +57,7 @@ public static class DriveFormatter
     /// Initializes a new index for a drive that has lost its index. The drive must then be rebuilt from the others.
     /// </summary>
     /// <remarks>
-    /// It writes no clean-shutdown marker, so that the sweep removes the shard files, which no longer have rows.
+    /// The drive retains its shard files, although they no longer have rows.
     /// </remarks>
     /// <exception cref="DriveIoException">The device failed. The index then records no drive ID, so it counts as lost
     /// again.</exception>
@@ -68,6 +68,7 @@ public static class DriveFormatter
         IndexBatch batch = new();
         batch.Put(
             IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(format.Drive, isRecovering: true));
+        batch.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
         return index.WriteAsync(batch);
     }
 

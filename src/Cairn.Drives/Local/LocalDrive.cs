@@ -6,6 +6,7 @@ using Cairn.Drives.Os;
 using Cairn.Drives.Reading;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
+using Cairn.Drives.Retention;
 using Cairn.Drives.Scrub;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
@@ -28,6 +29,7 @@ public sealed class LocalDrive : IDrive
     private readonly SpaceGuard _space;
     private readonly HeadCache _heads;
     private readonly Committer _committer;
+    private readonly RetainedShards _retained;
     private readonly TaskCompletionSource _sweepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _closing = new();
     private readonly DriveUse _use = new();
@@ -35,7 +37,7 @@ public sealed class LocalDrive : IDrive
     private volatile bool _isPendingKnown;
     private bool _isSwept;
 
-    private LocalDrive(LocalDriveParts parts, DriveStanding standing, NoteBundles bundles, (List<DriveMark>, DriveMark?) marks)
+    private LocalDrive(LocalDriveParts parts, DriveStanding standing, NoteBundles bundles, StoredMarks marks)
     {
         _parts = parts;
         _standing = standing;
@@ -44,9 +46,13 @@ public sealed class LocalDrive : IDrive
         _heads = new HeadCache(parts.Options.CachedHeads);
         _committer = new Committer(parts, _heads, standing, _files, _space, bundles) { OnFault = Report };
         Marks = new DriveMarks(standing, _committer, marks);
+        _retained = new RetainedShards(parts, standing, _files, _committer);
     }
 
     public DriveMarks Marks { get; }
+
+    /// <summary>True while the drive keeps shards that none of its entries refers to.</summary>
+    public bool IsRetaining => _standing.IsRetaining;
 
     public DriveId Id => _standing.Id;
 
@@ -88,6 +94,9 @@ public sealed class LocalDrive : IDrive
             if (parts.LostWrites)
             {
                 standing.BeginRecovery(batch);
+
+                // Lifting an earlier finding must not make the drive vote again.
+                batch.Delete(IndexFamily.System, MarkRow.SuspicionKey);
             }
 
             if (!batch.IsEmpty)
@@ -233,6 +242,35 @@ public sealed class LocalDrive : IDrive
             () => new DriveScrubber(_parts.Index, _files, SubmitAsync).RunAsync(from, maxBytes, cancellationToken),
             cancellationToken);
 
+    /// <summary>Reads the next page of all entries of the drive, or the first page if there is no previous one.</summary>
+    public ValueTask<DriveResult<EntryPage>> ReadEntriesAsync(EntryPage? previous, CancellationToken cancellationToken) =>
+        UseAsync(() => EntryPage.ReadAsync(_parts.Index, previous), cancellationToken);
+
+    /// <summary>Drops an outdated entry durably. Call <see cref="DriveMarks.TryBeginPruningAsync"/> first.</summary>
+    public ValueTask<DriveFault> PruneAsync(RegisterKey key, RegisterEntry entry, bool keepsShards) =>
+        SubmitAsync(new PruneOperation(key, entry, keepsShards));
+
+    /// <summary>Whether the drive has the shard, but no entry that refers to it.</summary>
+    public ValueTask<DriveResult<bool>> IsRetainedAsync(DataId data, CancellationToken cancellationToken) =>
+        UseAsync(() => _retained.ContainsAsync(data), cancellationToken);
+
+    /// <summary>Frees all retained shards but the needed ones, and returns whether the retention has ended.</summary>
+    public ValueTask<DriveResult<bool>> FreeRetainedAsync(IReadOnlySet<DataId> needed, CancellationToken stopping) =>
+        UseAsync(
+            async () =>
+            {
+                using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, stopping);
+                try
+                {
+                    return await _retained.FreeAsync(needed, stop.Token);
+                }
+                catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
+                {
+                    return false;
+                }
+            },
+            stopping);
+
     /// <summary>
     /// Reads a document that a higher layer stored on this drive. Returns null if there is none with that name.
     /// </summary>
@@ -309,6 +347,11 @@ public sealed class LocalDrive : IDrive
     private async ValueTask<IShardWriter> CreateShardCoreAsync(
         DataId data, long sizeHint, CancellationToken cancellationToken)
     {
+        if (IsRetaining && await _retained.TryAdoptFileAsync(data, sizeHint))
+        {
+            throw new DriveIoException(DriveFault.Busy, $"Shard {data} was retained, and need not be written again.");
+        }
+
         if (await _space.IsFullAsync(ShardLayout.FileSize(sizeHint), isFile: true))
         {
             throw new DriveIoException(DriveFault.Full, "Too few bytes or inodes are free for a shard.");
@@ -466,9 +509,9 @@ public sealed class LocalDrive : IDrive
         {
             bool isRecalled = !_standing.MayHavePending || await TryRecallPendingAsync();
             _isPendingKnown = isRecalled;
-            if (_standing.WasUnclean)
+            if (_standing.WasUnclean && !IsRetaining)
             {
-                await OrphanSweep.RunAsync(_parts.Index, _parts.Files, _files, _closing.Token);
+                await OrphanSweep.RunAsync(_parts.Index, _parts.Files, _files, kept: null, _closing.Token);
             }
 
             _isSwept = isRecalled;
@@ -511,7 +554,7 @@ public sealed class LocalDrive : IDrive
         {
             IndexBatch batch = new();
             _committer.Notes.Bundles.Unbundle(batch);
-            if (_isSwept && await _files.TryTidyAsync())
+            if (_isSwept && !IsRetaining && await _files.TryTidyAsync())
             {
                 batch.Put(IndexFamily.System, SystemRow.CleanKey, SystemRow.EncodeMark(SystemRow.CleanKey));
                 if (!_committer.Pending.IsEmpty)

@@ -21,6 +21,26 @@ public readonly record struct DriveMark(DriveId Drive, ulong Run, long Opened, l
     public static DriveMark Read(ref ByteReader reader) =>
         new(new DriveId(reader.Uuid()), reader.BigEndian64(), (long)reader.BigEndian64(), (long)reader.BigEndian64());
 
+    public static DriveMark[] ReadList(ref ByteReader reader)
+    {
+        DriveMark[] marks = new DriveMark[reader.Count(Size)];
+        for (int i = 0; i < marks.Length; i++)
+        {
+            marks[i] = Read(ref reader);
+        }
+
+        return marks;
+    }
+
+    public static void WriteList(ref ByteWriter writer, IReadOnlyList<DriveMark> marks)
+    {
+        writer.Number(marks.Count);
+        foreach (DriveMark mark in marks)
+        {
+            mark.Write(ref writer);
+        }
+    }
+
     public void Write(ref ByteWriter writer)
     {
         writer.Uuid(Drive.Value);

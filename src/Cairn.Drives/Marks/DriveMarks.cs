@@ -12,12 +12,15 @@ namespace Cairn.Drives.Marks;
 /// Invariants: a mark is reported only once it is durable, so no crash can make a drive look restored. A reported mark covers every
 /// write that the drive acknowledged before the call. A drive does not advance its mark before it is trusted.
 /// Concurrency: any caller. The committer changes the rows, in a single order with all other writes.
-/// See: docs/design/commit-proof.md.
+/// See: docs/design/restored-drives.md.
 /// </remarks>
 public sealed class DriveMarks
 {
     // A new history starts this far ahead, so it also passes the marks that unreachable drives remember of the old history.
     private const long HistoryGap = 1L << 32;
+
+    // A clone is recognized by its own history for this many restarts. Each run adds 40 bytes to a testimony.
+    private const int MaxRuns = 32;
 
     private readonly Lock _gate = new();
     private readonly DriveStanding _standing;
@@ -25,11 +28,14 @@ public sealed class DriveMarks
     private readonly Dictionary<DriveId, DriveMark> _remembered;
     private DriveMark _own;
     private DriveMark? _proof;
+    private Suspicion? _suspicion;
+    private DriveMark[] _runs;
+    private volatile bool _isAccepted;
     private long _coveredBatches = -1;
     private long _announced;
     private volatile bool _isTrusted;
 
-    internal DriveMarks(DriveStanding standing, Committer committer, (List<DriveMark> Marks, DriveMark? Proof) stored)
+    internal DriveMarks(DriveStanding standing, Committer committer, StoredMarks stored)
     {
         _standing = standing;
         _committer = committer;
@@ -37,6 +43,11 @@ public sealed class DriveMarks
         _remembered.Remove(standing.Id, out DriveMark last);
         _own = new DriveMark(standing.Id, Run: 0, last.Count, last.Count);
         _proof = stored.Proof;
+        _suspicion = stored.Suspicion;
+        _isAccepted = stored.IsAccepted;
+
+        // An older release begins a new history without clearing the runs of the old one.
+        _runs = [.. stored.Runs.Append(last).Where(run => run.Count > last.Opened - HistoryGap).TakeLast(MaxRuns)];
     }
 
     /// <summary>
@@ -44,7 +55,16 @@ public sealed class DriveMarks
     /// </summary>
     public bool IsTrusted => _isTrusted;
 
-    /// <summary>True if another drive remembers a mark that this drive does not have.</summary>
+    /// <summary>True if an operator made the drive vote, and it has not been merged with the others yet.</summary>
+    public bool IsAccepted => _isAccepted;
+
+    /// <summary>True if the drive comes from another copy of the store.</summary>
+    public bool IsRefused => Volatile.Read(ref _suspicion) is { IsRefused: true };
+
+    /// <summary>The drive that testified against this one; null if there is no finding that could be lifted.</summary>
+    public DriveId? Witness => Volatile.Read(ref _suspicion)?.Witness;
+
+    /// <summary>True if the drive is out of service, because it is outdated or refused.</summary>
     public bool IsRestored
     {
         get
@@ -74,53 +94,126 @@ public sealed class DriveMarks
     // A new index holds no stale data, whatever other drives remember about the previous index.
     private bool IsBlank => _own.Count == 0 && !_standing.IsVoting && _proof is null;
 
-    /// <summary>
-    /// Returns the marks of other drives from memory, so that they are available even while the device hangs.
-    /// </summary>
-    public IReadOnlyList<DriveMark> GetRemembered()
+    /// <summary>Returns the testimony from memory, so that it is available even while the device hangs.</summary>
+    public Testimony Testify()
     {
         lock (_gate)
         {
-            return [.. _remembered.Values];
+            return new Testimony(_standing.Id, IsBlank ? [] : [.. _runs, _own], [.. _remembered.Values])
+            {
+                IsAccepted = _isAccepted,
+                Trust = IsRefused ? DriveTrust.Refused
+                    : _proof is not null ? DriveTrust.Outdated
+                    : _isTrusted ? DriveTrust.Trusted
+                    : DriveTrust.Unchecked,
+            };
         }
     }
 
-    /// <summary>
-    /// Compares the drive with the marks that other drives remember. If it was restored to an older state, it stops
-    /// voting, even across restarts.
-    /// </summary>
-    /// <returns>The drive's count and the higher one that is remembered, if this call found the drive to be restored.</returns>
-    public (long Found, long Expected)? Compare(IEnumerable<DriveMark> remembered)
+    /// <summary>Takes the drive out of service, even across restarts. Its contents do not change.</summary>
+    /// <param name="witness">The drive that contradicts this one.</param>
+    /// <param name="proof">The highest mark of this drive that a witness remembers.</param>
+    /// <param name="isRefused">True for a clone, and false for an outdated drive.</param>
+    /// <returns>False if the finding is already known, or no longer applies.</returns>
+    public bool TrySuspect(DriveId witness, DriveMark proof, bool isRefused)
     {
-        DriveMark proof;
-        long opened;
         lock (_gate)
         {
-            proof = FindLatest(remembered);
-            opened = _own.Opened;
-            if (IsBlank || _proof is not null || proof.Count <= opened)
+            if (isRefused ? IsRefused : _proof is not null || !Testify().Lacks(proof))
             {
-                return null;
+                return false;
             }
 
+            bool wasVoting = _proof is null ? _standing.IsVoting : _suspicion is { WasVoting: true };
+            _suspicion = new Suspicion(witness, wasVoting, isRefused);
             _proof = proof;
             _isTrusted = false;
         }
 
         // If this write fails, the drive is compared again when it is next opened.
-        _committer.Submit(new MarkOperation(scope =>
+        _committer.Submit(CreateOperation(scope =>
         {
-            scope.Put(IndexFamily.System, MarkRow.RestoredKey, MarkRow.Encode(MarkRow.RestoredKey, proof));
-            scope.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(_standing.Id, isRecovering: true));
-            return proof;
+            if (_proof is { } mark && _suspicion is { } suspicion)
+            {
+                scope.Put(IndexFamily.System, MarkRow.RestoredKey, MarkRow.Encode(MarkRow.RestoredKey, mark));
+                scope.Put(IndexFamily.System, MarkRow.SuspicionKey, MarkRow.EncodeSuspicion(suspicion));
+                SetVoting(scope, false);
+            }
         }));
-        return (opened, proof.Count);
+        return true;
     }
+
+    /// <summary>Withdraws a finding that proved wrong, unless pruning has begun. The drive is then unchecked.</summary>
+    public ValueTask<DriveResult<DriveMark>> LiftAsync() => ChangeAsync(scope =>
+    {
+        if (_suspicion is { } suspicion)
+        {
+            SetVoting(scope, suspicion.WasVoting);
+            ClearFinding(scope);
+        }
+    });
+
+    /// <summary>Makes the finding against an outdated drive final, and has the drive retain its shards.</summary>
+    /// <returns>False if the drive is not outdated, or cannot be written.</returns>
+    public async ValueTask<bool> TryBeginPruningAsync()
+    {
+        bool isOutdated = false;
+        DriveResult<DriveMark> changed = await ChangeAsync(scope =>
+        {
+            if (_proof is { } proof && !IsRefused)
+            {
+                isOutdated = true;
+                _suspicion = null;
+                _standing.IsRetaining = true;
+                scope.Put(IndexFamily.System, MarkRow.RestoredKey, MarkRow.Encode(MarkRow.RestoredKey, proof));
+                scope.Delete(IndexFamily.System, MarkRow.SuspicionKey);
+                scope.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
+                SetVoting(scope, false);
+            }
+        });
+        return changed.IsOk && isOutdated;
+    }
+
+    /// <summary>Declares that the drive holds no deleted values, so that it can be checked again and rebuilt.</summary>
+    public ValueTask<DriveResult<DriveMark>> EndPruningAsync() => ChangeAsync(scope =>
+    {
+        SetVoting(scope, false);
+        ClearAcceptance(scope);
+        BeginHistory(scope, latest: 0);
+    });
+
+    /// <summary>Makes the drive vote with whatever it holds, durably. A drive that votes is left unchanged.</summary>
+    /// <remarks>The drive's node must be stopped. Deleted values may return.</remarks>
+    public async ValueTask<DriveFault> AcceptAsync()
+    {
+        DriveResult<DriveMark> changed = await ChangeAsync(scope =>
+        {
+            if (_standing.IsVoting && _proof is null)
+            {
+                return;
+            }
+
+            // A refused drive would be refused again for what it remembers.
+            foreach (DriveId other in IsRefused ? _remembered.Keys.ToArray() : [])
+            {
+                _remembered.Remove(other);
+                scope.Delete(IndexFamily.System, MarkRow.Key(other));
+            }
+
+            _isAccepted = true;
+            scope.Put(IndexFamily.System, MarkRow.AcceptedKey, SystemRow.EncodeMark(MarkRow.AcceptedKey));
+            SetVoting(scope, true);
+            BeginHistory(scope, latest: 0);
+        });
+        return changed.Fault;
+    }
+
+    /// <summary>Records that an accepted drive has been merged with all other drives.</summary>
+    public ValueTask<DriveResult<DriveMark>> EndAcceptanceAsync() => ChangeAsync(ClearAcceptance);
 
     /// <summary>Trusts the drive unless it was found to be restored. Only a drive with a new index has to write for this.</summary>
     /// <param name="run">A random number.</param>
-    /// <param name="remembered">The marks that enough other drives remember. They must already have been passed to
-    /// <see cref="Compare"/>.</param>
+    /// <param name="remembered">The marks that enough other drives remember. They must have been judged.</param>
     public async Task TrustAsync(ulong run, IEnumerable<DriveMark> remembered)
     {
         bool isBlank;
@@ -131,7 +224,7 @@ public sealed class DriveMarks
             latest = FindLatest(remembered).Count;
         }
 
-        if (isBlank && await BeginHistoryAsync(latest) != DriveFault.None)
+        if (isBlank && !(await ChangeAsync(scope => BeginHistory(scope, latest))).IsOk)
         {
             return;
         }
@@ -140,7 +233,8 @@ public sealed class DriveMarks
         {
             if (_proof is null && !_isTrusted)
             {
-                _own = _own with { Run = run };
+                // A drive that returns to service keeps its number, because its announced marks carry it.
+                _own = _own with { Run = _own.Run == 0 ? run : _own.Run };
                 _isTrusted = true;
             }
         }
@@ -151,6 +245,11 @@ public sealed class DriveMarks
     {
         if (_coveredBatches != _committer.BatchCount)
         {
+            if (_own.Count == _own.Opened)
+            {
+                scope.Put(IndexFamily.System, MarkRow.RunsKey, MarkRow.EncodeRuns(_runs));
+            }
+
             _coveredBatches = _committer.BatchCount;
             _own = _own with { Count = _own.Count + 1 };
             Put(scope, _own);
@@ -174,19 +273,35 @@ public sealed class DriveMarks
         }
     });
 
-    /// <summary>Declares the drive's contents valid as they are, so that no remembered mark contradicts them. Durable.</summary>
-    /// <param name="latest">The highest count that the caller knows other drives to remember.</param>
-    internal async ValueTask<DriveFault> BeginHistoryAsync(long latest)
+    // Declares the drive's contents valid as they are, so that no remembered mark contradicts them.
+    private void BeginHistory(BatchScope scope, long latest)
     {
-        DriveResult<DriveMark> begun = await ChangeAsync(scope =>
-        {
-            long count = Math.Max(Math.Max(latest, _own.Count), _proof?.Count ?? 0) + HistoryGap;
-            _own = _own with { Opened = count, Count = count };
-            _proof = null;
-            scope.Delete(IndexFamily.System, MarkRow.RestoredKey);
-            Put(scope, _own);
-        });
-        return begun.Fault;
+        long count = Math.Max(Math.Max(latest, _own.Count), _proof?.Count ?? 0) + HistoryGap;
+        _own = _own with { Opened = count, Count = count };
+        _runs = [];
+        _coveredBatches = -1;
+        ClearFinding(scope);
+        Put(scope, _own);
+    }
+
+    private void ClearFinding(BatchScope scope)
+    {
+        _proof = null;
+        _suspicion = null;
+        scope.Delete(IndexFamily.System, MarkRow.RestoredKey);
+        scope.Delete(IndexFamily.System, MarkRow.SuspicionKey);
+    }
+
+    private void ClearAcceptance(BatchScope scope)
+    {
+        _isAccepted = false;
+        scope.Delete(IndexFamily.System, MarkRow.AcceptedKey);
+    }
+
+    private void SetVoting(BatchScope scope, bool isVoting)
+    {
+        _standing.IsVoting = isVoting;
+        scope.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(_standing.Id, !isVoting));
     }
 
     private static void Put(BatchScope scope, DriveMark mark)
@@ -199,16 +314,15 @@ public sealed class DriveMarks
     private DriveMark FindLatest(IEnumerable<DriveMark> remembered) =>
         remembered.Where(mark => mark.Drive == _own.Drive && mark.Run != _own.Run).DefaultIfEmpty().MaxBy(mark => mark.Count);
 
-    private ValueTask<DriveResult<DriveMark>> ChangeAsync(Action<BatchScope> change)
+    private ValueTask<DriveResult<DriveMark>> ChangeAsync(Action<BatchScope> change) =>
+        CreateOperation(change).SubmitTo(_committer, CancellationToken.None);
+
+    private MarkOperation CreateOperation(Action<BatchScope> change) => new(scope =>
     {
-        MarkOperation operation = new(scope =>
+        lock (_gate)
         {
-            lock (_gate)
-            {
-                change(scope);
-                return _own;
-            }
-        });
-        return operation.SubmitTo(_committer, CancellationToken.None);
-    }
+            change(scope);
+            return _own;
+        }
+    });
 }

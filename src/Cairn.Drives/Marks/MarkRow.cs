@@ -11,10 +11,19 @@ internal static class MarkRow
     private const byte Prefix = (byte)'w';
 
     /// <summary>
-    /// Holds the mark that proved that this drive was restored to an older state. It exists until the drive is rebuilt
-    /// or an operator accepts it.
+    /// Holds the mark that proved that this drive was restored to an older state. It exists until the drive is pruned
+    /// or accepted, or the finding is lifted.
     /// </summary>
     public static byte[] RestoredKey { get; } = "restored"u8.ToArray();
+
+    /// <summary>Holds a <see cref="Suspicion"/> while the finding against the drive can still be lifted.</summary>
+    public static byte[] SuspicionKey { get; } = "suspicion"u8.ToArray();
+
+    /// <summary>Holds the last marks of earlier openings.</summary>
+    public static byte[] RunsKey { get; } = "runs"u8.ToArray();
+
+    /// <summary>This row exists from an operator's acceptance until the drive has been merged with the others.</summary>
+    public static byte[] AcceptedKey { get; } = "accepted"u8.ToArray();
 
     public static byte[] Key(DriveId drive) => [Prefix, .. drive.Value.ToByteArray(bigEndian: true)];
 
@@ -28,15 +37,36 @@ internal static class MarkRow
         return row;
     }
 
+    public static byte[] EncodeRuns(IReadOnlyList<DriveMark> runs)
+    {
+        byte[] row = new byte[1 + ByteWriter.SizeOfNumber(runs.Count) + (runs.Count * DriveMark.Size) + RowSeal.Size];
+        ByteWriter writer = new(row);
+        writer.Byte(Layout);
+        DriveMark.WriteList(ref writer, runs);
+        RowSeal.Write(IndexFamily.System, RunsKey, row);
+        return row;
+    }
+
+    public static byte[] EncodeSuspicion(Suspicion suspicion)
+    {
+        byte[] row = new byte[1 + 16 + 2 + RowSeal.Size];
+        ByteWriter writer = new(row);
+        writer.Byte(Layout);
+        writer.Uuid(suspicion.Witness.Value);
+        writer.Flag(suspicion.WasVoting);
+        writer.Flag(suspicion.IsRefused);
+        RowSeal.Write(IndexFamily.System, SuspicionKey, row);
+        return row;
+    }
+
     public static DriveMark Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, key, row));
-        reader.ExpectVersion(Layout);
+        ByteReader reader = Open(key, row);
         return DriveMark.Read(ref reader);
     }
 
     /// <exception cref="Os.DriveIoException">A row is corrupt, or the device failed.</exception>
-    public static async ValueTask<(List<DriveMark> Marks, DriveMark? Proof)> LoadAsync(IDriveIndex index)
+    public static async ValueTask<StoredMarks> LoadAsync(IDriveIndex index)
     {
         List<DriveMark> marks = [];
         await index.ScanAsync(() =>
@@ -48,6 +78,32 @@ internal static class MarkRow
             }
         });
         byte[]? proof = await index.GetAsync(IndexFamily.System, RestoredKey);
-        return (marks, proof is null ? null : Decode(RestoredKey, proof));
+        byte[]? suspicion = proof is null ? null : await index.GetAsync(IndexFamily.System, SuspicionKey);
+        byte[]? runs = await index.GetAsync(IndexFamily.System, RunsKey);
+        return new StoredMarks(
+            marks,
+            runs is null ? [] : DecodeRuns(runs),
+            proof is null ? null : Decode(RestoredKey, proof),
+            suspicion is null ? null : DecodeSuspicion(suspicion),
+            await index.GetAsync(IndexFamily.System, AcceptedKey) is not null);
+    }
+
+    private static DriveMark[] DecodeRuns(byte[] row)
+    {
+        ByteReader reader = Open(RunsKey, row);
+        return DriveMark.ReadList(ref reader);
+    }
+
+    private static Suspicion DecodeSuspicion(byte[] row)
+    {
+        ByteReader reader = Open(SuspicionKey, row);
+        return new Suspicion(new DriveId(reader.Uuid()), reader.Flag(), reader.Flag());
+    }
+
+    private static ByteReader Open(scoped ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
+    {
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, key, row));
+        reader.ExpectVersion(Layout);
+        return reader;
     }
 }

@@ -30,12 +30,7 @@ public static class DriveAcceptance
             path, format, environment, options with { WalDirectory = Path.GetDirectoryName(log) }, static _ => { });
         try
         {
-            DriveFault fault = await mounted.Drive.Marks.BeginHistoryAsync(latest: 0);
-            if (fault == DriveFault.None)
-            {
-                fault = await mounted.Drive.EndRecoveryAsync(CancellationToken.None);
-            }
-
+            DriveFault fault = await mounted.Drive.Marks.AcceptAsync();
             if (fault != DriveFault.None)
             {
                 throw new DriveIoException(fault, $"The drive at {path} could not be marked as healthy ({fault}).");

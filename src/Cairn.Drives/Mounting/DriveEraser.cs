@@ -13,7 +13,7 @@ public static class DriveEraser
     private static readonly string[] KnownNames =
     [
         DriveFolders.Index, DriveFolders.Shards, DriveFolders.Documents, DriveFolders.LostAndFound, DriveLock.FileName, DriveLock.TokenName,
-        .. Documents, .. Documents.Select(name => name + DriveDocuments.TemporarySuffix),
+        DriveFolders.Retained, .. Documents, .. Documents.Select(name => name + DriveDocuments.TemporarySuffix),
     ];
 
     /// <summary>Erases the drive at a path if it has one of the IDs, and returns whether it did. The result is durable on return.</summary>

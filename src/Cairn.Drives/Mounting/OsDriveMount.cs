@@ -74,7 +74,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         await DriveFormatter.FinishAsync(mount.Files, index, format, isRecovering, CancellationToken.None);
     }
 
-    /// <summary>Replaces the index of a closed drive with an empty one, and marks the drive as recovering.</summary>
+    /// <summary>Replaces the index of a closed drive with one that holds only its inline shards.</summary>
     /// <exception cref="DriveIoException">The path holds another drive, or the device failed. The call can be
     /// repeated.</exception>
     public static async ValueTask RenewIndexAsync(
@@ -82,11 +82,18 @@ internal sealed class OsDriveMount : IAsyncDisposable
     {
         await using OsDriveMount mount = await TakeAsync(path, environment, options);
         await mount.DemandAsync(expected);
-        await mount.Threads.RunAsync(() => OsFault.Guard(() => RemoveIndex(mount._folder.Path)));
+        InlineShardRescue rescue = new(mount._folder.Path);
+        WalPlace? oldLog = await WalLocation.ReadAsync(mount.Files);
+        await mount.Threads.RunAsync(() => OsFault.Guard(() =>
+        {
+            rescue.CopyRows(mount.Settings(oldLog?.Folder, RocksDbMode.ReadOnly));
+            RemoveIndex(mount._folder.Path, rescue);
+        }));
         string? wal = mount.WalFolderOf(expected.Drive);
         await mount._wal.CreateAsync(wal);
         await using RocksDbIndex index = await RocksDbIndex.OpenAsync(
             mount.Settings(wal, RocksDbMode.Create), mount.Threads);
+        await rescue.ImportAsync(index, mount.Threads);
         await DriveFormatter.RenewIndexAsync(index, expected);
     }
 
@@ -288,7 +295,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
 
     // Delete CURRENT first, because the index cannot open without it. Otherwise a crash could leave an index that lacks
     // only its log, and that would open.
-    private static void RemoveIndex(string root)
+    private static void RemoveIndex(string root, InlineShardRescue? rescue = null)
     {
         string index = Path.Combine(root, DriveFolders.Index);
         if (PathStatus.IsFile(Path.Combine(index, Current)))
@@ -297,6 +304,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
             LinuxCalls.SyncDirectory(index);
         }
 
+        rescue?.MovePacks();
         RemoveFolder(root, DriveFolders.Index);
     }
 

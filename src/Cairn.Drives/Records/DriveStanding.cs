@@ -22,6 +22,7 @@ internal sealed class DriveStanding
     private bool _isForgottenChanged;
     private bool _isHighestChanged;
     private volatile bool _isRecovering;
+    private volatile bool _isRetaining;
     private volatile bool _isPoisoned;
     private volatile bool _isClosed;
 
@@ -52,7 +53,19 @@ internal sealed class DriveStanding
     /// <summary>An upper bound of every ballot that was promised or accepted in any register.</summary>
     public Ballot Highest { get; private set; }
 
-    public bool IsVoting => !_isRecovering;
+    /// <summary>Set this only while the drive is out of service, and store it in the same batch.</summary>
+    public bool IsVoting
+    {
+        get => !_isRecovering;
+        set => _isRecovering = !value;
+    }
+
+    /// <summary>True if a shard without an entry must be kept, because the drive may have lost the entry.</summary>
+    public bool IsRetaining
+    {
+        get => _isRetaining;
+        set => _isRetaining = value;
+    }
 
     /// <summary>
     /// True if the drive was not closed cleanly, so that sealed shards without a referrer may remain.
@@ -100,6 +113,7 @@ internal sealed class DriveStanding
             WasUnclean = !wasClean,
             MayHavePending = !wasClean || await index.GetAsync(IndexFamily.System, SystemRow.PendingKey) is not null,
             _isRecovering = isRecovering,
+            IsRetaining = await index.GetAsync(IndexFamily.System, SystemRow.RetainingKey) is not null,
         };
         await index.ScanAsync(() => standing.LoadGates(index));
         return standing;
@@ -150,6 +164,8 @@ internal sealed class DriveStanding
     public void BeginRecovery(IndexBatch batch)
     {
         _isRecovering = true;
+        _isRetaining = true;
+        batch.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
         batch.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(Id, isRecovering: true));
     }
 

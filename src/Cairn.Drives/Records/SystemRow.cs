@@ -34,6 +34,9 @@ internal static class SystemRow
     /// <summary>This row exists between a clean close and the next open if values were still pending.</summary>
     public static byte[] PendingKey { get; } = "pending"u8.ToArray();
 
+    /// <summary>This row exists while the drive keeps shards that none of its entries refers to.</summary>
+    public static byte[] RetainingKey { get; } = "retaining"u8.ToArray();
+
     public static byte[] GateLower { get; } = [GatePrefix];
 
     public static byte[] GateUpper { get; } = [GatePrefix + 1];

@@ -18,7 +18,11 @@ internal static class OrphanSweep
 {
     /// <returns>How many files were removed.</returns>
     public static async Task<int> RunAsync(
-        IDriveIndex index, IDriveFiles files, ShardFiles shards, CancellationToken cancellationToken)
+        IDriveIndex index,
+        IDriveFiles files,
+        ShardFiles shards,
+        IReadOnlySet<DataId>? kept,
+        CancellationToken cancellationToken)
     {
         int removed = 0;
         foreach (string directory in await files.ListAsync(ShardFiles.Root, cancellationToken))
@@ -28,6 +32,7 @@ internal static class OrphanSweep
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 if (ShardFiles.TryParseName(name, out DataId data)
+                    && kept?.Contains(data) != true
                     && await shards.TryRemoveOrphanAsync(data, () => HasRowAsync(index, data)))
                 {
                     removed++;

@@ -2,7 +2,6 @@ using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
-using Cairn.Drives.Marks;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Snapshots;
@@ -249,8 +248,7 @@ internal static class FormationMessages
     public static Frame EncodeMarks(Frame frame, MarkReport report)
     {
         ByteWriter writer = new(frame);
-        WriteMarks(ref writer, report.Current);
-        WriteMarks(ref writer, report.Remembered);
+        report.Write(ref writer);
         return frame;
     }
 
@@ -258,29 +256,9 @@ internal static class FormationMessages
     public static MarkReport DecodeMarks(ReadOnlyMemory<byte> message)
     {
         ByteReader reader = MessageFormat.Reader(message);
-        MarkReport report = new(ReadMarks(ref reader), ReadMarks(ref reader));
+        MarkReport report = MarkReport.Read(ref reader);
         reader.End();
         return report;
-    }
-
-    private static void WriteMarks(ref ByteWriter writer, IReadOnlyList<DriveMark> marks)
-    {
-        writer.Number(marks.Count);
-        foreach (DriveMark mark in marks)
-        {
-            mark.Write(ref writer);
-        }
-    }
-
-    private static DriveMark[] ReadMarks(ref ByteReader reader)
-    {
-        DriveMark[] marks = new DriveMark[reader.Count(DriveMark.Size)];
-        for (int i = 0; i < marks.Length; i++)
-        {
-            marks[i] = DriveMark.Read(ref reader);
-        }
-
-        return marks;
     }
 
     private static Frame Put(Frame frame, byte[] bytes)

@@ -178,6 +178,7 @@ public sealed class LinkedNodes(
 
         try
         {
+            request = request with { IsExtended = peer.Versions.Newest >= ProtocolRange.WithRecovery };
             Frame frame = FormationMessages.EncodeMarks(Frame.To(ServiceNumbers.Layout, FormationMessages.Marks), request);
             using CallReply reply = await CallAsync(link, frame, CancellationToken.None);
             return reply.IsOk ? FormationMessages.DecodeMarks(reply.Payload) : null;

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Ids;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Objects.Snapshots;
@@ -8,17 +9,20 @@ internal static partial class Log
     [LoggerMessage(
         4700,
         LogLevel.Warning,
-        "Drive {Name} went back in time, as after a restore from a snapshot: it is at mark {Found}, but another drive has seen it at "
-            + "mark {Expected}. It is not used until it is rebuilt.")]
-    public static partial void Restored(ILogger logger, string name, long found, long expected);
+        "Drive {Name} {Finding}: its history contradicts that of drive {Witness}. It keeps its data, but is not used.")]
+    public static partial void Restored(ILogger logger, string name, string finding, DriveId witness);
+
+    [LoggerMessage(4701, LogLevel.Warning, "{Obstacle}")]
+    public static partial void RebuildWaits(ILogger logger, string obstacle);
 
     [LoggerMessage(
-        4701,
-        LogLevel.Warning,
-        "Drive {Name} keeps its old contents and stays offline, because {Obstacle}. Bring the other drives back. If you restored "
-            + "the whole store, stop the node and run 'cairn drive accept --accept-losses' with its drives.")]
-    public static partial void RebuildWaits(ILogger logger, string name, string obstacle);
+        4702, LogLevel.Information, "Drive {Name} has dropped its outdated entries. It keeps its shards and is rebuilt.")]
+    public static partial void Pruned(ILogger logger, string name);
 
-    [LoggerMessage(4702, LogLevel.Information, "Drive {Name}: the other drives hold everything, so it is emptied and rebuilt")]
-    public static partial void Emptied(ILogger logger, string name);
+    [LoggerMessage(
+        4703, LogLevel.Information, "Drive {Name} returns to service, because the finding against it has proved wrong.")]
+    public static partial void Lifted(ILogger logger, string name);
+
+    [LoggerMessage(4704, LogLevel.Information, "The accepted drive {Name} has been merged with the other drives.")]
+    public static partial void Merged(ILogger logger, string name);
 }

@@ -12,11 +12,11 @@ namespace Cairn.Objects.Snapshots;
 
 /// <summary>Has the drives of a store remember each other's marks, and finds the drives of this node that went back in time.</summary>
 /// <remarks>
-/// Steps of a round: (1) every node advances the marks of its drives and reports what its drives remember; (2) each side compares
-/// its own drives with what the other side remembers; (3) every node that responded has its drives remember the new marks.
+/// Steps of a round: (1) every node advances the marks of its drives and reports what its drives remember; (2) if a drive was opened or
+/// is contradicted, the node collects testimonies and judges its own drives; (3) the nodes have their drives remember the new marks.
 /// Invariants: once <see cref="StartAsync"/> was called, a drive that is opened serves nothing until a round has checked it.
 /// Concurrency: any caller; rounds may overlap. Failure: a node or drive that does not respond is left out of the round.
-/// See: docs/design/commit-proof.md.
+/// See: docs/design/restored-drives.md.
 /// </remarks>
 /// <param name="bays">The drives of this node.</param>
 /// <param name="environment">Time and randomness.</param>
@@ -33,6 +33,7 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
     private Func<string, MarkReport, ValueTask<MarkReport?>>? _askNodeAsync;
     private bool _hasHeardMajority;
     private bool _hasHeardAll;
+    private bool _isRoundDue;
 
     internal IReadOnlyList<DriveBay> Bays => bays;
 
@@ -72,7 +73,7 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
         }
 
         // A node that was not heard may know more than those that were, so it is asked until it responds.
-        if (!_hasHeardAll || HasNews)
+        if (Interlocked.Exchange(ref _isRoundDue, false) || !_hasHeardAll || HasNews)
         {
             MarkRound round = await RunAsync(layout);
             _hasHeardAll |= round.Answered.IsSupersetOf(NodesOf(layout));
@@ -83,22 +84,32 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
     internal bool HasNews => OpenDrives().Any(drive => drive.Marks.HasNews);
 
     /// <summary>Runs one round. It ends within seconds, whatever hangs.</summary>
-    internal async Task<MarkRound> RunAsync(StoreLayout layout)
+    internal async Task<MarkRound> RunAsync(StoreLayout layout, bool isHearing = false)
     {
         // (1)
         string[] nodes = NodesOf(layout);
         Period = TimeSpan.FromSeconds(Math.Max(1, nodes.Length / 4));
-        MarkReport question = new([], GetRemembered());
+        MarkReport question = new([], GetRemembered()) { IsExtended = true, WantsHearing = isHearing };
         MarkReport?[] reports = await Task.WhenAll(nodes.Select(node => AskAsync(layout, node, question)));
-        MarkRound round = new([], [.. reports.SelectMany(report => report?.Remembered ?? [])], []);
-        round.Answered.UnionWith(nodes.Where((_, number) => reports[number] is not null));
-        Compare(round.Remembered); // (2)
+        if (!isHearing && reports.OfType<MarkReport>().Any(IsDisputed))
+        {
+            return await RunAsync(layout, isHearing: true);
+        }
 
-        // (3)
-        MarkReport news = new([.. reports.SelectMany(report => report?.Current ?? [])], []);
+        MarkRound round = new([], [.. reports.SelectMany(report => report?.Remembered ?? [])], [])
+        {
+            Hearing = isHearing ? await JudgeAsync(layout, nodes, reports) : null, // (2)
+        };
+        round.Answered.UnionWith(nodes.Where((_, number) => reports[number] is not null));
+
+        // (3) Marks must not pass between two copies of a store, where they would replace the evidence.
+        bool isClone = OpenDrives().Any() && OpenDrives().All(drive => drive.Marks.IsRefused);
+        (string Node, MarkReport? Report)[] agreeing =
+            [.. nodes.Zip(reports).Where(pair => !isClone && pair.Second is { } report && !IsDisputed(report))];
+        MarkReport news = new([.. agreeing.SelectMany(pair => pair.Report!.Current)], []);
         if (news.Current.Count > 0)
         {
-            MarkReport?[] receipts = await Task.WhenAll(round.Answered.Select(node => AskAsync(layout, node, news)));
+            MarkReport?[] receipts = await Task.WhenAll(agreeing.Select(pair => AskAsync(layout, pair.Node, news)));
             round.Witnessed.UnionWith(receipts.SelectMany(receipt => receipt?.Current ?? []).Select(mark => mark.Drive));
             round.Witnessed.IntersectWith(news.Current.Select(mark => mark.Drive));
         }
@@ -120,13 +131,26 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
 
         if (request.Current.Count > 0) // (3)
         {
-            return new MarkReport(await CollectAsync(drives.Select(drive => drive.Marks.RememberAsync(request.Current).AsTask())), []);
+            IEnumerable<LocalDrive> witnesses = drives.Where(drive => !drive.Marks.IsRefused);
+            return new MarkReport(await CollectAsync(witnesses.Select(drive => drive.Marks.RememberAsync(request.Current).AsTask())), []);
         }
 
-        Compare(request.Remembered); // (2)
+        // (2) One node's word decides nothing. This node asks all others in a round of its own.
+        bool isContradicted = ContradictsTrusted(request.Remembered);
+        if (isContradicted || request.WantsHearing)
+        {
+            Volatile.Write(ref _isRoundDue, true);
+        }
+
+        // (1)
         DriveMark[] remembered = GetRemembered();
-        IEnumerable<LocalDrive> trusted = drives.Where(drive => drive.Marks.IsTrusted);
-        return new MarkReport(await CollectAsync(trusted.Select(drive => drive.Marks.AdvanceAsync().AsTask())), remembered); // (1)
+        IEnumerable<LocalDrive> trusted = drives.Where(drive => drive.Marks.IsTrusted && !isContradicted);
+        return new MarkReport(await CollectAsync(trusted.Select(drive => drive.Marks.AdvanceAsync().AsTask())), remembered)
+        {
+            IsExtended = request.IsExtended,
+            WantsHearing = isContradicted,
+            Testimonies = request.WantsHearing ? [.. drives.Select(drive => drive.Marks.Testify())] : [],
+        };
     }
 
     private static string[] NodesOf(StoreLayout layout) =>
@@ -137,11 +161,11 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
     {
         string[] nodes = NodesOf(layout);
         long began = environment.Time.GetTimestamp();
-        MarkRound round = await RunAsync(layout);
+        MarkRound round = await RunAsync(layout, isHearing: true);
         while (round.Answered.Count < nodes.Length && environment.Time.GetElapsedTime(began) < WitnessTimeout)
         {
             await Task.Delay(RetryDelay, environment.Time, stop);
-            round = await RunAsync(layout);
+            round = await RunAsync(layout, isHearing: true);
         }
 
         // A node needs a majority to start. A running store can serve reads with half of its nodes.
@@ -169,16 +193,52 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
             : await _askNodeAsync(node, request);
     }
 
-    private void Compare(IReadOnlyList<DriveMark> remembered)
+    private bool IsDisputed(MarkReport report) => report.WantsHearing || ContradictsTrusted(report.Remembered);
+
+    private bool ContradictsTrusted(IReadOnlyList<DriveMark> remembered) =>
+        OpenDrives().Any(drive => drive.Marks.IsTrusted && remembered.Any(drive.Marks.Testify().Lacks));
+
+    // A node of an older release reports only what its drives remember together.
+    private static IEnumerable<Testimony> GetTestimonies(StoreLayout layout, string node, MarkReport? report) =>
+        report is { IsExtended: false }
+            ? layout.Drives.Where(drive => drive.Node == node)
+                .Select(drive => new Testimony(drive.Id, [], report.Remembered) { Trust = DriveTrust.Trusted })
+            : report?.Testimonies ?? [];
+
+    // The node's own drives testify last, so that no witness can know a later mark of them than they do.
+    private async Task<Hearing> JudgeAsync(StoreLayout layout, string[] nodes, MarkReport?[] reports)
     {
-        foreach (DriveBay bay in bays)
+        LocalDrive[] drives = [.. OpenDrives()];
+        Hearing hearing = new(
+            layout.Drives,
+            [
+                .. drives.Select(drive => drive.Marks.Testify()),
+                .. nodes.SelectMany((node, number) => GetTestimonies(layout, node, reports[number])),
+            ]);
+        List<Task<DriveResult<DriveMark>>> lifts = [];
+        foreach (LocalDrive drive in drives)
         {
-            if (bay.Drive?.Marks.Compare(remembered) is { } counts)
+            DriveBay bay = bays.First(own => own.Id == drive.Id);
+            if (hearing.FindCharge(drive.Id) is { } charge)
             {
-                Log.Restored(logger, bay.Name, counts.Found, counts.Expected);
-                bay.Wake();
+                if (drive.Marks.TrySuspect(charge.Witness, charge.Proof, charge.IsRefused))
+                {
+                    string finding = charge.IsRefused
+                        ? "belongs to another copy of this store"
+                        : "went back in time, as after a restore from a snapshot";
+                    Log.Restored(logger, bay.Name, finding, charge.Witness);
+                    bay.Wake();
+                }
+            }
+            else if (drive.Marks.Witness is { } witness && hearing.Clears(drive.Id, witness))
+            {
+                Log.Lifted(logger, bay.Name);
+                lifts.Add(drive.Marks.LiftAsync().AsTask());
             }
         }
+
+        await CollectAsync(lifts);
+        return hearing;
     }
 
     private async Task<DriveMark[]> CollectAsync(IEnumerable<Task<DriveResult<DriveMark>>> calls)
@@ -192,7 +252,11 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
         return [.. results.Where(result => result.IsOk).Select(result => result.Value)];
     }
 
-    private DriveMark[] GetRemembered() => [.. OpenDrives().SelectMany(drive => drive.Marks.GetRemembered()).Distinct()];
+    private DriveMark[] GetRemembered() =>
+    [
+        .. OpenDrives().Where(drive => !drive.Marks.IsRefused)
+            .SelectMany(drive => drive.Marks.Testify().Remembered).Distinct(),
+    ];
 
     private IEnumerable<LocalDrive> OpenDrives() => bays.Select(bay => bay.Drive).OfType<LocalDrive>();
 }

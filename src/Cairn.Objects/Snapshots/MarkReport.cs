@@ -1,4 +1,5 @@
 using Cairn.Drives.Marks;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Objects.Snapshots;
 
@@ -12,4 +13,48 @@ internal sealed record MarkReport(IReadOnlyList<DriveMark> Current, IReadOnlyLis
 {
     /// <summary>The node runs a release without marks. Its drives are not protected, and nothing waits for them.</summary>
     public bool IsOlder { get; init; }
+
+    /// <summary>Both nodes know testimonies, so the message has the fields for them.</summary>
+    public bool IsExtended { get; init; }
+
+    /// <summary>
+    /// In a request, this asks for testimonies. In a response, it says that the request contradicts a drive in service.
+    /// </summary>
+    public bool WantsHearing { get; init; }
+
+    /// <summary>The testimonies of the node's drives, if the request asked for them.</summary>
+    public IReadOnlyList<Testimony> Testimonies { get; init; } = [];
+
+    public static MarkReport Read(ref ByteReader reader)
+    {
+        MarkReport report = new(DriveMark.ReadList(ref reader), DriveMark.ReadList(ref reader));
+        if (reader.IsAtEnd)
+        {
+            return report;
+        }
+
+        bool wantsHearing = reader.Flag();
+        Testimony[] testimonies = new Testimony[reader.Count()];
+        for (int i = 0; i < testimonies.Length; i++)
+        {
+            testimonies[i] = Testimony.Read(ref reader);
+        }
+
+        return report with { IsExtended = true, WantsHearing = wantsHearing, Testimonies = testimonies };
+    }
+
+    public void Write(ref ByteWriter writer)
+    {
+        DriveMark.WriteList(ref writer, Current);
+        DriveMark.WriteList(ref writer, Remembered);
+        if (IsExtended)
+        {
+            writer.Flag(WantsHearing);
+            writer.Number(Testimonies.Count);
+            foreach (Testimony testimony in Testimonies)
+            {
+                testimony.Write(ref writer);
+            }
+        }
+    }
 }

@@ -7,4 +7,8 @@ namespace Cairn.Objects.Snapshots;
 /// <param name="Answered">The nodes that responded.</param>
 /// <param name="Remembered">The marks that their drives remembered before the round.</param>
 /// <param name="Witnessed">The drives that advanced their marks and remember each other's, and the drives of older releases.</param>
-internal sealed record MarkRound(HashSet<string> Answered, List<DriveMark> Remembered, HashSet<DriveId> Witnessed);
+internal sealed record MarkRound(HashSet<string> Answered, List<DriveMark> Remembered, HashSet<DriveId> Witnessed)
+{
+    /// <summary>The judged testimonies, if the round collected them.</summary>
+    public Hearing? Hearing { get; init; }
+}

@@ -96,10 +96,22 @@ public sealed class HealingControl
 
     /// <summary>Lists this node's drives by path, including those that cannot be opened.</summary>
     public IReadOnlyList<OwnDriveStatus> GetOwnDrives() =>
-        [.. _bays.Select(bay => new OwnDriveStatus(bay.Id.ToString(), bay.Name, bay.Problem))];
+        [.. _bays.Select(bay => new OwnDriveStatus(bay.Id.ToString(), bay.Name, bay.Problem) { Remedy = bay.Remedy })];
 
     /// <summary>Returns the progress of healing.</summary>
-    public HealStatus GetStatus() => _healer.GetStatus();
+    public HealStatus GetStatus()
+    {
+        // No journal says what an accepted drive lacks, so the drive is incomplete until it has been merged.
+        HealStatus status = _healer.GetStatus();
+        return !status.Drives.Any(IsAccepted) ? status : status with
+        {
+            IsWhole = false,
+            Drives = [.. status.Drives.Select(drive => IsAccepted(drive) ? drive with { IsComplete = false } : drive)],
+        };
+
+        bool IsAccepted(DriveHealStatus drive) =>
+            _bays.Any(bay => bay.Id == drive.Drive && bay.Drive is { Marks.IsAccepted: true });
+    }
 
     // Subscribe before the first scan, so that a change during the scan is not missed.
     internal void Follow(IReadOnlyList<IDrive> drives)

@@ -1,6 +1,7 @@
 using Cairn.Drives.Index;
 using Cairn.Objects;
 using Cairn.TestSupport.Simulation.Disks;
+using Cairn.TestSupport.Simulation.Drives;
 using Cairn.TestSupport.Simulation.Stores;
 using Xunit;
 
@@ -105,14 +106,72 @@ public sealed class SnapshotScenarioTests
         Assert.Equal(ObjectError.ReadQuorumLost, (await s.GetAsync("old")).Error);
     });
 
+    [Fact]
+    public void Restored_drives_keep_the_shards_that_a_rotten_drive_needs() => Run(4, async s =>
+    {
+        Content archive = await PutAsync(s, "archive");
+        SimSnapshot[] snapshots = [.. s.Store.Disks.Take(2).Select(disk => disk.TakeSnapshot())];
+        Assert.NotNull(s.Store.Disks[2].RotFile(s.World.Random, "shards/"));
+        await PutAsync(s, "newer");
+        await RestoreAsync(s, snapshots);
+        Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+        Assert.Equal((ObjectError.None, archive), await s.GetAsync("archive"));
+    });
+
+    [Fact]
+    public void Drive_with_a_damaged_index_keeps_the_shards_that_rotten_drives_need() => Run(4, async s =>
+    {
+        Content archive = await PutAsync(s, "archive");
+        s.Store.Kill(losesPower: false);
+        s.Store.Disks[0].Tables.Clear();
+        Assert.All(s.Store.Disks.Skip(2), disk => Assert.NotNull(disk.RotFile(s.World.Random, "shards/")));
+        await s.Store.StartAsync();
+        Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+        Assert.Equal((ObjectError.None, archive), await s.GetAsync("archive"));
+    });
+
+    [Fact]
+    public void Full_restored_drive_frees_deleted_objects_for_its_rebuild() => Run(4, async s =>
+    {
+        SimDisk disk = s.Store.Disks[0];
+        await PutAsync(s, "old", size: 400_000);
+        SimSnapshot snapshot = disk.TakeSnapshot();
+        Assert.Equal(ObjectError.None, await s.DeleteAsync("old"));
+        await PutAsync(s, "new", size: 400_000);
+        disk.CapacityBytes = disk.UsedBytes + 100_000;
+        disk.CapacityBytes += SimDrive.Options.ReserveOf(disk.CapacityBytes);
+        await RestoreAsync(s, snapshot);
+        Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+        Assert.False(s.Store.Bays[0].Drive!.IsRetaining);
+        Assert.Single(disk.Names.Files(), file => file.Path.StartsWith("shards/", StringComparison.Ordinal));
+    });
+
+    [Fact]
+    public void Accepted_drives_keep_a_readable_value_whose_tombstone_another_drive_has_collected() => Run(4, async s =>
+    {
+        Content older = await PutAsync(s, "old");
+        SimSnapshot[] snapshots = [.. s.Store.Disks.Take(3).Select(disk => disk.TakeSnapshot())];
+        Assert.Equal(ObjectError.None, await s.DeleteAsync("old"));
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        await RestoreAsync(s, snapshots);
+        Assert.True(await s.Store.TryAwaitAsync(() => s.Store.Bays[0].Remedy is { MayReviveData: true }, Timeout));
+        await s.Store.StopAsync();
+        await SimDriveSet.AcceptAsync(s.Store.Disks, s.World.Root);
+        await s.Store.StartAsync();
+        Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+        s.Store.Disks[0].Remove();
+        s.Store.Disks[1].Remove();
+        Assert.Equal((ObjectError.None, older), await s.GetAsync("old"));
+    });
+
     private static void Run(int drives, Func<StoreScenario, Task> steps) => StoreScenario.Run(drives, steps, Seeds);
 
     private static int CountRegisters(SimDisk disk) => disk.Tables.Table(IndexFamily.Heads).Count;
 
     // Returns once the write is outside the window in which a restore goes undetected.
-    private static async Task<Content> PutAsync(StoreScenario s, string key)
+    private static async Task<Content> PutAsync(StoreScenario s, string key, int size = 20_000)
     {
-        Content content = s.Contents.Create(20_000);
+        Content content = s.Contents.Create(size);
         Assert.Equal(ObjectError.None, await s.PutAsync(key, content));
         await s.World.DelayAsync(TimeSpan.FromSeconds(4));
         return content;

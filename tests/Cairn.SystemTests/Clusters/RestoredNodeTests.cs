@@ -28,7 +28,7 @@ public sealed class RestoredNodeTests
         DriveSurgery.Destroy(restored, 0);
         Directory.Move(snapshot, restored.DriveFolders[0]);
         await restored.StartAsync();
-        await Eventually.HoldsAsync(() => restored.CountInLog("is emptied and rebuilt") > 0);
+        await Eventually.HoldsAsync(() => restored.CountInLog("keeps its shards and is rebuilt") > 0);
         objects.Via = restored;
         await objects.VerifyAsync();
 

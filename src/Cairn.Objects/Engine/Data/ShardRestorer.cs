@@ -136,9 +136,23 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
     {
         Lacking lacking = await FindLackingAsync(
             partition, piece, targets, new StripeGeometry(piece.Size, piece.Code.DataShards).ShardLength);
-        PositionSet restored = await FillAsync(
-            partition, piece, lacking, (drive, length) => CreateAsync(drive, piece.Id, length), cancellationToken);
-        return new RestoredShards((targets - lacking.Positions) | restored, null) { IsLost = lacking.IsLost };
+        bool wasBusy = false;
+        PositionSet missing = lacking.Positions - await FillAsync(partition, piece, lacking, BeginAsync, cancellationToken);
+        if (wasBusy)
+        {
+            // A drive also responds with Busy when it finds that it has retained the shard.
+            long length = new StripeGeometry(piece.Size, piece.Code.DataShards).ShardLength;
+            missing = (await FindLackingAsync(partition, piece, missing, length)).Positions;
+        }
+
+        return new RestoredShards(targets - missing, null) { IsLost = lacking.IsLost };
+
+        async ValueTask<DriveResult<IShardWriter>> BeginAsync(Replica drive, long size)
+        {
+            DriveResult<IShardWriter> created = await CreateAsync(drive, piece.Id, size);
+            wasBusy |= created.Fault == DriveFault.Busy;
+            return created;
+        }
     }
 
     /// <summary>Reconstructs the shards that drives lack, and writes them to those drives.</summary>

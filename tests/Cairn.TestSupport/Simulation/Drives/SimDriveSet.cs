@@ -2,8 +2,10 @@ using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Commit;
 using Cairn.Drives.Format;
+using Cairn.Drives.Index;
 using Cairn.Drives.Local;
 using Cairn.Drives.Os;
+using Cairn.Drives.Retention;
 using Cairn.Primitives;
 using Cairn.TestSupport.Simulation.Disks;
 
@@ -86,6 +88,20 @@ internal sealed class SimDriveSet
         return new SimDriveSet([.. disks], plan, bays);
     }
 
+    /// <summary>Runs <c>cairn drive accept --accept-losses</c> on the disks of a stopped node.</summary>
+    public static async Task AcceptAsync(IEnumerable<SimDisk> disks, SimProcess process)
+    {
+        foreach (SimDisk disk in disks)
+        {
+            if ((await ProbeAsync(disk)).Format is { } format)
+            {
+                MountedDrive mounted = await MountAsync(disk, process, format, static _ => { });
+                await mounted.Drive.Marks.AcceptAsync();
+                await mounted.ReleaseAsync();
+            }
+        }
+    }
+
     /// <summary>New drives are part of a store now, and it does without those that were left out.</summary>
     public async ValueTask SettleAsync()
     {
@@ -153,7 +169,17 @@ internal sealed class SimDriveSet
             throw new DriveIoException(DriveFault.Offline, refusal);
         }
 
+        IndexBatch inline = new();
+        foreach (IndexRow row in disk.Tables.Table(IndexFamily.Shards))
+        {
+            if (!row.IsRotten && RetainedShards.ToRetainedRow(row.Key, row.Value) is { } retained)
+            {
+                inline.Put(IndexFamily.Shards, row.Key, retained);
+            }
+        }
+
         disk.Tables.Clear();
+        disk.Tables.Apply(inline.Changes);
         disk.World.Record(disk.Name, "index begun anew");
         await using SimIndex index = await SimIndex.OpenAsync(mount, process);
         await DriveFormatter.RenewIndexAsync(index, expected);

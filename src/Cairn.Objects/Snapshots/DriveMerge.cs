@@ -1,0 +1,130 @@
+using Cairn.Drives;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Snapshots;
+
+/// <summary>Copies the newest committed value of each slot to all drives, after an operator accepted a drive.</summary>
+/// <remarks>
+/// Purpose: accepted drives vote although they lack chosen values, so a quorum can miss such a value. Healing relies on
+/// quorums and cannot repair this.
+/// Steps: (1) read the slot on all drives; (2) send the value under its own ballot; (3) if a drive has promised a
+/// higher ballot, have the value chosen again.
+/// Invariants: a value with too few shards is not copied, because its commit would drop a readable predecessor.
+/// </remarks>
+internal sealed class DriveMerge(StoreEngine engine)
+{
+    private readonly RegisterHealer _healer = new(engine);
+    private readonly ShardRestorer _restorer = new(engine);
+    private readonly HashSet<(DriveHandle Drive, BucketId Bucket)> _closed = [];
+
+    /// <returns>Whether the drives of the walk agree on all readable values.</returns>
+    /// <exception cref="HealInterruptedException">A drive or the buckets cannot be listed.</exception>
+    public async ValueTask<bool> TryRunAsync(PeerWalk walk, CancellationToken stopping)
+    {
+        // A drive that saw the deletion of a bucket never accepts its values again.
+        foreach (DriveHandle drive in walk.Sources)
+        {
+            if (await BucketGateCopy.ListAsync(drive) is { IsOk: true } gates)
+            {
+                _closed.UnionWith(gates.Value.Values.Where(gate => gate.IsClosed).Select(gate => (drive, gate.Bucket)));
+            }
+        }
+
+        return await walk.TryRunAsync((key, entry) => TryMergeAsync(key, entry.Slot, stopping), stopping);
+    }
+
+    private static ValueGroup? FindCommitted(ReplicaViews views, VersionId slot) =>
+        views.GroupsOf(slot).Find(group => group.IsCommitted);
+
+    private async ValueTask<bool> TryMergeAsync(RegisterKey key, VersionId slot, CancellationToken stopping)
+    {
+        // (1)
+        using StorePlacement.Use use = engine.Enter();
+        Partition partition = use.Placement.PartitionOf(key);
+        ReplicaViews views = await SlotSurvey.ReadAsync(engine, partition, key, slot);
+        bool isDone = views.Heard == partition.All;
+        if (FindCommitted(views, slot) is not { Committed: { } entry } value
+            || (entry.IsRemoved && views.GroupsOf(slot).Count == 1))
+        {
+            return isDone;
+        }
+
+        PositionSet closed = partition.Find(replica => _closed.Contains((replica.Members[0].Drive, key.Bucket)));
+        PositionSet lacking = views.Heard - value.Holders - closed;
+        Proposal late = Proposal.Again(key, entry, views.DataShardsOf(entry), entry.Ballot) with { IsNoted = true };
+        if (lacking.IsEmpty
+            || (value.Holders.Count < views.DataShardsOf(entry) && await IsLostAsync(partition, late, lacking, stopping)))
+        {
+            return isDone;
+        }
+
+        // (2)
+        bool isRefused = false;
+        foreach (int position in lacking)
+        {
+            foreach (DriveReplica member in partition.Drives[position].Members)
+            {
+                HealOutcome? outcome = await _healer.BringAsync(partition, late, member.Drive, stopping);
+                isRefused |= outcome is null;
+                isDone &= outcome is not { IsWhole: false };
+            }
+        }
+
+        if (isRefused && partition.Quorums.CanWrite(partition.All - closed))
+        {
+            isDone &= await TryChooseAgainAsync(key, entry, stopping);
+        }
+
+        // The walk may have passed over a bucket that too few drives knew, so another pass must follow.
+        return isDone && key.Space != RegisterSpace.Buckets;
+    }
+
+    // Drives without the entry may have retained its shards. The attempt to restore them makes them readable.
+    private async ValueTask<bool> IsLostAsync(
+        Partition partition, Proposal value, PositionSet lacking, CancellationToken stopping)
+    {
+        await _restorer.RestoreAsync(partition, value, lacking, stopping);
+        foreach (DataPiece piece in engine.PiecesOf(value.Key, value.Body, value.Data))
+        {
+            await using PieceShards shards = new(engine, partition, piece, []);
+            int length = (int)Math.Min(shards.Geometry.ShardLength, StripeGeometry.ChunkSize);
+            using StripeRun? run = await shards.ReadAsync(0, length, PositionSet.First(piece.Code.DataShards), stopping);
+            if (run is null)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // (3) The quorum that promises may lack the value. The second survey shows that no client has replaced it, and the
+    // promises ensure that none will under a lower ballot.
+    private async ValueTask<bool> TryChooseAgainAsync(RegisterKey key, RegisterEntry entry, CancellationToken stopping)
+    {
+        RegisterSettler settler = engine.Quorum.Settler;
+        PreparedRegister prepared = await settler.PrepareAsync(key, entry.Slot, stopping, awaitsCommits: true);
+        if (prepared is not { Error: ObjectError.None, Views: { } promised })
+        {
+            return false;
+        }
+
+        ReplicaViews views = await SlotSurvey.ReadAsync(engine, promised.Partition, key, entry.Slot);
+        if (FindCommitted(views, entry.Slot) is not { } value
+            || !value.IsSameValue(entry)
+            || promised.Judge(entry.Slot).Winner?.Ballot > value.Ballot)
+        {
+            return views.Heard == promised.Partition.All;
+        }
+
+        return (await settler.WriteBackAsync(promised, value, prepared.Ballot, stopping)).IsChosen;
+    }
+}

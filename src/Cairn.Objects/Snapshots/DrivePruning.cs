@@ -1,0 +1,108 @@
+using Cairn.Drives;
+using Cairn.Drives.Local;
+using Cairn.Drives.Registers;
+using Cairn.Drives.Retention;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Healing;
+using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
+
+namespace Cairn.Objects.Snapshots;
+
+/// <summary>Drops the entries of an outdated drive that the store has deleted, replaced or moved.</summary>
+/// <remarks>
+/// Purpose: afterward, the drive is like one that has only missed writes, so it can serve and be rebuilt.
+/// Invariants: every chosen value is on a drive of each read quorum, so no current value is dropped. The drive is
+/// offline throughout, so a value that is deleted in the meantime leaves a tombstone that is not collected.
+/// </remarks>
+/// <param name="engine">The store.</param>
+/// <param name="drive">The outdated drive.</param>
+/// <param name="sound">The drives that count toward a quorum.</param>
+internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOnlySet<DriveHandle> sound)
+{
+    // A rebuild works on as many values at once.
+    private const int Concurrency = 32;
+    private const int NotesPerPage = 1000;
+
+    // A brief failure must not restart the scan of a whole drive.
+    private const int MaxAttempts = 3;
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private readonly DriveHandle _target = engine.HandleOf(drive.Id);
+
+    /// <exception cref="HealInterruptedException">The drive failed, or too few others responded.</exception>
+    public async ValueTask RunAsync(Job job, CancellationToken stopping)
+    {
+        Demand(await drive.Marks.TryBeginPruningAsync() ? DriveFault.None : DriveFault.Busy);
+        long compared = 0;
+        job.Measure = () => new JobProgress(null, null, $"the comparison with other drives ({compared} entries so far)");
+        for (EntryPage? page = null; page is not { IsLast: true };)
+        {
+            page = Demand(await drive.ReadEntriesAsync(page, stopping));
+            foreach ((RegisterKey Key, RegisterEntry Entry)[] chunk in page.Entries.Chunk(Concurrency))
+            {
+                await Task.WhenAll(chunk.Select(held => PruneAsync(held.Key, held.Entry, stopping)));
+                compared += chunk.Length;
+            }
+        }
+
+        // Old notes would repeat events. The rebuild copies the current ones.
+        while (Demand(await drive.ListNotesAsync(Ballot.Zero, NotesPerPage, stopping)) is [_, ..] notes)
+        {
+            Demand(await drive.ClearNotesAsync([.. notes.Select(note => note.Ballot)], stopping));
+        }
+
+        Demand(await drive.Marks.EndPruningAsync());
+    }
+
+    private async Task PruneAsync(RegisterKey key, RegisterEntry entry, CancellationToken stopping)
+    {
+        ReplicaViews views = await ReadQuorumAsync(key, entry.Slot, stopping);
+
+        // A shard does not record its position, so one of a former position would be read as the wrong shard.
+        bool isInPlace = engine.PartitionOf(key).PositionOf(_target) == entry.ShardIndex;
+        if (!isInPlace || !views.GroupsOf(entry.Slot).Exists(value => value.IsSameValue(entry) || IsLostSuccessor(value)))
+        {
+            Demand(await drive.PruneAsync(key, entry, keepsShards: isInPlace));
+        }
+
+        // The entry may then be the last readable state. It stays hidden, because its successor is committed.
+        bool IsLostSuccessor(ValueGroup value) =>
+            value.Committed?.Ballot > entry.Ballot && views.HoldersOfData(value).Count < views.DataShardsOf(value.Entry);
+    }
+
+    private async ValueTask<ReplicaViews> ReadQuorumAsync(RegisterKey key, VersionId slot, CancellationToken stopping)
+    {
+        for (int attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            Partition partition = engine.PartitionOf(key);
+            int position = partition.PositionOf(_target);
+            bool isArriving = position >= 0 && partition.IsArriving(position, _target);
+            ReplicaViews views = await SlotSurvey.ReadAsync(engine, isArriving ? partition.AsLeaving : partition, key, slot);
+            if (partition.Quorums.CanRead(views.Voting & partition.Find(other => sound.Contains(other.Members[0].Drive))))
+            {
+                return views;
+            }
+
+            await Task.Delay(RetryDelay, engine.Environment.Time, stopping);
+        }
+
+        throw new HealInterruptedException("too few drives responded to show what was deleted");
+    }
+
+    private static T Demand<T>(DriveResult<T> result)
+    {
+        Demand(result.Fault);
+        return result.Value;
+    }
+
+    private static void Demand(DriveFault fault)
+    {
+        if (fault != DriveFault.None)
+        {
+            throw new HealInterruptedException($"the drive cannot drop its outdated entries: {fault}");
+        }
+    }
+}

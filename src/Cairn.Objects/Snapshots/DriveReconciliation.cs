@@ -1,0 +1,223 @@
+using Cairn.Drives;
+using Cairn.Drives.Bays;
+using Cairn.Drives.Local;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
+using Cairn.Primitives.Jobs;
+using Cairn.Primitives.Remedies;
+using Cairn.Primitives.Scheduling;
+
+namespace Cairn.Objects.Snapshots;
+
+/// <summary>Brings a drive whose history is broken back in line with the store, or says why it cannot.</summary>
+/// <remarks>
+/// Steps: (1) an outdated drive is pruned, after which healing rebuilds it; (2) an accepted drive is merged with the
+/// others; (3) retained shards return to their values, and the rest are freed.
+/// Invariants: (1) and (3) take the absence of a value as proof of its deletion. They therefore need a read quorum of
+/// sound drives, and wait while any drive is accepted.
+/// Failure: the drive records durably which steps are due, and each step can be repeated.
+/// See: docs/design/restored-drives.md.
+/// </remarks>
+internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks, Healer healer, DriveBay bay)
+{
+    private const string WentBack = "went back in time, as after a restore from a snapshot";
+
+    // Pruning that fails this often, although all drives respond, has met a key without a quorum.
+    private const int MaxFailedPrunings = 5;
+
+    // A pass that does not finish the work may have read whole drives, so such passes get a fifth of the time.
+    private const int RestFactor = 4;
+
+    private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8));
+
+    private readonly DriveHandle _target = engine.HandleOf(bay.Id);
+    private Job? _job;
+    private WantedJob? _run;
+    private int _attempts;
+    private int _failedPrunings;
+
+    private LayoutDrive Member => engine.Layout.Drives[_target.Index];
+
+    private bool IsNeeded => Member.Duty != LayoutDuty.Left
+        && bay.Drive is { Marks.IsRestored: true } or { Marks.IsAccepted: true } or { IsRetaining: true };
+
+    /// <summary>Whether the other drives hold every entry of this one.</summary>
+    public bool IsDispensable() => HasQuorums(drive => drive.State == DriveState.Online);
+
+    /// <summary>Only one caller may use this method.</summary>
+    public void StartIfNeeded()
+    {
+        if (!IsNeeded)
+        {
+            bay.Obstacle = null;
+        }
+        else if (_run is not { IsRunning: true })
+        {
+            _job ??= engine.Jobs.Add("reconcile", bay.Id.ToString());
+            _run ??= new WantedJob(engine.Background, _job, StepAsync);
+            _attempts = 0;
+            _failedPrunings = 0;
+            _run.Want();
+        }
+    }
+
+    private async ValueTask<TimeSpan?> StepAsync(CancellationToken stopping)
+    {
+        // The first delay lets the other nodes report the states of their drives.
+        await Task.Delay(Retries.After(++_attempts), engine.Environment.Time, stopping);
+        LocalDrive? drive = bay.Drive;
+        Hearing hearing = (await marks.RunAsync(engine.Layout, isHearing: true)).Hearing!;
+        if (drive is null || !IsNeeded)
+        {
+            return null;
+        }
+
+        DriveObstacle? obstacle = FindObstacle(drive, hearing);
+        if (obstacle is not null && obstacle.Message != bay.Obstacle?.Message)
+        {
+            Log.RebuildWaits(engine.Jobs.Logger, obstacle.Message);
+        }
+
+        bay.Obstacle = obstacle;
+        long began = engine.Environment.Time.GetTimestamp();
+        try
+        {
+            if (await TryAdvanceAsync(drive, hearing, stopping))
+            {
+                bay.Obstacle = null;
+                return null;
+            }
+        }
+        catch (HealInterruptedException interruption)
+        {
+            NoteWait($"another attempt: {interruption.Message}");
+            return TimeSpan.Zero;
+        }
+
+        return engine.Environment.Time.GetElapsedTime(began) * RestFactor;
+    }
+
+    private async ValueTask<bool> TryAdvanceAsync(LocalDrive drive, Hearing hearing, CancellationToken stopping)
+    {
+        NoteWait(null);
+        HashSet<DriveHandle> sound = [.. engine.Drives.Where(other => IsVoter(other, hearing))];
+        if (drive.Marks.IsRestored) // (1)
+        {
+            // A rebuild that began before the finding would let the drive vote too early.
+            if (!CanPrune(drive, hearing) || healer.IsBusy(_target))
+            {
+                return false;
+            }
+
+            _failedPrunings = hearing.IsComplete ? _failedPrunings + 1 : 0;
+            await new DrivePruning(engine, drive, sound).RunAsync(_job!, stopping);
+            Log.Pruned(engine.Jobs.Logger, bay.Name);
+            NoteWait(null);
+            return true;
+        }
+
+        DriveHandle[] peers = [.. GetPartitions()
+            .SelectMany(partition => partition.Drives).SelectMany(replica => replica.Members)
+            .Select(member => member.Drive).Distinct()];
+        DriveHandle[] present = [.. peers.Where(peer => peer.State != DriveState.Offline && hearing.IsSound(peer.Id))];
+        bool areAllPresent = present.Length == peers.Length;
+        NoteWait(areAllPresent ? null : "the drives that are offline");
+        PeerWalk walk = new(engine, _target, present, _job!);
+        if (drive.Marks.IsAccepted) // (2)
+        {
+            if (!await new DriveMerge(engine).TryRunAsync(walk, stopping)
+                || !areAllPresent
+                || !(await drive.Marks.EndAcceptanceAsync()).IsOk)
+            {
+                return false;
+            }
+
+            Log.Merged(engine.Jobs.Logger, bay.Name);
+            return true;
+        }
+
+        // (3) A full drive cannot wait for absent drives, because its rebuild needs the space.
+        return !hearing.HasAcceptedDrive
+            && (areAllPresent || drive.IsFull)
+            && GetPartitions().All(partition => CanRead(partition, sound.Contains))
+            && await new ShardRelease(engine, drive).TryRunAsync(walk, stopping);
+    }
+
+    private bool CanPrune(LocalDrive drive, Hearing hearing) =>
+        !drive.Marks.IsRefused
+        && !hearing.HasAcceptedDrive
+        && !hearing.MayHoldOwnWrites(bay.Id)
+        && HasQuorums(other => IsVoter(other, hearing));
+
+    private DriveObstacle? FindObstacle(LocalDrive drive, Hearing hearing)
+    {
+        string subject = $"The drive at {bay.Name}";
+        Remedy accept = new("drive accept", ["--accept-losses", .. marks.Bays.Select(own => own.Name)])
+        {
+            Node = Member.Node,
+            NeedsStoppedNode = true,
+            MayReviveData = true,
+        };
+        bool canOthersSuffice = HasQuorums(other => other.State != DriveState.Recovering && !hearing.IsSuspected(other.Id));
+        if (!drive.Marks.IsRestored)
+        {
+            return drive.State != DriveState.Recovering || canOthersSuffice ? null : new DriveObstacle(
+                $"{subject} may have lost writes, and too few other drives are complete to rebuild it.", accept);
+        }
+
+        // Accepting a clone would let the writes of a rehearsal replace real ones.
+        if (hearing.HasRival(bay.Id) || (drive.Marks.IsRefused && !hearing.IsComplete))
+        {
+            return new DriveObstacle(
+                $"{subject} and other drives have run in different copies of this store, so it is not used. Stop the "
+                + "machines of the copy, and start the original ones. If an original is gone, use an empty drive instead.");
+        }
+
+        if (drive.Marks.IsRefused)
+        {
+            return new DriveObstacle(
+                $"{subject} remembers a history that most of the store has left, so it is not used. If it is a clone, "
+                + "put the original back. If the other drives were restored from snapshots, accept it to keep its data.",
+                accept);
+        }
+
+        if (CanPrune(drive, hearing) && _failedPrunings < MaxFailedPrunings)
+        {
+            return null;
+        }
+
+        bool areAllChecked = engine.Layout.Drives.All(other => other.Duty == LayoutDuty.Left
+            || hearing.IsSuspected(other.Id)
+            || engine.HandleOf(other.Id).State != DriveState.Offline);
+        if (canOthersSuffice && !hearing.HasAcceptedDrive && !(hearing.IsComplete && areAllChecked))
+        {
+            return new DriveObstacle(
+                $"{subject} {WentBack}. It keeps its data, and waits for the drives that are offline. Bring them back, "
+                + "or replace them if they are lost.");
+        }
+
+        return new DriveObstacle(
+            $"{subject} {WentBack}, and too few drives are up to date to show what was deleted since. Put the current "
+            + "drives back, or accept the restored ones on each node, in any order.",
+            accept);
+    }
+
+    private static bool IsVoter(DriveHandle drive, Hearing hearing) =>
+        drive.State == DriveState.Online && hearing.IsSound(drive.Id);
+
+    private static bool CanRead(Partition partition, Func<DriveHandle, bool> counts) =>
+        partition.Quorums.CanRead(partition.Find(replica => counts(replica.Members[0].Drive)));
+
+    private bool HasQuorums(Func<DriveHandle, bool> counts)
+    {
+        HashSet<DriveHandle> others = [.. engine.Drives.Where(drive => drive != _target && counts(drive))];
+        return GetPartitions().All(partition => CanRead(partition, others.Contains));
+    }
+
+    private IEnumerable<Partition> GetPartitions() =>
+        engine.Partitions.Where(partition => partition.PositionOf(_target) >= 0);
+
+    private void NoteWait(string? reason) => _job!.Measure = () => new JobProgress(null, null, reason);
+}

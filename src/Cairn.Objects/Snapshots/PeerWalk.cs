@@ -1,0 +1,60 @@
+using Cairn.Drives.Registers;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Healing;
+using Cairn.Primitives.Jobs;
+
+namespace Cairn.Objects.Snapshots;
+
+/// <summary>Visits the entries that several drives hold in the partitions of one drive.</summary>
+/// <param name="engine">The store.</param>
+/// <param name="target">The drive whose partitions are visited.</param>
+/// <param name="sources">The drives that are listed.</param>
+/// <param name="job">Records the keys whose visit throws.</param>
+internal sealed class PeerWalk(StoreEngine engine, DriveHandle target, IReadOnlyList<DriveHandle> sources, Job job)
+{
+    // The walk runs beside a rebuild, so it uses a quarter of a rebuild's concurrency.
+    private const int Concurrency = 8;
+
+    public IReadOnlyList<DriveHandle> Sources => sources;
+
+    /// <returns>Whether every visit succeeded. A failed visit does not end the walk.</returns>
+    /// <exception cref="HealInterruptedException">A drive or the buckets cannot be listed.</exception>
+    public async ValueTask<bool> TryRunAsync(
+        Func<RegisterKey, RegisterEntry, ValueTask<bool>> visitAsync, CancellationToken stopping)
+    {
+        PartitionFilter held = PartitionFilter.Of(
+            engine.Partitions.Where(partition => partition.PositionOf(target) >= 0).Select(partition => partition.Index));
+        RegisterWalk walk = new(engine) { AreValuesKept = true };
+        bool isComplete = true;
+        foreach (DriveHandle source in sources)
+        {
+            await foreach (WalkPage page in walk.ReadAsync(source, held, stopping))
+            {
+                foreach (ListRow[] rows in page.Rows.Chunk(Concurrency))
+                {
+                    bool[] results = await Task.WhenAll(rows.Select(row => VisitAsync(page, row)));
+                    isComplete &= results.All(isDone => isDone);
+                }
+            }
+        }
+
+        return isComplete;
+
+        // Lower ballots come first, because a drive refuses them once it has accepted a higher one.
+        async Task<bool> VisitAsync(WalkPage page, ListRow row)
+        {
+            RegisterKey key = RegisterKey.Of(page.Space, page.Bucket, row.Name.Span);
+            bool isDone = true;
+            bool isHeld = engine.PartitionOf(key).PositionOf(target) >= 0;
+            foreach (RegisterEntry entry in row.Entries.Where(_ => isHeld).OrderBy(entry => entry.Ballot))
+            {
+                bool isVisited = false;
+                await job.TryAsync(key, async () => isVisited = await visitAsync(key, entry), stopping);
+                isDone &= isVisited;
+            }
+
+            return isDone;
+        }
+    }
+}
