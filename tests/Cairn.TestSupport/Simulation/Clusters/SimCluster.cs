@@ -14,13 +14,12 @@ namespace Cairn.TestSupport.Simulation.Clusters;
 internal sealed class SimCluster
 {
     private readonly HashSet<SimNode> _heldDown = [];
-    private readonly StoreMutation _mutation;
     private int _disksMade;
 
     public SimCluster(World world, int nodes, int drivesPerNode, StoreMutation mutation)
     {
         World = world;
-        _mutation = mutation;
+        Mutation = mutation;
         Wrap = mutation.Begin();
         Count = nodes;
         Network = new SimNetwork(world);
@@ -30,6 +29,8 @@ internal sealed class SimCluster
     }
 
     public World World { get; }
+
+    public StoreMutation Mutation { get; }
 
     public SimNetwork Network { get; }
 
@@ -90,7 +91,7 @@ internal sealed class SimCluster
     public SimDisk NewDisk()
     {
         SimDisk disk = new(World, "disk " + ++_disksMade);
-        _mutation.Spoil(disk);
+        Mutation.Spoil(disk);
         return disk;
     }
 

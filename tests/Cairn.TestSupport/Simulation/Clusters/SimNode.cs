@@ -348,7 +348,7 @@ internal sealed class SimNode
             Register = machinery.Register,
             Peers = nodes,
             Environment = environment,
-            Options = Options,
+            Options = Options with { WaitsForSpareShards = _cluster.Mutation.WaitsForSpareShards },
             HealPace = Pace,
             Logger = _cluster.World.Log,
             SmallestPart = 1,

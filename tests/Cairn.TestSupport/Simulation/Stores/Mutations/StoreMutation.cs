@@ -8,7 +8,7 @@ namespace Cairn.TestSupport.Simulation.Stores.Mutations;
 
 /// <summary>A deliberate fault of the protocol, put in between the store and its drives. The swarm must find it.</summary>
 /// <remarks>
-/// Purpose: proof that the simulation sees what it is there to see. Product code has no switch for any of them.
+/// Purpose: proof that the simulation sees what it is there to see. Only "ack-at-k" needs a switch in the product.
 /// What they stand for: the mutations of the protocol's model that can be made from below the object layer.
 /// </remarks>
 internal sealed record StoreMutation(string Name)
@@ -34,7 +34,15 @@ internal sealed record StoreMutation(string Name)
         new("skip-copy") { SkipWork = LayoutMistakes.FinishJointStage },
         new("early-quorums") { Distort = LayoutMistakes.UseNewQuorumsEarly },
         new("late-quorums") { Distort = LayoutMistakes.KeepOldQuorums },
+        new("early-erase") { ErasesEarly = true },
+        new("ack-at-k") { WaitsForSpareShards = false },
     ];
+
+    /// <summary>A restored drive is erased before its rebuild.</summary>
+    public bool ErasesEarly { get; private init; }
+
+    /// <summary>If false, the nodes of a cluster acknowledge a write that has only k shards.</summary>
+    public bool WaitsForSpareShards { get; private init; } = true;
 
     /// <summary>Returns the progress of the layout as the coordinator with that number sees it.</summary>
     public Func<int, LayoutProgress, LayoutProgress> Distort { get; private init; } = (_, progress) => progress;
