@@ -12,18 +12,18 @@ public static class LayoutInquiry
     /// <param name="links">Links that have not been started. They are disposed on return.</param>
     /// <param name="time">For the timeout.</param>
     /// <param name="stop">Cancels the inquiry.</param>
-    /// <returns>The copies of the nodes that responded in time.</returns>
-    public static async Task<AgreedDocument[]> AskAsync(
+    /// <returns>The votes of the nodes that responded in time, by their names.</returns>
+    public static async Task<Dictionary<string, AcceptorState>> AskAsync(
         IReadOnlyList<NodeLink> links, TimeProvider time, CancellationToken stop)
     {
         using CancellationTokenSource timeout = new(Timeout, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
-        AgreedDocument[] copies = await Task.WhenAll(links.Select(link => AskAsync(link, either.Token)));
+        AcceptorState[] votes = await Task.WhenAll(links.Select(link => AskAsync(link, either.Token)));
         stop.ThrowIfCancellationRequested();
-        return [.. copies.Where(copy => copy.Version > 0)];
+        return links.Select(link => link.Name!).Zip(votes).Where(vote => vote.Second.Document.Version > 0).ToDictionary();
     }
 
-    private static async Task<AgreedDocument> AskAsync(NodeLink link, CancellationToken cancellationToken)
+    private static async Task<AcceptorState> AskAsync(NodeLink link, CancellationToken cancellationToken)
     {
         try
         {
@@ -31,12 +31,12 @@ public static class LayoutInquiry
             await link.WaitConnectedAsync(cancellationToken);
             Frame request = FormationMessages.EncodeRequest(AgreementRequest.Peek(default));
             using CallReply reply = await link.CallAsync(request, cancellationToken);
-            return reply.IsOk ? AgreementCodec.DecodeReply(reply.Payload.Span).State.Document : AgreedDocument.None;
+            return reply.IsOk ? AgreementCodec.DecodeReply(reply.Payload.Span).State : AcceptorState.Empty;
         }
         catch (Exception e) when (e is OperationCanceledException or InvalidDataException)
         {
             // A node that does not respond, or whose response cannot be read, proves nothing.
-            return AgreedDocument.None;
+            return AcceptorState.Empty;
         }
         finally
         {

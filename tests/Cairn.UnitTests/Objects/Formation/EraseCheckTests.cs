@@ -10,13 +10,15 @@ namespace Cairn.UnitTests.Objects.Formation;
 
 public sealed class EraseCheckTests
 {
+    private static readonly LayoutDrive Third = new(new DriveId(Guid.NewGuid()), "third");
+
     [Theory]
     [InlineData("own", LayoutDuty.Active, true)]
     [InlineData("own", LayoutDuty.Leaving, true)]
     [InlineData("own", LayoutDuty.Left, false)]
     [InlineData("other", LayoutDuty.Active, true)]
-    [InlineData("other", LayoutDuty.Left, false)]
-    public async Task Node_erases_only_a_drive_that_has_left_its_newest_layout(string firstNode, LayoutDuty duty, bool isRefused)
+    [InlineData("other", LayoutDuty.Left, true)]
+    public async Task Node_erases_only_a_drive_that_has_left_an_agreed_layout(string firstNode, LayoutDuty duty, bool isRefused)
     {
         using ScratchDrives scratch = new(3);
         LayoutDrive first = new(Format(scratch.Paths[0]), firstNode);
@@ -68,11 +70,40 @@ public sealed class EraseCheckTests
         LayoutDrive other = new(new DriveId(Guid.NewGuid()), "other");
         LayoutDrive listed = new(Format(scratch.Paths[0]), "own");
         WriteLayout(scratch.Paths[0], version: 1, [other, listed]);
+        AcceptorState vote = Vote(version: 2, [other, Third, listed with { Duty = duty }]);
 
-        Exception? failure = await Record.ExceptionAsync(
-            () => CheckAsync(scratch, listed.Id, Document(version: 2, [other, listed with { Duty = duty }])));
+        Exception? failure = await Record.ExceptionAsync(() => CheckAsync(scratch, listed.Id, vote, vote));
 
         Assert.Equal(isRefused ? typeof(FormationException) : null, failure?.GetType());
+    }
+
+    [Fact]
+    public async Task Departure_that_no_majority_accepted_under_one_ballot_erases_nothing()
+    {
+        using ScratchDrives scratch = new(1);
+        LayoutDrive other = new(new DriveId(Guid.NewGuid()), "other");
+        LayoutDrive listed = new(Format(scratch.Paths[0]), "own");
+        LayoutDrive[] departed = [other, Third, listed with { Duty = LayoutDuty.Left }];
+        WriteLayout(scratch.Paths[0], version: 2, departed);
+        AcceptorState agreed = Vote(version: 1, [other, Third, listed]);
+        AcceptorState proposed = Vote(version: 2, departed);
+        AcceptorState retried = proposed with { Accepted = new Ballot(3, 1) };
+
+        await Assert.ThrowsAsync<FormationException>(() => CheckAsync(scratch, listed.Id));
+        await Assert.ThrowsAsync<FormationException>(() => CheckAsync(scratch, listed.Id, agreed, agreed));
+        await Assert.ThrowsAsync<FormationException>(() => CheckAsync(scratch, listed.Id, retried, agreed));
+        Assert.Single(await CheckAsync(scratch, listed.Id, proposed, agreed));
+    }
+
+    [Fact]
+    public async Task Departure_on_a_minority_of_the_drives_of_a_single_node_erases_nothing()
+    {
+        using ScratchDrives scratch = new(4);
+        LayoutDrive[] drives = [.. scratch.Paths.Select(path => new LayoutDrive(Format(path), "own"))];
+        Array.ForEach(scratch.Paths, path => WriteLayout(path, version: 1, drives));
+        WriteLayout(scratch.Paths[0], version: 2, [.. drives[..3], drives[3] with { Duty = LayoutDuty.Left }]);
+
+        await Assert.ThrowsAsync<FormationException>(() => CheckAsync(scratch, drives[3].Id));
     }
 
     [Fact]
@@ -80,14 +111,18 @@ public sealed class EraseCheckTests
     {
         using ScratchDrives scratch = new(1);
         DriveId listed = Format(scratch.Paths[0]);
-        AgreedDocument foreign = Document(version: 9, [new(new DriveId(Guid.NewGuid()), "other")]);
+        AcceptorState foreign = Vote(version: 9, [new(new DriveId(Guid.NewGuid()), "other")]);
 
         await Assert.ThrowsAsync<FormationException>(() => CheckAsync(scratch, listed));
         await Assert.ThrowsAsync<FormationException>(() => CheckAsync(scratch, listed, foreign));
     }
 
-    private static Task<DriveId[]> CheckAsync(ScratchDrives scratch, DriveId listed, params AgreedDocument[] others) =>
-        EraseCheck.RunAsync(scratch.Paths, [listed], () => Task.FromResult(others), TimeProvider.System);
+    private static Task<DriveId[]> CheckAsync(ScratchDrives scratch, DriveId listed, params AcceptorState[] votes)
+    {
+        string[] others = ["other", Third.Node];
+        return EraseCheck.RunAsync(
+            scratch.Paths, [listed], () => Task.FromResult(others.Zip(votes).ToDictionary()), TimeProvider.System);
+    }
 
     private static DriveId Format(string path)
     {
@@ -101,14 +136,15 @@ public sealed class EraseCheckTests
     private static string LayoutPath(string path) => Path.Combine(path, "documents", DriveAcceptorStore.Document);
 
     private static void WriteLayout(string path, long version, LayoutDrive[] drives) => File.WriteAllBytes(
-        LayoutPath(path), AgreementCodec.Encode(AcceptorState.Empty with { Document = Document(version, drives) }));
+        LayoutPath(path), AgreementCodec.Encode(Vote(version, drives)));
 
-    private static AgreedDocument Document(long version, LayoutDrive[] drives)
+    private static AcceptorState Vote(long version, LayoutDrive[] drives)
     {
         StoreLayout layout = new(version, drives, width: 1, standardParity: 0, reducedParity: 0, new ushort[StoreLayout.PartitionCount])
         {
             Progress = new() { HasBegun = true },
         };
-        return new(default, version, LayoutCodec.Encode(layout));
+        Ballot ballot = new((ulong)version, 1);
+        return new(ballot, ballot, new(default, version, LayoutCodec.Encode(layout)));
     }
 }
