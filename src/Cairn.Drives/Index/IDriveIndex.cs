@@ -3,6 +3,7 @@ namespace Cairn.Drives.Index;
 /// <summary>An ordered key-value store with atomic, durable batches.</summary>
 /// <remarks>
 /// Production uses RocksDB. The simulator uses a model that loses batches that were not durable at a crash.
+/// The keys of System that begin with "log" are reserved for the implementation.
 /// Concurrency: any number of readers; one writer at a time (the drive's committer).
 /// Failure: throws DriveIoException; after a failed write the index refuses all further writes (Poisoned).
 /// </remarks>

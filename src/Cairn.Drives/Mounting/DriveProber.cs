@@ -91,7 +91,10 @@ public static class DriveProber
     {
         string[] names = [.. Directory.EnumerateFileSystemEntries(path).Select(entry => Path.GetFileName(entry)!)];
         bool isEmpty = names.All(name => name == DriveFolders.LostAndFound);
-        bool isUnfinished = names.Contains(DriveFormatter.MarkName);
+
+        // Only a drive that was in use has shards or documents. Its marker is then a leftover from an earlier copy.
+        bool isUnfinished = names.Contains(DriveFormatter.MarkName)
+            && names.All(name => name is not (DriveFolders.Shards or DriveFolders.Documents));
 
         // Lock files remain after an attempt to open an empty folder, or after a formatting that was interrupted at its
         // start.

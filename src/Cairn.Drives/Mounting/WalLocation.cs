@@ -81,6 +81,13 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
             return;
         }
 
+        // The log's folder was moved to the requested location, where creating a log would delete it.
+        if (!isThere && wal is not null && old is { Token: not null } && await IsThereAsync(files, old with { Folder = wal }))
+        {
+            await RecordAsync(new WalPlace(wal, old.Token, MountPoints.Over(wal)));
+            return;
+        }
+
         if (isThere)
         {
             await closeAsync(old?.Folder);

@@ -47,8 +47,14 @@ internal sealed class NumberedFiles(string folder, string prefix)
     /// <summary>Removes a file; durable after <see cref="Sync"/>.</summary>
     public void Delete(long number) => OsFault.Guard(() => File.Delete(PathOf(number)));
 
+    /// <summary>Renames a file so that it is no longer listed; durable after <see cref="Sync"/>.</summary>
+    public void Quarantine(long number) =>
+        OsFault.Guard(() => File.Move(PathOf(number), Path.Combine(folder, "unused-" + NameOf(number)), overwrite: true));
+
     /// <summary>Makes earlier removals durable.</summary>
     public void Sync() => LinuxCalls.SyncDirectory(folder);
 
-    private string PathOf(long number) => Path.Combine(folder, prefix + number.ToString("x16", CultureInfo.InvariantCulture));
+    public string NameOf(long number) => prefix + number.ToString("x16", CultureInfo.InvariantCulture);
+
+    private string PathOf(long number) => Path.Combine(folder, NameOf(number));
 }

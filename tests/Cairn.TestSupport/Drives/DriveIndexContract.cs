@@ -58,7 +58,7 @@ internal static class DriveIndexContract
         await fixture.ReopenAsync();
         foreach (IndexFamily family in Families)
         {
-            Expect.Equal("k" + family, fixture.Walk(family, "", "z"));
+            Expect.Equal("k" + family, fixture.Walk(family, "", "log"));
         }
     }
 

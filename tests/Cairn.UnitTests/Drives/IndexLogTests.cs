@@ -109,13 +109,13 @@ public sealed class IndexLogTests : IDisposable
     public void Dropped_files_are_gone_and_the_others_are_read()
     {
         NumberedFiles files = new(_folder, IndexLog.FilePrefix);
-        using IndexLog log = new(files, new LogReader(files).Run((_, _) => { }), 1);
+        using IndexLog log = new(files, new LogReader(files).Run(files.List(), (_, _) => { }), 1);
         Append(log, 0, 3, Sevens(8));
         Assert.True(log.HasOlder);
         log.DropBefore(log.Newest);
         Assert.False(log.HasOlder);
         Assert.Equal(["k2"], Read().Keys);
-        log.DropAll();
+        log.DropBefore(log.Newest + 1);
         Assert.Empty(Files());
     }
 
@@ -171,7 +171,7 @@ public sealed class IndexLogTests : IDisposable
     private void Append(int first, int count, long fileBytes, byte[] value)
     {
         NumberedFiles files = new(_folder, IndexLog.FilePrefix);
-        using IndexLog log = new(files, new LogReader(files).Run((_, _) => { }), fileBytes);
+        using IndexLog log = new(files, new LogReader(files).Run(files.List(), (_, _) => { }), fileBytes);
         Append(log, first, count, value);
     }
 
@@ -197,7 +197,8 @@ public sealed class IndexLogTests : IDisposable
     private (List<string> Keys, LogEnd End) Read()
     {
         List<string> keys = [];
-        LogEnd end = new LogReader(new NumberedFiles(_folder, IndexLog.FilePrefix)).Run((record, size) => keys.AddRange(
+        NumberedFiles files = new(_folder, IndexLog.FilePrefix);
+        LogEnd end = new LogReader(files).Run(files.List(), (record, size) => keys.AddRange(
             LogRecord.Decode(record.Memory[LogRecord.HeaderSize..size]).Select(change => Text(change.Key.Span))));
         return (keys, end);
     }

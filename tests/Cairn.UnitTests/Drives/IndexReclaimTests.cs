@@ -152,6 +152,12 @@ public sealed class IndexReclaimTests
         {
             Assert.True(rounds < Count, "The collection does not end.");
         }
+
+        // Each checkpoint of the log adds a small table, and RocksDB merges those by itself.
+        while (index.IsCompacting)
+        {
+            await Task.Yield();
+        }
     }
 
     private static async Task AssertContentAsync(IDriveIndex index, int size, int deletedEach)

@@ -25,9 +25,37 @@ public sealed class RocksDbIndexTests
     {
         await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
         await fixture.PutAsync(IndexFamily.Heads, "a");
-        await fixture.ReopenAsync();
+        await fixture.CloseAsync();
         Assert.Empty(Directory.GetFiles(fixture.Folder, "log-*"));
+        await fixture.ReopenAsync();
+        Assert.Empty(((RocksDbIndex)fixture.Index).StaleFiles);
         Assert.Equal("value of a", await fixture.GetAsync(IndexFamily.Heads, "a"));
+    }
+
+    [Fact]
+    public async Task Missing_log_is_a_loss()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        await fixture.PutAsync(IndexFamily.Heads, "a");
+        await fixture.CrashAsync(folder => File.Delete(LogOf(folder)));
+        Assert.True(fixture.WasLossy);
+    }
+
+    [Fact]
+    public async Task Copy_of_a_loss_marker_that_was_recorded_is_no_loss()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        string marker = Path.Combine(fixture.Folder, "lost-writes");
+        LossMark.Put(fixture.Folder);
+        File.Copy(marker, marker + ".copy");
+        LossMark.Remove(fixture.Folder);
+        File.Move(marker + ".copy", marker);
+        await fixture.ReopenAsync();
+        Assert.False(fixture.WasLossy);
+
+        LossMark.Put(fixture.Folder);
+        await fixture.ReopenAsync();
+        Assert.True(fixture.WasLossy);
     }
 
     [Fact]
@@ -84,11 +112,7 @@ public sealed class RocksDbIndexTests
         // Closing moves the log into sorted files.
         await fixture.ReopenAsync();
         await fixture.CloseAsync();
-        foreach (string path in Directory.GetFiles(fixture.Folder, "*.sst"))
-        {
-            FlipByte(path);
-        }
-
+        FlipByte(LargestTableOf(fixture.Folder));
         await fixture.ReopenAsync();
         int faults = 0;
         for (int i = 0; i < 300; i++)
@@ -219,11 +243,7 @@ public sealed class RocksDbIndexTests
         await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
         await fixture.PutAsync(IndexFamily.Heads, [.. Enumerable.Range(0, 300).Select(i => "k" + i)]);
         await fixture.CloseAsync();
-        foreach (string path in Directory.GetFiles(fixture.Folder, "*.sst"))
-        {
-            FlipByte(path);
-        }
-
+        FlipByte(LargestTableOf(fixture.Folder));
         await fixture.ReopenAsync();
         DriveIoException fault = await Assert.ThrowsAsync<DriveIoException>(async () =>
         {
@@ -318,6 +338,10 @@ public sealed class RocksDbIndexTests
         Assert.Equal(isFound, value is not null);
         return isFound;
     }
+
+    // The smaller tables hold the log's checkpoint, without which the index does not open.
+    private static string LargestTableOf(string folder) =>
+        new DirectoryInfo(folder).GetFiles("*.sst").MaxBy(file => file.Length)!.FullName;
 
     private static string LogOf(string folder) =>
         Directory.GetFiles(folder, "log-*").Max(StringComparer.Ordinal)!;

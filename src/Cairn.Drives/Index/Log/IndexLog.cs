@@ -20,6 +20,7 @@ internal sealed class IndexLog : IDisposable
     private SafeFileHandle? _file;
     private long _offset;
     private long _oldest;
+    private long _sequence;
 
     /// <param name="files">The log's files.</param>
     /// <param name="end">Where the existing log ended. New records go to a new file.</param>
@@ -30,22 +31,25 @@ internal sealed class IndexLog : IDisposable
         _fileBytes = fileBytes;
         _oldest = end.OldestFile;
         Newest = end.NewestFile;
-        NextSequence = end.NextSequence;
+        _sequence = end.NextSequence;
     }
 
-    /// <summary>The sequence number of the next record.</summary>
-    public long NextSequence { get; private set; }
+    /// <summary>The stamp of new files. It is null if the index has no checkpoint, and no space to write one.</summary>
+    public Guid? Opening { get; init; }
+
+    /// <summary>The sequence number of the next batch, which follows the stamp if it begins a file.</summary>
+    public long NextSequence => NeedsFile && Opening is not null ? _sequence + 1 : _sequence;
 
     /// <summary>The number of the file that receives new records.</summary>
     public long Newest { get; private set; }
-
-    public bool HasFiles => _oldest <= Newest;
 
     /// <summary>Whether there are files before the newest that are waiting to be dropped.</summary>
     public bool HasOlder => Volatile.Read(ref _oldest) < Newest;
 
     /// <summary>The size of the file that records go to.</summary>
     public long OpenBytes => _file is null ? 0 : _offset;
+
+    private bool NeedsFile => _file is null || _offset >= _fileBytes;
 
     /// <summary>Continues the newest existing file, because that needs no free inode.</summary>
     /// <param name="intactBytes">Where its last intact record ends. A torn record after it is cut off.</param>
@@ -59,38 +63,31 @@ internal sealed class IndexLog : IDisposable
         LinuxCalls.SyncContent(file);
     }
 
-    /// <summary>Closes the newest file, so that it can be dropped. The next record begins another file.</summary>
-    /// <returns>The number of that next file.</returns>
-    public long Seal()
+    /// <summary>Begins another file, so that the earlier ones can be dropped. It is durable on return.</summary>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public void BeginFile()
     {
         Dispose();
-        return Newest + 1;
+        _file = _files.Create(Newest + 1);
+        _offset = 0;
+        if (Opening is { } opening)
+        {
+            Write(LogStamp.Encode(opening, _sequence));
+        }
+
+        Newest++;
     }
 
     /// <summary>Appends a record. Durable on return.</summary>
     /// <exception cref="DriveIoException">The record may not be durable.</exception>
     public void Append(ReadOnlySpan<byte> record)
     {
-        if (_file is null || _offset >= _fileBytes)
+        if (NeedsFile)
         {
-            _file?.Dispose();
-            _file = _files.Create(Newest + 1);
-            Newest++;
-            _offset = 0;
+            BeginFile();
         }
 
-        try
-        {
-            RandomAccess.Write(_file, record, _offset);
-        }
-        catch (Exception e) when (e is IOException or ObjectDisposedException)
-        {
-            throw OsFault.ToDriveException(e);
-        }
-
-        LinuxCalls.SyncContent(_file);
-        _offset += record.Length;
-        NextSequence++;
+        Write(record);
     }
 
     /// <summary>Removes the files below a number. Their rows must already be durable in RocksDB.</summary>
@@ -98,19 +95,32 @@ internal sealed class IndexLog : IDisposable
     {
         for (long old = _oldest; old < number; old++)
         {
-            // Sync each removal. If a file reappeared after a crash without its successors, it would restore old rows.
+            // Sync each removal. After a rollback, a file that reappeared without its successors would be replayed.
             _files.Delete(old);
             _files.Sync();
             Volatile.Write(ref _oldest, old + 1);
         }
     }
 
-    /// <summary>Removes all files. Appends must have stopped, and all rows must be durable in RocksDB.</summary>
-    public void DropAll() => DropBefore(Seal());
-
     public void Dispose()
     {
         _file?.Dispose();
         _file = null;
+    }
+
+    private void Write(ReadOnlySpan<byte> record)
+    {
+        try
+        {
+            RandomAccess.Write(_file!, record, _offset);
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException)
+        {
+            throw OsFault.ToDriveException(e);
+        }
+
+        LinuxCalls.SyncContent(_file!);
+        _offset += record.Length;
+        _sequence++;
     }
 }

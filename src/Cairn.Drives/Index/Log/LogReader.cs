@@ -21,11 +21,11 @@ internal sealed class LogReader(NumberedFiles files)
     private long _nextSequence = NoSequence;
     private long _intactBytes;
 
-    /// <param name="apply">Receives each record with its size, and takes ownership of the pooled buffer.</param>
+    /// <param name="numbers">The files that form the log, in order.</param>
+    /// <param name="apply">Receives each batch's record with its size, and takes ownership of the buffer.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
-    public LogEnd Run(Action<PooledBuffer<byte>, int> apply)
+    public LogEnd Run(long[] numbers, Action<PooledBuffer<byte>, int> apply)
     {
-        long[] numbers = files.List();
         if (numbers.Length == 0)
         {
             return new LogEnd(1, 0, 0, false);
@@ -69,7 +69,15 @@ internal sealed class LogReader(NumberedFiles files)
                 return isTorn;
             }
 
-            apply(bytes, size);
+            if (offset == 0 && LogStamp.Decode(bytes.Span[..size]) is not null)
+            {
+                bytes.Dispose();
+            }
+            else
+            {
+                apply(bytes, size);
+            }
+
             offset += size;
             _intactBytes = offset;
             _nextSequence = record.Sequence + 1;

@@ -66,6 +66,15 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
         }
     });
 
+    /// <summary>Stores a checkpoint durably. The rows that it declares durable must have been flushed.</summary>
+    /// <exception cref="DriveIoException">RocksDB or the device has failed, now or before.</exception>
+    public void Store(LogCheckpoint checkpoint, params IndexChange[] systemChanges)
+    {
+        IndexChange row = new(IndexFamily.System, LogCheckpoint.Key, checkpoint.Encode(), false);
+        RunUnlessFailed(() => handle.Write(_encoder.Encode([row, .. systemChanges]).Span));
+        handle.Flush(only: IndexFamily.System);
+    }
+
     /// <summary>Does one step of reclaiming space in packs.</summary>
     /// <exception cref="DriveIoException">RocksDB or the device has failed, now or before.</exception>
     public void Collect() => RunUnlessFailed(CollectPiece);

@@ -251,15 +251,16 @@ internal sealed unsafe class RocksDbHandle
     }
 
     /// <summary>Makes everything durable that was written before the call.</summary>
+    /// <param name="only">The family to flush, or null for all.</param>
     /// <exception cref="DriveIoException">The writes may not be durable, or the database is closed
     /// (Offline).</exception>
-    public void Flush()
+    public void Flush(IndexFamily? only = null)
     {
         Enter();
         nint options = RocksDbNative.FlushOptionsCreate();
         try
         {
-            foreach (nint family in _families)
+            foreach (nint family in only is { } one ? [Family(one)] : _families)
             {
                 byte* error = null;
                 RocksDbNative.Flush(Database, options, family, &error);

@@ -38,7 +38,7 @@ internal sealed class RocksDbIndex : IDriveIndex
     private readonly DevicePace _writePace = new(limit: 1);
     private readonly TaskCompletionSource _closed;
 
-    // A record is in the log before it is in the buffer. The log must not be sealed and dropped in between.
+    // A record is in the log before it is in the buffer. The log must not be dropped in between.
     private readonly AsyncLock _writeGate = new();
     private readonly ReclaimSchedule _schedule;
     private bool _isCollecting;
@@ -56,6 +56,7 @@ internal sealed class RocksDbIndex : IDriveIndex
         _log = opening.Log;
         _unstored = opening.Unstored;
         WasLossy = opening.WasLossy;
+        StaleFiles = opening.StaleFiles;
         IsLogOnly = opening.IsLogOnly;
         _environment = opening.Environment;
         _schedule = new ReclaimSchedule(_environment.Sizes);
@@ -69,6 +70,14 @@ internal sealed class RocksDbIndex : IDriveIndex
     /// This is reported each time the index is opened, until the LossMark is removed.
     /// </summary>
     public bool WasLossy { get; }
+
+    /// <summary>The names of the log files and manifests that did not belong to the index when it was opened.</summary>
+    public IReadOnlyList<string> StaleFiles { get; }
+
+    /// <summary>Whether RocksDB is rewriting files in the background, or is about to.</summary>
+    public bool IsCompacting =>
+        Enum.GetValues<IndexFamily>().Any(family => _handle.ReadProperty(family, "rocksdb.compaction-pending") != "0")
+        || _handle.ReadProperty(IndexFamily.System, "rocksdb.num-running-compactions") != "0";
 
     /// <summary>The index was opened with <see cref="RocksDbMode.LogOnly"/>.</summary>
     public bool IsLogOnly { get; }
@@ -146,6 +155,8 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     public async ValueTask WriteAsync(IndexBatch batch)
     {
+        using AsyncLock.Holder held = await _writeGate.AcquireAsync(CancellationToken.None);
+        DemandOpen();
         if (_failure is { } failure)
         {
             throw new DriveIoException(
@@ -164,7 +175,6 @@ internal sealed class RocksDbIndex : IDriveIndex
             throw new DriveIoException(DriveFault.Full, "The index needs free bytes and inodes to store its log.");
         }
 
-        using AsyncLock.Holder held = await _writeGate.AcquireAsync(CancellationToken.None);
         int size = LogRecord.SizeOf(batch);
         PooledBuffer<byte> record = BufferPool.Rent(size);
         LogRecord.Encode(batch, _log.NextSequence, record.Span[..size]);
@@ -212,9 +222,12 @@ internal sealed class RocksDbIndex : IDriveIndex
                 return false;
             }
 
-            bool isLogLarge = _log.OpenBytes >= _environment.Sizes.LogFileBytes / plan.Ratio;
-            long keptLog = isLogLarge ? _log.Seal() : _log.Newest;
-            round = CollectAsync(plan, keptLog, dropsLog: isLogLarge || _log.HasOlder);
+            if (_log.OpenBytes >= _environment.Sizes.LogFileBytes / plan.Ratio)
+            {
+                await _writeThread.RunAsync(() => TryInBackground(_log.BeginFile));
+            }
+
+            round = CollectAsync(plan, _log.Newest, dropsLog: _log.HasOlder);
             _checkpoint = round;
         }
 
@@ -270,10 +283,7 @@ internal sealed class RocksDbIndex : IDriveIndex
             await _writeThread.RunAsync(() => TryInBackground(() =>
             {
                 _buffer.Drain();
-                long[] emptied = _packs.TakeEmptied();
-                _handle.Flush();
-                _log.DropAll();
-                _packs.Drop(emptied);
+                Flush(_log.Newest + 1, isClosing: true);
             }));
         }
 
@@ -494,10 +504,7 @@ internal sealed class RocksDbIndex : IDriveIndex
             // This does not run on the append thread, because appends must not wait for the flush.
             await _threads.RunAsync(() => TryInBackground(() =>
             {
-                long[] emptied = _packs.TakeEmptied();
-                _handle.Flush();
-                _log.DropBefore(newest);
-                _packs.Drop(emptied);
+                Flush(newest, isClosing: false);
                 _environment.ReleaseFreedMemory();
             }));
         }
@@ -505,6 +512,19 @@ internal sealed class RocksDbIndex : IDriveIndex
         {
             // The drive's queue is full. The log keeps its files until the next write, or closing the index, tries
             // again.
+        }
+    }
+
+    /// <summary>Makes the drained rows durable, and drops the log files and packs that they no longer need.</summary>
+    private void Flush(long keptLog, bool isClosing)
+    {
+        long[] emptied = _packs.TakeEmptied();
+        _handle.Flush();
+        _packs.Drop(emptied);
+        if (isClosing || _log.HasOlder)
+        {
+            _buffer.Store(new LogCheckpoint(_log.Opening!.Value, keptLog, NeedsFile: !isClosing));
+            _log.DropBefore(keptLog);
         }
     }
 

@@ -9,6 +9,9 @@ namespace Cairn.Drives.Index.RocksDb;
 /// RocksDB's own log is disabled, so its families are not consistent with each other after a crash. Each row may be in
 /// any state that it had since the oldest remaining log file was started. Replaying the whole log in order brings every
 /// row to its latest value.
+/// Steps: (1) select the files that continue the index, and replay them; (2) record a loss, or else delete the other
+/// files; (3) flush RocksDB; (4) begin a file with a new stamp; (5) store the checkpoint that names it; (6) drop the
+/// replayed files. After a crash before (5), the next opening selects the same files.
 /// </remarks>
 internal sealed class RocksDbOpening
 {
@@ -40,6 +43,9 @@ internal sealed class RocksDbOpening
     /// </summary>
     public bool WasLossy { get; private init; }
 
+    /// <summary>The names of the log files and manifests that did not belong to the index.</summary>
+    public string[] StaleFiles { get; private init; } = [];
+
     /// <summary>The log's changes that were not written to RocksDB, because the index is read-only.</summary>
     public List<IndexChange>[]? Unstored { get; private init; }
 
@@ -65,6 +71,7 @@ internal sealed class RocksDbOpening
         RocksDbSizes sizes = settings.Environment.Sizes;
         DemandRoom(settings);
         NumberedFiles files = new(settings.WalDirectory ?? settings.Path, IndexLog.FilePrefix);
+        string[] manifests = ListStaleManifests(settings.Path);
         RocksDbHandle handle = RocksDbHandle.Open(settings, whenUnused);
         PackStore? packs = null;
         IndexLog? log = null;
@@ -74,7 +81,9 @@ internal sealed class RocksDbOpening
             bool isReadOnly = isLogOnly || settings.Mode == RocksDbMode.ReadOnly;
             packs = PackStore.Open(settings.Path, ReadPacks(handle), isReadOnly);
             RocksDbBuffer buffer = new(handle, new PackWriter(packs, handle.FindShard, sizes.PackBytes)) { IsReplay = true };
-            LogEnd end = new LogReader(files).Run((record, size) =>
+            LogSelection selection = Select(files, handle, settings); // (1)
+            string[] stale = [.. selection.Ignored.Select(files.NameOf), .. manifests];
+            LogEnd end = new LogReader(files).Run(selection.Replayed, (record, size) =>
             {
                 buffer.Add(record, size);
                 if (!isReadOnly && buffer.SizeBytes >= sizes.BufferBytes)
@@ -82,22 +91,23 @@ internal sealed class RocksDbOpening
                     buffer.Drain();
                 }
             });
-            if (!isReadOnly && end.IsLossy)
+            end = end with { IsLossy = end.IsLossy || selection.IsLossy };
+            if (settings.Mode != RocksDbMode.ReadOnly)
             {
-                LossMark.Put(settings.Path);
+                Tidy(files, selection, end, settings); // (2)
             }
 
-            log = new(files, end, isLogOnly ? long.MaxValue : sizes.LogFileBytes);
-            if (isLogOnly && log.HasFiles)
+            log = CreateLog(files, selection, end, settings);
+            if (isLogOnly && selection.Replayed.Length > 0)
             {
-                Resume(log, end);
+                log.Resume(end.IntactBytes);
             }
 
-            if (!isReadOnly && log.HasFiles)
+            if (!isReadOnly)
             {
                 buffer.Drain();
-                handle.Flush();
-                log.DropAll();
+                handle.Flush(); // (3)
+                Restart(log, files, buffer, end.IsLossy, hadStaleFiles: stale.Length > 0);
             }
 
             buffer.IsReplay = false;
@@ -105,6 +115,7 @@ internal sealed class RocksDbOpening
             {
                 Environment = settings.Environment,
                 WasLossy = end.IsLossy || LossMark.IsAt(settings.Path),
+                StaleFiles = stale,
                 Unstored = isReadOnly && !isLogOnly ? buffer.Sort() : null,
                 IsLogOnly = isLogOnly,
             };
@@ -120,17 +131,93 @@ internal sealed class RocksDbOpening
         }
     }
 
-    private static void Resume(IndexLog log, LogEnd end)
+    private static LogSelection Select(NumberedFiles files, RocksDbHandle handle, RocksDbSettings settings)
+    {
+        try
+        {
+            return LogSelection.Read(files, FindRow, isExternal: settings.WalDirectory is not null);
+        }
+        catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt && settings.Mode == RocksDbMode.ReadOnly)
+        {
+            // The rest of a damaged index is still worth reading, but the age of its log is unknown.
+            return new LogSelection(files.List(), IsLossy: true);
+        }
+
+        byte[]? FindRow(IndexKey key) => handle.TryGet(key.Family, key.Bytes.Span, BlockUse.NotKept, out byte[]? row) ? row : null;
+    }
+
+    private static void Tidy(NumberedFiles files, LogSelection selection, LogEnd end, RocksDbSettings settings)
     {
         // Records that follow a damaged one would never be read again.
-        if (end.IsLossy)
+        if (end.IsLossy && settings.Mode == RocksDbMode.LogOnly)
         {
             throw new DriveIoException(
                 DriveFault.Full, "Its log is damaged, and too few bytes or inodes are free to repair it. Free some.");
         }
 
-        log.Resume(end.IntactBytes);
+        if (end.IsLossy)
+        {
+            LossMark.Put(settings.Path);
+        }
+        else
+        {
+            Delete(files, selection.Ignored);
+        }
     }
+
+    private static IndexLog CreateLog(NumberedFiles files, LogSelection selection, LogEnd end, RocksDbSettings settings)
+    {
+        long lastDropped = (selection.Checkpoint?.FirstFile ?? 1) - 1;
+        if (settings.Mode == RocksDbMode.LogOnly)
+        {
+            // No checkpoint can be written, so the log must continue where the stored one expects it.
+            end = end with { NewestFile = selection.Replayed.LastOrDefault(lastDropped) };
+            return new IndexLog(files, end, long.MaxValue) { Opening = selection.Checkpoint?.Opening };
+        }
+
+        long newest = files.List().Append(lastDropped).Max();
+        end = end with { OldestFile = newest + 1, NewestFile = newest };
+        return new IndexLog(files, end, settings.Environment.Sizes.LogFileBytes) { Opening = Guid.NewGuid() };
+    }
+
+    private static void Restart(IndexLog log, NumberedFiles files, RocksDbBuffer buffer, bool isLossy, bool hadStaleFiles)
+    {
+        // After a loss, the files may hold the only copy of writes, for example of another copy of this drive.
+        if (isLossy)
+        {
+            Array.ForEach(files.List(), files.Quarantine);
+        }
+
+        // Stale shard files come with stale index files. Without the marker of a clean shutdown, the drive sweeps them.
+        IndexChange[] sweep = hadStaleFiles ? [new(IndexFamily.System, UnstampedLog.Stopped.Bytes, default, true)] : [];
+        long[] replayed = files.List();
+        log.BeginFile(); // (4)
+        buffer.Store(new LogCheckpoint(log.Opening!.Value, log.Newest, NeedsFile: true), sweep); // (5)
+        Delete(files, replayed); // (6)
+    }
+
+    // Each removal is synced, for the reason given in IndexLog.DropBefore.
+    private static void Delete(NumberedFiles files, long[] numbers)
+    {
+        foreach (long number in numbers)
+        {
+            files.Delete(number);
+            files.Sync();
+        }
+    }
+
+    // Each opening replaces the manifest. RocksDB ignores and deletes those that CURRENT does not name.
+    private static string[] ListStaleManifests(string folder) => OsFault.Guard<string[]>(() =>
+    {
+        string current = Path.Combine(folder, "CURRENT");
+        if (!PathStatus.IsFile(current))
+        {
+            return [];
+        }
+
+        IEnumerable<string> names = new DirectoryInfo(folder).GetFiles("MANIFEST-*").Select(file => file.Name);
+        return [.. names.Except([File.ReadAllText(current).Trim()])];
+    });
 
     // Opening writes tables, a manifest and messages, and RocksDB does not handle a failure to write its messages.
     private static void DemandRoom(RocksDbSettings settings)
