@@ -6,6 +6,9 @@ public readonly record struct DriveUsage(long TotalBytes, long FreeBytes)
     /// <summary>The drive refuses data for lack of bytes or inodes, or is about to. Deletes work.</summary>
     public bool IsFull { get; init; }
 
+    /// <summary>Null if the drive is not on a real file system, or its node runs an older release.</summary>
+    public DriveLocation? Location { get; init; }
+
     /// <summary>Zero if the file system has no limit, such as btrfs, or if the drive belongs to another node.</summary>
     public long TotalInodes { get; init; }
 

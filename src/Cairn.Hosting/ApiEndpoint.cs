@@ -101,7 +101,6 @@ public sealed class ApiEndpoint
                 Audit = parts.Audit,
                 Targets = targets,
                 Site = parts.Site,
-                Devices = new OwnDevices(parts.Setup?.FindMount),
                 CertificateEnd = parts.CertificateEnd,
                 ClusterCertificateEnd = parts.Cluster.CertificateEnd,
             },

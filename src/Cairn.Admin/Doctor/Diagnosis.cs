@@ -48,6 +48,7 @@ internal static class Diagnosis
             "resourceLow" or "resourceExhausted" => "limits",
             SafetyAdvice.NoRedundancy or SafetyAdvice.Unknown or "keyMissing" or "healing" => "safety",
             "codeChanging" or "codeChangePaused" or "codeChangeStuck" or "codeOutgrown" => "safety",
+            "diskShared" => "mounts",
             _ => "nodes",
         });
         return
@@ -57,7 +58,7 @@ internal static class Diagnosis
             new("clocks", [.. machines.SelectMany(FindClock)]),
             new("network", [.. machines.SelectMany(machine => FindLinks(machine, missing))]),
             new("drives", [.. told["drives"]]),
-            new("mounts", [.. machines.SelectMany(MountRules.FindInMounts)]),
+            new("mounts", [.. machines.SelectMany(MountRules.FindInMounts), .. told["mounts"]]),
             new("file systems", [.. machines.SelectMany(MountRules.FindInFileSystems)]),
             new("limits", [.. machines.SelectMany(FindLimits), .. told["limits"]]),
             new("memory", [.. machines.SelectMany(FindMemory)]),

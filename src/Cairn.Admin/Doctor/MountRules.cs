@@ -12,6 +12,20 @@ internal static class MountRules
         from finding in Judge([.. device])
         select new Advice(finding.Code, NameOf(machine, device), finding.Message, finding.Urgency);
 
+    /// <summary>Reports a shared disk, unless the finding about a shared file system covers all its drives.</summary>
+    public static IEnumerable<Advice> FindSharedDisk(VerdictReport verdict, IEnumerable<MachineReport> machines)
+    {
+        if (verdict.DrivesOnOneDevice is { } count
+            && machines.SelectMany(machine => machine.Mounts.CountBy(one => one.Device)).All(one => one.Value < count))
+        {
+            yield return new Advice(
+                "diskShared",
+                "Drives",
+                $"{count} drives share one disk, so they fail together. Compare their paths with lsblk. {Move}",
+                Diagnosis.Warn);
+        }
+    }
+
     public static IEnumerable<Advice> FindInFileSystems(MachineReport machine) =>
     [
         .. from kind in machine.Mounts.GroupBy(mount => mount.FileSystem)
@@ -33,7 +47,7 @@ internal static class MountRules
             yield return (
                 "mountShared",
                 $"These {sameDevice.Length} drives share one file system, "
-                    + $"so they fail together, and the same free space is counted for each of them. {Move}",
+                    + $"so they fail together and share its free space. {Move}",
                 Diagnosis.Warn);
         }
         else if (sameDevice[0].MountPoint == "/")

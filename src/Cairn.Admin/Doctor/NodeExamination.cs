@@ -1,6 +1,7 @@
 using Cairn.Admin.Calls;
 using Cairn.Admin.Status;
 using Cairn.Client.Admin;
+using Cairn.Objects.Layout;
 
 namespace Cairn.Admin.Doctor;
 
@@ -16,7 +17,8 @@ internal static class NodeExamination
             .ToDictionary(drive => drive.Id, drive => drive.Path!);
         return new NodeAdvice(advice, paths)
         {
-            DrivesOnOneDevice = reading.Devices.CountBy(drive => drive.Value).Select(device => device.Value).DefaultIfEmpty().Max(),
+            DrivesOnOneDevice = new DriveConditions { Space = reading.Space }.FindSharedDisks(services.Cluster.Layout)
+                .Select(sharing => sharing.Length).DefaultIfEmpty().Max(),
             CodeChangeWaitsFor = reading.Cluster.Layout.CodeChange?.WaitsFor,
             CanEncrypt = services.Store.MasterKeys?.GetReport().Keys.Count > 0,
             CanDecrypt = reading.Keys is { Missing.Count: 0, Unknown: not null } ? null : reading.Keys.Missing.Count == 0,

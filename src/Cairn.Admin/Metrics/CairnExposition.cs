@@ -176,6 +176,9 @@ public static class CairnExposition
             writer.Add(1, ("node", node.Name), ("drive", drive.Id), ("path", drive.Path ?? ""), ("state", drive.State));
         }
 
+        CapacityReport capacity = reading.ComputeCapacity(default);
+        writer.Write(CairnMetrics.CapacityUsed, capacity.RawUsed);
+        writer.Write(CairnMetrics.CapacityFree, capacity.Raw - capacity.RawUsed);
         WriteDrives(writer, CairnMetrics.DriveUsed, reading, drive => drive.UsedBytes);
         WriteDrives(writer, CairnMetrics.DriveFree, reading, drive => drive.FreeBytes);
         WriteDrives(writer, CairnMetrics.DriveFull, reading, drive => Flag(drive.IsFull));

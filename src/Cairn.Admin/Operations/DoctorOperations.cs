@@ -51,7 +51,12 @@ internal static class DoctorOperations
         MachineReport[] machines = [.. answers.Given.Select(given => given.Answer)];
         MissingNode[] missing = [.. answers.Missing.UnionBy(settings.Missing, node => node.Node)];
         VerdictReport verdict = await judging;
-        Advice[] advice = [.. verdict.Advice, .. SafetyAdvice.FindOutgrownCode(call.Services.Cluster.Layout)];
+        Advice[] advice =
+        [
+            .. verdict.Advice,
+            .. SafetyAdvice.FindOutgrownCode(call.Services.Cluster.Layout),
+            .. MountRules.FindSharedDisk(verdict, machines),
+        ];
         DoctorCheck[] checks =
             Diagnosis.Compute(machines, [.. settings.Given.Select(given => given.Answer)], missing, advice);
         if (await TablesBucketAdvice.FindAsync(call) is { Length: > 0 } open)

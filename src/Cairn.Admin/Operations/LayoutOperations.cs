@@ -3,7 +3,9 @@ using Cairn.Admin.Status;
 using Cairn.Client.Admin;
 using Cairn.Http.Errors;
 using Cairn.Objects.Formation;
+using Cairn.Objects.Jobs;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Safety;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Admin.Operations;
@@ -36,13 +38,14 @@ internal static class LayoutOperations
     public static async Task<S3Error?> PlanAsync(AdminCall call)
     {
         LayoutChangeRequest request = await call.ReadAsync(AdminJson.Default.LayoutChangeRequest);
+        Task<PlanFacts> facts = ReadFactsAsync(call);
         LayoutAnswer answer = await LayoutOf(call).PlanAsync(await ReadWishAsync(call, request), call.Cancellation);
         if (ErrorOf(answer) is { } error)
         {
             return error;
         }
 
-        LayoutPlanReport plan = LayoutReports.Of(answer.Plan!, LayoutOf(call));
+        LayoutPlanReport plan = LayoutReports.Of(answer.Plan!, await facts, LayoutOf(call).IsCodeFixed);
         Dictionary<string, long?> stored = plan.Drives.Index().ToDictionary(
             drive => drive.Item.Id, drive => answer.Plan!.Forecast?.StoredBytes[drive.Index]);
         LayoutState? state = await LayoutOf(call).GetAsync(call.Cancellation);
@@ -53,11 +56,13 @@ internal static class LayoutOperations
     public static async Task<S3Error?> ApplyAsync(AdminCall call)
     {
         LayoutChangeRequest request = await call.ReadAsync(AdminJson.Default.LayoutChangeRequest);
+        Task<PlanFacts> reading = ReadFactsAsync(call);
         LayoutWish wish = await ReadWishAsync(call, request);
+        PlanFacts before = await reading;
         LayoutAnswer answer = await LayoutOf(call).ApplyAsync(wish, request.Epoch, call.Cancellation);
         return ErrorOf(answer)
             ?? await call.AnswerAsync(
-                LayoutReports.Of(answer.Plan!, LayoutOf(call)), AdminJson.Default.LayoutPlanReport);
+                LayoutReports.Of(answer.Plan!, before, LayoutOf(call).IsCodeFixed), AdminJson.Default.LayoutPlanReport);
     }
 
     public static Task<S3Error?> StopAsync(AdminCall call) => StopAsync(call, isStopped: true);
@@ -78,6 +83,15 @@ internal static class LayoutOperations
     private static LayoutAdministration LayoutOf(AdminCall call) => call.Services.Layout
         ?? throw new S3Exception(S3Error.NotImplemented.Because("The layout of this store is fixed and cannot be changed."));
 
+    private static async Task<PlanFacts> ReadFactsAsync(AdminCall call)
+    {
+        Task<StoreSafety> safety = call.Services.Store.Safety.ReadAsync(call.Services.Questions, call.Cancellation);
+        IReadOnlyList<NodeJobs> nodes = await call.Services.Jobs.AskAsync(call.Cancellation);
+        ILookup<string, string> paths =
+            nodes.SelectMany(node => node.Drives ?? []).ToLookup(drive => drive.Drive, drive => drive.Path);
+        return new PlanFacts(await safety, paths);
+    }
+
     private static async Task<LayoutWish> ReadWishAsync(AdminCall call, LayoutChangeRequest request) => new()
     {
         Added = request.Add,
@@ -87,6 +101,8 @@ internal static class LayoutOperations
         Zones = request.Zones,
         Code = request.Code,
         KeepsCode = request.KeepCode,
+        HasFailedDrive =
+            call.Services.Store.Healing.GetStatus().Drives.Any(one => one.State is "offline" or "poisoned"),
         Space = await LayoutSpace.ReadAsync(call.Services, call.Cancellation),
     };
 }

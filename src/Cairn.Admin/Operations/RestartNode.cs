@@ -3,6 +3,7 @@ using Cairn.Admin.Live;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
 using Cairn.Http.Errors;
+using Cairn.Objects.Safety;
 using Cairn.Telemetry;
 using Microsoft.AspNetCore.Http;
 
@@ -53,6 +54,7 @@ internal static class RestartNode
     }
 
     /// <summary>What this node knows that stands against a restart. Each node knows its own drives and repairs best.</summary>
+    /// <remarks>A node of an older release that asks relies on this alone.</remarks>
     public static async ValueTask<TurnAnswer> JudgeAsync(AdminServices services, CancellationToken cancellationToken)
     {
         ReadinessReport readiness = await services.Readiness.RunAsync(cancellationToken);
@@ -61,27 +63,34 @@ internal static class RestartNode
         [
             .. from node in status.Nodes
                where node.Drives.Count > 0 && node is not { State: "active", IsSuspect: false }
-               select $"{node.Name} is not in service.",
+               select RestartVerdict.DescribeAbsent(node.Name),
         ];
         string[] waitsFor = services.Serving.RestartRequested.IsCompleted || !readiness.IsReady
-            ? [$"{status.AnsweredBy} is not in service."]
+            ? [RestartVerdict.DescribeAbsent(status.AnsweredBy)]
             : unfit.Length > 0 || status.IsWhole ? unfit
-            : ["A drive is offline or is still catching up on writes that it missed."];
+            : [RestartVerdict.Healing];
         return new TurnAnswer(status.Instance, waitsFor);
     }
 
     // Nodes whose drives have left the store do not count: after a restart they would wait to be taken in again.
     private static async Task<RestartReport> AskAllAsync(AdminCall call)
     {
-        NodeAnswers<TurnAnswer> answers = await Topics.Turn.AskAsync(call);
+        Task<NodeAnswers<TurnAnswer>> asking = Topics.Turn.AskAsync(call);
+        RestartVerdict verdict =
+            await call.Services.Store.Safety.ReadRestartAsync(call.Services.Questions, call.Cancellation);
+        NodeAnswers<TurnAnswer> answers = await asking;
         Func<string, bool> counts = call.Services.Cluster.Layout.HasNode;
         (string Node, TurnAnswer Answer)[] given = [.. answers.Given.Where(one => counts(one.Node))];
         IEnumerable<string> silent = answers.Missing.Where(node => counts(node.Node)).Select(node => node.IsOlder
             ? $"{node.Node} runs an older release: use 'cairn admin restart --rolling'."
-            : $"{node.Node} is not in service.");
+            : RestartVerdict.DescribeAbsent(node.Node));
         return new RestartReport(
             given.ToDictionary(one => one.Node, one => one.Answer.Instance),
-            [.. silent.Union(given.SelectMany(one => one.Answer.WaitsFor))],
-            call.Request.Time.GetUtcNow());
+            [.. silent.Union(verdict.WaitsFor).Union(given.SelectMany(one => one.Answer.WaitsFor))],
+            call.Request.Time.GetUtcNow())
+        {
+            IsVerified = verdict.IsVerified,
+            Warnings = verdict.Warnings,
+        };
     }
 }

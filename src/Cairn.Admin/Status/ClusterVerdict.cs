@@ -56,7 +56,7 @@ internal static class ClusterVerdict
         {
             Code = Rules.First(rule => rule.Applies(safety, advice)).Code,
             Safety = Describe(facts, hasSiteQuorum: !Has(advice, "siteQuorumLost")),
-            SpareShards = safety.Reads?.Drives ?? 0,
+            SpareShards = safety.SpareShards,
             ParityShards = quorum.ParityShards,
             DrivesOnOneDevice = shared > 1 ? shared : null,
             Partitions = quorum.Partitions,
@@ -96,11 +96,9 @@ internal static class ClusterVerdict
 
     private static ZoneReport[] DescribeZones(VerdictFacts facts, bool canWrite)
     {
-        ILookup<string, long?> sizes = facts.Members.SelectMany(node => node.Drives)
-            .ToLookup(drive => drive.Id, drive => drive.UsedBytes + drive.FreeBytes);
         return ZoneReports.Describe(
             facts.Safety.Zones.Select(zone => zone with { WritesSurvive = zone.WritesSurvive && canWrite }),
-            ZoneCapacity.FindPresentLimits(facts.Safety.Layout, drive => sizes[drive.Id.ToString()].FirstOrDefault()));
+            ZoneCapacity.FindPresentLimits(facts.Safety.Layout, facts.Safety.Drives.Space.FindShareBytes));
     }
 
     private static bool? CanDecrypt(NodeAdvice[] nodes)

@@ -50,11 +50,24 @@ internal static class LayoutReports
         ],
     };
 
-    public static LayoutPlanReport Of(LayoutPlan plan, LayoutAdministration administration) => new()
+    public static LayoutPlanReport Of(LayoutPlan plan, PlanFacts facts, Func<StoreLayout, bool> isCodeFixed)
+    {
+        // Only the plan knows the new drives.
+        DriveConditions drives = facts.Safety.Drives with { Space = plan.Space ?? new StoreSpace() };
+        LayoutPlanReport report = Describe(plan, drives, facts.Paths) with
+        {
+            Before = SummarizePresent(facts.Safety, isCodeFixed(plan.Present)),
+            After = SummarizeTarget(plan.Layout, drives, isCodeFixed(plan.Layout)),
+        };
+        return report with { Warnings = [.. PlanWarnings.Find(plan, report, facts.Safety, drives)] };
+    }
+
+    private static LayoutPlanReport Describe(
+        LayoutPlan plan, DriveConditions drives, ILookup<string, string> paths) => new()
     {
         Epoch = plan.Base,
         Moves = plan.Moves.Count,
-        MayFail = MoveTolerance.Compute(plan.Layout) switch
+        MayFail = MoveTolerance.Compute(plan.Layout, drives) switch
         {
             FailureUnit.Zone => "zone",
             FailureUnit.Node => "node",
@@ -62,8 +75,6 @@ internal static class LayoutReports
             _ => "nothing",
         },
         Warning = SafetyAdvice.DescribeWeakPoint(plan.Layout),
-        Before = Summarize(plan.Present, plan.Space, administration),
-        After = Summarize(plan.Layout, plan.Space, administration),
         ChangesCode = plan.ChangesCode,
         ReencodeBytes = plan.ChangesCode ? plan.Forecast?.ObjectBytes : null,
         NeededBytes = plan.Forecast?.NeededBytes.Sum(),
@@ -77,6 +88,7 @@ internal static class LayoutReports
                 Fair = plan.Shares[number].Fair,
                 NeededBytes = plan.Forecast?.NeededBytes[number],
                 FreeBytes = FindSpace(plan.Space, drive)?.FreeBytes,
+                Path = paths[drive.Id.ToString()].FirstOrDefault() ?? drives.Space.FindPath(drive.Id),
             }),
         ],
         Transfers =
@@ -130,22 +142,39 @@ internal static class LayoutReports
         return change;
     }
 
-    private static LayoutSummary Summarize(StoreLayout layout, StoreSpace? space, LayoutAdministration administration)
+    private static LayoutSummary SummarizePresent(StoreSafety safety, bool isCodeFixed)
     {
-        MarginsOfLayout margins = MarginsOfLayout.ComputeTarget(layout);
-        IReadOnlyList<string> limits =
-            ZoneCapacity.FindTargetLimits(layout, drive => FindSpace(space, drive)?.TotalBytes);
+        StoreLayout layout = safety.Layout;
+        IReadOnlyList<string> limits = ZoneCapacity.FindPresentLimits(layout, safety.Drives.Space.FindShareBytes);
+        return new LayoutSummary
+        {
+            Code = (layout.CodeChange?.OldStandard ?? layout.Standard).ToString(),
+            ReducedCode = (layout.CodeChange?.OldReduced ?? layout.ReducedRedundancy).ToString(),
+            IsCodeFixed = isCodeFixed,
+            UsableBytes = safety.Drives.Space.ComputePresentUsableBytes(layout),
+            Reads = Describe(safety.Reads ?? default),
+            Writes = Describe(safety.Writes ?? default),
+            Zones = safety.Zones.Count == 0 ? null : ZoneReports.Describe(safety.Zones, limits),
+        };
+    }
+
+    private static LayoutSummary SummarizeTarget(StoreLayout layout, DriveConditions drives, bool isCodeFixed)
+    {
+        MarginsOfLayout margins = MarginsOfLayout.ComputeTarget(layout, drives);
+        IReadOnlyList<string> limits = ZoneCapacity.FindTargetLimits(layout, drives.Space.FindShareBytes);
         return new LayoutSummary
         {
             Code = layout.Standard.ToString(),
             ReducedCode = layout.ReducedRedundancy.ToString(),
-            IsCodeFixed = administration.IsCodeFixed(layout),
-            UsableBytes = space?.ComputeUsableBytes(layout),
-            Reads = new FailureMargin(margins.Reads.Drives, margins.Reads.Nodes, margins.Reads.Zones),
-            Writes = new FailureMargin(margins.Writes.Drives, margins.Writes.Nodes, margins.Writes.Zones),
+            IsCodeFixed = isCodeFixed,
+            UsableBytes = drives.Space.ComputeUsableBytes(layout),
+            Reads = Describe(margins.Reads),
+            Writes = Describe(margins.Writes),
             Zones = margins.Zones.Count == 0 ? null : ZoneReports.Describe(margins.Zones, limits),
         };
     }
+
+    private static FailureMargin Describe(Margin margin) => new(margin.Drives, margin.Nodes, margin.Zones);
 
     private static DriveSpace? FindSpace(StoreSpace? space, LayoutDrive drive) =>
         space is not null && space.Drives.TryGetValue(drive.Id, out DriveSpace known) ? known : null;

@@ -6,6 +6,7 @@ using Cairn.Objects;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Usage;
 using Cairn.Primitives.Resources;
 using Cairn.Security.Limits;
@@ -31,8 +32,8 @@ public sealed record MetricReading(
 
     public IReadOnlyList<Allowance> Allowances { get; init; } = [];
 
-    /// <summary>The devices of this node's drives, by the ids of the drives.</summary>
-    public IReadOnlyDictionary<string, string> Devices { get; init; } = new Dictionary<string, string>();
+    /// <summary>The sizes and locations of the drives of all nodes.</summary>
+    public StoreSpace Space { get; init; } = new();
 
     public MachineReading? Machine { get; init; }
 
@@ -90,18 +91,16 @@ public sealed record MetricReading(
     /// <summary>This node's calls to a drive.</summary>
     public DriveCallCounts CallsOf(DriveStatus drive) => _healing.GetValueOrDefault(drive.Id)?.Calls ?? default;
 
-    /// <summary>The room on all drives that tell their size.</summary>
+    /// <summary>Adds up the drives that report their size. Each file system counts once.</summary>
     public CapacityReport ComputeCapacity(DateTimeOffset now)
     {
-        var byKnown = Drives.ToLookup(pair => pair.Drive is { UsedBytes: not null, FreeBytes: not null });
-        DriveStatus[] disks = [.. byKnown[true].Select(pair => pair.Drive).DistinctBy(one => Devices.GetValueOrDefault(one.Id, one.Id))];
-        long used = disks.Sum(drive => drive.UsedBytes!.Value);
-        long raw = used + disks.Sum(drive => drive.FreeBytes!.Value);
+        (long raw, long free) = DriveSpace.Sum(Space.Drives.Values);
+        long used = raw - free;
         double share = CodeChangeReports.GetDataShare(Cluster.Layout);
         return new CapacityReport((long)(raw * share), (long)(used * share), raw, used)
         {
             AsOf = now,
-            Missing = [.. byKnown[false].Select(pair => pair.Node.Name).Distinct()],
+            Missing = [.. Drives.Where(pair => pair.Drive.FreeBytes is null).Select(pair => pair.Node.Name).Distinct()],
         };
     }
 }

@@ -4,6 +4,7 @@ using Cairn.Federation.Running;
 using Cairn.Http.Tracing;
 using Cairn.Objects;
 using Cairn.Objects.Jobs;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Memory;
@@ -51,8 +52,6 @@ public sealed class MetricSource(
     /// <summary>Null: the store is no site.</summary>
     public Site? Site { get; init; }
 
-    public OwnDevices Devices { get; init; } = new(findMount: null);
-
     /// <summary>Of replication rules.</summary>
     public RemoteTargets? Targets { get; init; }
 
@@ -81,12 +80,12 @@ public sealed class MetricSource(
         QuorumStatus quorum = await store.ReadQuorumStatusAsync(withoutOwnDrives: false, CancellationToken.None);
 
         ClusterStatus status = cluster.Create([jobs.Own], ready);
-        Dictionary<string, string> devices = await Devices.FindAsync(status.Nodes.SelectMany(node => node.Drives));
+        StoreSpace space = store.Safety.GetSpace();
         BackupReport? backup = quorum.CanRead ? await TryReadBackupAsync() : null;
         return new MetricReading(status, ready, quorum, store.Healing.GetStatus(), ProcessReading.Take())
         {
             Requests = requests,
-            Devices = devices,
+            Space = space,
             Keys = store.GetKeyCoverage(),
             ExpiryDelay = time.GetUtcNow() - time.GetExpiryTime(),
             Shortages = readiness.Resources.FindShortages(),

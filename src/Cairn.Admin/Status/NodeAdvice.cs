@@ -9,7 +9,7 @@ namespace Cairn.Admin.Status;
 internal sealed record NodeAdvice(
     [property: JsonRequired] IReadOnlyList<Advice> Advice, [property: JsonRequired] IReadOnlyDictionary<string, string> DrivePaths)
 {
-    /// <summary>The largest number of the node's drives on one device.</summary>
+    /// <summary>The largest number of drives on one disk, as far as the node knows.</summary>
     public int DrivesOnOneDevice { get; init; }
 
     /// <summary>What keeps a change of the erasure code from finishing, as far as the node knows, or null.</summary>

@@ -36,12 +36,15 @@ public sealed class Confirmation
 
     /// <summary>Asks in any case. It serves commands that have their own <c>--yes</c>.</summary>
     /// <param name="consequence">Complete sentences that say what the step does.</param>
-    public static bool Ask(string consequence) => Ask(consequence, Console.In, Console.Error);
+    public static bool Ask(string consequence) => AskToContinue($"{consequence} This cannot be undone.");
 
-    internal static bool Ask(string consequence, TextReader input, TextWriter output)
+    /// <summary>Asks after a warning about a step that can be undone.</summary>
+    internal static bool AskToContinue(string warning) => Ask(warning, Console.In, Console.Error);
+
+    internal static bool Ask(string warning, TextReader input, TextWriter output)
     {
-        output.WriteLine(SafeText.Of(consequence));
-        output.Write("This cannot be undone. Continue? [y/N] ");
+        output.WriteLine(SafeText.Of(warning));
+        output.Write("Continue? [y/N] ");
         if (input.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES")
         {
             return true;

@@ -55,6 +55,7 @@ internal static class LayoutComparisonText
             .. units.Where(part => part.Count > 0)
                 .Select(part => $"{part.Count} {part.Unit}{(part.Count == 1 ? "" : "s")}"),
         ];
-        return parts.Length == 0 ? "no failure" : string.Join(" or ", parts);
+        string exception = margin.Drives == 0 ? ", but no disk" : "";
+        return parts.Length == 0 ? "no failure" : string.Join(" or ", parts) + exception;
     }
 }

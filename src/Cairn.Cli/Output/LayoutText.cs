@@ -80,7 +80,7 @@ internal static class LayoutText
                 : $"Reads and writes continue if one {SafeText.Of(unit)} fails during the change");
         }
 
-        if (plan.Warning is { } warning)
+        foreach (string warning in (plan.Warnings ?? []).Prepend(plan.Warning).OfType<string>())
         {
             output.WriteLine($"Warning: {SafeText.Of(warning)}");
         }
@@ -153,7 +153,7 @@ internal static class LayoutText
 
     private static void Write(IReadOnlyList<LayoutDriveReport> drives, bool hasFair, TextWriter output)
     {
-        string[] planned = hasFair ? ["FAIR SHARE", "NEEDS", "FREE"] : ["", "", ""];
+        string[] planned = hasFair ? ["FAIR SHARE", "NEEDS", "FREE", "PATH"] : ["", "", "", ""];
         var table = new TextTable(["DRIVE", "NODE", "ZONE", "WEIGHT", "STATE", "HOLDS", "WILL HOLD", .. planned]);
         foreach (LayoutDriveReport drive in drives)
         {
@@ -167,7 +167,8 @@ internal static class LayoutText
                 Text(drive.WillHold),
                 drive.Fair is { } fair ? Text(fair) : "",
                 hasFair ? Size(drive.NeededBytes) : "",
-                hasFair ? Size(drive.FreeBytes) : "");
+                hasFair ? Size(drive.FreeBytes) : "",
+                hasFair ? SafeText.Of(drive.Path ?? "-") : "");
         }
 
         table.Write(output);

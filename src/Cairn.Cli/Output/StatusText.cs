@@ -6,7 +6,7 @@ namespace Cairn.Cli.Output;
 /// <summary>A cluster's status for people.</summary>
 internal static class StatusText
 {
-    public static void Write(ClusterStatus status, TextWriter output)
+    public static void Write(ClusterStatus status, VerdictReport? verdict, TextWriter output)
     {
         LayoutStatus layout = status.Layout;
         output.WriteLine($"Deployment {status.Deployment}, as seen by {status.AnsweredBy}");
@@ -19,8 +19,13 @@ internal static class StatusText
 
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"Layout {layout.Epoch}: {codes}; {(status.IsWhole ? "healthy" : "not healthy")}"
+            $"Layout {layout.Epoch}: {codes}; {DescribeHealth(status, verdict)}"
             + $"{(status.CanWrite == false ? "; writes are refused" : "")}"));
+        if (verdict is not (null or { Code: "well" }))
+        {
+            output.WriteLine($"{VerdictText.Summarize(verdict)} See 'cairn admin verdict'.");
+        }
+
         foreach (ReadinessReason reason in status.Reasons ?? [])
         {
             output.WriteLine(reason.Message);
@@ -49,6 +54,20 @@ internal static class StatusText
         nodes.Write(output);
         WriteDrives(status, output);
         JobText.Write(status.Nodes, output);
+    }
+
+    // Upgrade scripts wait for the word "healthy", so problems that do not concern the drives must not withhold it.
+    private static string DescribeHealth(ClusterStatus status, VerdictReport? verdict)
+    {
+        bool hasFault = !status.IsWhole
+            || verdict?.Advice.Any(one => one.Code is "driveFailing" or "linkDown" or "healing") == true;
+        return (hasFault, verdict) switch
+        {
+            (false, null or { Safety: null } or { Code: "unknown" }) => "healthy as far as this node knows",
+            (false, { Code: "well" }) => "healthy",
+            (false, { Code: "noRedundancy" or "serviceFailing" }) => "healthy drives",
+            _ => "not healthy",
+        };
     }
 
     private static string DescribeCodes(int width, int standardParity, int reducedParity) => string.Create(

@@ -12,6 +12,8 @@ internal static class VerdictText
         "well" when verdict.ParityShards == 0 => "The store works, but it keeps one copy of each object: one lost drive loses data.",
         "well" when verdict.Advice.Count > 0 => "The store is healthy, but there are warnings.",
         "well" => "All is well.",
+        "degraded" when verdict.Safety is { ReducedReads: null } =>
+            $"The store is degraded. {DescribeReads(verdict.Safety)}",
         "degraded" => "Objects can be read and written, but the store is degraded.",
         "unknown" => "The health of a part of the store is unknown.",
         "serviceFailing" => "Objects can be read and written, but tables, replication, events or backups are failing.",
@@ -20,7 +22,7 @@ internal static class VerdictText
         "writesAtRisk" => $"If one more drive fails, writes to {Count(verdict.PartitionsAtRisk, verdict)} will stop.",
         "keyMissing" => "Some encrypted objects cannot be read, because a master key is missing.",
         "writesFail" => $"Writes to {Count(verdict.PartitionsWithoutWrites, verdict)} are refused. "
-            + (verdict.Safety is { Reads: null } ? "Some reads may fail too." : "All reads still work."),
+            + DescribeReads(verdict.Safety),
         "siteQuorumLost" => "Writes are refused, because too few of the other sites are connected.",
         "readsFail" => $"{Count(verdict.PartitionsWithoutReads, verdict)} cannot be read: too few drives are responding.",
         "dataLost" => "Some data cannot be rebuilt.",
@@ -35,7 +37,7 @@ internal static class VerdictText
             $"{verdict.SpareShards} of {verdict.ParityShards} redundant shards are available for the least protected data."));
         if (verdict.Safety is { } safety)
         {
-            Write(safety, output);
+            Write(safety, verdict.DrivesOnOneDevice is null ? "a drive" : "a disk", output);
         }
 
         if (verdict.DrivesOnOneDevice is { } shared)
@@ -61,15 +63,29 @@ internal static class VerdictText
         }
     }
 
-    private static void Write(SafetyReport safety, TextWriter output)
+    private static string DescribeReads(SafetyReport? safety) => safety switch
     {
-        output.WriteLine($"Reads {Describe(safety.Reads, safety)}.");
+        null => "This node's release does not report whether all reads work.",
+        { Reads: null } => "Some reads may fail.",
+        { ReducedReads: null } => "Reads of REDUCED_REDUNDANCY objects may fail; other reads work.",
+        _ => "All reads still work.",
+    };
+
+    private static void Write(SafetyReport safety, string weakest, TextWriter output)
+    {
+        output.WriteLine($"Reads {Describe(safety.Reads, safety, weakest)}.");
         if (safety.ReducedReads != safety.Reads)
         {
-            output.WriteLine($"Reads of REDUCED_REDUNDANCY objects {Describe(safety.ReducedReads, safety)}.");
+            output.WriteLine($"Reads of REDUCED_REDUNDANCY objects {Describe(safety.ReducedReads, safety, weakest)}.");
         }
 
-        output.WriteLine($"Writes {Describe(safety.Writes, safety)}.");
+        output.WriteLine($"Writes {Describe(safety.Writes, safety, weakest)}.");
+        if (safety.SpareVoters is { } voters && voters < safety.Reads?.Nodes)
+        {
+            output.WriteLine(
+                $"Starting a node needs a majority of the voters, which survives the loss of {Count(voters, "node")}.");
+        }
+
         foreach (ZoneReport zone in safety.ByZone ?? [])
         {
             output.WriteLine(Describe(zone));
@@ -104,19 +120,19 @@ internal static class VerdictText
         return $"{name} {effect}.{(zone.LimitsCapacity ? " It limits the capacity, because it fills up first." : "")}";
     }
 
-    private static string Describe(FailureMargin? margin, SafetyReport safety)
+    private static string Describe(FailureMargin? margin, SafetyReport safety, string weakest)
     {
         if (margin is null)
         {
             return "may fail now";
         }
 
-        if (margin.Drives == 0)
+        if (margin is { Drives: 0, Nodes: 0 })
         {
-            return "do not survive the loss of a drive";
+            return $"do not survive the loss of {weakest}";
         }
 
-        List<string> units = [Count(margin.Drives, "drive")];
+        List<string> units = margin.Drives == 0 ? [] : [Count(margin.Drives, "drive")];
         if (safety.Nodes > 1)
         {
             units.Add(Count(margin.Nodes, "node"));
@@ -127,13 +143,14 @@ internal static class VerdictText
             units.Add(Count(margin.Zones, "zone"));
         }
 
-        return $"survive the loss of {string.Join(", or ", units)}";
+        return $"survive the loss of {string.Join(", or ", units)}"
+            + (margin.Drives == 0 ? $", but not of {weakest}" : "");
     }
 
     private static string FindWeakUnit(SafetyReport? safety) => safety switch
     {
         { Reads: { Drives: > 0, Nodes: 0 }, Nodes: > 1 } => "node",
-        { Reads.Drives: > 0 } => "zone",
+        { Reads.Drives: > 0 } or { Reads.Nodes: > 0 } => "zone",
         _ => "drive",
     };
 

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Cairn.Client.Admin;
 
 public sealed partial class AdminClient
@@ -7,5 +9,19 @@ public sealed partial class AdminClient
     {
         using HttpResponseMessage response = await _http.SendUnsignedAsync("/minio/health/cluster?maintenance=true", cancellationToken);
         return response.IsSuccessStatusCode;
+    }
+
+    /// <summary>Asks the safety model whether a node can be restarted now. This changes nothing.</summary>
+    /// <returns>Null if the model cannot know, because a node runs an older release.</returns>
+    public async Task<RestartReport?> FindVerifiedRestartTurnAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await GetRestartTurnAsync(cancellationToken) is { IsVerified: true } report ? report : null;
+        }
+        catch (AdminException unknown) when (unknown.Status is HttpStatusCode.NotFound or HttpStatusCode.NotImplemented)
+        {
+            return null;
+        }
     }
 }

@@ -3,7 +3,7 @@ namespace Cairn.Client.Admin;
 /// <summary>How much room a store has, in bytes.</summary>
 /// <remarks>
 /// Counted by the file systems of the drives: other files there count as used,
-/// and drives of the answering node that share one count it once.
+/// and drives that share one count it once, unless their node runs an older release.
 /// </remarks>
 /// <param name="Usable">For data, with the parity of the class STANDARD taken off.</param>
 /// <param name="Used">The part of it that is taken.</param>

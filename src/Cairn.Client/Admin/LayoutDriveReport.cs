@@ -32,4 +32,7 @@ public sealed record LayoutDriveReport
 
     /// <summary>The free bytes of the drive's file system, or null if they are unknown. Only plans have it.</summary>
     public long? FreeBytes { get; init; }
+
+    /// <summary>The drive's directory on its node, or null if it is unknown. Only plans have it.</summary>
+    public string? Path { get; init; }
 }

@@ -17,7 +17,7 @@ public sealed record LayoutPlanReport
 
     /// <summary>
     /// The largest part that may fail at any moment of the change while reads and writes of the class STANDARD go on:
-    /// zone, node, drive or nothing. It assumes that all other drives are well. Null from older releases.
+    /// zone, node, drive or nothing. It is in addition to the present failures. Null from older releases.
     /// </summary>
     public string? MayFail { get; init; }
 
@@ -27,7 +27,7 @@ public sealed record LayoutPlanReport
     /// <summary>Null in the answer to a change that is applied, and while the size of a drive that gives shards is unknown.</summary>
     public MoveEstimate? Estimate { get; init; }
 
-    /// <summary>What the store offers now, or when a change in progress has ended. Null from older releases.</summary>
+    /// <summary>What the store offers now. Null from older releases.</summary>
     public LayoutSummary? Before { get; init; }
 
     /// <summary>What the store offers when the planned change has ended. Null from older releases.</summary>
@@ -46,4 +46,9 @@ public sealed record LayoutPlanReport
     /// Sentences for the administrator, such as the reason why the code stays. Null from older releases.
     /// </summary>
     public IReadOnlyList<string>? Notes { get; init; }
+
+    /// <summary>
+    /// Further reasons to reconsider the change, such as a shared disk or less capacity. Null from older releases.
+    /// </summary>
+    public IReadOnlyList<string>? Warnings { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Cairn.Client.Admin;
 
-/// <summary>What a layout offers if all its drives are healthy.</summary>
+/// <summary>What a layout offers with the drives that work now.</summary>
 public sealed record LayoutSummary
 {
     /// <summary>The erasure code of the class STANDARD, as data and parity shards, for example "4+4".</summary>

@@ -12,6 +12,12 @@ public sealed record SafetyReport
     /// <summary>What can fail before writing an object of the class STANDARD fails; null if some writes may fail already.</summary>
     public FailureMargin? Writes { get; init; }
 
+    /// <summary>
+    /// The number of nodes that can fail before the voters lose their majority, without which no node can start. It is
+    /// null if they have lost it, and from older releases.
+    /// </summary>
+    public int? SpareVoters { get; init; }
+
     /// <summary>The kinds of writes that succeed now.</summary>
     public required AcceptedWrites Accepts { get; init; }
 

@@ -15,7 +15,7 @@ public sealed record VerdictReport
     /// <summary>What the store can do now, and which failures it would survive; null from older releases.</summary>
     public SafetyReport? Safety { get; init; }
 
-    /// <summary>How many drives of the weakest partition may fail for good without losing data.</summary>
+    /// <summary>How many shards the weakest partition can lose without losing data. Shards may share a disk.</summary>
     public required int SpareShards { get; init; }
 
     /// <summary>
@@ -23,7 +23,7 @@ public sealed record VerdictReport
     /// </summary>
     public required int ParityShards { get; init; }
 
-    /// <summary>The largest number of a node's drives on one device, which fail together; null if each has its own.</summary>
+    /// <summary>The largest number of drives on one disk, which fail together; null if each has its own.</summary>
     public int? DrivesOnOneDevice { get; init; }
 
     public required int Partitions { get; init; }

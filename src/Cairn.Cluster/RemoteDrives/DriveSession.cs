@@ -291,8 +291,10 @@ internal sealed partial class DriveSession : IServiceSession
         return Answer(drive, await drive.ListNotesAsync(after, Math.Min(limit, MaxNotes), token), DriveRequestCodec.WriteNotes);
     }
 
-    private static async ValueTask<CallReply> StatAsync(IDrive drive, CancellationToken token) =>
-        Answer(drive, await drive.StatAsync(token), DriveReplyCodec.WriteUsage);
+    private async ValueTask<CallReply> StatAsync(IDrive drive, CancellationToken token) => Answer(
+        drive,
+        await drive.StatAsync(token),
+        _peer.Version < ProtocolRange.WithRecovery ? DriveReplyCodec.WriteUsage : DriveReplyCodec.WriteLocatedUsage);
 
     private static async ValueTask<CallReply> FaultAsync(IDrive drive, ValueTask<DriveFault> call) =>
         Answer(await call, drive.State);

@@ -7,6 +7,9 @@ namespace Cairn.Drives.Os;
 /// <param name="Flags">The options of the mount and its file system that have no value.</param>
 public sealed record Mount(string Point, string Device, string FileSystem, IReadOnlyList<string> Flags)
 {
+    /// <summary>The device or the dataset that is mounted.</summary>
+    public string Source { get; init; } = "";
+
     /// <summary>Finds the file system that holds a folder. It blocks while the device hangs.</summary>
     /// <returns>Null if the path cannot be resolved, or the system does not report its mounts.</returns>
     public static Mount? Find(string path)

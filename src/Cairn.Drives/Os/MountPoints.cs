@@ -53,7 +53,10 @@ internal static partial class MountPoints
                 Unescape(fields[PathField]),
                 fields[DeviceField],
                 fields[^3],
-                [.. $"{fields[OptionsField]},{fields[^1]}".Split(',').Where(option => !option.Contains('=')).Distinct()])),
+                [.. $"{fields[OptionsField]},{fields[^1]}".Split(',').Where(option => !option.Contains('=')).Distinct()])
+            {
+                Source = Unescape(fields[^2]),
+            }),
     ];
 
     private static HashSet<string> ReadTable() => [.. Read().Select(mount => mount.Point)];

@@ -16,6 +16,7 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
     private readonly DevicePace _readPace = DevicePace.ForReads();
 
     private volatile bool _isDirectRefused;
+    private volatile Located? _located;
 
     public string Root => root;
 
@@ -54,7 +55,21 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
         DoAsync(() => LinuxCalls.SyncDirectory(Full(path)), cancellationToken);
 
     public ValueTask<DriveUsage> StatAsync(CancellationToken cancellationToken) =>
-        RunAsync(() => FileSystemUsage.Read(root), cancellationToken);
+        RunAsync(() => FileSystemUsage.Read(root) with { Location = Locate() }, cancellationToken);
+
+    // Reading the mount table is costly, so it is repeated only if another file system appears at the path.
+    private DriveLocation? Locate()
+    {
+        ulong? device = PathStatus.Find(root)?.Device;
+        Located? located = _located;
+        if (located?.Location is null || located.Device != device)
+        {
+            located = new Located(device, BlockDevices.Find(root));
+            _located = located;
+        }
+
+        return located.Location;
+    }
 
     private string[] List(string path)
     {
@@ -134,4 +149,6 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
         cancellationToken.ThrowIfCancellationRequested();
         await threads.RunAsync(() => OsFault.Guard(work));
     }
+
+    private sealed record Located(ulong? Device, DriveLocation? Location);
 }

@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Os;
 
-/// <summary>Finds drives that are folders on the same device. Such drives fail together, whatever the parity.</summary>
+/// <summary>Finds drives that are on the same disk. Such drives fail together, whatever the parity.</summary>
 public static class SharedDevices
 {
     /// <summary>A sentence for the user; null when each drive has a device of its own.</summary>
@@ -8,26 +8,15 @@ public static class SharedDevices
     public static string? Describe(IReadOnlyList<string> paths)
     {
         ArgumentNullException.ThrowIfNull(paths);
+        int[] disks = DriveLocation.NumberByDisk([.. paths.Select(BlockDevices.Find)]);
         string[][] shared =
         [
-            .. paths.GroupBy(DeviceOf).Where(group => group.Key is not null && group.Count() > 1).Select(group => group.ToArray()),
+            .. paths.Index().GroupBy(path => disks[path.Index], path => path.Item)
+                .Select(group => group.ToArray()).Where(group => group.Length > 1),
         ];
         return shared.Length == 0 ? null
             : shared[0].Length == paths.Count
                 ? "all drives are on one device; if it fails, everything is lost. Put each drive on its own device"
                 : $"{string.Join("; ", shared.Select(group => string.Join(", ", group)))} are on one device and fail together";
-    }
-
-    private static ulong? DeviceOf(string path)
-    {
-        try
-        {
-            return PathStatus.Find(path)?.Device;
-        }
-        catch (DriveIoException)
-        {
-            // The drive's bay reports the problem.
-            return null;
-        }
     }
 }

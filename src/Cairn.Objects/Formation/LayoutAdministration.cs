@@ -3,6 +3,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Remedies;
 
 namespace Cairn.Objects.Formation;
 
@@ -150,6 +151,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     private async ValueTask<LayoutAnswer> PlanAsync(
         StoreLayout layout, LayoutWish wish, CancellationToken cancellationToken)
     {
+        string? unused = FindUnusedReplacement(layout, wish);
         try
         {
             NodeDescription[] added = FindAdded(layout, wish);
@@ -162,15 +164,35 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
             CodePlanner planner = new(layout, ChangeOf(layout, wish, added))
             {
                 NodeObstacle = obstacle,
+                HasFailedDrive = wish.HasFailedDrive,
                 Space = wish.Space is { } space ? AddSizes(space, added) : null,
                 ParitySettings = ParitySettings,
             };
-            return new LayoutAnswer(LayoutOutcome.Done, planner.Plan(wish.Code, wish.KeepsCode));
+            LayoutPlan plan = planner.Plan(wish.Code, wish.KeepsCode);
+            return new LayoutAnswer(LayoutOutcome.Done, plan with { UnusedReplacement = unused });
         }
         catch (ArgumentException contradiction)
         {
-            return new LayoutAnswer(LayoutOutcome.Refused, Problem: contradiction.Message);
+            return new LayoutAnswer(LayoutOutcome.Refused, Problem: $"{contradiction.Message} {unused}".TrimEnd());
         }
+    }
+
+    private string? FindUnusedReplacement(StoreLayout layout, LayoutWish wish)
+    {
+        string[] waiting = [.. WaitingFor(layout).Select(node => node.Name).Except(wish.Added)];
+        if (wish.Drained.Count == 0 || waiting.Length == 0)
+        {
+            return null;
+        }
+
+        Remedy replace = new(
+            "admin layout apply",
+            [
+                .. wish.Added.Concat(waiting).SelectMany(node => new[] { "--add", node }),
+                .. wish.Drained.SelectMany(name => new[] { "--drain", name }),
+            ]);
+        return $"New drives of {string.Join(", ", waiting)} are waiting to join, but this change does not add them. "
+            + $"They can take over the data of the drained drives. {replace.Describe()}";
     }
 
     private async ValueTask<string?> FindNodeObstacleAsync(
@@ -229,7 +251,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
         {
             foreach (DriveId drive in node.Drives.Where(node.Usages.ContainsKey))
             {
-                drives[drive] = new DriveSpace(node.Usages[drive].TotalBytes, node.Usages[drive].FreeBytes);
+                drives[drive] = DriveSpace.Of(node.Usages[drive]);
             }
         }
 

@@ -19,6 +19,9 @@ public sealed record LayoutPlan(
     /// <summary>Sentences for the administrator, such as the reason why the code stays.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>Advice to add the waiting drives that a drain leaves out, or null.</summary>
+    public string? UnusedReplacement { get; init; }
+
     /// <summary>The sizes that the plan was checked against, or null.</summary>
     public StoreSpace? Space { get; init; }
 

@@ -1,6 +1,7 @@
 namespace Cairn.Objects.Layout;
 
 /// <summary>How many drives, or nodes, or zones can fail at once, whichever they are, before an operation fails.</summary>
+/// <remarks>Drives that share a disk count as one drive. A failed node leaves the disks of others intact.</remarks>
 public readonly record struct Margin(int Drives, int Nodes, int Zones)
 {
     /// <summary>Combines two conditions that must both hold. Null stands for a condition that does not hold even now.</summary>

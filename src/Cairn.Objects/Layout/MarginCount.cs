@@ -13,20 +13,24 @@ internal sealed class MarginCount
     private readonly int _width;
     private readonly ReadOnlyMemory<ushort> _table;
     private readonly ReadOnlyMemory<ushort> _ahead;
+    private readonly int[] _disks;
     private readonly int[] _nodes;
     private readonly int[] _zones;
 
-    private MarginCount(StoreLayout layout)
+    private MarginCount(StoreLayout layout, int[]? disks)
     {
         _width = layout.Width;
         _table = layout.Table;
         _ahead = layout.TableAhead();
+        _disks = disks ?? [.. Enumerable.Range(0, layout.Drives.Count)];
         _nodes = Number([.. layout.Drives.Select(drive => drive.Node)]);
         _zones = Number([.. layout.Drives.Select(drive => drive.Zone)]);
     }
 
     /// <summary>Counts the partitions where they are now.</summary>
-    public static MarginCount OfPresent(StoreLayout layout) => new(layout);
+    /// <param name="layout">The layout.</param>
+    /// <param name="disks">The number of each drive's disk. By default, each drive has its own.</param>
+    public static MarginCount OfPresent(StoreLayout layout, int[]? disks = null) => new(layout, disks);
 
     /// <param name="isCounted">By the number of a drive in the layout.</param>
     /// <param name="needs">The counted positions that each partition must keep. It is not empty.</param>
@@ -38,12 +42,14 @@ internal sealed class MarginCount
 
     private Margin? Compute(bool[] isCounted, MarginNeed need)
     {
+        Span<int> disks = stackalloc int[MaxMembers];
         Span<int> nodes = stackalloc int[MaxMembers];
         Span<int> zones = stackalloc int[MaxMembers];
         Margin? weakest = new(_width, _width, _width);
         for (int first = 0; first < _table.Length; first += _width)
         {
             int spare = -need.Count;
+            int diskCount = 0;
             int nodeCount = 0;
             int zoneCount = 0;
             for (int index = first; index < first + need.Among; index++)
@@ -53,6 +59,7 @@ internal sealed class MarginCount
                 if (isCounted[drive] && isCounted[arriving])
                 {
                     spare++;
+                    Append(disks, ref diskCount, _disks[drive], _disks[arriving]);
                     Append(nodes, ref nodeCount, _nodes[drive], _nodes[arriving]);
                     Append(zones, ref zoneCount, _zones[drive], _zones[arriving]);
                 }
@@ -63,7 +70,10 @@ internal sealed class MarginCount
                 return null;
             }
 
-            Margin margin = new(spare, CountSpareUnits(nodes[..nodeCount], spare), CountSpareUnits(zones[..zoneCount], spare));
+            Margin margin = new(
+                CountSpareUnits(disks[..diskCount], spare),
+                CountSpareUnits(nodes[..nodeCount], spare),
+                CountSpareUnits(zones[..zoneCount], spare));
             weakest = Margin.Min(weakest, margin);
         }
 

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Ids;
+
 namespace Cairn.Objects.Layout;
 
 /// <summary>Says what may fail while partitions move or the erasure code changes.</summary>
@@ -10,22 +12,24 @@ public static class MoveTolerance
 {
     /// <summary>Returns the largest unit of which any one may fail while reads and writes continue.</summary>
     /// <param name="layout">With the target of the change.</param>
-    public static FailureUnit Compute(StoreLayout layout)
+    /// <param name="drives">By default, they are ideal. Unavailable and full drives count as failed.</param>
+    public static FailureUnit Compute(StoreLayout layout, DriveConditions? drives = null)
     {
         ArgumentNullException.ThrowIfNull(layout);
+        drives ??= DriveConditions.Ideal;
         ushort[] target = MarginsOfLayout.GetTarget(layout).Table.ToArray();
-        FailureUnit moving = Compute(layout, [layout.Table.ToArray(), layout.TableAhead(), target]);
+        FailureUnit moving = Compute(layout, [layout.Table.ToArray(), layout.TableAhead(), target], drives);
         if (layout.CodeChange is not { } change)
         {
             return moving;
         }
 
         LayoutProgress joint = new() { CodeChange = change with { Stage = CodeChangeStage.Joint } };
-        FailureUnit recoding = Compute(layout.Next(layout.Drives, target, joint), [target]);
+        FailureUnit recoding = Compute(layout.Next(layout.Drives, target, joint), [target], drives);
         return recoding < moving ? recoding : moving;
     }
 
-    private static FailureUnit Compute(StoreLayout layout, ushort[][] tables)
+    private static FailureUnit Compute(StoreLayout layout, ushort[][] tables, DriveConditions drives)
     {
         MarginNeed[] needs =
         [
@@ -33,24 +37,32 @@ public static class MoveTolerance
                 .Union(MarginNeeds.ToWrite(layout, StorageClasses.Standard))
                 .GroupBy(need => need.Among, (_, alike) => alike.MaxBy(need => need.Count)),
         ];
-        if (needs.Any(need => need.Count == need.Among))
+        HashSet<DriveId> failed = [.. drives.Unavailable, .. drives.Full];
+        int[] disks = drives.NumberDisks(layout);
+        if (!Survives(drive => disks[drive]))
         {
             return FailureUnit.Nothing;
         }
 
-        if (!needs.All(need => Survives(need, drive => drive.Node)))
+        if (!Survives(drive => layout.Drives[drive].Node))
         {
             return FailureUnit.Drive;
         }
 
         bool hasZones = layout.Drives.All(drive => drive.Duty == LayoutDuty.Left || drive.Zone.Length > 0);
-        return hasZones && needs.All(need => Survives(need, drive => drive.Zone)) ? FailureUnit.Zone : FailureUnit.Node;
+        return hasZones && Survives(drive => layout.Drives[drive].Zone) ? FailureUnit.Zone : FailureUnit.Node;
 
-        bool Survives(MarginNeed need, Func<LayoutDrive, string> unitOf) =>
-            Enumerable.Range(0, StoreLayout.PartitionCount).All(partition =>
-                Enumerable.Range(partition * layout.Width, need.Among)
-                    .SelectMany(index => tables.Select(table => unitOf(layout.Drives[table[index]])).Distinct())
+        bool Survives<TUnit>(Func<int, TUnit> unitOf)
+            where TUnit : notnull =>
+            needs.All(need => Enumerable.Range(0, StoreLayout.PartitionCount).All(partition =>
+            {
+                int[] working = [.. Enumerable.Range(partition * layout.Width, need.Among).Where(Works)];
+                int spare = working.Length - need.Count;
+                return spare > 0 && working.SelectMany(index => tables.Select(table => unitOf(table[index])).Distinct())
                     .CountBy(unit => unit)
-                    .All(unit => unit.Value <= need.Among - need.Count));
+                    .All(unit => unit.Value <= spare);
+            }));
+
+        bool Works(int index) => !tables.Any(table => failed.Contains(layout.Drives[table[index]].Id));
     }
 }

@@ -25,6 +25,9 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
     /// <summary>A sentence about a node that is not known to support a change of the code, or null.</summary>
     public string? NodeObstacle { get; init; }
 
+    /// <summary>A drive of the store is offline.</summary>
+    public bool HasFailedDrive { get; init; }
+
     /// <summary>The sizes of the data and the drives. Null skips the check of the space.</summary>
     public StoreSpace? Space { get; init; }
 
@@ -85,6 +88,13 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
                 + $"To change it to {code}, {CatchUp}.");
         }
 
+        if (FindSignOfReplacement() is { } sign)
+        {
+            return Keep(
+                isFixed: null,
+                $"The code stays {_present}, because {sign}. To change it to {code}, {CatchUp}.");
+        }
+
         try
         {
             return Recode(code, isFixed: null);
@@ -95,6 +105,22 @@ internal sealed class CodePlanner(StoreLayout layout, LayoutChange change)
                 isFixed: null,
                 $"The code stays {_present} instead of changing to {code}. {obstacle.Message} Afterward, {CatchUp}.");
         }
+    }
+
+    // A wider code could need the old drives for good, whereas a code that is kept can be widened at any time.
+    private string? FindSignOfReplacement()
+    {
+        if (change.Drained.Count > 0)
+        {
+            return "this change replaces drives";
+        }
+
+        if (change.Added.Count == 1)
+        {
+            return "a single new drive may be a replacement";
+        }
+
+        return HasFailedDrive ? "the new drives may be replacements for those that are offline" : null;
     }
 
     private LayoutPlan PlanCatchUp()

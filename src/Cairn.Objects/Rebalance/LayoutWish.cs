@@ -32,6 +32,9 @@ public sealed record LayoutWish
     /// <summary>The sizes that the plan is checked against. Null skips the check.</summary>
     public StoreSpace? Space { get; init; }
 
+    /// <summary>A drive of the store is offline, so new drives may be meant to replace it.</summary>
+    public bool HasFailedDrive { get; init; }
+
     /// <summary>True if no node or drive is named. The erasure code does not count.</summary>
     public bool IsEmpty =>
         Added.Count == 0 && Drained.Count == 0 && Kept.Count == 0 && Weights.Count == 0 && Zones.Count == 0;

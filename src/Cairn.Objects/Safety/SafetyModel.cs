@@ -1,6 +1,7 @@
 using Cairn.Cluster.Questions;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Safety;
 
@@ -17,18 +18,20 @@ internal sealed class SafetyModel
     private readonly StorePlacement _placement;
     private readonly StoreLayout _layout;
     private readonly NodeAnswers<NodeView> _answers;
+    private readonly DriveConditions _drives;
     private readonly MarginCount _margins;
     private readonly Dictionary<string, NodeView> _views;
     private readonly string[] _ids;
     private readonly string[] _stalled;
     private readonly MissingNode[] _unreported;
 
-    private SafetyModel(StorePlacement placement, NodeAnswers<NodeView> answers)
+    private SafetyModel(StorePlacement placement, NodeAnswers<NodeView> answers, StoreSpace space)
     {
         _placement = placement;
         _layout = placement.Layout;
         _answers = answers;
-        _margins = MarginCount.OfPresent(_layout);
+        _drives = new DriveConditions { Space = space };
+        _margins = MarginCount.OfPresent(_layout, _drives.NumberDisks(_layout));
         _views = answers.Given.ToDictionary(given => given.Node, given => given.Answer);
         _ids = [.. _layout.Drives.Select(drive => drive.Id.ToString())];
         _stalled =
@@ -52,8 +55,14 @@ internal sealed class SafetyModel
 
     /// <param name="placement">The partitions.</param>
     /// <param name="answers">The views. There must be at least one.</param>
-    public static StoreSafety Compute(StorePlacement placement, NodeAnswers<NodeView> answers) =>
-        new SafetyModel(placement, answers).Compute();
+    /// <param name="space">The locations that the drives have reported.</param>
+    public static StoreSafety Compute(StorePlacement placement, NodeAnswers<NodeView> answers, StoreSpace space)
+    {
+        StoreSafety safety = new SafetyModel(placement, answers, space).Compute();
+        bool sharesDisks = safety.Drives.FindSharedDisks(placement.Layout).Any();
+        StoreSafety byShard = sharesDisks ? new SafetyModel(placement, answers, new StoreSpace()).Compute() : safety;
+        return safety with { SpareShards = byShard.Reads?.Drives ?? 0 };
+    }
 
     private StoreSafety Compute()
     {
@@ -67,14 +76,27 @@ internal sealed class SafetyModel
             }
         }
 
+        bool isCatchingUp = Enumerable.Range(0, _ids.Length).Any(IsBeingHealed);
         return distinct.Select(Compute).Aggregate(KeepWorst) with
         {
             Unreported = _unreported,
             Stalled = _stalled,
-            IsHealing = HasDamage || HasAbandonedWrites || Enumerable.Range(0, _ids.Length).Any(IsBeingHealed),
+            IsHealing = HasDamage || HasAbandonedWrites || isCatchingUp,
+            IsCatchingUp = isCatchingUp,
+            Drives = _drives with
+            {
+                Unavailable = FindDrives(number => !IsConfirmed(number) || distinct.Any(view => !view[number].Votes)),
+                Full = FindDrives(number => distinct.Any(view => view[number].IsFull)),
+            },
             BrokenLinks = [.. FindBrokenLinks().Distinct()],
         };
     }
+
+    private HashSet<DriveId> FindDrives(Func<int, bool> matches) =>
+    [
+        .. _layout.Drives.Where((drive, number) => drive.Duty != LayoutDuty.Left && matches(number))
+            .Select(drive => drive.Id),
+    ];
 
     // (1) The owner of a drive knows its state first. Any node may be the only one to know of a write that the drive missed.
     private DriveView Combine(NodeView observer, int number)

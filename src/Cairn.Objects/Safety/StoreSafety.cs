@@ -16,7 +16,13 @@ public sealed record StoreSafety
     /// <summary>What can fail before reading an object of the class STANDARD fails. Null if some reads may fail already.</summary>
     public Margin? Reads { get; init; }
 
-    /// <summary>The same for the class REDUCED_REDUNDANCY.</summary>
+    /// <summary>The number of shards that the least protected data can lose, whichever disks they are on.</summary>
+    public int SpareShards { get; init; }
+
+    /// <summary>The state of the drives, for the margins of a planned layout.</summary>
+    public DriveConditions Drives { get; init; } = DriveConditions.Ideal;
+
+    /// <summary>The same as <see cref="Reads"/> for the class REDUCED_REDUNDANCY.</summary>
     public Margin? ReducedReads { get; init; }
 
     /// <summary>What can fail before writing an object of the class STANDARD fails. Null if some writes may fail already.</summary>
@@ -38,6 +44,9 @@ public sealed record StoreSafety
 
     /// <summary>A drive that responds lacks some of its data, or an abandoned write has not been decided yet.</summary>
     public bool IsHealing { get; init; }
+
+    /// <summary>A drive that responds lacks some of its data.</summary>
+    public bool IsCatchingUp { get; init; }
 
     /// <summary>The nodes with drives that did not report.</summary>
     public IReadOnlyList<MissingNode> Unreported { get; init; } = [];

@@ -3,6 +3,7 @@ using Cairn.Drives.Bays;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Safety;
 using Cairn.Objects.Scanning;
 using Cairn.Primitives.Ids;
@@ -44,6 +45,41 @@ public sealed class SafetyControl
     /// <summary>Asks all nodes. It takes a few seconds if a node or a drive hangs.</summary>
     public async Task<StoreSafety> ReadAsync(ClusterQuestions questions, CancellationToken cancellationToken)
     {
+        NodeAnswers<NodeView> answers = await AskAsync(questions, cancellationToken);
+        return SafetyModel.Compute(_engine.Placement, answers, GetSpace());
+    }
+
+    /// <summary>Asks all nodes whether one of them can be stopped.</summary>
+    public async Task<RestartVerdict> ReadRestartAsync(ClusterQuestions questions, CancellationToken cancellationToken)
+    {
+        NodeAnswers<NodeView> answers = await AskAsync(questions, cancellationToken);
+        StorePlacement placement = _engine.Placement;
+
+        // A drained node that is still running must not hold up the others.
+        var members = answers.Given.Where(given => placement.Layout.HasNode(given.Node)).ToArray();
+        answers = members.Length > 0 ? answers with { Given = members } : answers;
+        return RestartVerdict.Compute(SafetyModel.Compute(placement, answers, new StoreSpace()));
+    }
+
+    /// <summary>Returns the sizes and locations that the drives of the store last reported.</summary>
+    public StoreSpace GetSpace()
+    {
+        StorePlacement placement = _engine.Placement;
+        Dictionary<DriveId, DriveSpace> drives = [];
+        foreach (DriveHandle drive in placement.Drives)
+        {
+            if (placement.Layout.Drives[drive.Index].Duty != LayoutDuty.Left
+                && _engine.Usages.Find(drive) is { TotalBytes: > 0 } usage)
+            {
+                drives[drive.Id] = DriveSpace.Of(usage);
+            }
+        }
+
+        return new StoreSpace { Drives = drives };
+    }
+
+    private async Task<NodeAnswers<NodeView>> AskAsync(ClusterQuestions questions, CancellationToken cancellationToken)
+    {
         NodeAnswers<NodeView> answers = await Topic.AskAsync(questions, new ViewQuestion(), Timeout, onlyNode: null, cancellationToken);
         if (answers.Given.Count == 0)
         {
@@ -51,7 +87,7 @@ public sealed class SafetyControl
             answers = answers with { Given = [(questions.OwnNode, await ReadViewAsync(questions, cancellationToken))] };
         }
 
-        return SafetyModel.Compute(_engine.Placement, answers);
+        return answers;
     }
 
     private async ValueTask<NodeView> ReadViewAsync(ClusterQuestions questions, CancellationToken cancellationToken)

@@ -17,8 +17,8 @@ internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3Clien
 {
     private const string AtRest = "at rest";
 
-    // A node itself waits two seconds for each round of calls to a silent node.
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
+    // A node itself waits two seconds for each round of calls to a silent node, and five for its report.
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(15);
 
     private int _contact;
 
@@ -31,6 +31,9 @@ internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3Clien
 
     /// <summary>The store's remarks on the last layout change, such as why it has kept its code.</summary>
     public IReadOnlyList<string> Notes { get; private set; } = [];
+
+    /// <summary>What the safety model has against a restart, or warns of, as sentences.</summary>
+    public string SafetyRemarks { get; private set; } = "";
 
     public bool CanWrite { get; private set; }
 
@@ -58,7 +61,28 @@ internal sealed class StoreNodes(StoreNames names, StoreObjects objects, S3Clien
             }
         }
 
-        return [.. reports.Select(report => layout is null ? report.Node : AddRole(report.Node, layout))];
+        ObservedNode[] observed = [.. reports.Select(one => layout is null ? one.Node : AddRole(one.Node, layout))];
+
+        // An upgrade begins with the last node, so that one is the most likely to have the safety model.
+        if (observed.LastOrDefault(node => node is { IsMember: true, IsHealed: true }) is { } last
+            && !await TryCallAsync(last.Index, AllowsRestartAsync, cancellationToken))
+        {
+            return [.. observed.Select(node => node with { IsHealed = false })];
+        }
+
+        return observed;
+    }
+
+    private async Task<bool> AllowsRestartAsync(AdminClient admin, CancellationToken cancellationToken)
+    {
+        if (await admin.FindVerifiedRestartTurnAsync(cancellationToken) is not { } report)
+        {
+            SafetyRemarks = "A node runs an older release, so hanging drives and broken links may go unnoticed.";
+            return true;
+        }
+
+        SafetyRemarks = string.Join(' ', report.WaitsFor.Concat(report.Warnings ?? []));
+        return report.WaitsFor.Count == 0;
     }
 
     /// <summary>Changes the layout unless it has changed since it was observed.</summary>

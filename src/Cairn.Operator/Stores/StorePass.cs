@@ -239,11 +239,13 @@ internal sealed class StorePass
 
         if (store.Layout is not null && store.Nodes.All(node => !node.IsMember || node.IsHealed))
         {
-            _pass.SetCondition("Healthy", isTrue: true, "Healthy", "All drives are online, and nothing needs healing.");
+            string message = $"All drives are online and healed. {nodes.SafetyRemarks}".TrimEnd();
+            _pass.SetCondition("Healthy", isTrue: true, "Healthy", message);
         }
         else
         {
-            _pass.SetCondition("Healthy", isTrue: false, "Degraded", nodes.Problem ?? "Drives are offline or healing.");
+            string message = nodes.SafetyRemarks.Length > 0 ? nodes.SafetyRemarks : "Drives are offline or healing.";
+            _pass.SetCondition("Healthy", isTrue: false, "Degraded", nodes.Problem ?? message);
         }
 
         if (decision.Reason.Length > 0)

@@ -124,6 +124,12 @@ public static class CairnMetrics
     public static readonly MetricFamily DriveState = Gauge(
         "cairn_drive_state", "1 for the drive's current state: online, recovering, offline or poisoned (a write to it failed).");
 
+    public static readonly MetricFamily CapacityUsed = Gauge(
+        "cairn_capacity_used_bytes", "Used bytes of all drives, including parity. Each file system counts once.");
+
+    public static readonly MetricFamily CapacityFree = Gauge(
+        "cairn_capacity_free_bytes", "Free bytes of all drives. Each file system counts once.");
+
     public static readonly MetricFamily DriveUsed = Gauge("cairn_drive_used_bytes", "Used bytes of the drive's file system.");
 
     public static readonly MetricFamily DriveFree = Gauge("cairn_drive_free_bytes", "Free bytes of the drive's file system.");

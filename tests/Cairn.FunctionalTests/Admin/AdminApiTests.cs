@@ -46,7 +46,11 @@ public sealed class AdminApiTests(S3Server server)
         VerdictReport verdict = await client.GetHealedVerdictAsync();
         Assert.True(verdict is { Code: "well", SpareShards: 2, ParityShards: 2, Partitions: 1_024, Missing.Count: 0, Since: null });
         Assert.True(verdict is { PartitionsAtRisk: 0, PartitionsWithoutReads: 0, PartitionsWithoutWrites: 0 });
-        Assert.Equal((new FailureMargin(2, 0, 0), new FailureMargin(1, 0, 0)), (verdict.Safety!.Reads, verdict.Safety.Writes));
+
+        // Drives in memory have no disk, and temporary directories share one.
+        bool isInMemory = Environment.GetEnvironmentVariable("CAIRN_TEST_DRIVES") == "memory";
+        Assert.Equal(new FailureMargin(isInMemory ? 2 : 0, 0, 0), verdict.Safety!.Reads);
+        Assert.Equal(new FailureMargin(isInMemory ? 1 : 0, 0, 0), verdict.Safety.Writes);
         Assert.True(verdict.Safety.Accepts is { Standard: true, ReducedRedundancy: true, Deletes: true });
         CapacityReport capacity = await client.GetCapacityAsync(TestContext.Current.CancellationToken);
         Assert.InRange(capacity.RawUsed, 1, capacity.Raw);

@@ -139,8 +139,9 @@ public sealed class ElasticTests
 
         LayoutPlanReport plan = await admin.ApplyLayoutAsync(new LayoutChangeRequest(), default);
         Assert.Equal(
-            ("2+2", 2, "3+3", 3),
+            ("2+2", 0, "3+3", 0),
             (plan.Before!.Code, plan.Before.Reads.Drives, plan.After!.Code, plan.After.Reads.Drives));
+        Assert.Contains(plan.Warnings!, text => text.StartsWith("6 drives would share", StringComparison.Ordinal));
         Assert.All([plan.ReencodeBytes, plan.NeededBytes, plan.After.UsableBytes], bytes => Assert.True(bytes > 0));
         LayoutReport grown = await WaitAsync(admin, report => report.State == "at rest");
         Assert.Equal(("3+3", false, null), (grown.Code, grown.IsCodeFixed, grown.CodeChange));

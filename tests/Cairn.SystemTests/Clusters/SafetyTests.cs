@@ -20,7 +20,7 @@ public sealed class SafetyTests
 
             await drive.FreezeAsync();
             await WaitForAllAsync(cluster, verdict =>
-                verdict is { Code: "writesAtRisk", Safety: { Reads.Drives: 1, Writes.Drives: 0 } }
+                verdict is { Code: "writesAtRisk", Safety: { Reads.Nodes: 1, Writes.Nodes: 0 } }
                 && verdict.Advice.Any(advice =>
                     advice.Code == "driveFailing" && advice.Subject.EndsWith(folder, StringComparison.Ordinal)));
 

@@ -30,6 +30,9 @@ public sealed class VerdictTests
         VerdictReport well = await WaitAsync(nodes[0], "well", missingNodes: 0);
         Assert.Equal((2, 2), (well.SpareShards, well.ParityShards));
         AssertAdvice(well);
+        await Eventually.HoldsAsync(async () =>
+            await admin.GetVerdictAsync(default) is { DrivesOnOneDevice: 4, Safety.Reads: { Drives: 0, Nodes: 2 } });
+        Assert.InRange((await admin.GetCapacityAsync(default)).Raw, 1, new DriveInfo(nodes[0].HomeFolder).TotalSize);
         Assert.All(nodes, node => Assert.DoesNotContain("failed and will be retried", node.Log, StringComparison.Ordinal));
 
         await nodes[3].KillAsync();

@@ -61,7 +61,7 @@ public sealed class StatusTextTests
     public void Refused_writes_are_said_beside_whole_with_their_reason()
     {
         string[] lines = LinesOf(Write([], canWrite: false));
-        Assert.Contains("Layout 1: 2+2, reduced 3+1; healthy; writes are refused", lines);
+        Assert.Contains("Layout 1: 2+2, reduced 3+1; healthy as far as this node knows; writes are refused", lines);
         Assert.Contains("Full drives: 4 of 4.", lines);
     }
 
@@ -102,6 +102,7 @@ public sealed class StatusTextTests
                 Layout = new LayoutStatus(1, 4, 2, 1),
                 Nodes = [new NodeStatus { Name = "node1", State = "active", Drives = drives, Jobs = jobs }],
             },
+            verdict: null,
             output);
         return output.ToString();
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cairn.Cli.Input;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 
@@ -15,6 +16,8 @@ internal static class AdminAction
     public static void Set(
         Command command, string name, Func<ParseResult, S3ClientOptions, CancellationToken, Task<int>> action)
     {
+        IrreversibleStep? step = IrreversibleStep.All.FirstOrDefault(listed => listed.Command == name);
+        Confirmation? confirmation = step is null ? null : new Confirmation(command);
         var endpoint = new EndpointOptions("The URL of any node of the cluster.");
         foreach (Option option in endpoint.Options)
         {
@@ -36,7 +39,17 @@ internal static class AdminAction
                 await Console.Error.WriteLineAsync($"cairn {name}: {problem}");
             }
 
-            return problems.Count > 0 ? ExitCodes.Usage : await RunAsync(parsed, name, target, action, cancellationToken);
+            if (problems.Count > 0)
+            {
+                return ExitCodes.Usage;
+            }
+
+            if (step?.IsTaken(parsed) == true && !confirmation!.Allows(parsed, step.Consequence))
+            {
+                return ExitCodes.Failure;
+            }
+
+            return await RunAsync(parsed, name, target, action, cancellationToken);
         });
     }
 

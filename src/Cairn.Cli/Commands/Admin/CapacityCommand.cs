@@ -15,7 +15,7 @@ internal static class CapacityCommand
             "Shows the store's capacity for data, and how much of it is used.",
             [new("Through any node", "cairn admin capacity --endpoint http://node1:9000")])
         {
-            Notes = "The numbers come from the drives' file systems. If several drives share a file system, it is counted once per drive.",
+            Notes = "The numbers come from the drives' file systems. If several drives share a file system, it is counted once.",
         };
         Option<bool> json = NamedCommand.Json();
         command.Add(json);

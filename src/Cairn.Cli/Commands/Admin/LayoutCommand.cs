@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Cairn.Cli.Input;
 using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 
@@ -94,8 +95,10 @@ internal static class LayoutCommand
             Notes = """
                 Each partition is copied, and the copy is verified, before the original is deleted. You can shut a node down
                 permanently once layout show reports that its drives have left. A node failure during a move leaves nothing half done.
-                An automatic erasure code changes when the store grows. A change of the code can be paused,
-                but not canceled, and the number of shards can never be reduced.
+                An automatic erasure code changes when the store grows by several drives, unless drives are drained or
+                offline. A change of the code can be paused, but not canceled, and the number of shards can never be
+                reduced. In a terminal, the command shows the plan first, and asks if it drains, changes the code or has
+                warnings.
                 """,
         };
         var change = new LayoutChangeOptions(command);
@@ -105,15 +108,72 @@ internal static class LayoutCommand
             Description = "Refuse the change unless the layout still has this epoch (version number), which layout plan prints.",
         };
         command.Add(epoch);
+        var confirmation = new Confirmation(command);
         AdminAction.Set(command, "admin layout apply", async (parsed, target, cancellationToken) =>
         {
             using var client = new AdminClient(target);
             LayoutChangeRequest request = change.Read(parsed) with { Epoch = parsed.GetValue(epoch) };
             await CheckSupportAsync(client, request, cancellationToken);
-            Show(await client.ApplyLayoutAsync(request, cancellationToken), change.IsJson(parsed));
+            bool asks = confirmation.WillAsk(parsed);
+            if (asks && !await ReviewAsync(client, request, cancellationToken))
+            {
+                return ExitCodes.Failure;
+            }
+
+            LayoutPlanReport applied = await client.ApplyLayoutAsync(request, cancellationToken);
+            if (asks && !change.IsJson(parsed))
+            {
+                Console.WriteLine("The change has begun. 'cairn admin layout show' shows its progress.");
+            }
+            else
+            {
+                Show(applied, change.IsJson(parsed));
+            }
+
             return ExitCodes.Success;
         });
         return command;
+    }
+
+    // The epoch cannot tie the change to the plan: it advances during moves, but not when a new drive begins to wait.
+    private static async Task<bool> ReviewAsync(
+        AdminClient client, LayoutChangeRequest request, CancellationToken cancellationToken)
+    {
+        LayoutPlanReport plan = await client.PlanLayoutAsync(request, cancellationToken);
+        LayoutText.Write(plan, Console.Error);
+        await Console.Error.WriteLineAsync();
+        if (!Confirm(plan, request))
+        {
+            return false;
+        }
+
+        LayoutPlanReport now = await client.PlanLayoutAsync(request, cancellationToken);
+        if (now.After?.Code != plan.After?.Code
+            || !now.Drives.Select(drive => drive.Id).SequenceEqual(plan.Drives.Select(drive => drive.Id)))
+        {
+            throw new IOException("The plan has changed in the meantime, and was not applied. Run the command again.");
+        }
+
+        return true;
+    }
+
+    private static bool Confirm(LayoutPlanReport plan, LayoutChangeRequest request)
+    {
+        bool hasWarnings = plan.Warning is not null || plan.Warnings is { Count: > 0 };
+        string text = hasWarnings ? "The plan above has warnings. " : "";
+        if (plan.ChangesCode)
+        {
+            text += $"The erasure code will change from {plan.Before?.Code} to {plan.After?.Code}. ";
+        }
+
+        if (request.Drain.Count > 0)
+        {
+            text += $"{string.Join(", ", request.Drain)} will be emptied and then leave the store.";
+        }
+
+        return plan.ChangesCode || request.Drain.Count > 0
+            ? Confirmation.Ask(text.TrimEnd())
+            : !hasWarnings || Confirmation.AskToContinue(text.TrimEnd());
     }
 
     private static CommandWithExamples BuildSwitch(

@@ -12,7 +12,9 @@ namespace Cairn.Cli.Commands.Admin;
 internal sealed class NodeRestart(NodeAccess nodes, TimeSpan patience, TextWriter output, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(5);
+
+    // A node itself waits five seconds for the reports of the others.
+    private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(10);
 
     /// <summary>A shell command to run before; null for none.</summary>
     public string? Before { get; init; }

@@ -73,6 +73,11 @@ internal static class RestartCommand
     {
         RestartReport report = await client.GetRestartTurnAsync(cancellationToken);
         Console.WriteLine(report.WaitsFor.Count == 0 ? "The next node can be restarted." : SafeText.Of(string.Join(' ', report.WaitsFor)));
+        foreach (string warning in RollingRestart.GetWarnings(report))
+        {
+            await Console.Error.WriteLineAsync($"Warning: {SafeText.Of(warning)}");
+        }
+
         return report.WaitsFor.Count == 0 ? ExitCodes.Success : ExitCodes.Findings;
     }
 

@@ -1,16 +1,24 @@
+using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Commands.Admin;
 
 /// <summary>Restarts all nodes, one at a time, each when the store could do without it.</summary>
 /// <remarks>
-/// Invariant: at most one node is away, and only while nothing is known to be missing anywhere: what the last one missed
+/// Invariant: at most one node is away, and only while the safety model allows it: what the last one missed
 /// has been brought to it before the next one goes. Failure: it stops at the first node that does not come back. Nodes whose
 /// drives have left the store are passed over: they would wait to be taken in again.
 /// </remarks>
 internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, TextWriter output, TextWriter errors)
 {
     private const string Name = "cairn admin restart";
+
+    private readonly HashSet<string> _warned = [];
+    private string _obstacle = "No node responded.";
+
+    public static IReadOnlyList<string> GetWarnings(RestartReport? report) => report is { IsVerified: true }
+        ? report.Warnings ?? []
+        : ["A node runs an older release, so hanging drives and broken links may go unnoticed."];
 
     public async Task<int> RunAsync(ClusterStatus status, CancellationToken cancellationToken)
     {
@@ -29,10 +37,10 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
         (string Name, Uri Endpoint)[] all = [.. status.Nodes.Where(HasDrives).Select(node => (node.Name, new Uri(node.Address!)))];
         for (int turn = 0; turn < all.Length; turn++)
         {
-            if (!await WaitWholeAsync(all, cancellationToken))
+            if (!await WaitForTurnAsync(all, cancellationToken))
             {
                 await errors.WriteLineAsync(
-                    $"{Name}: timed out waiting for a drive to heal; {Rest(all, turn)}. See cairn admin status.");
+                    $"{Name}: timed out; {Rest(all, turn)}. {SafeText.Of(_obstacle)} See cairn admin verdict.");
                 return ExitCodes.Findings;
             }
 
@@ -46,7 +54,7 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
         }
 
         await output.WriteLineAsync(
-            await WaitWholeAsync(all, cancellationToken) ? "All nodes were restarted and are healthy" : "All nodes were restarted");
+            await WaitForTurnAsync(all, cancellationToken) ? "All nodes were restarted and are healthy" : "All nodes were restarted");
         return ExitCodes.Success;
     }
 
@@ -55,23 +63,37 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
     private static bool IsFit(NodeStatus node) =>
         node is { State: "active", IsSuspect: false, Address: not null };
 
-    // Each node knows best of its own drives, so all are asked.
-    private Task<bool> WaitWholeAsync((string Name, Uri Endpoint)[] all, CancellationToken cancellationToken) =>
-        restart.TryWaitAsync(
-            async limit =>
-            {
-                foreach ((_, Uri endpoint) in all)
-                {
-                    ClusterStatus status = await nodes.At(endpoint).GetClusterAsync(limit);
-                    if (!status.IsWhole || !status.Nodes.Where(HasDrives).All(IsFit))
-                    {
-                        return false;
-                    }
-                }
+    private Task<bool> WaitForTurnAsync((string Name, Uri Endpoint)[] all, CancellationToken cancellationToken) =>
+        restart.TryWaitAsync(limit => IsTurnAsync(all, limit), cancellationToken);
 
-                return true;
-            },
-            cancellationToken);
+    private async Task<bool> IsTurnAsync((string Name, Uri Endpoint)[] all, CancellationToken cancellationToken)
+    {
+        // The first node is upgraded first, so it is the most likely to have the safety model.
+        _obstacle = $"{all[0].Name} did not respond.";
+        RestartReport? report = await nodes.At(all[0].Endpoint).FindVerifiedRestartTurnAsync(cancellationToken);
+        foreach (string warning in GetWarnings(report).Where(_warned.Add))
+        {
+            await errors.WriteLineAsync($"Warning: {SafeText.Of(warning)}");
+        }
+
+        if (report is not null)
+        {
+            _obstacle = string.Join(' ', report.WaitsFor);
+            return report.WaitsFor.Count == 0;
+        }
+
+        foreach ((string name, Uri endpoint) in all)
+        {
+            _obstacle = $"{name} did not report that all drives are online and healed.";
+            ClusterStatus status = await nodes.At(endpoint).GetClusterAsync(cancellationToken);
+            if (!status.IsWhole || !status.Nodes.Where(HasDrives).All(IsFit))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     private static string Rest((string Name, Uri Endpoint)[] all, int from) => from >= all.Length
         ? "all other nodes were already restarted"

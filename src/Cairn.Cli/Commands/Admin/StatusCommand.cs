@@ -29,11 +29,24 @@ internal static class StatusCommand
             }
             else
             {
-                StatusText.Write(status, Console.Out);
+                StatusText.Write(status, await FindVerdictAsync(client, cancellationToken), Console.Out);
             }
 
             return ExitCodes.Success;
         });
         return command;
+    }
+
+    // The first release has no verdict, and the drives must be shown even if the verdict fails.
+    private static async Task<VerdictReport?> FindVerdictAsync(AdminClient client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.GetVerdictAsync(cancellationToken);
+        }
+        catch (AdminException)
+        {
+            return null;
+        }
     }
 }

@@ -151,7 +151,18 @@ internal static class DriveReplyCodec
         writer.Number(usage.IsOutOfInodes ? 0 : usage.FreeBytes);
     }
 
-    public static DriveUsage ReadUsage(ref ByteReader reader) => new(reader.Number(), reader.Number());
+    /// <summary>Appends the location. It needs ProtocolRange.WithRecovery.</summary>
+    public static void WriteLocatedUsage(Frame frame, DriveUsage usage)
+    {
+        WriteUsage(frame, usage);
+        ByteWriter writer = new(frame);
+        usage.Location?.Write(ref writer);
+    }
+
+    public static DriveUsage ReadUsage(ref ByteReader reader) => new(reader.Number(), reader.Number())
+    {
+        Location = reader.IsAtEnd ? null : DriveLocation.Read(ref reader),
+    };
 
     public static void WriteStates(Frame frame, IReadOnlyList<ToldState> states)
     {

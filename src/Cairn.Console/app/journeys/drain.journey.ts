@@ -27,7 +27,7 @@ it('drains a drive, and shows the move to its end', { timeout: 300_000 }, async 
   expect(await findings(page)).toEqual([]);
   await page.getByRole('button', { name: 'Start rebalance' }).click();
   await page.getByRole('button', { name: 'Stop rebalance' }).waitFor();
-  await page.getByText('Select nodes or drives to add or drain.').waitFor({ timeout: 240_000 });
+  await page.getByText('Select drives to add or drain, or another erasure code.').waitFor({ timeout: 240_000 });
 
   await page.goto(`${address}/cluster`);
   await page.getByRole('heading', { name: '4 nodes, 7 drives' }).waitFor();

@@ -30,7 +30,8 @@ it('grows from one drive to four, and pauses the change of the code', { timeout:
   await page.getByText('3 new drives on 1 node are waiting').waitFor();
   await page.getByRole('link', { name: 'Review and add' }).click();
   await page.getByRole('row', { name: 'Erasure code 1+0, automatic 2+2, automatic' }).waitFor();
-  await page.getByRole('row', { name: 'Reads survive the loss of nothing 2 drives' }).waitFor();
+  await page.getByRole('row', { name: 'Reads survive the loss of nothing nothing' }).waitFor();
+  await page.getByText('4 drives would share one disk').waitFor();
   await page.getByText('of free space needed').waitFor();
   await picture(page, 'layout-grow');
   expect(await findings(page)).toEqual([]);
@@ -51,7 +52,7 @@ it('grows from one drive to four, and pauses the change of the code', { timeout:
   await picture(page, 'layout-paused');
   expect(await findings(page)).toEqual([]);
   await page.getByRole('button', { name: 'Resume change' }).click();
-  await page.getByText('Select nodes or drives to add or drain.').waitFor({ timeout: 240_000 });
+  await page.getByText('Select drives to add or drain, or another erasure code.').waitFor({ timeout: 240_000 });
 
   await page.goto(`${node.console}/cluster`);
   await page.getByText('Each object has 2 data + 2 parity shards on 4 drives').waitFor();

@@ -43,7 +43,7 @@ it.each(['light', 'dark'] as const)('has no finding of axe in %s', async scheme 
     ['/', 'The store is healthy'],
     ['/metrics', 'Metrics'],
     ['/cluster', '4 nodes'],
-    ['/cluster/layout', 'Add or drain'],
+    ['/cluster/layout', 'Layout and erasure code'],
     ['/cluster/restart', 'All nodes run'],
   ] as const) {
     await page.goto(address + path);

@@ -33,7 +33,7 @@ internal sealed record ObservedNode(int Index)
     /// <summary>The IDs of the node's drives that have left the layout, separated by commas.</summary>
     public string DrainedDrives { get; init; } = "";
 
-    /// <summary>Whether the node sees all drives of the store online, with nothing to heal.</summary>
+    /// <summary>Whether the node sees all drives of the store healed, and the safety model allows a restart.</summary>
     public bool IsHealed { get; init; }
 
     /// <summary>Whether the store keeps its write quorum without this node.</summary>

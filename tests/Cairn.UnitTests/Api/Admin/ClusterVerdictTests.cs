@@ -26,6 +26,7 @@ public sealed class ClusterVerdictTests
         Layout = SafetyLayouts.Create(width: 4, parity: 2, "node1", "node1", "node1", "node1"),
         Quorum = Whole,
         Reads = new Margin(2, 0, 0),
+        SpareShards = 2,
         Writes = new Margin(1, 0, 0),
         IsComplete = true,
     };

@@ -28,6 +28,29 @@ public sealed class CodeChoiceTests
         AssertNote(plan, note);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void Drive_can_be_drained_after_its_replacement_was_added(int count)
+    {
+        LayoutDrive[] drives = NewDrives("a", 1, count + 1);
+        StoreLayout layout = LayoutPlanner.PlanFirst(drives[..count]);
+        LayoutChange addition = new() { Added = drives[count..] };
+        LayoutPlan added = Plan(layout, addition);
+        AssertNote(added, "may be a replacement");
+        StoreLayout drained = Plan(Finish(added.Layout), new LayoutChange { Drained = [drives[0].Id] }).Layout;
+        Assert.Equal(layout.Standard, drained.Standard);
+        Assert.True(Plan(layout, addition, "auto").ChangesCode);
+    }
+
+    [Fact]
+    public void Code_stays_while_drives_are_drained_or_offline()
+    {
+        Assert.False(Plan(FourNodes, Doubling with { Drained = [FourNodes.Drives[0].Id] }).ChangesCode);
+        Assert.False(new CodePlanner(FourNodes, Doubling) { HasFailedDrive = true }.Plan(null, false).ChangesCode);
+    }
+
     [Fact]
     public void Kept_code_stays_until_it_is_made_automatic_again()
     {

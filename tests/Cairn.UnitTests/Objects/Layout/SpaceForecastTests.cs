@@ -1,3 +1,4 @@
+using Cairn.Drives;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 using Xunit;
@@ -68,7 +69,11 @@ public sealed class SpaceForecastTests
         StoreSpace separate = Fill(layout, change.Added, 52);
         Assert.True(new CodePlanner(layout, change) { Space = separate }.Plan(null, false).ChangesCode);
 
-        StoreSpace shared = separate with { Devices = separate.Drives.Keys.ToDictionary(drive => drive, _ => "sda") };
+        DriveLocation location = new("/data", "8:1", "8:1", ["sda"]);
+        StoreSpace shared = separate with
+        {
+            Drives = separate.Drives.ToDictionary(one => one.Key, one => one.Value with { Location = location }),
+        };
         LayoutPlan plan = new CodePlanner(layout, change) { Space = shared }.Plan(null, false);
         Assert.False(plan.ChangesCode);
         Assert.Contains(

@@ -1,5 +1,6 @@
 using System.Numerics;
 using Cairn.Cluster.Questions;
+using Cairn.Drives;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Safety;
@@ -56,6 +57,28 @@ public sealed class SafetyModelTests
         }
 
         Assert.NotEqual(0, claims);
+    }
+
+    [Fact]
+    public void Drives_on_one_disk_count_as_one()
+    {
+        SimRandom random = new(3);
+        for (int run = 0; run < 20; run++)
+        {
+            // Each zone is one disk, so the search through the zones gives the expected margin.
+            StorePlacement placement = Place(CreateLayout(random));
+            StoreSpace space = new()
+            {
+                Drives = placement.Layout.Drives.ToDictionary(
+                    drive => drive.Id,
+                    drive => new DriveSpace(1, 1) { Location = new DriveLocation("", "", "", [drive.Zone]) }),
+            };
+            bool[] isUp = [.. placement.Drives.Select(_ => true)];
+            Margin separate = Search(placement, isUp, CanRead)!.Value;
+            StoreSafety safety = Compute(placement, isUp, isComplete: true, space);
+            Assert.Equal(separate with { Drives = separate.Zones }, safety.Reads);
+            Assert.Equal(separate.Drives, safety.SpareShards);
+        }
     }
 
     [Fact]
@@ -116,14 +139,15 @@ public sealed class SafetyModelTests
     private static StorePlacement Place(StoreLayout layout) =>
         new(layout, [.. layout.Drives.Select((drive, number) => new DriveHandle(number, drive.Id, null!, null!))]);
 
-    private static StoreSafety Compute(StorePlacement placement, bool[] isUp, bool isComplete)
+    private static StoreSafety Compute(StorePlacement placement, bool[] isUp, bool isComplete, StoreSpace? space = null)
     {
         Dictionary<string, DriveView> drives = placement.Drives.ToDictionary(
             drive => drive.Id.ToString(),
             drive => new DriveView(isUp[drive.Index], isUp[drive.Index], IsFull: false) { IsComplete = isComplete });
         NodeView view = new(drives, [], HasDamage: false, HasAbandonedWrites: false);
         IEnumerable<string> nodes = placement.Layout.Drives.Select(drive => drive.Node).Distinct();
-        return SafetyModel.Compute(placement, new NodeAnswers<NodeView>([.. nodes.Select(node => (node, view))], []));
+        NodeAnswers<NodeView> answers = new([.. nodes.Select(node => (node, view))], []);
+        return SafetyModel.Compute(placement, answers, space ?? new StoreSpace());
     }
 
     private static ErasureCode[] GetStoredCodes(StoreLayout layout) => layout.CodeChange switch

@@ -95,7 +95,8 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
   const back = away.length === 0 ? 'The cause is a drive problem: see below.' : `Bring ${names(away)} back online.`;
   const few = (n: number) =>
     `${count(n)} of ${counted(verdict.partitions, 'partition')} ${n === 1 ? 'has' : 'have'} too few drives online${since}.`;
-  const areReadsSure = verdict.safety === undefined || verdict.safety.reads !== undefined;
+  const areReadsSure = verdict.safety === undefined || verdict.safety.reducedReads !== undefined;
+  const spare = spareDisks(verdict);
   switch (verdict.code) {
     case 'dataLost':
       return {
@@ -129,7 +130,7 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
       return {
         trouble: 'One more failure would stop writes.',
         state: 'warn',
-        rest: verdict.spareShards > 0 ? 'All data is safe.' : 'It could also lose data.',
+        rest: spare > 0 ? 'All data is safe.' : 'It could also lose data.',
         detail:
           `${count(verdict.partitionsAtRisk)} of ${counted(verdict.partitions, 'partition')} ` +
           `${verdict.partitionsAtRisk === 1 ? 'has' : 'have'} no drive to spare for writes${since}. ${away.length === 0 ? '' : back}`.trimEnd(),
@@ -166,8 +167,8 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
       return {
         trouble: 'The store is degraded.',
         state: 'warn',
-        rest: 'Objects can be read and written.',
-        detail: verdict.spareShards > 0 ? marginDetail(verdict, cluster) : 'Until it has recovered, one more failure could lose data.',
+        rest: areReadsSure ? 'Objects can be read and written.' : 'Some reads may fail.',
+        detail: spare > 0 ? marginDetail(verdict, cluster) : 'One more failure could lose data.',
       };
     case 'serviceFailing':
       return {
@@ -177,12 +178,12 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
         detail: 'Tables, replication, event notifications or backups are failing. The alerts say which.',
       };
     case 'well':
-      if ((verdict.drivesOnOneDevice ?? 0) > verdict.spareShards) {
+      if (verdict.drivesOnOneDevice !== undefined && spare === 0) {
         return {
           trouble: null,
           state: 'ok',
           rest: 'The store is healthy, but its drives share one disk.',
-          detail: `${count(verdict.drivesOnOneDevice!)} drives would fail with that disk, which can lose data. Give each drive its own disk.`,
+          detail: `${count(verdict.drivesOnOneDevice)} drives would fail with that disk, which can lose data. Give each drive its own disk.`,
         };
       }
 
@@ -190,19 +191,23 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
         trouble: null,
         state: 'ok',
         detail: marginDetail(verdict, cluster),
-        rest: verdict.spareShards > 0 ? 'The store is healthy. All data is safe.' : 'The store is healthy, but has no redundancy.',
+        rest: spare > 0 ? 'The store is healthy. All data is safe.' : 'The store is healthy, but has no redundancy.',
       };
   }
 }
 
+/** Drives that share a disk count as one. */
+const spareDisks = (verdict: Verdict): number => verdict.safety?.reads?.drives ?? verdict.spareShards;
+
 function weakUnit({ safety }: Verdict): string {
-  if (safety?.reads === undefined || safety.reads.drives === 0) return 'drive';
+  if (safety?.reads === undefined || safety.reads.drives + safety.reads.nodes === 0) return 'drive';
   return safety.reads.nodes === 0 && safety.nodes > 1 ? 'node' : 'zone';
 }
 
 function marginDetail(verdict: Verdict, cluster: Cluster | undefined): string {
-  const { spareShards: spare, missing } = verdict;
-  if (spare <= 0) return 'There is only one copy of each object. For important data, create a store with several drives.';
+  const { missing } = verdict;
+  const spare = spareDisks(verdict);
+  if (spare <= 0) return 'There is only one copy of each object. For important data, add drives.';
   const may = `${spare === 1 ? 'any drive' : `any ${inWords(spare)} drives`} can fail without data loss.`;
   const sentence = may.charAt(0).toUpperCase() + may.slice(1);
   if (missing.length > 0) return `${names(missing)} ${missing.length === 1 ? 'is' : 'are'} offline. Even so, ${may}`;

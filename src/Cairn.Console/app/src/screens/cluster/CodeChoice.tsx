@@ -21,7 +21,7 @@ export function CodeChoice({ layout, change, set }: Choice) {
           label="Code after the change"
           value={mode}
           options={[
-            { value: '', text: layout.isCodeFixed ? `Unchanged (${layout.code})` : 'Automatic when drives are added' },
+            { value: '', text: layout.isCodeFixed ? `Unchanged (${layout.code})` : 'Automatic when the store grows' },
             { value: 'auto', text: 'Best for the size of the store' },
             { value: 'keep', text: `Keep ${layout.code}` },
             { value: Named, text: 'Specify a code' },

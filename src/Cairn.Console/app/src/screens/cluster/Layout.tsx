@@ -30,9 +30,9 @@ export function Layout() {
   });
 
   return (
-    <Page crumbs={[{ text: 'Cluster', to: '/cluster' }, { text: 'Add or drain' }]} tabs={tabs}>
+    <Page crumbs={[{ text: 'Cluster', to: '/cluster' }, { text: 'Layout and erasure code' }]} tabs={tabs}>
       <header className={css.head}>
-        <h1>Add or drain</h1>
+        <h1>Layout and erasure code</h1>
         <p className="second">Preview which data would move. Nothing changes until you start, and clients are not affected.</p>
       </header>
       <Loaded query={layout} rows={2} height={160}>
@@ -48,7 +48,7 @@ export function Layout() {
               {isEmpty(change) ? (
                 l.state === 'at rest' && (
                   <Panel>
-                    <Empty title="Select nodes or drives to add or drain.">
+                    <Empty title="Select drives to add or drain, or another erasure code.">
                       The plan shows the erasure code, the capacity and the tolerated failures, before and after.
                     </Empty>
                   </Panel>
@@ -59,7 +59,6 @@ export function Layout() {
                     <Plan
                       plan={p}
                       change={change}
-                      cluster={cluster.data}
                       madeAt={plan.dataUpdatedAt}
                       isOutdated={plan.isPlaceholderData}
                       again={() => void plan.refetch()}

@@ -69,7 +69,7 @@ function Machines({ cluster: c, layout, open }: { cluster: Cluster; layout: Layo
         </div>
         {may('admin:Rebalance') && (
           <ButtonLink to="/cluster/layout" icon={<IconPlus size={18} />}>
-            Add or drain
+            Layout and erasure code
           </ButtonLink>
         )}
       </header>

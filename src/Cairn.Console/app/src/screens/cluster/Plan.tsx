@@ -2,7 +2,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { admin } from '../../api/admin';
 import { ApiError } from '../../api/request';
-import type { Cluster, LayoutChange, LayoutPlan } from '../../api/types';
+import type { LayoutChange, LayoutPlan } from '../../api/types';
 import { useMay } from '../../frame/session';
 import { bytes, counted, time } from '../../format';
 import { Command, Failure } from '../../parts/Answers';
@@ -23,14 +23,12 @@ import css from './Layout.module.css';
 export function Plan({
   plan,
   change,
-  cluster,
   madeAt,
   isOutdated,
   again,
 }: {
   plan: LayoutPlan;
   change: LayoutChange;
-  cluster: Cluster | undefined;
   madeAt: number;
   /** The plan belongs to an earlier selection, and the new one is still being computed. */
   isOutdated: boolean;
@@ -40,7 +38,7 @@ export function Plan({
   const client = useQueryClient();
   const [error, setError] = useState<unknown>(null);
   const [isBusy, setBusy] = useState(false);
-  const size = bytesPerShard(cluster, plan);
+  const size = bytesPerShard(plan);
   // A new code changes the size of a shard, so the present average does not apply.
   const figure = (shards: number) =>
     size === null || plan.changesCode ? counted(shards, 'shard') : bytes(shards * size);
@@ -69,7 +67,7 @@ export function Plan({
           For layout {plan.epoch}, created at {time(new Date(madeAt))}
         </>
       }>
-      <PlanFigures plan={plan} shardBytes={size} />
+      <PlanFigures plan={plan} />
       {plan.before && plan.after && (
         <div className={`${css.table} ${css.comparison}`}>
           <Table<Comparison>
@@ -89,11 +87,11 @@ export function Plan({
           {note}
         </p>
       ))}
-      {plan.warning && (
-        <p role="alert" className={css.remark}>
-          <strong>Warning:</strong> {plan.warning}
+      {[...(plan.warning ? [plan.warning] : []), ...(plan.warnings ?? [])].map(warning => (
+        <p key={warning} role="alert" className={`${css.remark} name-long`}>
+          <strong>Warning:</strong> {warning}
         </p>
-      )}
+      ))}
       <FlowChart flows={flowsOf(plan)} figure={figure} />
       <div className={css.table} hidden={plan.changesCode && shares.length === 1}>
         <Table<Share>

@@ -13,11 +13,10 @@ function Figure({ value, children }: { value: string; children: string }) {
   );
 }
 
-/** The cost of a change. `shardBytes` is the average size of a partition's shard, or null if it is unknown. */
-export function PlanFigures({ plan, shardBytes }: { plan: LayoutPlan; shardBytes: number | null }) {
+/** The cost of a change. */
+export function PlanFigures({ plan }: { plan: LayoutPlan }) {
   if (plan.moves === 0 && !plan.changesCode) return <p className="second">This change does not move any data.</p>;
-  const moved =
-    shardBytes === null ? count(plan.moves) : `about ${bytes(plan.estimate?.bytes ?? plan.moves * shardBytes)}`;
+  const moved = plan.estimate === undefined ? count(plan.moves) : `about ${bytes(plan.estimate.bytes)}`;
   const reencoded = plan.reencodeBytes === undefined ? 'all data' : `about ${bytes(plan.reencodeBytes)}`;
   return (
     <div className={css.figures}>
@@ -29,7 +28,6 @@ export function PlanFigures({ plan, shardBytes }: { plan: LayoutPlan; shardBytes
           {plan.estimate.isPaceMeasured ? 'at the speed of the last rebalance' : 'assuming 50 MB/s per drive'}
         </Figure>
       )}
-      <Figure value="no downtime">reads and writes continue</Figure>
       {plan.mayFail && <Figure value={MayFail[plan.mayFail]}>can fail during the move without stopping writes</Figure>}
     </div>
   );

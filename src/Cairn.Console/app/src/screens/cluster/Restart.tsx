@@ -1,4 +1,4 @@
-import { useQueryClient } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { admin } from '../../api/admin';
 import type { Cluster, Node } from '../../api/types';
@@ -37,6 +37,17 @@ function Versions({ cluster }: { cluster: Cluster }) {
   const [asked, ask] = useState<'one' | 'all' | null>(null);
   const rolling = useRolling();
   const isRolling = rolling?.stop != null;
+  const turn = useQuery({
+    queryKey: ['cluster', 'restart', isRolling],
+    queryFn: admin.restartTurn,
+    refetchInterval: 5000,
+    enabled: !isRolling,
+  });
+  const waitsFor = turn.isError ? ['The safety of a restart could not be checked.'] : turn.data?.waitsFor;
+  const warnings =
+    turn.data?.isVerified === false
+      ? ['A node runs an older release, so hanging drives and broken links may go unnoticed.']
+      : (turn.data?.warnings ?? []);
   // The node that serves this page goes last, so that the page can show the others.
   const inTurn = cluster.nodes.filter(n => n.drives.length > 0).map(n => n.name);
   inTurn.sort((a, b) => Number(a === cluster.answeredBy) - Number(b === cluster.answeredBy));
@@ -53,14 +64,14 @@ function Versions({ cluster }: { cluster: Cluster }) {
         <h1>
           {versions.size > 1 ? 'The nodes run different versions' : `All nodes run ${[...versions][0] ?? 'the same version'}`}
         </h1>
-        <p className="second">Restart one node at a time. Clients are not affected while the other nodes are online.</p>
+        <p className="second">Restart one node at a time, so that the others can serve the clients.</p>
       </header>
-      {!cluster.isWhole && !isRolling && (
+      {waitsFor !== undefined && waitsFor.length > 0 && (
         <Note state="warn">
-          <strong>Do not restart yet.</strong> A node or drive is still offline or healing, so a restart would reduce
-          redundancy further.
+          <strong>Do not restart yet.</strong> {waitsFor.join(' ')}
         </Note>
       )}
+      {warnings.length > 0 && <Note state="warn">{warnings.join(' ')}</Note>}
       <Panel isFlush>
         <Table<Node>
           label="Nodes and their versions"
@@ -109,7 +120,7 @@ function Versions({ cluster }: { cluster: Cluster }) {
           ) : (
             <>
               {rolling?.error !== undefined && <Failure title={`Restarted: ${rolling.done.join(', ') || 'none'}.`} error={rolling.error} />}
-              {rolling !== null && rolling.error === undefined && cluster.isWhole && (
+              {rolling !== null && rolling.error === undefined && waitsFor?.length === 0 && (
                 <Note state="ok">All nodes are back online and healthy.</Note>
               )}
               {inTurn.length > 1 && may('admin:ServiceRestart') && (
@@ -132,7 +143,7 @@ function Versions({ cluster }: { cluster: Cluster }) {
           onDo={async () => void beginRolling(inTurn)}
           onClose={() => ask(null)}>
           Each node's supervisor (systemd, Compose) must start it again. This tab controls the restart, and stops if a node is
-          not back within five minutes. If one node holds more shards than parity covers, requests fail while it is offline.
+          not back within five minutes. {warnings.join(' ')}
         </Ask>
       )}
       {asked === 'one' && (
@@ -145,7 +156,8 @@ function Versions({ cluster }: { cluster: Cluster }) {
           The node shuts down gracefully, and its supervisor (systemd, Compose) must start it again.{' '}
           {cluster.nodes.length > 1
             ? 'The other nodes keep running. This node serves the console, which is unavailable until the node is back.'
-            : 'It is the only node, so nothing can be read or written until it is back.'}
+            : 'It is the only node, so nothing can be read or written until it is back.'}{' '}
+          {waitsFor?.join(' ')}
         </Ask>
       )}
     </div>

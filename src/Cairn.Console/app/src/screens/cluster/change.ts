@@ -1,7 +1,6 @@
-import type { Cluster, LayoutChange, LayoutPlan } from '../../api/types';
+import type { LayoutChange, LayoutPlan } from '../../api/types';
 import { quote } from '../../shell';
 import { groupBy } from '../../store/group';
-import { findDrive } from '../../store/health';
 
 /**
  * What the address of the screen asks for, so that a plan can be sent around and survives a reload. `waiting` names the
@@ -113,15 +112,7 @@ export function flowsOf(plan: LayoutPlan): Flow[] {
   return [...flows.values()].sort((a, b) => b.shards - a.shards);
 }
 
-/** What a shard of a partition takes today, on average; null where no drive tells its use. */
-export function bytesPerShard(cluster: Cluster | undefined, plan: LayoutPlan): number | null {
-  let [used, shards] = [0, 0];
-  for (const d of plan.drives) {
-    const bytes = findDrive(cluster, d.id)?.drive.usedBytes;
-    if (bytes === undefined) continue;
-    used += bytes;
-    shards += d.holds;
-  }
-
-  return shards === 0 ? null : used / shards;
+/** The average size of a partition's shard, from the plan's own estimate, or null if the plan has none. */
+export function bytesPerShard(plan: Pick<LayoutPlan, 'estimate' | 'moves'>): number | null {
+  return plan.estimate === undefined || plan.moves === 0 ? null : plan.estimate.bytes / plan.moves;
 }

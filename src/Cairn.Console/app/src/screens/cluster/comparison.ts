@@ -9,11 +9,11 @@ export interface Comparison {
 }
 
 function describeMargin({ drives, nodes, zones }: LayoutSummary['reads']): string {
-  if (drives === 0) return 'nothing';
-  const units = [counted(drives, 'drive')];
+  if (drives === 0 && nodes === 0) return 'nothing';
+  const units = drives === 0 ? [] : [counted(drives, 'drive')];
   if (nodes > 0) units.push(counted(nodes, 'node'));
   if (zones > 0) units.push(counted(zones, 'zone'));
-  return units.join(', or ');
+  return units.join(', or ') + (drives === 0 ? ', but not of a disk' : '');
 }
 
 function describeZone(summary: LayoutSummary, name: string): string {

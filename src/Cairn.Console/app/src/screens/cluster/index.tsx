@@ -3,7 +3,7 @@ import { Layout } from './Layout';
 import { Nodes } from './Nodes';
 import { Restart } from './Restart';
 
-/** Nodes and drives; add or drain; restart and update. */
+/** Nodes and drives; layout and erasure code; restart and update. */
 export default function Cluster() {
   switch (usePath()) {
     case '/cluster/layout':

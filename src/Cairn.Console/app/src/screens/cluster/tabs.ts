@@ -6,7 +6,7 @@ export function useTabs(): Tab[] {
   const may = useMay();
   return [
     { text: 'Nodes and drives', to: '/cluster' },
-    ...(may('admin:PoolInfo') ? [{ text: 'Add or drain', to: '/cluster/layout' }] : []),
+    ...(may('admin:PoolInfo') ? [{ text: 'Layout and erasure code', to: '/cluster/layout' }] : []),
     { text: 'Restart and update', to: '/cluster/restart' },
   ];
 }

@@ -3,21 +3,28 @@ import { counted } from '../../format';
 
 type Safety = NonNullable<Verdict['safety']>;
 
-function describe(margin: Safety['reads'], safety: Safety): string {
+function describe(margin: Safety['reads'], safety: Safety, weakest: string): string {
   if (margin === undefined) return 'may fail now';
-  if (margin.drives === 0) return 'do not survive the loss of a drive';
-  const units = [counted(margin.drives, 'drive')];
+  if (margin.drives === 0 && margin.nodes === 0) return `do not survive the loss of ${weakest}`;
+  const units = margin.drives === 0 ? [] : [counted(margin.drives, 'drive')];
   if (safety.nodes > 1) units.push(counted(margin.nodes, 'node'));
   if (safety.zones > 1) units.push(counted(margin.zones, 'zone'));
-  return `survive the loss of ${units.join(', or ')}`;
+  return `survive the loss of ${units.join(', or ')}${margin.drives === 0 ? `, but not of ${weakest}` : ''}`;
 }
 
 /** How many drives, nodes and zones can fail before reads fail, and before writes fail. */
-export function Margins({ safety }: { safety: Safety }) {
+export function Margins({ safety, sharesDisks }: { safety: Safety; sharesDisks: boolean }) {
+  const [reads, reduced, writes] = [safety.reads, safety.reducedReads, safety.writes].map(margin =>
+    describe(margin, safety, sharesDisks ? 'a disk' : 'a drive'),
+  );
+  const voters = safety.spareVoters;
   return (
     <p className="note">
-      Reads {describe(safety.reads, safety)}. Writes {describe(safety.writes, safety)}.
+      Reads {reads}. {reduced !== reads && `Reads with reduced redundancy ${reduced}. `}Writes {writes}.
       {!safety.accepts.standard && safety.accepts.deletes && ' Deletes work.'}
+      {voters !== undefined &&
+        voters < (safety.reads?.nodes ?? 0) &&
+        ` Starting a node needs a majority of the voters, which survives the loss of ${counted(voters, 'node')}.`}
     </p>
   );
 }

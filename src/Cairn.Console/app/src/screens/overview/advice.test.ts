@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Advice } from '../../api/types';
-import { cluster } from '../../../dev/answers';
-import { deedOf } from './advice';
+import { cluster, verdict } from '../../../dev/answers';
+import { deedOf, setupAdvice, splitCommand } from './advice';
 
 const advice = (code: string, subject: string, urgency: Advice['urgency'] = 'bad'): Advice => ({
   code,
@@ -25,6 +25,19 @@ it('leads to the drive, the node or the plan that it is about', () => {
     to: '/cluster/layout?waiting',
   });
   expect(deedOf(advice('drivesWait', 'node7:9000'), cluster, false).button).toBe('View');
+});
+
+it('raises an alert whenever one lost disk can lose the data of a healthy store', () => {
+  expect(setupAdvice(verdict)).toEqual([]);
+  expect(setupAdvice({ ...verdict, drivesOnOneDevice: 4 })).toMatchObject([{ code: 'diskShared' }]);
+  expect(setupAdvice({ ...verdict, parityShards: 0 })).toMatchObject([{ code: 'noRedundancy' }]);
+});
+
+it('shows an advised command once', () => {
+  const commandLine = 'cairn admin heal';
+  const remedy = { command: 'admin heal', arguments: [], needsStoppedNode: false, mayReviveData: false, commandLine };
+  const parts = splitCommand({ ...advice('healing', ''), message: `Run: ${commandLine}`, remedy });
+  expect(parts).toEqual({ text: 'Run:', command: commandLine });
 });
 
 it('keeps what it does not know', () =>

@@ -1,4 +1,4 @@
-import type { Advice, BucketReport, Cluster } from '../../api/types';
+import type { Advice, BucketReport, Cluster, Verdict } from '../../api/types';
 import { bytesOf } from '../../format';
 import { bucketSettingsPath } from '../../routes';
 import { driveName } from '../../store/health';
@@ -45,6 +45,8 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
       return { title: 'The backup needs attention', button: 'View backup', to: '/backup' };
     case 'noRedundancy':
       return { title: 'The layout has a single point of failure', button: 'View layout', to: '/cluster/layout' };
+    case 'noMajority':
+      return show('The voters have no majority');
     case 'keyMissing':
       return show(`${nodeName} lacks a master key`);
     case 'resourceLow':
@@ -74,6 +76,25 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
     default:
       return show(subject);
   }
+}
+
+/** Finds the weaknesses of the setup. The server gives no advice on them, because a trial has them on purpose. */
+export function setupAdvice({ drivesOnOneDevice, parityShards, advice }: Verdict): Advice[] {
+  if (drivesOnOneDevice !== undefined) {
+    const message = 'They would fail together, so they count as one drive. Give each drive its own disk.';
+    return [{ code: 'diskShared', subject: `${drivesOnOneDevice} drives share one disk`, message, urgency: 'warn' }];
+  }
+
+  if (parityShards > 0 || advice.some(a => a.code === 'noRedundancy')) return [];
+  const message = 'Each object has only one copy, so one lost drive loses data. Add drives.';
+  return [{ code: 'noRedundancy', subject: 'Layout', message, urgency: 'warn' }];
+}
+
+/** Separates the advised command from the message that ends with it, so that the command can be copied. */
+export function splitCommand({ message, remedy }: Advice): { text: string; command?: string } {
+  if (remedy === undefined) return { text: message };
+  const text = message.endsWith(remedy.commandLine) ? message.slice(0, -remedy.commandLine.length) : message;
+  return { text: text.trimEnd(), command: remedy.commandLine };
 }
 
 export function quotaAdvice(bucket: BucketReport): Advice[] {

@@ -1,11 +1,11 @@
-import { useEffect } from 'react';
+import { useEffect, useState } from 'react';
 import type { Cluster, Verdict } from '../../api/types';
 import { Page } from '../../frame/Page';
 import { useMay } from '../../frame/session';
 import { bytes, bytesOf, count, names, percent, time } from '../../format';
 import { IconArrowRight } from '../../icons';
-import { Loaded } from '../../parts/Answers';
-import { ButtonLink, Link } from '../../parts/Button';
+import { Command, Loaded } from '../../parts/Answers';
+import { Button, ButtonLink, Link } from '../../parts/Button';
 import { Panel } from '../../parts/Panel';
 import { Mark, Progress } from '../../parts/State';
 import { navigate } from '../../routes';
@@ -14,7 +14,7 @@ import { useBuckets, useCapacity, useCluster, useLayout, useVerdict } from '../.
 import { useBucketReports } from '../../store/usage';
 import { goingOn } from '../../store/work';
 import { Cairns } from '../cluster/Cairns';
-import { deedOf, quotaAdvice } from './advice';
+import { deedOf, quotaAdvice, setupAdvice, splitCommand } from './advice';
 import { Changed } from './Changed';
 import { Forecast } from './Forecast';
 import { Margins } from './Margins';
@@ -72,8 +72,9 @@ function Answer({ verdict, cluster }: { verdict: Verdict; cluster: Cluster | und
     .filter(g => g.state === 'work' && g.progress !== null)
     .slice(0, 2);
   const buckets = useBucketReports().data?.byName.values() ?? [];
-  const all = [...verdict.advice, ...[...buckets].flatMap(quotaAdvice)];
-  const advice = all.slice(0, MostAdvice);
+  const all = [...verdict.advice, ...setupAdvice(verdict), ...[...buckets].flatMap(quotaAdvice)];
+  const [showsAll, setShowsAll] = useState(false);
+  const advice = showsAll ? all : all.slice(0, MostAdvice);
   return (
     <div className={css.answer}>
       <div className={css.verdict}>
@@ -83,7 +84,7 @@ function Answer({ verdict, cluster }: { verdict: Verdict; cluster: Cluster | und
         </h1>
         <p className={css.detail}>{sentence.detail}</p>
         <Spares verdict={verdict} />
-        {verdict.safety && <Margins safety={verdict.safety} />}
+        {verdict.safety && <Margins safety={verdict.safety} sharesDisks={verdict.drivesOnOneDevice !== undefined} />}
         {busy.map(g => (
           <div key={g.id} className={css.busy}>
             <span>
@@ -104,24 +105,34 @@ function Answer({ verdict, cluster }: { verdict: Verdict; cluster: Cluster | und
       </div>
       <section className={css.advice}>
         <h2>{advice.some(a => a.urgency === 'bad') ? 'Action required' : 'Alerts'}</h2>
-        {advice.length === 0 && <p className="second">Nothing needs your attention.</p>}
+        {advice.length === 0 && (
+          <p className="second">
+            {verdict.code === 'well' ? 'Nothing needs your attention.' : 'No node has reported the cause yet.'}
+          </p>
+        )}
         <ul>
           {advice.map(a => {
             const deed = deedOf(a, cluster, mayChange);
+            const { text, command } = splitCommand(a);
             return (
-              <li key={`${a.code} ${a.subject}`}>
+              <li key={`${a.code} ${a.subject} ${a.message}`}>
                 <Mark state={a.urgency} />
                 <div>
                   <h3 className="name-long">{deed.title}</h3>
-                  <p className="second name-long">{a.message}</p>
+                  <p className="second name-long">{text}</p>
                 </div>
                 <ButtonLink to={deed.to}>{deed.button}</ButtonLink>
+                {command !== undefined && (
+                  <div className={css.remedy}>
+                    <Command>{command}</Command>
+                  </div>
+                )}
               </li>
             );
           })}
         </ul>
-        {all.length > MostAdvice && (
-          <p className="note">and {count(all.length - MostAdvice)} more with lower priority</p>
+        {all.length > advice.length && (
+          <Button onClick={() => setShowsAll(true)}>Show {count(all.length - advice.length)} more</Button>
         )}
       </section>
     </div>
