@@ -89,6 +89,17 @@ internal static class FormationMessages
                 writer.Number(usage.FreeBytes);
             }
         }
+
+        if (version >= ProtocolRange.WithRecovery)
+        {
+            var located = description.Usages.Where(drive => drive.Value.Location is not null).ToArray();
+            writer.Number(located.Length);
+            foreach ((DriveId drive, DriveUsage usage) in located)
+            {
+                writer.Uuid(drive.Value);
+                usage.Location!.Write(ref writer);
+            }
+        }
     }
 
     /// <exception cref="MessageFormatException">Not a description.</exception>
@@ -126,6 +137,12 @@ internal static class FormationMessages
         {
             DriveId drive = new(reader.Uuid());
             usages[drive] = new DriveUsage(reader.Number(), reader.Number());
+        }
+
+        for (int left = reader.IsAtEnd ? 0 : reader.Count(16); left > 0; left--)
+        {
+            DriveId drive = new(reader.Uuid());
+            usages[drive] = usages.GetValueOrDefault(drive) with { Location = DriveLocation.Read(ref reader) };
         }
 
         reader.End();

@@ -34,6 +34,15 @@ public sealed class NodeDescriptionTests
         Assert.Equal(Node.Drives, received.Drives);
     }
 
+    [Fact]
+    public void Location_is_sent_only_to_a_node_that_knows_it()
+    {
+        DriveUsage usage = new(2, 1) { Location = new DriveLocation("/d", "m/8:1", "m/8:1", ["m/sda"]) };
+        NodeDescription node = Node with { Usages = new Dictionary<DriveId, DriveUsage> { [Drive] = usage } };
+        Assert.Equivalent(usage.Location, Send(ProtocolRange.WithRecovery, node).Usages[Drive].Location, strict: true);
+        Assert.Null(Send(ProtocolRange.WithZones, node).Usages[Drive].Location);
+    }
+
     [Theory]
     [InlineData("us-east-1a", true)]
     [InlineData("Rack_7.b", true)]
@@ -45,9 +54,9 @@ public sealed class NodeDescriptionTests
     public void Zone_is_valid_if_it_could_be_a_label(string zone, bool isValid) =>
         Assert.Equal(isValid, ZoneName.IsValid(zone));
 
-    private static NodeDescription Send(byte version)
+    private static NodeDescription Send(byte version, NodeDescription? node = null)
     {
-        using Frame frame = FormationMessages.EncodeDescription(Node, version);
+        using Frame frame = FormationMessages.EncodeDescription(node ?? Node, version);
         return FormationMessages.DecodeDescription(frame.Payload);
     }
 }
