@@ -67,24 +67,30 @@ internal sealed class DriveMerge(StoreEngine engine)
         }
 
         // (2)
-        bool isRefused = false;
-        foreach (int position in lacking)
+        bool? isCopied = await CopyAsync(partition, late, lacking, stopping);
+        if (isCopied is null && partition.Quorums.CanWrite(partition.All - closed))
         {
-            foreach (DriveReplica member in partition.Drives[position].Members)
-            {
-                HealOutcome? outcome = await _healer.BringAsync(partition, late, member.Drive, stopping);
-                isRefused |= outcome is null;
-                isDone &= outcome is not { IsWhole: false };
-            }
-        }
-
-        if (isRefused && partition.Quorums.CanWrite(partition.All - closed))
-        {
-            isDone &= await TryChooseAgainAsync(key, entry, stopping);
+            isCopied = await TryChooseAgainAsync(key, entry, lacking, stopping);
         }
 
         // The walk may have passed over a bucket that too few drives knew, so another pass must follow.
-        return isDone && key.Space != RegisterSpace.Buckets;
+        return isDone && isCopied != false && key.Space != RegisterSpace.Buckets;
+    }
+
+    /// <returns>Whether all targets hold the value; null if one of them has promised a higher ballot.</returns>
+    private async ValueTask<bool?> CopyAsync(
+        Partition partition, Proposal chosen, PositionSet targets, CancellationToken stopping)
+    {
+        List<HealOutcome?> outcomes = [];
+        foreach (int position in targets)
+        {
+            foreach (DriveReplica member in partition.Drives[position].Members)
+            {
+                outcomes.Add(await _healer.BringAsync(partition, chosen, member.Drive, stopping));
+            }
+        }
+
+        return outcomes.Contains(null) ? null : outcomes.TrueForAll(outcome => outcome is { IsWhole: true });
     }
 
     // Drives without the entry may have retained its shards. The attempt to restore them makes them readable.
@@ -108,7 +114,8 @@ internal sealed class DriveMerge(StoreEngine engine)
 
     // (3) The quorum that promises may lack the value. The second survey shows that no client has replaced it, and the
     // promises ensure that none will under a lower ballot.
-    private async ValueTask<bool> TryChooseAgainAsync(RegisterKey key, RegisterEntry entry, CancellationToken stopping)
+    private async ValueTask<bool> TryChooseAgainAsync(
+        RegisterKey key, RegisterEntry entry, PositionSet lacking, CancellationToken stopping)
     {
         RegisterSettler settler = engine.Quorum.Settler;
         PreparedRegister prepared = await settler.PrepareAsync(key, entry.Slot, stopping, awaitsCommits: true);
@@ -125,6 +132,8 @@ internal sealed class DriveMerge(StoreEngine engine)
             return views.Heard == promised.Partition.All;
         }
 
-        return (await settler.WriteBackAsync(promised, value, prepared.Ballot, stopping)).IsChosen;
+        Proposal again = promised.ToProposal(value, prepared.Ballot) with { IsNoted = true };
+        return (await settler.WriteBackAsync(promised, value, prepared.Ballot, stopping)).IsChosen
+            && await CopyAsync(promised.Partition, again, lacking, stopping) != false;
     }
 }

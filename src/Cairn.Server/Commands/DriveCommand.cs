@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Cairn.Cli;
+using Cairn.Cli.Input;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Hosting;
@@ -65,6 +66,12 @@ internal static class DriveCommand
         command.SetAction((parsed, cancellationToken) =>
         {
             (bool isYes, bool isLossy) = (parsed.GetValue(yes), parsed.GetValue(losses));
+            if (isLossy && !isYes && Confirmation.IsTerminal
+                && !Confirmation.Ask("The drives will be used as they are. Deleted or overwritten objects may reappear."))
+            {
+                return Task.FromResult(ExitCodes.Failure);
+            }
+
             return RunAsync(
                 parsed.GetValue(drives)!, isWhole => isLossy || (isYes && isWhole), parsed.GetValue(json), cancellationToken);
         });

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cairn.Objects.Formation;
+using Cairn.Primitives.Remedies;
 
 namespace Cairn.Server.Inspection;
 
@@ -25,9 +26,16 @@ internal static class ReviewText
 
         if (drives.Any(drive => drive is { IsDoubted: true, IsAccepted: false, Problem: null }))
         {
-            output.WriteLine("This check cannot detect writes that every drive has lost. "
-                + "The drives in doubt were not changed. To use them again, run: "
-                + (unseen == 0 && drives.All(drive => drive.IsWhole) ? "cairn drive accept --yes" : "cairn drive accept --accept-losses"));
+            string flag = unseen == 0 && drives.All(drive => drive.IsWhole) ? "--yes" : "--accept-losses";
+            Remedy accept = new("drive accept", [flag, .. drives.Select(drive => drive.Path)]) { MayReviveData = true };
+            output.WriteLine("This check cannot detect writes that every drive has lost. The drives in doubt were not changed. "
+                + $"Accept them only if too few other drives are left to rebuild them. {accept.Describe()}");
+        }
+
+        if (drives.Any(drive => drive.IsAccepted))
+        {
+            output.WriteLine("Start the node. It merges the accepted drives with the others. "
+                + "Deleted or overwritten objects may reappear.");
         }
     }
 
