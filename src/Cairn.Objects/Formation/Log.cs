@@ -39,7 +39,7 @@ internal static partial class Log
     public static partial void ParityIgnored(ILogger logger, string setting, int wanted, int dataShards, int parityShards);
 
     [LoggerMessage(
-        4010, LogLevel.Warning, "An operator has re-formed the cluster from {Survivors}, and replaced {Replacements}")]
+        4010, LogLevel.Information, "An operator has re-formed the cluster from {Survivors}, and replaced {Replacements}")]
     public static partial void Reformed(
         ILogger logger, IReadOnlyList<string> survivors, IReadOnlyList<string> replacements);
 }

@@ -8,4 +8,5 @@ namespace Cairn.Server.Inspection;
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(List<DriveInspection>))]
 [JsonSerializable(typeof(List<ReviewedDrive>))]
+[JsonSerializable(typeof(ReformPlan))]
 internal sealed partial class InspectionJson : JsonSerializerContext;
