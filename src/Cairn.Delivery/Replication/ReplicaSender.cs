@@ -68,6 +68,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
     /// <summary>Whether a failure concerns only one object, which is unreadable or rejected. Other failures affect every key.</summary>
     public static bool IsAboutKey(Exception failure) => failure is DataUnavailableException
+        or RecordFormatException
         or S3Exception
         {
             Status: HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.NotImplemented,

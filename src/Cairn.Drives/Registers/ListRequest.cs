@@ -45,6 +45,12 @@ public sealed record ListRequest
     /// </summary>
     public PartitionFilter? Partitions { get; init; }
 
+    /// <summary>
+    /// If a register cannot be settled, the coordinator lists a value that it may have, instead of failing. Drives
+    /// ignore this property.
+    /// </summary>
+    public bool ShowsUndecided { get; init; }
+
     /// <summary>The maximum number of entries to return, from 1 to 10,000.</summary>
     public required int Limit { get; init; }
 }

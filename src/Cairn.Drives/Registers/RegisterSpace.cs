@@ -12,6 +12,9 @@ public enum RegisterSpace : byte
     /// <summary>Documents of the system, named by path, in bucket 0.</summary>
     Documents = (byte)'d',
 
+    /// <summary>The last readable values of lost versions, named by object key.</summary>
+    Fallbacks = (byte)'f',
+
     /// <summary>Objects, named by object key.</summary>
     Objects = (byte)'o',
 

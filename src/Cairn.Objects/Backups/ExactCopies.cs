@@ -6,6 +6,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Primitives.Ids;
@@ -92,7 +93,7 @@ public sealed class ExactCopies
                 }
 
                 current = key;
-                versions.Push(new ExactVersion(new HeldWrite(0, RegisterNames.OfObject(bucket, key), value)));
+                versions.Push(Describe(RegisterNames.OfObject(bucket, key), value));
             }
         }
 
@@ -114,6 +115,12 @@ public sealed class ExactCopies
             if ((await _engine.Quorum.ReadAsync(register, id, withInline: true, cancellationToken)).Demand().Slot is not { } value)
             {
                 return null;
+            }
+
+            if (!VersionRecordCodec.CanParse(value))
+            {
+                _engine.Losses.Suspect(register, id);
+                throw new DataUnavailableException("Its record is malformed, or a newer release wrote it.");
             }
 
             HeldWrite held = new(0, register, value);
@@ -150,6 +157,18 @@ public sealed class ExactCopies
     {
         await using StagedWrite staged = new(_engine.Data, RegisterNames.OfObject(default, version.ContentId), version.Birth);
         await StageAsync(staged, version, readBlock, cancellationToken);
+    }
+
+    // An unparsable version is listed as an empty one, so that reading it reports the problem.
+    private static ExactVersion Describe(RegisterKey register, RegisterValue value)
+    {
+        if (VersionRecordCodec.CanParse(value))
+        {
+            return new ExactVersion(new HeldWrite(0, register, value));
+        }
+
+        VersionRecord empty = new() { StorageClass = StorageClasses.Standard };
+        return new ExactVersion(value.Slot, value.Birth, VersionRecordCodec.Encode(empty));
     }
 
     private static async Task StageAsync(

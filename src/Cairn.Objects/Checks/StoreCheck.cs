@@ -131,6 +131,7 @@ internal sealed class StoreCheck
                 From = _from,
                 AllVersions = true,
                 OlderThan = _olderThan,
+                ShowsUndecided = true,
                 Limit = ListLimits.WalkEntries,
             },
             stopping);
@@ -333,6 +334,12 @@ internal sealed class StoreCheck
             return true;
         }
 
+        if (!_engine.Records.CanParse(item.Key.Space, item.Value))
+        {
+            _engine.Losses.Suspect(item.Key, item.Value.Slot);
+            return false;
+        }
+
         long bytes = 0;
         bool isWell = await RegisterHealer.HoldsAsync(item.Drive, item.Key, item.Value.Slot, item.Value.Ballot);
         foreach (DataId data in isWell && verifier is not null ? item.Value.Data : [])
@@ -351,7 +358,7 @@ internal sealed class StoreCheck
     {
         (int repaired, bool isWhole) = await _repair.RunAsync(new RepairTicket(item.Key, item.Value.Slot), stopping);
         _counts.CountRepaired(repaired);
-        return isWhole;
+        return isWhole && _engine.Records.CanParse(item.Key.Space, item.Value);
     }
 
     /// <summary>

@@ -47,6 +47,8 @@ internal sealed class StoreEngine : IAsyncDisposable
         Clients = new ClientTime(environment.Time, environment.Work);
         Clock = new HybridClock(environment.Time, environment.Entropy);
         Quorum = new RegisterQuorum(this);
+        Losses = new LossJournal(this);
+        Absences = new DriveAbsences(environment.Time);
         Jobs = new JobList(environment.Time, logger ?? NullLogger.Instance);
         Background = new BackgroundWork(environment.Work, Jobs.Add("calls").NoteFailure);
         Watch = new RoundWatch(environment.Time, options.StragglerDelay);
@@ -102,6 +104,13 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     /// <summary>The versions in which reads found damage.</summary>
     public RepairQueue Repairs { get; } = new();
+
+    public LossJournal Losses { get; }
+
+    public DriveAbsences Absences { get; }
+
+    /// <summary>Returns whether a responding node lacks the space <see cref="RegisterSpace.Fallbacks"/>.</summary>
+    public Func<CancellationToken, ValueTask<bool>> HasOlderNodeAsync { get; set; } = static _ => new(false);
 
     public RegisterQuorum Quorum { get; }
 

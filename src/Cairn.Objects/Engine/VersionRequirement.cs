@@ -140,6 +140,10 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
             : layout.LeastVersion >= version ? null
             : FindObstacle(layout, await Register.AskAsync(cancellationToken), version);
 
+    /// <summary>Whether a node that responds lacks a wire version.</summary>
+    public async ValueTask<bool> HasOlderNodeAsync(byte version, CancellationToken cancellationToken) =>
+        !IsMet(version) && (await Register.AskAsync(cancellationToken)).Any(node => node.Version < version);
+
     /// <summary>Whether versions and uploads may have fields. Raises the minimum wire version if necessary.</summary>
     public async ValueTask<bool> AllowsFieldsAsync(CancellationToken cancellationToken) =>
         await EnsureAsync(ProtocolRange.WithFields, cancellationToken) is null;

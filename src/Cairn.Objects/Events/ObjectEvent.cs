@@ -34,7 +34,7 @@ public sealed record ObjectEvent(string Bucket, ObjectChange Change, EventKinds 
         {
             ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
                 RegisterNames.OfObject(change.Bucket, change.Key), change.Version, withInline: false, cancellationToken);
-            if (read.Demand().Slot is { } value)
+            if (read.Demand().Slot is { } value && VersionRecordCodec.CanParse(value))
             {
                 version = Descriptions.OfRow(
                     change.Key, value, VersionRecordCodec.DecodeHead(value.Body.Span), !change.Version.IsNull, withMetadata: true);

@@ -10,7 +10,7 @@ namespace Cairn.Objects.Healing;
 /// <param name="Activity">What goes on.</param>
 /// <param name="Objects">Values brought and verified in the current or last run.</param>
 /// <param name="Bytes">Shard bytes among them.</param>
-/// <param name="Failed">Values that could not be healed in the last pass.</param>
+/// <param name="Failed">Keys that the current run has not been able to heal; 0 when idle.</param>
 /// <param name="Progress">0..1 of the current run, as far as it can be told; 1 when idle.</param>
 /// <param name="Elapsed">Time of the current or last run.</param>
 /// <param name="Remaining">Estimate for the current run; null when it cannot be told.</param>

@@ -24,6 +24,7 @@ internal sealed class DriveHealing
     private readonly JournalCatchUp _catchUp;
     private bool _isExpected;
     private volatile bool _isOwed;
+    private bool _wasAbsent;
     private string _obstacle = "";
 
     // Since when the run has seen it recovering without a break: it may be emptied while the run goes on.
@@ -72,13 +73,22 @@ internal sealed class DriveHealing
 
     public void Want() => _run.Want();
 
+    /// <summary>Call this whenever the state of a drive has changed.</summary>
+    public void ObserveState()
+    {
+        if (_engine.Absences.Observe(_target) is not null)
+        {
+            Volatile.Write(ref _wasAbsent, true);
+        }
+    }
+
     private async ValueTask<TimeSpan?> HealAsync(CancellationToken stopping)
     {
         _appeared = null;
         TimeSpan pause = _pace.FirstRetry;
         while (_target.State is DriveState.Online or DriveState.Recovering && !await TryHealAsync(stopping))
         {
-            Progress.Retry($"another attempt: {_obstacle}", pause);
+            Progress.Retry($"another attempt: {_obstacle}");
             await Task.Delay(pause, _engine.Environment.Time, stopping);
             Progress.GoOn();
             pause = new Backoff(_pace.FirstRetry, _pace.LastRetry).Next(pause);
@@ -100,7 +110,7 @@ internal sealed class DriveHealing
         {
             // (1)
             bool isRecovering = _target.State == DriveState.Recovering;
-            if (!isRecovering || _appeared is null)
+            if (Interlocked.Exchange(ref _wasAbsent, false) || !isRecovering || _appeared is null)
             {
                 _target.BeginRest();
                 _appeared = isRecovering ? _engine.Environment.Time.GetTimestamp() : null;
@@ -161,7 +171,9 @@ internal sealed class DriveHealing
         }
 
         // What missed the drive while it was being rebuilt stands in the journals.
+        // A drive that was reopened in the meantime may have lost what the pass brought it.
         return await _catchUp.RunAsync(_target, Progress, stopping)
+            && !Volatile.Read(ref _wasAbsent)
             && await _target.EndRecoveryAsync() == DriveFault.None;
     }
 }

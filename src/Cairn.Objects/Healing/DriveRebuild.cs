@@ -75,7 +75,7 @@ internal sealed class DriveRebuild
         }
 
         // (3)
-        return progress.Failed == 0
+        return !progress.HasFailures
             && await BucketGateCopy.TryBringAsync(sources, target)
             && await ChangeNoteCopy.TryBringAsync(_engine, sources, target, cancellationToken)
             && _engine.Partitions.All(partition =>
@@ -153,8 +153,8 @@ internal sealed class DriveRebuild
 
         void Count(HealOutcome outcome)
         {
-            progress.Count(outcome);
-            if (!outcome.IsWhole || outcome.Verdict == HealVerdict.Lost)
+            progress.Count(key, outcome);
+            if (!outcome.IsWhole)
             {
                 progress.Unhealed = $"{page.BucketName}/{Encoding.UTF8.GetString(row.Name.Span)}";
             }

@@ -1,12 +1,21 @@
+using System.Collections.Concurrent;
+using Cairn.Drives.Registers;
+
 namespace Cairn.Objects.Healing;
 
 /// <summary>Counts one drive's healing; written by its run, read by anyone.</summary>
 internal sealed class HealProgress(TimeProvider time)
 {
+    private const int MaxFailures = 100_000;
+
+    /// <summary>A run that has not ended never shows 100 %.</summary>
+    private const double MaxProgress = 0.99;
+
+    private readonly ConcurrentDictionary<RegisterKey, bool> _failures = [];
     private long _objects;
     private long _bytes;
     private long _bytesOfAllRuns;
-    private long _failed;
+    private volatile int _lastFailures;
     private long _seen;
     private long _expected;
     private long _started;
@@ -14,7 +23,7 @@ internal sealed class HealProgress(TimeProvider time)
     private volatile int _activity;
     private volatile string? _unhealed;
     private volatile string? _waitsFor;
-    private TimeSpan _wait;
+    private TimeSpan? _wait;
     private long _waitBegan;
 
     public HealActivity Activity => (HealActivity)_activity;
@@ -25,7 +34,11 @@ internal sealed class HealProgress(TimeProvider time)
 
     public long BytesOfAllRuns => Interlocked.Read(ref _bytesOfAllRuns);
 
-    public long Failed => Interlocked.Read(ref _failed);
+    /// <summary>The number of keys that the drive still lacks after the last attempt, or so far in this one.</summary>
+    public long Failed => Math.Max(_lastFailures, _failures.Count);
+
+    /// <summary>Whether a key has failed in the current attempt.</summary>
+    public bool HasFailures => !_failures.IsEmpty;
 
     /// <summary>Bucket and key of one of the values that failed in the last pass of a rebuild.</summary>
     public string? Unhealed
@@ -47,7 +60,7 @@ internal sealed class HealProgress(TimeProvider time)
             long expected = Interlocked.Read(ref _expected);
             return Activity == HealActivity.Idle ? 1
                 : expected == 0 ? 0
-                : Math.Min(1, (double)Interlocked.Read(ref _seen) / expected);
+                : Math.Min(MaxProgress, (double)Interlocked.Read(ref _seen) / expected);
         }
     }
 
@@ -55,11 +68,19 @@ internal sealed class HealProgress(TimeProvider time)
     {
         get
         {
-            double progress = Progress;
-            return _waitsFor is not null ? TimeSpan.FromTicks(Math.Max(0, (_wait - time.GetElapsedTime(_waitBegan)).Ticks))
-                : Activity == HealActivity.Idle ? TimeSpan.Zero
-                : progress > 0 ? Elapsed * ((1 - progress) / progress)
-                : null;
+            if (Activity == HealActivity.Idle)
+            {
+                return TimeSpan.Zero;
+            }
+
+            if (_wait is { } wait)
+            {
+                return TimeSpan.FromTicks(Math.Max(0, (wait - time.GetElapsedTime(_waitBegan)).Ticks));
+            }
+
+            // Nobody knows how many attempts a failure will take.
+            bool isOnTrack = Activity != HealActivity.Waiting && Failed == 0;
+            return isOnTrack && Progress is > 0 and var progress ? Elapsed * ((1 - progress) / progress) : null;
         }
     }
 
@@ -67,11 +88,11 @@ internal sealed class HealProgress(TimeProvider time)
     {
         Interlocked.Exchange(ref _objects, 0);
         Interlocked.Exchange(ref _bytes, 0);
-        Interlocked.Exchange(ref _failed, 0);
         Interlocked.Exchange(ref _seen, 0);
         Interlocked.Exchange(ref _expected, 0);
         _unhealed = null;
         _waitsFor = null;
+        _failures.Clear();
         _started = time.GetTimestamp();
         _activity = (int)activity;
     }
@@ -80,8 +101,8 @@ internal sealed class HealProgress(TimeProvider time)
     public void BeginPass()
     {
         _activity = (int)HealActivity.Rebuilding;
+        _failures.Clear();
         _waitsFor = null;
-        Interlocked.Exchange(ref _failed, 0);
         Interlocked.Exchange(ref _seen, 0);
         _unhealed = null;
     }
@@ -90,7 +111,7 @@ internal sealed class HealProgress(TimeProvider time)
 
     public void See() => Interlocked.Increment(ref _seen);
 
-    public void Count(HealOutcome outcome)
+    public void Count(RegisterKey key, HealOutcome outcome)
     {
         if (outcome.Verdict == HealVerdict.Healed)
         {
@@ -98,33 +119,43 @@ internal sealed class HealProgress(TimeProvider time)
             Interlocked.Add(ref _bytes, outcome.Bytes);
             Interlocked.Add(ref _bytesOfAllRuns, outcome.Bytes);
         }
-        else if (!outcome.IsWhole)
+        else if (!outcome.IsWhole && _failures.Count < MaxFailures)
         {
-            Interlocked.Increment(ref _failed);
+            _failures[key] = true;
         }
     }
 
     /// <summary>Something could not be healed; another attempt follows.</summary>
-    public void Retry(string reason, TimeSpan pause)
+    public void Retry(string reason)
     {
         _activity = (int)HealActivity.Waiting;
-        Wait(reason, pause);
+        _waitsFor = reason;
+        _lastFailures = _failures.Count;
+        _failures.Clear();
     }
 
     /// <summary>All is there, and the drive cannot count yet.</summary>
     public void Wait(string reason, TimeSpan pause)
     {
-        _wait = pause;
+        _lastFailures = 0;
         _waitBegan = time.GetTimestamp();
+        _wait = pause;
         _waitsFor = reason;
     }
 
     /// <summary>What was waited for is over.</summary>
-    public void GoOn() => _waitsFor = null;
+    public void GoOn()
+    {
+        _wait = null;
+        _waitsFor = null;
+    }
 
     public void End()
     {
         _lastRun = time.GetElapsedTime(_started);
+        _failures.Clear();
+        _lastFailures = 0;
+        _unhealed = null;
         _waitsFor = null;
         _activity = (int)HealActivity.Idle;
     }

@@ -22,6 +22,7 @@ internal sealed class Healer
     private readonly Lock _gate = new();
     private volatile DriveHealing[] _drives = [];
     private readonly VersionRepair _repair;
+    private readonly LossWatch _losses;
     private int _isRepairing;
     private volatile int _changes;
     private long _repaired;
@@ -36,6 +37,7 @@ internal sealed class Healer
             : default;
         TakeDrives();
         _repair = new VersionRepair(engine, new RegisterHealer(engine));
+        _losses = new LossWatch(engine);
         engine.Repairs.Added = OnDamaged;
         engine.Commits.Missed = OnMissed;
     }
@@ -58,8 +60,10 @@ internal sealed class Healer
     public void OnDriveChanged()
     {
         Interlocked.Increment(ref _changes);
+        _losses.OnDriveChanged();
         foreach (DriveHealing drive in _drives)
         {
+            drive.ObserveState();
             if (drive.Target is { IsOwn: true, State: DriveState.Online or DriveState.Recovering })
             {
                 drive.Want();
@@ -239,6 +243,8 @@ internal sealed class Healer
 
         (int repaired, bool isWhole) = await _repair.RunAsync(ticket, stopping);
         Interlocked.Add(ref _repaired, repaired);
-        return isWhole;
+
+        // LossWatch takes over a version that is on the list of lost ones.
+        return isWhole || await _engine.Losses.HasAsync(LossJournal.Unreadable, ticket.Key, ticket.Slot, stopping);
     }
 }

@@ -139,7 +139,7 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
         HealOutcome outcome = isDamage
             ? await healer.HealRegisterAsync(missed.Key, target, cancellationToken)
             : await healer.HealSlotAsync(missed.Key, missed.Slot, target, cancellationToken);
-        progress.Count(outcome);
+        progress.Count(missed.Key, outcome);
         if (isDamage && outcome.Verdict == HealVerdict.Healed)
         {
             await engine.TellRepairedAsync(target, missed.Key);

@@ -31,6 +31,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
     private const int VerifySize = 1 << 20;
 
     private readonly ShardRestorer _restorer = new(engine, pace);
+    private readonly LostShards _lost = new(engine);
 
     /// <summary>Every slot that any other drive knows of.</summary>
     public async ValueTask<HealOutcome> HealRegisterAsync(
@@ -117,6 +118,11 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             key, slot, cancellationToken, awaitsCommits: true);
         if (prepared.Error != ObjectError.None)
         {
+            if (prepared.Undecided is { Entry.Data.Count: > 0 } undecided)
+            {
+                engine.Losses.Suspect(key, undecided.Entry.Slot);
+            }
+
             return new HealOutcome(HealVerdict.Unavailable);
         }
 
@@ -128,13 +134,19 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
 
         AcceptRound round = await engine.Quorum.Settler.WriteBackAsync(
             prepared.Views, winner, prepared.Ballot, cancellationToken);
+        Proposal again = prepared.Views.ToProposal(winner, prepared.Ballot) with { IsNoted = prepared.Views.IsNoted(winner) };
+        Partition partition = prepared.Views.Partition;
         if (!round.IsChosen)
         {
+            // If the value lacks its quorum because its shards are lost, the next attempt succeeds without them.
+            if (again.Data.Count > 0 && await _lost.TryRecordAsync(partition, again, cancellationToken))
+            {
+                await _lost.AdmitAsync(partition, again, partition.All - round.Accepted, cancellationToken);
+            }
+
             return new HealOutcome(HealVerdict.Unavailable);
         }
 
-        Proposal again = prepared.Views.ToProposal(winner, prepared.Ballot) with { IsNoted = prepared.Views.IsNoted(winner) };
-        Partition partition = prepared.Views.Partition;
         return partition.PositionOf(target) < 0
             ? new HealOutcome(HealVerdict.Nothing)
             : await BringAsync(partition, again, target, cancellationToken)
@@ -190,9 +202,8 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
                     break;
                 case DriveFault.NotFound:
                     return null;
-                case DriveFault.Corrupt:
-                    // Tried again now and then: the others may come back.
-                    engine.Repairs.Add(new RepairTicket(chosen.Key, chosen.Slot));
+                case DriveFault.Corrupt or DriveFault.Busy
+                    when await _lost.TryRecordAsync(partition, chosen, cancellationToken):
                     return !isAccepted || (await CommitAsync(partition, chosen, drive, 0)).IsWhole
                         ? new HealOutcome(HealVerdict.Lost)
                         : new HealOutcome(HealVerdict.Unavailable);
@@ -211,13 +222,14 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
         DriveReplica drive,
         CancellationToken cancellationToken)
     {
-        DriveFault worst = DriveFault.None;
-        foreach (DataPiece piece in engine.PiecesOf(value.Key, value.Entry.Body, value.Entry.Data))
+        IReadOnlyList<DataPiece> pieces = engine.PiecesOf(value.Key, value.Entry.Body, value.Entry.Data);
+        DriveFault worst = pieces.Count < value.Entry.Data.Count ? DriveFault.Corrupt : DriveFault.None;
+        foreach (DataPiece piece in pieces)
         {
             if (value.Damaged.Contains(piece.Id))
             {
                 DriveFault fault = await _restorer.ReplaceAsync(partition, piece, drive, cancellationToken);
-                if (fault is not (DriveFault.None or DriveFault.Corrupt))
+                if (fault is not (DriveFault.None or DriveFault.Corrupt or DriveFault.Busy))
                 {
                     return fault;
                 }
@@ -240,20 +252,31 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             return reply;
         }
 
-        RestoredShards restored = await _restorer.RestoreAsync(
-            partition, chosen, PositionSet.Of(position), cancellationToken);
-        if (!restored.Positions.Contains(position)
-            && !(restored.IsLost && await _restorer.TryGiveUpAsync(partition, chosen, drive, cancellationToken)))
-        {
-            return reply;
-        }
-
+        RestoredShards restored = await SupplyAsync(partition, chosen, PositionSet.Of(position), cancellationToken);
         Proposal filled = chosen with
         {
             InlineShards = restored.Inline,
             InlinePositions = restored.Inline is null ? default : restored.Positions,
         };
         return await ChangeAsync(() => drive.AcceptAsync(filled.RequestFor(position)));
+    }
+
+    /// <summary>
+    /// Computes the shards that positions lack. If too few are left, the positions record theirs as lost, so that they
+    /// can still accept the value.
+    /// </summary>
+    public async ValueTask<RestoredShards> SupplyAsync(
+        Partition partition, Proposal chosen, PositionSet lacking, CancellationToken cancellationToken)
+    {
+        RestoredShards restored = engine.PiecesOf(chosen.Key, chosen.Body, chosen.Data).Count == chosen.Data.Count
+            ? await _restorer.RestoreAsync(partition, chosen, lacking, cancellationToken)
+            : default;
+        if (restored.Positions.IsEmpty && await _lost.TryRecordAsync(partition, chosen, cancellationToken))
+        {
+            await _lost.AdmitAsync(partition, chosen, lacking, cancellationToken);
+        }
+
+        return restored;
     }
 
     // (6)

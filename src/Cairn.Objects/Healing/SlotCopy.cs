@@ -33,7 +33,6 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
     private static readonly Backoff Waits = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2));
 
     private readonly RegisterHealer _healer = new(engine, pace);
-    private readonly ShardRestorer _restorer = new(engine, pace);
 
     /// <param name="key">The register.</param>
     /// <param name="slot">The slot.</param>
@@ -174,20 +173,10 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
         return round.IsChosen && await BringAsync(views.Partition, proposal, cancellationToken) is { IsWhole: true };
     }
 
-    /// <summary>
-    /// Computes the shards that positions lack. If too few are left, the positions record theirs as lost, so that the
-    /// value can still reach a quorum.
-    /// </summary>
     private async ValueTask<Proposal> SupplyAsync(
         Partition partition, Proposal value, PositionSet lacking, CancellationToken cancellationToken)
     {
-        RestoredShards restored = await _restorer.RestoreAsync(partition, value, lacking, cancellationToken);
-        foreach (int position in restored.IsLost ? lacking : default)
-        {
-            DriveReplica drive = partition.Drives[position].Members[0];
-            _ = await _restorer.TryGiveUpAsync(partition, value, drive, cancellationToken);
-        }
-
+        RestoredShards restored = await _healer.SupplyAsync(partition, value, lacking, cancellationToken);
         return value with { InlineShards = restored.Inline, InlinePositions = restored.Positions };
     }
 }

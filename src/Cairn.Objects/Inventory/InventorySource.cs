@@ -95,6 +95,11 @@ public sealed class InventorySource
 
     private ObservedVersion Describe(string key, RegisterValue value)
     {
+        if (!VersionRecordCodec.CanParse(value))
+        {
+            return new ObservedVersion(Descriptions.OfUnparsable(key, value, !value.Slot.IsNull), value.Ballot, value.Birth, 0);
+        }
+
         VersionRecord record = VersionRecordCodec.Decode(value, withParts: false);
         FoundVersion found = new(value, record)
         {

@@ -1,4 +1,6 @@
+using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
@@ -16,6 +18,9 @@ namespace Cairn.Objects.Lifecycle;
 /// <param name="buckets">Know whether a bucket has versions now.</param>
 internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
 {
+    /// <summary>Older versions stay while a key has a lost one, because an operator may revert to them.</summary>
+    public LossJournal? Losses { get; init; }
+
     /// <param name="bucket">The life of the bucket in which the version was judged.</param>
     /// <param name="key">The object.</param>
     /// <param name="verdict">The version.</param>
@@ -29,6 +34,16 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
         if (!present.IsOk || present.Value.Id != bucket.Id)
         {
             return present.Error is ObjectError.None or ObjectError.NoSuchBucket ? false : present.Error;
+        }
+
+        if (verdict.Subject.NoncurrentSince is not null && Losses is not null)
+        {
+            List<MissedWrite> lost =
+                await Losses.FindAsync(LossJournal.Unreadable, RegisterNames.OfObject(bucket.Id, key), cancellationToken);
+            if (lost.Count > 0 && !lost.Exists(line => line.Slot == verdict.Version.Slot))
+            {
+                return false;
+            }
         }
 
         bool isDone = false;

@@ -30,6 +30,7 @@ internal sealed class ObjectLister(
             Bucket = bucket.Value.Id,
             Prefix = Encoding.UTF8.GetBytes(query.Prefix),
             Delimiter = Encoding.UTF8.GetBytes(query.Delimiter),
+            ShowsUndecided = !query.IsStrict,
             Limit = 1,
         };
         byte[] after = Encoding.UTF8.GetBytes(query.After);
@@ -123,7 +124,7 @@ internal sealed class ObjectLister(
                 return ObjectError.None;
             }
 
-            if (!VersionRecordCodec.DecodeHead(next.Values[0].Body.Span).IsDeleteMarker)
+            if (!VersionRecordCodec.DecodeListedHead(next.Values[0].Body.Span).IsDeleteMarker)
             {
                 page.Add(next);
                 return ObjectError.None;

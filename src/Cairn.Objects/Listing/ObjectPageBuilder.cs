@@ -25,7 +25,7 @@ internal sealed class ObjectPageBuilder(ListRequest request, int limit, bool isV
     public bool IsHiddenPrefix(RegisterRow row) =>
         !request.Delimiter.IsEmpty
         && PrefixSize(row) > 0
-        && VersionRecordCodec.DecodeHead(row.Values[0].Body.Span).IsDeleteMarker;
+        && VersionRecordCodec.DecodeListedHead(row.Values[0].Body.Span).IsDeleteMarker;
 
     public ReadOnlyMemory<byte> CommonPrefixOf(RegisterRow row) => row.Name[..PrefixSize(row)];
 
@@ -40,7 +40,7 @@ internal sealed class ObjectPageBuilder(ListRequest request, int limit, bool isV
         }
 
         RegisterValue value = row.Values[0];
-        VersionHead head = VersionRecordCodec.DecodeHead(value.Body.Span);
+        VersionHead head = VersionRecordCodec.DecodeListedHead(value.Body.Span);
         if (!head.IsDeleteMarker && TryTake())
         {
             _last = Encoding.UTF8.GetString(row.Name.Span);

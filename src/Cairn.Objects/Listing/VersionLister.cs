@@ -25,6 +25,7 @@ internal sealed class VersionLister(RegisterQuorum registers, BucketCatalog buck
             Bucket = bucket.Value.Id,
             Prefix = Encoding.UTF8.GetBytes(query.Prefix),
             Delimiter = Encoding.UTF8.GetBytes(query.Delimiter),
+            ShowsUndecided = !query.IsStrict,
             AllVersions = true,
             Limit = Math.Min(query.Limit, ListLimits.MostEntries - 1) + 1,
         };
@@ -97,8 +98,8 @@ internal sealed class VersionLister(RegisterQuorum registers, BucketCatalog buck
             return ObjectError.None;
         }
 
-        ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
-            RegisterKey.Of(request.Space, request.Bucket, name), version, withInline: false, cancellationToken);
+        ObjectResult<ResolvedRegister> read = await registers.ReadListedAsync(
+            request, name, version, cancellationToken);
         if (read.Error != ObjectError.None)
         {
             return read.Error;

@@ -65,7 +65,7 @@ internal sealed class VersionPageBuilder(ListRequest request, int limit, bool is
                 return;
             }
 
-            VersionHead head = VersionRecordCodec.DecodeHead(value.Body.Span);
+            VersionHead head = VersionRecordCodec.DecodeListedHead(value.Body.Span);
             _versions.Add(Descriptions.OfRow(key, value, head, isVersioned, withMetadata)
                 with { IsLatest = value.Slot == latest });
             _lastKey = key;

@@ -31,6 +31,7 @@ internal sealed class UploadLister(RegisterQuorum registers, BucketCatalog bucke
             Space = RegisterSpace.Uploads,
             Bucket = bucket.Value.Id,
             Prefix = Encoding.UTF8.GetBytes(query.Prefix),
+            ShowsUndecided = true,
             Limit = Math.Min(query.Limit, ListLimits.MostEntries - 1) + 1,
         };
         byte[]? from = Start(query, request.Prefix.Span, delimiter);

@@ -50,7 +50,7 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
     /// </summary>
     public bool IsOutdated(RegisterKey key, RegisterEntry entry)
     {
-        if (entry.IsRemoved || entry.Data.Count == 0)
+        if (entry.IsRemoved || entry.Data.Count == 0 || key.Space == RegisterSpace.Fallbacks)
         {
             return false;
         }
@@ -89,6 +89,18 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
         if (read.Value.Slot is not { Data.Count: > 0 } value)
         {
             return new RecodeOutcome(RecodeVerdict.Nothing);
+        }
+
+        if (key.Space == RegisterSpace.Fallbacks)
+        {
+            // The value is re-encoded like a late write if an operator reverts to it.
+            return new RecodeOutcome(RecodeVerdict.Nothing);
+        }
+
+        if (!engine.Records.CanParse(key.Space, value))
+        {
+            engine.Losses.Suspect(key, slot);
+            return new RecodeOutcome(RecodeVerdict.Lost);
         }
 
         if (key.Space != RegisterSpace.Objects)

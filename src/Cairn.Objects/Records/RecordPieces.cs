@@ -8,10 +8,29 @@ namespace Cairn.Objects.Records;
 /// <summary>Tells the layers below how the data of the namespace's records is cut.</summary>
 internal sealed class RecordPieces : IRecordPieces
 {
-    /// <remarks>Without ids, which the entry lists in the same order.</remarks>
-    /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
-    public IReadOnlyList<DataPiece> GetPieces(RegisterSpace space, ReadOnlyMemory<byte> body) =>
-        (RegisterSpaces.Find(space) ?? throw RecordFormatException.NewerSpace(space)).GetPieces(body);
+    /// <remarks>
+    /// The pieces have no IDs, which the entry lists in the same order. A record that cannot be parsed has no pieces,
+    /// so that the drives can still agree on it and copy it.
+    /// </remarks>
+    /// <exception cref="RecordFormatException">The space belongs to a newer release.</exception>
+    public IReadOnlyList<DataPiece> GetPieces(RegisterSpace space, ReadOnlyMemory<byte> body)
+    {
+        RegisterSpaceModel model = RegisterSpaces.Find(space) ?? throw RecordFormatException.NewerSpace(space);
+        try
+        {
+            return model.GetPieces(body);
+        }
+        catch (RecordFormatException)
+        {
+            return [];
+        }
+    }
+
+    public bool CanParse(RegisterSpace space, RegisterValue value) =>
+        space != RegisterSpace.Objects || VersionRecordCodec.CanParse(value);
+
+    public bool IsDeleteMarker(RegisterSpace space, ReadOnlyMemory<byte> body) =>
+        space == RegisterSpace.Objects && VersionRecordCodec.IsDeleteMarker(body.Span);
 
     public IReadOnlyList<int> GetPartNumbers(RegisterValue version) =>
         VersionRecordCodec.DecodeHead(version.Body.Span).ETag.PartCount == 0

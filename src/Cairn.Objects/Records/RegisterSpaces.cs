@@ -35,6 +35,12 @@ internal static class RegisterSpaces
             GetPieces = static body => VersionRecordCodec.DecodePieces(body.Span),
             Describe = static (bucket, name) => $"{bucket}/{TextOf(name)}",
         },
+        new(RegisterSpace.Fallbacks)
+        {
+            IsOfBucket = true,
+            GetPieces = static body => VersionRecordCodec.DecodePieces(body.Span),
+            Describe = static (bucket, name) => $"{bucket}/{TextOf(name)} (last readable state)",
+        },
         new(RegisterSpace.Uploads)
         {
             IsOfBucket = true,

@@ -83,6 +83,32 @@ internal static class VersionRecordCodec
         };
     }
 
+    /// <summary>Decodes the head for a listing. A record that cannot be parsed counts as an empty object.</summary>
+    public static VersionHead DecodeListedHead(ReadOnlySpan<byte> record)
+    {
+        try
+        {
+            return DecodeHead(record);
+        }
+        catch (RecordFormatException)
+        {
+            return new VersionHead(false, 0, "STANDARD", default, null);
+        }
+    }
+
+    public static bool CanParse(RegisterValue value)
+    {
+        try
+        {
+            _ = Decode(value, withParts: true);
+            return true;
+        }
+        catch (RecordFormatException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Reads the fields alone; most versions have none.</summary>
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public static RecordFields DecodeFields(ReadOnlySpan<byte> record)

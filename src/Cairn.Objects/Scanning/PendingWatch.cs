@@ -104,9 +104,16 @@ internal sealed class PendingWatch(StoreEngine engine)
 
         // If this settles the value, its commit is on the way, and the next pass does not find it again.
         using StorePlacement.Use use = engine.Enter();
-        await _job.TryAsync(
-            pending.Key, async () => await engine.Quorum.Settler.ClearAsync(pending.Key, pending.Slot, stopping), stopping);
+        await _job.TryAsync(pending.Key, () => ClearAsync(pending, stopping), stopping);
         _attempts[pending] = new Attempt(time.GetTimestamp(), Retries.Next(attempt.Pause));
+    }
+
+    private async ValueTask ClearAsync(PendingSlot pending, CancellationToken stopping)
+    {
+        if (!await engine.Quorum.Settler.ClearAsync(pending.Key, pending.Slot, stopping))
+        {
+            engine.Losses.Suspect(pending.Key, pending.Slot);
+        }
     }
 
     private int TurnOf(DriveHandle drive, RegisterKey key)

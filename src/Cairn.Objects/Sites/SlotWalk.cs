@@ -3,6 +3,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Records;
 using Cairn.Objects.Sites.Intents;
 using Cairn.Primitives.Ids;
 
@@ -30,7 +31,7 @@ internal sealed class SlotWalk(StoreEngine engine, BucketCatalog buckets, SiteRe
         {
             (List<(string Key, RegisterValue Value)> rows, WalkCursor? more) =
                 await ListAsync(bucket.Id, "", cursor, limit, cancellationToken);
-            foreach ((string key, RegisterValue value) in rows)
+            foreach ((string key, RegisterValue value) in rows.Where(row => VersionRecordCodec.CanParse(row.Value)))
             {
                 SlotState nothing = new(new SlotName(bucket.Name, key, value.Slot));
                 states.Add((await reader.CompleteAsync(bucket, value, nothing, cancellationToken)).State);

@@ -60,7 +60,7 @@ public sealed class JobControl
     public void StartLifecycle(LifecycleParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
-        VersionExpiry expiry = new(_parts.Writes, _parts.Buckets);
+        VersionExpiry expiry = new(_parts.Writes, _parts.Buckets) { Losses = _engine.Losses };
         _lifecycle = new LifecycleWork(_engine, parts, _parts.Catalog, _parts.Settings, expiry, _parts.Abort, AddPass);
     }
 

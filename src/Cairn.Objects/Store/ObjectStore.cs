@@ -1,3 +1,4 @@
+using Cairn.Cluster.Transport;
 using Cairn.Drives.Bays;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Buckets;
@@ -10,6 +11,7 @@ using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Events;
+using Cairn.Objects.Healing;
 using Cairn.Objects.Inventory;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Listing;
@@ -72,6 +74,7 @@ public sealed class ObjectStore : IAsyncDisposable
         UploadRemover uploadRemover = new(registers);
         _catalog = new BucketCatalog(registers, engine.Environment, parts.Peers);
         _requirement = new VersionRequirement(engine, parts.Register);
+        engine.HasOlderNodeAsync = token => _requirement.HasOlderNodeAsync(ProtocolRange.WithRecovery, token);
         Documents = new DocumentCatalog(engine, parts.Peers, _requirement);
         Changes = new ChangeLog(engine, Documents, _requirement, parts.Peers);
         engine.Commits.KindOf = Changes.KindOf;
@@ -182,6 +185,9 @@ public sealed class ObjectStore : IAsyncDisposable
     public TargetFollowers Targets => field ??= new(Changes, _requirement);
 
     public HealingControl Healing { get; }
+
+    /// <summary>The versions that cannot be read, and what an operator can do about them.</summary>
+    public LostVersions Lost => field ??= new(_engine);
 
     public LayoutControl Layouts { get; }
 

@@ -12,18 +12,28 @@ internal static class PartCounter
     /// <returns>The bytes without parity, but with the overhead of encryption: a part does not record whether it is encrypted.</returns>
     public static async ValueTask<ObjectResult<long>> SumAsync(RegisterQuorum registers, BucketId bucket)
     {
+        RecordPieces records = new();
         long bytes = 0;
         byte[]? from = [];
         while (from is not null)
         {
-            ListRequest request = new() { Space = RegisterSpace.Parts, Bucket = bucket, From = from, Limit = ListLimits.WalkEntries };
+            ListRequest request = new()
+            {
+                Space = RegisterSpace.Parts,
+                Bucket = bucket,
+                From = from,
+                ShowsUndecided = true,
+                Limit = ListLimits.WalkEntries,
+            };
             ObjectResult<RegisterPage> page = await registers.ListAsync(request, CancellationToken.None);
             if (!page.IsOk)
             {
                 return page.Error;
             }
 
-            bytes += page.Value.Rows.Sum(row => PartRecordCodec.Decode(row.Values[0]).Piece.Size);
+            bytes += page.Value.Rows
+                .SelectMany(row => records.GetPieces(RegisterSpace.Parts, row.Values[0].Body))
+                .Sum(piece => piece.Size);
             from = page.Value.IsEnd ? null : RegisterNames.After(page.Value.Rows[^1].Name.Span);
         }
 

@@ -68,7 +68,7 @@ internal sealed class RangeCounter(StoreEngine engine, BucketId bucket, byte[] p
 
         void Add(RegisterValue version, bool isCurrent)
         {
-            VersionHead head = VersionRecordCodec.DecodeHead(version.Body.Span);
+            VersionHead head = VersionRecordCodec.DecodeListedHead(version.Body.Span);
             totals = totals.Plus(head.IsDeleteMarker ? new UsageTotals { DeleteMarkers = 1 }
                 : isCurrent ? new UsageTotals { Bytes = head.Size, Versions = 1, CurrentBytes = head.Size, Objects = 1 }
                 : new UsageTotals { Bytes = head.Size, Versions = 1 });

@@ -13,6 +13,27 @@ internal static class Descriptions
     public static ObjectDescription OfRow(
         string key, RegisterValue value, in VersionHead head, bool isVersioned, bool withMetadata)
     {
+        try
+        {
+            return DecodeRow(key, value, head, isVersioned, withMetadata);
+        }
+        catch (RecordFormatException)
+        {
+            return OfUnparsable(key, value, isVersioned);
+        }
+    }
+
+    /// <summary>Describes a version whose record cannot be parsed, so that a listing does not omit it.</summary>
+    public static ObjectDescription OfUnparsable(string key, RegisterValue value, bool isVersioned) => DecodeRow(
+        key,
+        value with { Body = default },
+        VersionRecordCodec.DecodeListedHead(value.Body.Span),
+        isVersioned,
+        withMetadata: false);
+
+    private static ObjectDescription DecodeRow(
+        string key, RegisterValue value, in VersionHead head, bool isVersioned, bool withMetadata)
+    {
         ObjectDescription row = new()
         {
             Key = key,

@@ -3,6 +3,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Listing;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
 using Cairn.TestSupport.Simulation.Disks;
@@ -36,13 +37,12 @@ public sealed class JobScenarioTests
             await s.Store.StartAsync();
             await s.World.DelayAsync(TimeSpan.FromMinutes(3));
 
-            HealStatus healing = await s.Store.CallAsync(store => Task.FromResult(store.Healing.GetStatus()));
-            DriveHealStatus replaced = healing.Drives.Single(drive => drive.State == "recovering");
-            Assert.Equal("bucket/strange", replaced.Unhealed);
-            IReadOnlyList<JobStatus> jobs = await s.Store.CallAsync(store => Task.FromResult(store.Jobs.GetStatus()));
-            JobStatus job = jobs.Single(job => job.Name == "heal" && job.Drive == replaced.Drive.ToString());
-            Assert.StartsWith("bucket/strange: A version record has format 99", Assert.Single(job.SetAsideNames), StringComparison.Ordinal);
-
+            Assert.True(s.Store.IsWhole, s.Store.Condition());
+            LostVersion lost = Assert.Single((await s.Store.CallAsync(store => store.Lost.ListAsync(null, 10, default))).Versions);
+            Assert.Equal(("bucket/strange", LossKind.Unparsable, null), (lost.Name, lost.Kind, lost.Remedy));
+            ObjectQuery query = new() { Bucket = StoreScenario.Bucket, WithMetadata = true };
+            ObjectPage page = (await s.Store.CallAsync(store => store.ListAsync(query, default))).Demand();
+            Assert.Equal(["a", "strange", "z"], page.Objects.Select(listed => listed.Key));
             Assert.Equal(2, ShardsOf(s.Store.Disks[0]).Count());
 
             Assert.Equal(ObjectError.None, await s.DeleteAsync("strange"));

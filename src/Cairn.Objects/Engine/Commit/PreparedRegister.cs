@@ -9,6 +9,9 @@ namespace Cairn.Objects.Engine.Commit;
 internal readonly record struct PreparedRegister(
     ObjectError Error, Ballot Ballot, ReplicaViews? Views, RegisterJudgement Judgement)
 {
+    /// <summary>After an error, the value that a read quorum could neither settle nor rule out, if any.</summary>
+    public ValueGroup? Undecided => Judgement.OpenVerdict.Winner;
+
     public static PreparedRegister Failed(ObjectError error) => new(error, default, null, default);
 
     public ResolvedRegister ToResolved() => new(

@@ -216,6 +216,18 @@ internal sealed class RegisterQuorum
         }
     }
 
+    /// <summary>Reads one register as a listing with this request would.</summary>
+    public async ValueTask<ObjectResult<ResolvedRegister>> ReadListedAsync(
+        ListRequest request, byte[] name, VersionId slot, CancellationToken cancellationToken)
+    {
+        RegisterKey key = RegisterKey.Of(request.Space, request.Bucket, name);
+        ObjectResult<ResolvedRegister> read = await ReadAsync(key, slot, withInline: false, cancellationToken);
+        using StorePlacement.Use use = _engine.Enter();
+        return read.IsOk || !request.ShowsUndecided
+            ? read
+            : await Reader.For(request).ReadAsync(key, slot, withInline: false, cancellationToken);
+    }
+
     /// <summary>Lists resolved registers in key order, merged from enough drives to see every commit.</summary>
     /// <remarks>
     /// With a delimiter, one name inside a common prefix proves that the prefix is not empty, and the rest of the

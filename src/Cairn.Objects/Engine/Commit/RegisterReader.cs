@@ -25,6 +25,13 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
     // A pending value of this age has lost its coordinator. A younger one is about to be committed by its coordinator.
     private static readonly TimeSpan OrphanAge = TimeSpan.FromSeconds(2);
 
+    /// <summary>A register that cannot be settled yields its <see cref="PossibleState"/> instead of an error.</summary>
+    public bool ShowsUndecided { get; init; }
+
+    /// <summary>Returns the reader for the registers of a listing.</summary>
+    public RegisterReader For(ListRequest request) =>
+        request.ShowsUndecided ? new RegisterReader(engine, settler) { ShowsUndecided = true } : this;
+
     public async ValueTask<ObjectResult<ResolvedRegister>> ReadAsync(
         RegisterKey key, VersionId? slot, bool withInline, CancellationToken cancellationToken)
     {
@@ -82,6 +89,14 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         // (4) If settling is outbid repeatedly, do not report a conflict, because a read cannot conflict with anything.
         // Report that the state is unavailable for now, so that the caller can retry.
         PreparedRegister prepared = await settler.PrepareAsync(key, slot, cancellationToken);
+        if (ShowsUndecided
+            && prepared is { Undecided: not null, Views: { } promised }
+            && promised.Partition.Layout == engine.Layout
+            && PossibleState.Find(promised, slot, engine.Records) is { } possible)
+        {
+            return possible;
+        }
+
         return prepared.Error switch
         {
             ObjectError.None => prepared.ToResolved(),

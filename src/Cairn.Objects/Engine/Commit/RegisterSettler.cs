@@ -84,7 +84,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
                     continue;
                 }
 
-                return PreparedRegister.Failed(ObjectError.ReadQuorumLost);
+                return new PreparedRegister(ObjectError.ReadQuorumLost, round.Ballot, views, judgement);
             }
 
             // (3)
@@ -92,7 +92,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
                 views, judgement.OpenVerdict.Winner!, round.Ballot, cancellationToken);
             if (!again.IsChosen && !WasOutbid(again.Highest, round.Ballot))
             {
-                return PreparedRegister.Failed(ObjectError.ReadQuorumLost);
+                return new PreparedRegister(ObjectError.ReadQuorumLost, round.Ballot, views, judgement);
             }
         }
 

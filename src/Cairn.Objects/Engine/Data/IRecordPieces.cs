@@ -18,6 +18,12 @@ internal interface IRecordPieces
     /// </summary>
     IReadOnlyList<DataPiece> GetPieces(RegisterSpace space, ReadOnlyMemory<byte> body);
 
+    /// <summary>Whether the rest of the record, beyond its pieces, is well formed.</summary>
+    bool CanParse(RegisterSpace space, RegisterValue value) => true;
+
+    /// <summary>Whether the value hides its key from a listing of current versions.</summary>
+    bool IsDeleteMarker(RegisterSpace space, ReadOnlyMemory<byte> body) => false;
+
     /// <summary>The part number of each piece of a version; empty if the version was not uploaded in parts.</summary>
     IReadOnlyList<int> GetPartNumbers(RegisterValue version);
 

@@ -18,7 +18,7 @@ internal sealed partial class StoreClient
         {
             long start = _history.Tick();
             var query = new ObjectQuery { Bucket = StoreWorkload.Bucket, Delimiter = delimiter, After = after, Limit = limit };
-            ObjectResult<ObjectPage> result = await CallAsync((store, cancel) => store.ListAsync(query, cancel));
+            ObjectResult<ObjectPage> result = await CallAsync((store, cancel) => store.ListAsync(query with { IsStrict = true }, cancel));
             Count("list", result.Error);
             if (!result.IsOk)
             {
@@ -82,7 +82,8 @@ internal sealed partial class StoreClient
         {
             long start = _history.Tick();
             VersionQuery asked = query;
-            ObjectResult<VersionPage> result = await CallAsync((store, cancel) => store.ListVersionsAsync(asked, cancel));
+            ObjectResult<VersionPage> result =
+                await CallAsync((store, cancel) => store.ListVersionsAsync(asked with { IsStrict = true }, cancel));
             Count("list versions", result.Error);
             if (!result.IsOk)
             {

@@ -227,7 +227,7 @@ public sealed class DriveHealingTests
         store.LoseFile(2, data);
         healer.OnDriveChanged();
         await store.DelayAsync(TimeSpan.FromMinutes(3));
-        Assert.Equal("bucket/data", healer.GetStatus().Drives[0].Unhealed);
+        Assert.Equal(["bucket/data"], await new LostVersions(store.Engine).ReadNamesAsync(10, default));
         Assert.Equal(DriveState.Online, store.Drives[0].State);
         Assert.True((await RegisterHealer.ReadBackAsync(ReplicaOf(store, store.Drives[0]), other)).Value > 0);
         Assert.Equal(["value"], await TextsOnAsync(store.Drives[0], lost));

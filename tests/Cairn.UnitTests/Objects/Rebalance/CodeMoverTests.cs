@@ -243,7 +243,7 @@ public sealed class CodeMoverTests
 
             Assert.Equal(1, store.Counts.Lost);
             Assert.Contains(store.Lines, line => line.StartsWith("bucket/key cannot be", StringComparison.Ordinal));
-            Assert.Equal(1, store.Store.Healing.GetStatus().QueuedRepairs);
+            Assert.Equal(lost, Assert.Single((await store.Store.Lost.ListAsync(null, 10, default)).Versions).Version);
             for (int drive = 0; drive < 8; drive++)
             {
                 Assert.Contains(

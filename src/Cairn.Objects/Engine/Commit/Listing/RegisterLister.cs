@@ -22,8 +22,9 @@ internal sealed class RegisterLister(StoreEngine engine, RegisterReader reader)
         ListRequest request, StorePlacement placement, CancellationToken cancellationToken)
     {
         RegisterMerge merge = new(engine, placement, request);
-        RegisterPageBuilder page = new(reader, Math.Clamp(request.Limit, 1, ListLimits.MostEntries));
-        VersionResolver? versions = request.AllVersions ? new VersionResolver(reader, merge) : null;
+        RegisterReader rows = reader.For(request);
+        RegisterPageBuilder page = new(rows, Math.Clamp(request.Limit, 1, ListLimits.MostEntries));
+        VersionResolver? versions = request.AllVersions ? new VersionResolver(rows, merge) : null;
         bool isEnd = false;
         while (!isEnd && page.Room > 0)
         {
@@ -70,7 +71,7 @@ internal sealed class RegisterLister(StoreEngine engine, RegisterReader reader)
                 return ObjectError.None;
             }
 
-            ObjectResult<ResolvedRegister> read = await reader.ReadAsync(
+            ObjectResult<ResolvedRegister> read = await reader.For(request).ReadAsync(
                 merge.Key, null, withInline: false, cancellationToken);
             if (!read.IsOk)
             {

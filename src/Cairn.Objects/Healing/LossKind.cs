@@ -1,0 +1,17 @@
+namespace Cairn.Objects.Healing;
+
+/// <summary>Why a version cannot be read.</summary>
+public enum LossKind
+{
+    /// <summary>Too few of its shards are left.</summary>
+    Lost,
+
+    /// <summary>Its write was interrupted. It may have been acknowledged, but it has too few shards.</summary>
+    Undecided,
+
+    /// <summary>Too few drives respond to read it.</summary>
+    Unreachable,
+
+    /// <summary>Its record is malformed, or a newer release wrote it.</summary>
+    Unparsable,
+}

@@ -1,0 +1,32 @@
+using Cairn.Primitives.Ids;
+using Cairn.Primitives.Remedies;
+
+namespace Cairn.Objects.Healing;
+
+/// <summary>A version, part or upload that cannot be read.</summary>
+/// <param name="Id">Identifies the entry in commands.</param>
+/// <param name="Name">The bucket and key, followed by the part or upload if it is not an object.</param>
+/// <param name="Version">The version ID.</param>
+/// <param name="Kind">Why it cannot be read.</param>
+public sealed record LostVersion(string Id, string Name, VersionId Version, LossKind Kind)
+{
+    public required string Bucket { get; init; }
+
+    /// <summary>The object key, or null if the entry is not a version of an object.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>When the version was written, if that is known.</summary>
+    public DateTimeOffset? Written { get; init; }
+
+    /// <summary>When the key's last readable state was written, or null if it has none.</summary>
+    public DateTimeOffset? LastReadable { get; init; }
+
+    /// <summary>The drives that may still hold shards of the version, because they are offline or recovering.</summary>
+    public IReadOnlyList<string> AbsentDrives { get; init; } = [];
+
+    /// <summary>Whether object lock protects the version.</summary>
+    public bool IsLocked { get; init; }
+
+    /// <summary>The command that resolves the entry without destroying readable data, or null if there is none.</summary>
+    public Remedy? Remedy { get; init; }
+}

@@ -1,0 +1,275 @@
+using System.Globalization;
+using System.IO.Hashing;
+using System.Text;
+using Cairn.Drives;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Records;
+using Cairn.Objects.Versions;
+using Cairn.Primitives.Clocks;
+using Cairn.Primitives.Ids;
+using Cairn.Primitives.Remedies;
+
+namespace Cairn.Objects.Healing;
+
+/// <summary>Lists the versions that cannot be read, and gives them up or reverts them for an operator.</summary>
+/// <remarks>
+/// Invariants: a version is read again before it is changed, and it changes only if its slot still has that value.
+/// Concurrency: any caller, on any node.
+/// See: docs/design/lost-versions.md.
+/// </remarks>
+public sealed class LostVersions
+{
+    private const string NoQuorum = "Too few drives are responding. Bring them back or replace them, and try again.";
+
+    private readonly StoreEngine _engine;
+    private readonly LossProbe _probe;
+    private readonly Fallbacks _fallbacks;
+    private readonly RecordNames _names;
+
+    internal LostVersions(StoreEngine engine)
+    {
+        _engine = engine;
+        _probe = new LossProbe(engine);
+        _fallbacks = new Fallbacks(engine);
+        _names = new RecordNames(new BucketWalk(engine.Quorum));
+    }
+
+    /// <summary>The command that shows the list.</summary>
+    public static Remedy Listing { get; } = new("admin lost list", []);
+
+    /// <summary>Returns the names of the first entries without examining them, which is fast.</summary>
+    public async Task<IReadOnlyList<string>> ReadNamesAsync(int limit, CancellationToken cancellationToken)
+    {
+        List<string> names = [];
+        await foreach (MissedWrite line in ReadLinesAsync(null, cancellationToken).Take(limit))
+        {
+            string name = await _names.DescribeAsync(line.Key);
+            names.Add(line.Slot.IsNull ? name : $"{name} (version {line.Slot})");
+        }
+
+        return names;
+    }
+
+    /// <summary>Examines one page of the list. Entries that are readable or deleted by now are removed.</summary>
+    /// <exception cref="FormatException">The position is not that of a page.</exception>
+    public async Task<LostPage> ListAsync(string? after, int limit, CancellationToken cancellationToken)
+    {
+        RegisterKey? last = after is null ? null : ParsePosition(after);
+        List<LostVersion> versions = [];
+        int examined = 0;
+        await foreach (MissedWrite line in ReadLinesAsync(last, cancellationToken))
+        {
+            if (examined++ >= limit && last is { } end && line.Key != end)
+            {
+                return new LostPage(versions, Convert.ToHexStringLower(end.Encoded.Span));
+            }
+
+            last = line.Key;
+            LossFinding found = await _probe.ExamineAsync(line.Key, line.Slot, cancellationToken);
+            if (found.Kind is null)
+            {
+                await LossWatch.ReleaseAsync(_engine, line, found.Value, cancellationToken);
+                continue;
+            }
+
+            versions.Add(await DescribeAsync(line, found, cancellationToken));
+        }
+
+        return new LostPage(versions, null);
+    }
+
+    /// <summary>Deletes an unreadable version, together with the value that it overwrote.</summary>
+    /// <returns>Null on success, or why the version stays.</returns>
+    public Task<string?> GiveUpAsync(string id, bool isForced, CancellationToken cancellationToken) =>
+        ResolveAsync(id, reverts: false, isForced, cancellationToken);
+
+    /// <summary>Deletes an unreadable version, and returns its key to the last readable state.</summary>
+    /// <returns>Null on success, or why the version stays.</returns>
+    public Task<string?> RevertAsync(string id, bool isForced, CancellationToken cancellationToken) =>
+        ResolveAsync(id, reverts: true, isForced, cancellationToken);
+
+    private async Task<string?> ResolveAsync(string id, bool reverts, bool isForced, CancellationToken cancellationToken)
+    {
+        if (await ReadLinesAsync(null, cancellationToken).Where(listed => IdOf(listed) == id).Take(1)
+            .ToListAsync(cancellationToken) is not [var line])
+        {
+            return $"No lost version has this ID. {Listing.Describe()}";
+        }
+
+        LossFinding found = await _probe.ExamineAsync(line.Key, line.Slot, cancellationToken);
+        if (found.Kind is null)
+        {
+            await LossWatch.ReleaseAsync(_engine, line, found.Value, cancellationToken);
+            return found.Value is null ? null : "The version can be read again, so it was not changed.";
+        }
+
+        if (FindRefusal(await DescribeAsync(line, found, cancellationToken), found, reverts, isForced) is { } refusal)
+        {
+            return refusal;
+        }
+
+        LossFinding kept = reverts ? await _fallbacks.FindAsync(line.Key, line.Slot, cancellationToken) : default;
+        if (kept.Kind is not null)
+        {
+            return NoQuorum;
+        }
+
+        RegisterDraft draft = DraftOf(line.Slot, kept.Value);
+        ObjectResult<RegisterValue?> written = await _engine.Quorum.MutateAsync(
+            line.Key,
+            line.Slot,
+            state => IsSame(state.Slot, found.Value!)
+                ? MutationDecision.Accept(draft)
+                : MutationDecision.Stop(ObjectError.Conflict),
+            cancellationToken);
+        if (!written.IsOk)
+        {
+            return written.Error == ObjectError.Conflict ? "The version has just changed. Try again." : NoQuorum;
+        }
+
+        await LossWatch.ReleaseAsync(_engine, line, written.Value, cancellationToken);
+        return null;
+    }
+
+    private static string? FindRefusal(LostVersion version, LossFinding found, bool reverts, bool isForced)
+    {
+        if (found.Value is null || (found.Kind == LossKind.Unreachable && version.AbsentDrives.Count == 0))
+        {
+            return NoQuorum;
+        }
+
+        if (found.Kind == LossKind.Undecided)
+        {
+            return "The store is still trying to decide this write. That takes one minute, or 15 minutes while a drive "
+                + "is offline, and needs a write quorum. Try again then, or upload the object again.";
+        }
+
+        if (version.IsLocked)
+        {
+            return "Object lock protects the version. Lift its legal hold, or wait until its retention has ended.";
+        }
+
+        if (reverts && version.LastReadable is null)
+        {
+            return "The version has no earlier state that can be read. Upload it again, or give it up.";
+        }
+
+        if (!isForced && version.AbsentDrives.Count > 0)
+        {
+            return "These drives are offline or recovering, and may hold the missing shards: "
+                + $"{string.Join(", ", version.AbsentDrives)}. Wait for them, or add --force if they are gone for good.";
+        }
+
+        return !isForced && found.Kind == LossKind.Unparsable
+            ? "The data may be intact, and a newer release may read it. Upgrade, or add --force to delete it anyway."
+            : null;
+    }
+
+    private async Task<LostVersion> DescribeAsync(MissedWrite line, LossFinding found, CancellationToken cancellationToken)
+    {
+        (_, RegisterKey key, VersionId slot, _) = line;
+        bool isUndecided = await _engine.Losses.HasAsync(LossJournal.Undecided, key, slot, cancellationToken);
+        LossKind kind = isUndecided ? LossKind.Undecided : found.Kind!.Value;
+        LossFinding earlier = await FindEarlierAsync(key, slot, cancellationToken);
+        LostVersion version = new(IdOf(line), await _names.DescribeAsync(key), slot, kind)
+        {
+            Bucket = await _names.FindAsync(key.Bucket),
+            Key = key.Space == RegisterSpace.Objects ? Encoding.UTF8.GetString(key.Name.Span) : null,
+            Written = found.Value?.Birth.Time,
+            LastReadable = earlier.Kind is null ? earlier.Value?.Birth.Time : null,
+            IsLocked = found.Value is { } value && await IsLockedAsync(key, value, cancellationToken),
+            AbsentDrives =
+            [
+                .. from replica in _engine.PartitionOf(key).Drives
+                   from member in replica.Members
+                   where member.State != DriveState.Online
+                   select member.Id.ToString(),
+            ],
+        };
+        bool reverts = version.LastReadable is not null;
+        if (earlier.Kind == LossKind.Unreachable || FindRefusal(version, found, reverts, isForced: false) is not null)
+        {
+            return version;
+        }
+
+        Remedy remedy = new(reverts ? "admin lost revert" : "admin lost give-up", [version.Id]);
+        return version with { Remedy = remedy with { MayReviveData = earlier.Value is not null } };
+    }
+
+    // The earlier state is the value that the version overwrote, or else the version that would become current.
+    private async Task<LossFinding> FindEarlierAsync(RegisterKey key, VersionId slot, CancellationToken cancellationToken)
+    {
+        LossFinding kept = await _fallbacks.FindAsync(key, slot, cancellationToken);
+        if (kept != default || key.Space != RegisterSpace.Objects)
+        {
+            return kept;
+        }
+
+        ListRequest newest = new()
+        {
+            Space = key.Space,
+            Bucket = key.Bucket,
+            Prefix = key.Name,
+            From = key.Name,
+            AllVersions = true,
+            ShowsUndecided = true,
+            Limit = 2,
+        };
+        ObjectResult<RegisterPage> page = await _engine.Quorum.ListAsync(newest, cancellationToken);
+        if (page.Value?.Rows is [{ Values: [var current, var previous] }, ..] && current.Slot == slot)
+        {
+            return new LossFinding(await _probe.FindLossAsync(key, previous, cancellationToken), previous);
+        }
+
+        return page.IsOk ? default : new LossFinding(LossKind.Unreachable, null);
+    }
+
+    private async Task<bool> IsLockedAsync(RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
+    {
+        if (key.Space != RegisterSpace.Objects || value.Slot.IsNull)
+        {
+            return false;
+        }
+
+        try
+        {
+            DateTimeOffset now = _engine.Environment.Time.GetExpiryTime();
+            return !VersionRecordCodec.DecodeFields(value.Body.Span).AllowRemoval(now, false);
+        }
+        catch (RecordFormatException)
+        {
+            // The version counts as locked, unless its bucket cannot have locks.
+            IReadOnlyList<BucketEntry>? buckets = await new BucketWalk(_engine.Quorum).TryListAsync(cancellationToken);
+            return buckets?.Any(bucket => bucket.Record is { Lock: null } record && record.Id == key.Bucket) != true;
+        }
+    }
+
+    private static RegisterDraft DraftOf(VersionId slot, RegisterValue? earlier)
+    {
+        if (earlier is null)
+        {
+            return new RegisterDraft { Slot = slot, IsRemoval = true };
+        }
+
+        RegisterDraft draft = VersionDrafts.Change(earlier, VersionRecordCodec.Decode(earlier, withParts: true));
+        return draft with { KeepsBirth = false, OwnBirth = earlier.Birth };
+    }
+
+    private static bool IsSame(RegisterValue? present, RegisterValue examined) => present?.Birth == examined.Birth
+        && present.Data.SequenceEqual(examined.Data)
+        && present.Body.Span.SequenceEqual(examined.Body.Span);
+
+    private static string IdOf(MissedWrite line) => XxHash3
+        .HashToUInt64([.. line.Key.Encoded.Span, 0, .. Encoding.UTF8.GetBytes(line.Slot.ToString())])
+        .ToString("x16", CultureInfo.InvariantCulture);
+
+    private static RegisterKey ParsePosition(string position) => position.Length >= 2 * RegisterKey.HeaderSize
+        ? RegisterKey.FromEncoded(Convert.FromHexString(position))
+        : throw new FormatException("The position is too short.");
+
+    private IAsyncEnumerable<MissedWrite> ReadLinesAsync(RegisterKey? after, CancellationToken cancellationToken) =>
+        _engine.Losses.ReadAsync(LossJournal.Unreadable, _engine.Drives, after, cancellationToken);
+}
