@@ -36,10 +36,32 @@ public static class VerdictSource
         (BackupReport? backup, IReadOnlyList<Advice> advice) = await TryFindSharedAsync(reading, services, time, cancellationToken);
         VerdictFacts facts = new(await safety, await nodes, services.Cluster.Create([services.Jobs.Own], reading.Readiness).Nodes)
         {
-            StoreAdvice = advice,
+            StoreAdvice = [.. await FindLostAsync(await safety, services, time, cancellationToken), .. advice],
             Backup = backup,
         };
         return ClusterVerdict.Of(facts, time.GetUtcNow());
+    }
+
+    private static async Task<IEnumerable<Advice>> FindLostAsync(
+        StoreSafety safety, AdminServices services, TimeProvider time, CancellationToken cancellationToken)
+    {
+        // A node whose drives list a lost version reports damage.
+        if (!safety.IsHealing)
+        {
+            return [];
+        }
+
+        try
+        {
+            IReadOnlyList<string> names = await services.Store.Lost.ReadNamesAsync(LossAdvice.MaxNames + 1, cancellationToken)
+                .WaitAsync(LiveLimits.AnswerTime, time, cancellationToken);
+            return LossAdvice.Describe(names, areDrivesAbsent: safety.Quorum.AbsentDrives > 0);
+        }
+        catch (TimeoutException)
+        {
+            const string Message = "The list of lost versions cannot be read, because a drive did not respond in time.";
+            return [new Advice("healing", "Lost versions", Message, ClusterAdvice.Warn)];
+        }
     }
 
     private static async Task<(BackupReport? Backup, IReadOnlyList<Advice> Advice)> TryFindSharedAsync(

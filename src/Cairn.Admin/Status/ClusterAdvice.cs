@@ -27,7 +27,6 @@ internal static class ClusterAdvice
     /// <summary>Finds the problems of the node that took the reading. Other nodes know little or nothing about them.</summary>
     public static IEnumerable<Advice> FindOwn(MetricReading reading, DateTimeOffset now) =>
     [
-        .. FindLost(reading),
         .. reading.Own is { } own ? FindInDrives(own) : [],
         .. FindClock(reading),
         .. Describe("The certificate for clients", reading.CertificateEnd, reading, now),
@@ -47,21 +46,6 @@ internal static class ClusterAdvice
     ];
 
     public static IEnumerable<Advice> FindInDrives(NodeStatus node) => node.Drives.SelectMany(drive => Describe(node, drive));
-
-    /// <summary>Finds an object that a rebuild could not restore, although every drive responds.</summary>
-    private static IEnumerable<Advice> FindLost(MetricReading reading)
-    {
-        // A rebuild with failures is tried again.
-        string? lost = reading.Drives
-            .Where(pair => pair.Drive.HealFailures == 0)
-            .Select(pair => pair.Drive.Unhealed)
-            .FirstOrDefault(unhealed => unhealed is not null);
-        if (lost is not null && reading.Quorum.AbsentDrives == 0)
-        {
-            yield return new Advice(
-                "dataLost", lost, "Too few shards remain to rebuild this object. Restore it from a backup, or delete it.", Bad);
-        }
-    }
 
     private static IEnumerable<Advice> FindClock(MetricReading reading)
     {

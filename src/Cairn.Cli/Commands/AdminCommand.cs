@@ -26,6 +26,7 @@ internal static class AdminCommand
         command.Add(EventsCommand.Build());
         command.Add(ReplicationCommand.Build());
         command.Add(HealCommand.Build());
+        command.Add(LostCommand.Build());
         command.Add(ChangesCommand.Build());
         command.Add(TraceCommand.Build());
         command.Add(LogsCommand.Build());

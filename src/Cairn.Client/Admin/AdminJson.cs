@@ -22,6 +22,7 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(FollowerReport))]
 [JsonSerializable(typeof(FollowerReport[]))]
 [JsonSerializable(typeof(HealReport))]
+[JsonSerializable(typeof(LostReport))]
 [JsonSerializable(typeof(HealRequest))]
 [JsonSerializable(typeof(LayoutChangeRequest))]
 [JsonSerializable(typeof(LayoutPlanReport))]

@@ -15,6 +15,15 @@ public static class AdminPaths
     /// </summary>
     public const string Heal = "heal";
 
+    /// <summary>GET: a <see cref="LostReport"/> of the versions that cannot be read.</summary>
+    public const string Lost = "lost";
+
+    /// <summary>POST: deletes the unreadable version that the parameter "id" names.</summary>
+    public const string LostGiveUp = "lost/give-up";
+
+    /// <summary>POST: replaces the unreadable version that the parameter "id" names with the last readable state.</summary>
+    public const string LostRevert = "lost/revert";
+
     /// <summary>GET: <see cref="VerdictReport"/>, whether all is well, and what to do.</summary>
     public const string Verdict = "verdict";
 

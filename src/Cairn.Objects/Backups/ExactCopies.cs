@@ -130,6 +130,7 @@ public sealed class ExactCopies
             }
         }
 
+        _engine.Losses.Suspect(register, id);
         throw new DataUnavailableException("Too few of its shards are available.");
     }
 

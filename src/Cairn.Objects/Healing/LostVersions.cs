@@ -172,7 +172,7 @@ public sealed class LostVersions
     {
         (_, RegisterKey key, VersionId slot, _) = line;
         bool isUndecided = await _engine.Losses.HasAsync(LossJournal.Undecided, key, slot, cancellationToken);
-        LossKind kind = isUndecided ? LossKind.Undecided : found.Kind!.Value;
+        LossKind kind = isUndecided && found.Kind != LossKind.Unparsable ? LossKind.Undecided : found.Kind!.Value;
         LossFinding earlier = await FindEarlierAsync(key, slot, cancellationToken);
         LostVersion version = new(IdOf(line), await _names.DescribeAsync(key), slot, kind)
         {

@@ -5,6 +5,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites.Intents;
@@ -198,7 +199,15 @@ public sealed class ReplicaCatalog
         }
 
         PieceRange all = new(only.Id.Birth, 0, 0, (int)piece.Size);
-        return held.State with { Writes = [only with { Body = await _reader.ReadAsync(shown, all, cancellationToken) }] };
+        try
+        {
+            return held.State with { Writes = [only with { Body = await _reader.ReadAsync(shown, all, cancellationToken) }] };
+        }
+        catch (DataUnavailableException)
+        {
+            // The other site then asks for the bytes separately, so that they hold up no other version.
+            return held.State;
+        }
     }
 
     /// <summary>Stored bytes of a write.</summary>

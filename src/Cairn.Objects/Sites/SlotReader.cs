@@ -118,6 +118,7 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         bytes.IsChecked = true;
         if (!await bytes.TryHoldAsync(cancellationToken))
         {
+            engine.Losses.Suspect(register, value.Slot);
             return null;
         }
 

@@ -1,0 +1,29 @@
+using Cairn.Client.Admin;
+using Cairn.Objects.Healing;
+
+namespace Cairn.Admin.Status;
+
+/// <summary>Names the versions that cannot be read in the verdict.</summary>
+internal static class LossAdvice
+{
+    /// <summary>The verdict names this many versions, and then says that there are more.</summary>
+    public const int MaxNames = 20;
+
+    public static IEnumerable<Advice> Describe(IReadOnlyList<string> names, bool areDrivesAbsent)
+    {
+        string message = areDrivesAbsent
+            ? "This version cannot be read. Bring back the drives that are offline, because they may hold its shards."
+            : "This version cannot be read. Upload it again, revert it, or give it up.";
+        IEnumerable<Advice> named = names.Take(MaxNames).Select(name => Advise(name, message));
+        return names.Count > MaxNames ? named.Append(Advise("Other objects", "More versions cannot be read.")) : named;
+
+        Advice Advise(string subject, string text) => new(
+            areDrivesAbsent ? "dataUnreadable" : "dataLost",
+            subject,
+            $"{text} {LostVersions.Listing.Describe()}",
+            ClusterAdvice.Bad)
+        {
+            Remedy = LostVersions.Listing,
+        };
+    }
+}
