@@ -43,7 +43,7 @@ internal static class Diagnosis
         ILookup<string, Advice> told = all.Distinct().ToLookup(advice => advice.Code switch
         {
             "certificate" => "certificates",
-            "driveFailing" or "driveFull" or "dataLost" => "drives",
+            "driveFailing" or "driveFull" or "dataLost" or "dataUnreadable" => "drives",
             "replicationFailing" or "eventsFailing" or "tablesFailing" or "backupFailing" => "services",
             "resourceLow" or "resourceExhausted" => "limits",
             SafetyAdvice.NoRedundancy or SafetyAdvice.Unknown or "keyMissing" or "healing" => "safety",

@@ -68,11 +68,10 @@ public sealed class ClusterVerdictTests
     [Fact]
     public void What_cannot_be_rebuilt_is_lost_only_once_every_drive_is_there()
     {
-        DriveStatus rebuilt = Drive with { Unhealed = "photos/a" };
-        VerdictReport lost = Judge(Read(rebuilt));
-        Assert.Equal(("dataLost", "photos/a", "bad"), (lost.Code, lost.Advice[0].Subject, lost.Advice[0].Urgency));
-        Assert.Empty(Judge(Read(rebuilt) with { Quorum = Whole with { AbsentDrives = 1 } }).Advice);
-        Assert.Empty(Judge(Read(rebuilt with { HealFailures = 1 })).Advice);
+        Advice lost = Assert.Single(LossAdvice.Describe(["photos/a"], areDrivesAbsent: false));
+        Assert.Equal(("dataLost", "photos/a", "bad"), (lost.Code, lost.Subject, lost.Urgency));
+        Assert.EndsWith(lost.Remedy!.CommandLine, lost.Message, StringComparison.Ordinal);
+        Assert.Equal("dataUnreadable", Assert.Single(LossAdvice.Describe(["photos/a"], areDrivesAbsent: true)).Code);
     }
 
     [Fact]
