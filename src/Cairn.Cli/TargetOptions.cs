@@ -5,7 +5,7 @@ namespace Cairn.Cli;
 
 /// <summary>The options and variables that say how a command reaches a second S3 server.</summary>
 /// <param name="regionHelp">The description of the region, for the help.</param>
-internal sealed class TargetOptions(string regionHelp)
+public sealed class TargetOptions(string regionHelp)
 {
     public const string KeyVariable = "TARGET_ACCESS_KEY_ID";
     public const string SecretVariable = "TARGET_SECRET_ACCESS_KEY";

@@ -1,7 +1,7 @@
 namespace Cairn.Cli.Output;
 
 /// <summary>One line that tells how far something is: written over on a terminal, and now and then anew in a file.</summary>
-internal sealed class ProgressLine(TextWriter output, bool isRedirected) : IDisposable
+public sealed class ProgressLine(TextWriter output, bool isRedirected) : IDisposable
 {
     /// <summary>A file gets one line of so many.</summary>
     private const int Sparseness = 30;

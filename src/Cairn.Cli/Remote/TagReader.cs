@@ -10,6 +10,11 @@ internal sealed class TagReader(S3Client client, string bucket, Action<string> w
         $"Tags are skipped where this access key cannot read them, for example on {bucket}/{SafeText.Of(key)}. "
         + "Grant the access key s3:GetObjectTagging and s3:GetObjectVersionTagging."));
 
+    /// <summary>Returns the value of the header x-amz-tagging.</summary>
+    public static string Format(IEnumerable<KeyValuePair<string, string>> tags) =>
+        string.Join('&', tags.OrderBy(tag => tag.Key, StringComparer.Ordinal)
+            .Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}"));
+
     /// <param name="key">The key of the object.</param>
     /// <param name="version">Its version; null for the current one.</param>
     /// <param name="headers">The headers that the object came with.</param>
@@ -20,9 +25,7 @@ internal sealed class TagReader(S3Client client, string bucket, Action<string> w
     {
         if (headers.ContainsKey("x-amz-tagging-count"))
         {
-            Dictionary<string, string> tags = await client.ReadTagsAsync(bucket, key, version, cancellationToken);
-            return string.Join('&', tags.OrderBy(tag => tag.Key, StringComparer.Ordinal)
-                .Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}"));
+            return Format(await client.ReadTagsAsync(bucket, key, version, cancellationToken));
         }
 
         await _probe.CheckAsync(key, () => client.ReadTagsAsync(bucket, key, version, cancellationToken));

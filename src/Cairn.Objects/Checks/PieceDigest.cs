@@ -40,11 +40,13 @@ internal sealed class PieceDigest : IDisposable
         }
     }
 
-    public void Append(ReadOnlySpan<byte> stored)
+    /// <returns>The content that these bytes complete. It is valid until the next call.</returns>
+    public ReadOnlySpan<byte> Append(ReadOnlySpan<byte> stored)
     {
         ReadOnlySpan<byte> content = _opening is null ? stored : Decrypt(_opening, stored);
         _md5.Append(content);
         _hash?.Append(content);
+        return content;
     }
 
     /// <returns>Intact, WrongContent or ForeignETag.</returns>

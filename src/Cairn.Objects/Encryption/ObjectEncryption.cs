@@ -43,6 +43,10 @@ public sealed class ObjectEncryption
     /// <summary>For answers that say how something is encrypted, and read nothing.</summary>
     internal static ObjectEncryption Describe(SealedKey key) => new(masterKeys: null, place: "", key);
 
+    /// <summary>Returns the encryption of a version whose data key the caller has decrypted.</summary>
+    internal static ObjectEncryption Opened(SealedKey key, DataKey dataKey) =>
+        new(masterKeys: null, place: "", key) { _key = dataKey };
+
     /// <summary>What the data key of an object is encrypted for: it opens nothing elsewhere.</summary>
     internal static string PlaceOf(RegisterKey register, string context) =>
         $"{register.Bucket}/{Encoding.UTF8.GetString(register.Name.Span)}\0{context}";

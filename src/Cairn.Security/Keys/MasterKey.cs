@@ -36,7 +36,8 @@ public sealed class MasterKey(string name, byte[] key)
     internal WrappedKey Wrap(string place, ReadOnlySpan<byte> dataKey, IEntropy entropy) =>
         new(name, KeyOf(place).Seal(Kind, place, dataKey, entropy));
 
-    internal byte[]? Unwrap(ReadOnlySpan<byte> box, string place) => KeyOf(place).TryOpen(Kind, place, box);
+    /// <summary>Decrypts a data key. Returns null if it belongs to another master key or place.</summary>
+    public byte[]? Unwrap(ReadOnlySpan<byte> box, string place) => KeyOf(place).TryOpen(Kind, place, box);
 
     /// <summary>Without the key.</summary>
     public override string ToString() => $"master key {Description.Name} ({Description.Fingerprint})";

@@ -12,6 +12,7 @@ internal static class NodeCommands
         new("server", ServerCommand.Build) { NeedsLinux = true },
         new("tables", TablesCommand.Build) { NeedsLinux = true },
         new("inspect", InspectCommand.Build) { NeedsLinux = true },
+        new("salvage", SalvageCommand.Build) { NeedsLinux = true },
         new("drive", DriveCommand.Build) { NeedsLinux = true },
         new("certs", CertsCommand.Build),
         new("operator", OperatorCommand.Build) { NeedsLinux = true },

@@ -21,7 +21,7 @@ public sealed class PlatformTests
         IEnumerable<string> names =
             CairnCommandLine.BuildRoot(NodeCommands.All, []).Subcommands.Select(one => one.Name);
 
-        Assert.Equal(["server", "tables", "inspect", "drive", "operator", "dev"], names.Select(Find).OfType<string>());
+        Assert.Equal(["server", "tables", "inspect", "salvage", "drive", "operator", "dev"], names.Select(Find).OfType<string>());
     }
 
     [Theory]

@@ -34,6 +34,9 @@ internal sealed class FolderWriter(string root, LocalFiles files, bool isMove, A
     private readonly Lock _naming = new();
     private long _files;
 
+    /// <summary>Whether a write fails if its name is taken, even by a concurrent write of this writer.</summary>
+    public bool KeepsExisting { get; init; }
+
     public static bool IsDraft(string fileName) => fileName.StartsWith(DraftPrefix, StringComparison.Ordinal);
 
     public async Task WriteAsync(string name, ContentReader content, CancellationToken cancellationToken)
@@ -188,13 +191,14 @@ internal sealed class FolderWriter(string root, LocalFiles files, bool isMove, A
 
     private void Publish(IOpenFolder folder, string draft, string name)
     {
-        if (!isMove || files.ChecksSpelling || folder.Find(draft.ToUpperInvariant(), followsLink: false) is null)
+        if (!KeepsExisting
+            && (!isMove || files.ChecksSpelling || folder.Find(draft.ToUpperInvariant(), followsLink: false) is null))
         {
             folder.Rename(draft, name);
             return;
         }
 
-        // The file system ignores case, so an existing file may be the only copy of another key that was just moved.
+        // If the file system ignores case, an existing file may be the only copy of another key that was just moved.
         lock (_naming)
         {
             if (folder.Find(name, followsLink: false) is not null)
