@@ -14,6 +14,7 @@ internal static class NodeCommands
         new("inspect", InspectCommand.Build) { NeedsLinux = true },
         new("salvage", SalvageCommand.Build) { NeedsLinux = true },
         new("drive", DriveCommand.Build) { NeedsLinux = true },
+        new("cluster", ClusterCommand.Build) { NeedsLinux = true },
         new("certs", CertsCommand.Build),
         new("operator", OperatorCommand.Build) { NeedsLinux = true },
     ];
