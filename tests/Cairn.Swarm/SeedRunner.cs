@@ -3,6 +3,7 @@ using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Drives;
 using Cairn.TestSupport.Simulation.Members;
 using Cairn.TestSupport.Simulation.Recoding;
+using Cairn.TestSupport.Simulation.Recovery;
 using Cairn.TestSupport.Simulation.Safety;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.TestSupport.Simulation.Stores;
@@ -43,6 +44,7 @@ internal static class SeedRunner
             {
                 "recode" => RecodeRun.Run(world, arguments.Mutation),
                 "recode-cluster" => ClusterRun.Run(world, arguments.Mutation, changesCode: true),
+                "recovery" => RecoveryRun.Run(world, arguments.Mutation),
                 "safety" => SafetyRun.Run(world, arguments.Mutation),
                 "cluster" or "elastic-cluster" or "documents" => ClusterRun.Run(
                     world,

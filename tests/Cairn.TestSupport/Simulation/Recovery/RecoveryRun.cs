@@ -1,0 +1,123 @@
+using Cairn.Objects.Healing;
+using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Disks;
+using Cairn.TestSupport.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
+
+namespace Cairn.TestSupport.Simulation.Recovery;
+
+/// <summary>One seeded run in which an operator recovers a cluster from a disaster by the store's own advice.</summary>
+/// <remarks>
+/// What must hold: (1) neither the store nor its advice loses a version that had k intact shards; (2) an older state
+/// returns only after a warning; (3) the run ends with a healthy store, or with a list of what is lost; (4) a write
+/// that was acknowledged is readable at once after any loss that writes were claimed to survive.
+/// Not checked: the log and the files of RocksDB, which the simulation lacks, and disasters during a layout change.
+/// </remarks>
+internal sealed class RecoveryRun
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
+
+    private readonly World _world;
+    private readonly SimRandom _random;
+    private readonly ClusterShape _shape;
+    private readonly SimCluster _cluster;
+    private readonly SimDisk[] _originals;
+    private readonly LedgerClient _client;
+    private readonly RecoveryOracle _oracle;
+    private readonly SimOperator _operator;
+    private readonly OutcomeCounts _outcomes = new();
+
+    private RecoveryRun(World world, StoreMutation mutation)
+    {
+        _world = world;
+        _random = SimRandom.Named(world.Seed, "run");
+        _shape = ClusterShape.Pick(_random);
+        _cluster = _shape.Create(world, mutation);
+        _originals = [.. _cluster.Disks];
+        _client = new LedgerClient(_cluster);
+        _oracle = new RecoveryOracle(_cluster, _client);
+        _operator = new SimOperator(_cluster, _client, _outcomes);
+    }
+
+    /// <exception cref="SimulationFailure">A rule was broken.</exception>
+    public static OutcomeCounts Run(World world, StoreMutation mutation)
+    {
+        RecoveryRun run = new(world, mutation);
+        world.Run(run.RunAsync);
+        return run._outcomes;
+    }
+
+    private async Task RunAsync()
+    {
+        _world.Record("disaster", "awaits", _shape.ToString());
+        await _world.DelayAsync(_shape.Age);
+        Disasters disasters = new(_cluster, _client, _oracle);
+        await disasters.StartAllAsync();
+        _world.NeedsOperator = true;
+        _world.ExpectsFailure = failure => failure is HealInterruptedException;
+        string disaster = await disasters.StrikeAsync();
+        if (_cluster.Mutation.ErasesEarly)
+        {
+            _world.Root.Work.Start(() => EarlyErase.RunAsync(_cluster));
+        }
+
+        foreach (SimNode node in _cluster.Nodes.Where(node => !node.IsStarted).OrderBy(_ => _random.NextUInt64()))
+        {
+            await _world.DelayAsync(TimeSpan.FromMilliseconds(_random.Next(200)));
+            node.Start();
+        }
+
+        _outcomes.Count(disaster, await RecoverAsync(disaster));
+        _outcomes.Count("code", _shape.ToString());
+        _oracle.CheckShards();
+    }
+
+    private async Task<string> RecoverAsync(string disaster)
+    {
+        TimeSpan end = _world.Now + Timeout;
+        int crashes = _random.PickWeighted([3, 1]);
+        while (_world.Now < end)
+        {
+            await _world.DelayAsync(_random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4)));
+            _oracle.CheckShards();
+            SimNode node = _random.Pick(_cluster.Nodes);
+            if (crashes > 0 && node.IsUp && _random.Chance(0.3))
+            {
+                crashes--;
+                node.Kill(losesPower: true);
+                node.Start();
+            }
+
+            if (node.IsUp && _random.Chance(0.3))
+            {
+                await _oracle.ReadAllAsync(node);
+            }
+
+            if (node.IsUp && _random.Chance(0.1))
+            {
+                await _oracle.WriteAsync();
+            }
+
+            bool hasActed = await _operator.TryActAsync();
+            if (_operator.IsSentToSalvage && _cluster.Disks.Count(_originals.Contains) < _shape.DataShards)
+            {
+                return "ends with salvage";
+            }
+
+            if (!hasActed && await _operator.IsSatisfiedAsync(node))
+            {
+                await _oracle.CheckEndAsync(node, _operator.Lost);
+                if (!await _client.TryPutAsync(node, _random.Pick(_client.Keys)))
+                {
+                    throw _world.Fail("A write fails after the recovery.");
+                }
+
+                return _client.Slots.Exists(slot => slot.WasListedAsLost) ? "ends with a list" : "ends well";
+            }
+        }
+
+        IEnumerable<string?> problems = _cluster.Nodes.SelectMany(node => node.Bays).Select(bay => bay.Problem);
+        throw _world.Fail(
+            $"No way out of {disaster} with {_shape}:\n{_cluster.Condition()}\n{string.Join('\n', problems)}");
+    }
+}
