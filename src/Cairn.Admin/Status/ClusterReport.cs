@@ -134,6 +134,7 @@ public sealed class ClusterReport(ClusterSources sources, ObjectStore store, Ser
             HealRemainingSeconds = drive.Remaining?.TotalSeconds,
             Path = place?.Path,
             Problem = place?.Problem,
+            Remedy = place?.Remedy,
             UsedBytes = drive.TotalBytes - drive.FreeBytes,
             FreeBytes = drive.FreeBytes,
             IsFull = drive.IsFull,

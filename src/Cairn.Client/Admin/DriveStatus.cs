@@ -1,3 +1,5 @@
+using Cairn.Primitives.Remedies;
+
 namespace Cairn.Client.Admin;
 
 /// <summary>A drive as the answering node knows it.</summary>
@@ -38,6 +40,9 @@ public sealed record DriveStatus
 
     /// <summary>Why its node cannot use it, as a sentence; null when it can, or does not tell.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>The command that the problem advises, if any.</summary>
+    public Remedy? Remedy { get; init; }
 
     /// <summary>Used bytes of its file system; null when not known, as while it is away.</summary>
     public long? UsedBytes { get; init; }

@@ -8,6 +8,7 @@ using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Retention;
 using Cairn.Primitives.Ids;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Mounting;
 
@@ -15,6 +16,8 @@ namespace Cairn.Drives.Mounting;
 /// <remarks>
 /// Steps: (1) copy the shards of the tables and the log into packs in a separate folder; (2) move the index's own packs
 /// there; (3) write each pack into the new index and delete it, so that the packs do not need their space twice.
+/// Invariants: the last entry of a key wins, and one without a valid row cancels the earlier ones. A pack's dead values
+/// must not return, because they may belong to a position that the drive has given up.
 /// Failure: the new index gets its identity only after (3). After a crash, it therefore counts as damaged too, and the
 /// steps are repeated. Methods throw DriveIoException.
 /// </remarks>
@@ -27,6 +30,9 @@ internal sealed class InlineShardRescue(string root)
     private const int BlockBytes = 64 << 10;
     private const int HeaderBytes = PackEntry.FixedSize + DataId.Size;
 
+    // This exceeds the number of packs of any drive.
+    private const long NumbersPerAttempt = 1L << 32;
+
     private readonly string _index = Path.Combine(root, DriveFolders.Index);
     private readonly string _folder = Path.Combine(root, DriveFolders.Retained);
     private long _firstNumber;
@@ -37,11 +43,14 @@ internal sealed class InlineShardRescue(string root)
     {
         Directory.CreateDirectory(_folder);
         LinuxCalls.SyncDirectory(root);
-        _firstNumber = new NumberedFiles(_folder, Packs).List().LastOrDefault() + 1;
 
-        // The lower numbers are kept for the index's packs, because the later of two rows with one key must win.
+        // The packs that an interrupted attempt left are newer than whatever the index holds.
+        _firstNumber = new NumberedFiles(_folder, Packs).List().FirstOrDefault(long.MaxValue) - NumbersPerAttempt;
+
+        // The lower numbers are kept for the index's packs.
         long first = _firstNumber + ListFiles(_index, Packs).Length;
         long next = first;
+        string unfinished = Path.Combine(_folder, "unfinished");
         using MemoryStream pack = new();
         try
         {
@@ -53,6 +62,7 @@ internal sealed class InlineShardRescue(string root)
         catch
         {
             // The originals still exist, and the copies may have filled the drive.
+            File.Delete(unfinished);
             for (long number = first; number < next; number++)
             {
                 File.Delete(PathOf(number));
@@ -63,7 +73,8 @@ internal sealed class InlineShardRescue(string root)
 
         void Add(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> row)
         {
-            if (RetainedShards.ToRetainedRow(key.Span, row) is { } retained)
+            byte[]? retained = row.IsEmpty ? [] : RetainedShards.ToRetainedRow(key.Span, row);
+            if (retained is not null && key.Length == DataId.Size)
             {
                 pack.Write(PackEntry.EncodeHeader(key.Span, retained.Length));
                 pack.Write(retained);
@@ -77,9 +88,10 @@ internal sealed class InlineShardRescue(string root)
 
         void Flush()
         {
-            using FileStream file = File.Create(PathOf(next++));
+            using FileStream file = File.Create(unfinished);
             pack.WriteTo(file);
             file.Flush(flushToDisk: true);
+            File.Move(unfinished, PathOf(next++));
             pack.SetLength(0);
         }
     }
@@ -87,10 +99,10 @@ internal sealed class InlineShardRescue(string root)
     /// <summary>Step 2. The damaged index must never be opened again. It waits for the device.</summary>
     public void MovePacks()
     {
-        long number = _firstNumber;
-        foreach (string pack in ListFiles(_index, Packs))
+        string[] packs = ListFiles(_index, Packs);
+        for (int i = packs.Length - 1; i >= 0; i--)
         {
-            File.Move(pack, PathOf(number++));
+            File.Move(packs[i], PathOf(_firstNumber + i));
         }
 
         LinuxCalls.SyncDirectory(_folder);
@@ -116,13 +128,10 @@ internal sealed class InlineShardRescue(string root)
         }));
     }
 
-    private static IEnumerable<IndexBatch> ToBatches(ReadOnlyMemory<byte> pack)
+    private static IEnumerable<(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Row)> ReadPack(ReadOnlyMemory<byte> pack)
     {
-        IndexBatch batch = new();
-        long bytes = 0;
-        while (pack.Length > HeaderBytes)
+        while (pack.Length >= HeaderBytes)
         {
-            ReadOnlyMemory<byte> key = pack[PackEntry.FixedSize..HeaderBytes];
             if (!PackEntry.TryDecodeHeader(pack.Span[..HeaderBytes], out _, out int length)
                 || length > pack.Length - HeaderBytes)
             {
@@ -130,13 +139,27 @@ internal sealed class InlineShardRescue(string root)
                 continue;
             }
 
-            if (RetainedShards.ToRetainedRow(key.Span, pack.Slice(HeaderBytes, length)) is { } row)
+            yield return (pack[PackEntry.FixedSize..HeaderBytes], pack.Slice(HeaderBytes, length));
+            pack = pack[(HeaderBytes + length)..];
+        }
+    }
+
+    private static IEnumerable<IndexBatch> ToBatches(ReadOnlyMemory<byte> pack)
+    {
+        IndexBatch batch = new();
+        long bytes = 0;
+        foreach ((ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> row) in ReadPack(pack))
+        {
+            if (RetainedShards.ToRetainedRow(key.Span, row) is { } retained)
             {
-                batch.Put(IndexFamily.Shards, key, row);
-                bytes += row.Length;
+                batch.Put(IndexFamily.Shards, key, retained);
+            }
+            else
+            {
+                batch.Delete(IndexFamily.Shards, key);
             }
 
-            pack = pack[(HeaderBytes + length)..];
+            bytes += HeaderBytes + row.Length;
             if (bytes >= BatchBytes)
             {
                 yield return batch;
@@ -157,6 +180,13 @@ internal sealed class InlineShardRescue(string root)
         try
         {
             handle = RocksDbHandle.Open(settings, static _ => { });
+            foreach (string path in ListFiles(settings.Path, Packs))
+            {
+                foreach ((ReadOnlyMemory<byte> key, _) in ReadPack(ReadFile(path)).Where(entry => IsDead(handle, entry.Key)))
+                {
+                    add(key, default);
+                }
+            }
 
             // Keys begin with a clock. After a damaged block, the scan skips ahead in steps that double.
             ulong clock = 0;
@@ -195,6 +225,18 @@ internal sealed class InlineShardRescue(string root)
         }
     }
 
+    private static bool IsDead(RocksDbHandle handle, ReadOnlyMemory<byte> key)
+    {
+        try
+        {
+            return handle.FindShard(key) is null;
+        }
+        catch (DriveIoException e) when (IsDamage(e))
+        {
+            return false;
+        }
+    }
+
     private static bool IsDamage(DriveIoException failure) =>
         failure.IsOfIndex || failure.Fault is DriveFault.Corrupt or DriveFault.NotFound or DriveFault.Io;
 
@@ -217,7 +259,7 @@ internal sealed class InlineShardRescue(string root)
                 ReadOnlyMemory<byte> payload = rest.Slice(LogRecord.HeaderSize, record.PayloadLength);
                 foreach (IndexChange change in record.IsIntact(payload.Span) ? LogRecord.Decode(payload) : [])
                 {
-                    if (change is { Family: IndexFamily.Shards, IsDelete: false })
+                    if (change.Family == IndexFamily.Shards)
                     {
                         add(change.Key, change.Value);
                     }
@@ -230,7 +272,7 @@ internal sealed class InlineShardRescue(string root)
 
     private static byte[] ReadFile(string path)
     {
-        using Microsoft.Win32.SafeHandles.SafeFileHandle file = File.OpenHandle(path);
+        using SafeFileHandle file = File.OpenHandle(path);
         byte[] bytes = new byte[RandomAccess.GetLength(file)];
         for (int offset = 0; offset < bytes.Length; offset += BlockBytes)
         {

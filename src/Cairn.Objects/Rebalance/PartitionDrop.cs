@@ -54,6 +54,7 @@ internal sealed class PartitionDrop(StoreEngine engine)
             return false;
         }
 
-        return isWhole;
+        // If the partition returned at another position, a retained shard would be mistaken for that position's shard.
+        return isWhole && (!drive.IsRetaining() || engine.Layout.Drives[drive.Index].Duty == LayoutDuty.Left);
     }
 }

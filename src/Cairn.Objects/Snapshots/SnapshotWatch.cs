@@ -28,18 +28,19 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
 
     private async ValueTask<TimeSpan?> StepAsync(CancellationToken stopping)
     {
-        await marks.UpdateAsync(engine.Layout, stopping);
         foreach (DriveBay bay in marks.Bays)
         {
             if (!_drives.ContainsKey(bay) && engine.Layout.Drives.Any(drive => drive.Id == bay.Id))
             {
                 _drives[bay] = new DriveReconciliation(engine, marks, healer, bay);
                 bay.IsDispensable = _drives[bay].IsDispensable;
+                engine.HandleOf(bay.Id).IsRetaining = () => bay.Drive is not { IsRetaining: false };
             }
 
             _drives.GetValueOrDefault(bay)?.StartIfNeeded();
         }
 
+        await marks.UpdateAsync(engine.Layout, stopping);
         return engine.Environment.Time.GetAlignedDelay(marks.Period);
     }
 }

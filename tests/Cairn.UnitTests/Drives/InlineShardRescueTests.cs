@@ -25,17 +25,22 @@ public sealed class InlineShardRescueTests
         byte[] shard = [.. Enumerable.Range(0, size).Select(number => (byte)number)];
         DataId needed = new(1, 1);
         DataId deleted = new(2, 2);
+        DataId moved = new(3, 3);
         DriveFormat format;
         await using (LocalDriveSet drives = await scratch.OpenAsync())
         {
             format = drives.Plan.Formats[0];
-            foreach (DataId data in new[] { needed, deleted })
+            foreach (DataId data in new[] { needed, deleted, moved })
             {
                 Ballot ballot = new(data.Clock, 1);
                 RegisterEntry entry = new() { Slot = new VersionId(ballot), Birth = ballot, Ballot = ballot, Data = [data] };
-                RegisterKey key = RegisterKey.Of(RegisterSpace.Objects, new BucketId(1), "key"u8);
-                await Expect.Ok(drives.Bays[0].AcceptAsync(new AcceptRequest(key, entry, shard, true), Token));
+                await Expect.Ok(drives.Bays[0].AcceptAsync(new AcceptRequest(KeyOf(data), entry, shard, true), Token));
             }
+        }
+
+        await using (LocalDriveSet drives = await scratch.OpenAsync())
+        {
+            Assert.Equal(DriveFault.None, await drives.Bays[0].EvictAsync(KeyOf(moved), Token));
         }
 
         if (areTablesLost)
@@ -50,6 +55,7 @@ public sealed class InlineShardRescueTests
 
         await using LocalDriveSet renewed = await scratch.OpenAsync();
         LocalDrive drive = renewed.Bays[0].Drive!;
+        Assert.True(areTablesLost || !await Expect.Ok(drive.IsRetainedAsync(moved, Token)));
         Assert.True(await Expect.Ok(drive.IsRetainedAsync(deleted, Token)));
         Assert.False(await Expect.Ok(drive.FreeRetainedAsync(new HashSet<DataId> { needed }, Token)));
         Assert.Equal(DriveFault.NotFound, (await drive.OpenShardAsync(deleted, Token)).Fault);
@@ -58,4 +64,6 @@ public sealed class InlineShardRescueTests
         await Expect.Ok(reader.ReadAsync(0, read, Token));
         Assert.Equal(shard, read);
     }
+
+    private static RegisterKey KeyOf(DataId data) => RegisterKey.Of(RegisterSpace.Objects, new BucketId(data.Clock), "key"u8);
 }

@@ -37,6 +37,9 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     /// <summary>The drive belongs to this node, which is therefore responsible for healing it.</summary>
     public bool IsOwn => Distance == 0;
 
+    /// <summary>Whether the drive may hold shards without entries. Only the drive's own node knows this.</summary>
+    public Func<bool> IsRetaining { get; set; } = static () => false;
+
     public DriveTiming Timing => timing;
 
     public DriveState State => _drive?.State ?? DriveState.Offline;
