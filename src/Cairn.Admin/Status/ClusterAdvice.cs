@@ -107,7 +107,11 @@ internal static class ClusterAdvice
     private static IEnumerable<Advice> Describe(NodeStatus node, DriveStatus drive)
     {
         string subject = $"{node.Name} {drive.Path ?? "drive " + drive.Id}";
-        if (IsFailing(node, drive))
+        if (drive is { Remedy: { } remedy, Problem: { } advice })
+        {
+            yield return new Advice("driveFailing", subject, advice, Bad) { Remedy = remedy };
+        }
+        else if (IsFailing(node, drive))
         {
             string problem = drive.Problem ?? $"The drive is {drive.State}.";
             yield return new Advice("driveFailing", subject, $"{problem} If it does not recover, check the device or replace it.", Bad);
