@@ -344,6 +344,21 @@ public sealed class LocalDrive : IDrive
         _closing.Dispose();
     }
 
+    /// <summary>Frees the shards of interrupted writes. Call it once per <see cref="AbandonedShards.Period"/>.</summary>
+    internal async ValueTask FreeAbandonedShardsAsync()
+    {
+        foreach (ShardClaim claim in AbandonedShards.CountRound(_files.ListSealed()))
+        {
+            // A drop would also remove a damaged shard that has a row, although most of it is intact.
+            DriveResult<bool> hasRow =
+                await UseAsync(() => OrphanSweep.HasRowAsync(_parts.Index, claim.Data), CancellationToken.None);
+            if (hasRow is { IsOk: true, Value: false } && State == DriveState.Online && !IsRetaining)
+            {
+                _ = await DropShardToItsEndAsync(claim.Data);
+            }
+        }
+    }
+
     private async ValueTask<IShardWriter> CreateShardCoreAsync(
         DataId data, long sizeHint, CancellationToken cancellationToken)
     {

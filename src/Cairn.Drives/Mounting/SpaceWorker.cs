@@ -2,11 +2,12 @@ using Cairn.Drives.Index;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Local;
 using Cairn.Drives.Os;
+using Cairn.Drives.Shards;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>Watches the free space of an open drive, and makes its index give back the space of deleted rows.</summary>
+/// <summary>Watches the free space of an open drive, and frees that of deleted rows and interrupted writes.</summary>
 /// <remarks>
 /// Purpose: this work cannot depend on new writes, because a full drive accepts none. It is not a job of the store,
 /// because it belongs to one opening of one drive.
@@ -23,6 +24,7 @@ internal sealed class SpaceWorker(
     private Task _running = Task.CompletedTask;
     private DriveUsage? _firstUsage;
     private long _batchCount;
+    private long _shardsCheckedAt = options.Time.GetTimestamp();
     private volatile bool _needsReopening;
 
     /// <summary>The index was opened with its log only, and there is now enough space to open it fully.</summary>
@@ -72,6 +74,12 @@ internal sealed class SpaceWorker(
 
     private async ValueTask<TimeSpan> StepAsync(DriveUsage usage)
     {
+        if (options.Time.GetElapsedTime(_shardsCheckedAt) >= AbandonedShards.Period)
+        {
+            _shardsCheckedAt = options.Time.GetTimestamp();
+            await drive.FreeAbandonedShardsAsync();
+        }
+
         if (index.IsLogOnly)
         {
             // Reopening fails the requests in flight, so a full drive waits for a pause between deletes.

@@ -23,6 +23,9 @@ internal sealed class ShardClaim(DataId data, bool isReplacement = false)
     /// <summary>Size of the sealed shard, in bytes.</summary>
     public long Length => Math.Max(_length, 0);
 
+    /// <summary>How often <see cref="AbandonedShards"/> has found the shard waiting for its accept.</summary>
+    public int Rounds { get; set; }
+
     /// <returns>True.</returns>
     public bool Seal(long length)
     {

@@ -201,6 +201,15 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         }
     }
 
+    /// <summary>Lists the shards that wait for an accept.</summary>
+    public ShardClaim[] ListSealed()
+    {
+        lock (_gate)
+        {
+            return [.. _unnamed.Values.Where(claim => claim.IsSealed)];
+        }
+    }
+
     /// <summary>Removes the file of a claim, unless the claim was lost.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask AbandonAsync(ShardClaim claim)
