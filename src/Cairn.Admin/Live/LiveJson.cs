@@ -13,6 +13,7 @@ namespace Cairn.Admin.Live;
 [JsonSerializable(typeof(ConsumptionReport))]
 [JsonSerializable(typeof(DriveQuestion))]
 [JsonSerializable(typeof(DriveAnswer))]
+[JsonSerializable(typeof(ReplaceAnswer))]
 [JsonSerializable(typeof(KeyUseAnswer))]
 [JsonSerializable(typeof(SettingQuestion))]
 [JsonSerializable(typeof(TurnAnswer))]

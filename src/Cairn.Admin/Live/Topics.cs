@@ -34,6 +34,9 @@ internal static class Topics
 
     public static JsonTopic<DriveQuestion, DriveAnswer> Drive { get; } = new("drive", () => (Json.DriveQuestion, Json.DriveAnswer));
 
+    public static JsonTopic<DriveQuestion, ReplaceAnswer> Replace { get; } =
+        new("replace-drive", () => (Json.DriveQuestion, Json.ReplaceAnswer));
+
     public static JsonTopic<NoFields, KeyUseAnswer> KeyUse { get; } = new("key-use", () => (Json.NoFields, Json.KeyUseAnswer));
 
     public static JsonTopic<ConsumptionReport, NoFields> Limits { get; } = new("limits", () => (Json.ConsumptionReport, Json.NoFields));

@@ -13,7 +13,7 @@ namespace Cairn.Admin.Operations;
 /// <summary>Shows one drive. Each node counts only its own calls to it, so all are asked.</summary>
 internal static class GetDrive
 {
-    private static readonly S3Error NoSuchDrive = new(
+    public static readonly S3Error NoSuchDrive = new(
         "NoSuchDrive", StatusCodes.Status404NotFound, "The store has no drive with this ID. 'cairn admin layout show' lists the IDs.");
 
     public static async Task<S3Error?> HandleAsync(AdminCall call)

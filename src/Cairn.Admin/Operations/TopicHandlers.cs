@@ -33,6 +33,7 @@ public static class TopicHandlers
         Topics.Set.Answer(questions, (change, _) => new(settings.Apply(change)));
         Topics.Turn.Answer(questions, (_, cancellationToken) => RestartNode.JudgeAsync(services, cancellationToken));
         Topics.Drive.Answer(questions, (question, cancellationToken) => GetDrive.FindAsync(services, question.Id, cancellationToken));
+        Topics.Replace.Answer(questions, (question, _) => ReplaceDrive.RunAsync(parts.Cluster, question.Id));
         Topics.KeyUse.Answer(questions, (_, _) =>
         {
             (Dictionary<string, DateTimeOffset> lastUsed, DateTimeOffset since) = keys.GetAll();

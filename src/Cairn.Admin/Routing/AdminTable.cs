@@ -25,6 +25,7 @@ public static class AdminTable
         new("GetSettings", "GET", AdminPaths.Settings, "admin:OBDInfo", DoctorOperations.GetSettingsAsync),
         new("ChangeSetting", "PUT", AdminPaths.Setting, "admin:ConfigUpdate", DoctorOperations.ChangeSettingAsync) { Parameter = "name" },
         new("GetDrive", "GET", AdminPaths.Drive, "admin:ServerInfo", GetDrive.HandleAsync) { Parameter = "id" },
+        new("ReplaceDrive", "POST", AdminPaths.DriveReplacement, "admin:Heal", ReplaceDrive.HandleAsync),
         new("GetDoctor", "GET", AdminPaths.Doctor, "admin:OBDInfo", DoctorOperations.ExamineAsync),
         new("GetHeal", "GET", AdminPaths.Heal, "admin:Heal", HealOperations.GetAsync),
         new("StartHeal", "POST", AdminPaths.Heal, "admin:Heal", HealOperations.StartAsync),

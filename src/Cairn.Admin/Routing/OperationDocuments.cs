@@ -40,6 +40,7 @@ internal static class OperationDocuments
             ["GetAudit"] = (null, Diagnostics.AuditReport, [.. RequestFilter.Parameters, "since", "until", "limit", "from"]),
             ["GetSettings"] = (null, Diagnostics.SettingsReport, []),
             ["ChangeSetting"] = (Diagnostics.SettingChange, Diagnostics.SettingsReport, ["node"]),
+            ["ReplaceDrive"] = (null, null, ["id"]),
             ["GetDrive"] = (null, Diagnostics.DriveReport, []),
             ["GetRestartTurn"] = (null, Diagnostics.RestartReport, []),
             ["RestartInTurn"] = (null, Cluster.RestartReceipt, ["node"]),

@@ -29,6 +29,9 @@ public sealed record ClusterSources
     /// <summary>Null of a store whose layout is given.</summary>
     public LayoutAdministration? Administration { get; init; }
 
+    /// <summary>Replaces drives of this node. It is null if the store has no drive folders.</summary>
+    public DriveReplacement? Replacement { get; init; }
+
     /// <summary>Background work of all nodes; null: there is only this one.</summary>
     public ClusterJobs? Jobs { get; init; }
 

@@ -49,6 +49,12 @@ public sealed partial class AdminClient
     public Task<DriveReport> GetDriveAsync(string id, CancellationToken cancellationToken) =>
         SendAsync(Request(HttpMethod.Get, AdminPaths.Drive + id), DiagnosticJson.Default.DriveReport, cancellationToken);
 
+    /// <summary>Formats the empty replacement at a drive's path. The rebuild continues in the background.</summary>
+    /// <remarks>The drive keeps its ID. After cancellation, the replacement may still take place.</remarks>
+    /// <exception cref="AdminException">DriveNotReplaced if the path is not empty, or a rebuild is impossible.</exception>
+    public Task ReplaceDriveAsync(string id, CancellationToken cancellationToken) =>
+        SendAloneAsync(Request(HttpMethod.Post, AdminPaths.DriveReplacement).With("id", id), cancellationToken);
+
     /// <summary>When the access keys of the caller's account were last used.</summary>
     public Task<KeyUsageReport> GetKeyUsageAsync(CancellationToken cancellationToken) =>
         SendAsync(Request(HttpMethod.Get, AdminPaths.KeysUsage), DiagnosticJson.Default.KeyUsageReport, cancellationToken);

@@ -216,6 +216,9 @@ public static class AdminPaths
     /// <summary>Followed by a drive's id. GET: <see cref="DriveReport"/>.</summary>
     public const string Drive = "drives/";
 
+    /// <summary>POST with a drive's id: formats the empty replacement at its path, and starts the rebuild.</summary>
+    public const string DriveReplacement = "drive-replacement";
+
     /// <summary>GET: <see cref="KeyUsageReport"/>.</summary>
     public const string KeysUsage = "keys/usage";
 

@@ -91,6 +91,18 @@ public sealed class AgreementAcceptor(IAcceptorStore store)
         }
     }
 
+    /// <summary>Stores this node's vote again, so that a drive that was just replaced has it too.</summary>
+    /// <exception cref="IOException">The drives failed.</exception>
+    public async ValueTask SaveAgainAsync(CancellationToken cancellationToken)
+    {
+        using AsyncLock.Holder held = await _gate.AcquireAsync(cancellationToken);
+        _state ??= await store.LoadAsync(cancellationToken);
+        if (_state is { } state)
+        {
+            await store.SaveAsync(state, cancellationToken);
+        }
+    }
+
     private async ValueTask SaveAsync(AcceptorState next, CancellationToken cancellationToken)
     {
         _state = null;

@@ -28,6 +28,9 @@ namespace Cairn.Drives.Bays;
 /// </remarks>
 public sealed class DriveBay : IDrive
 {
+    /// <summary>The command that formats an empty replacement. Its argument is the drive's ID.</summary>
+    public const string ReplaceCommand = "admin drive replace";
+
     private readonly DriveBayParts _parts;
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,6 +38,7 @@ public sealed class DriveBay : IDrive
     private volatile MountedDrive? _mounted;
     private volatile bool _isIndexDamaged;
     private volatile bool _needsTrust;
+    private volatile bool _isEmpty;
     private string? _problem;
     private bool _toldDamage;
     private bool _toldFull;
@@ -72,6 +76,7 @@ public sealed class DriveBay : IDrive
                 + "will be rebuilt once it has been compared with the other drives.",
             { Marks.IsTrusted: false } when _needsTrust =>
                 $"The drive at {Name} will be used once enough nodes have confirmed that it is not an old snapshot.",
+            null when Replacement is { } remedy => $"{_problem} The empty drive can also replace it. {remedy.Describe()}",
             _ => _problem,
         };
         private set => _problem = value;
@@ -80,8 +85,8 @@ public sealed class DriveBay : IDrive
     /// <summary>The reason why the open drive cannot return to service by itself. The store sets it.</summary>
     public DriveObstacle? Obstacle { get; set; }
 
-    /// <summary>The command that would make the open drive vote again, if one is advised.</summary>
-    public Remedy? Remedy => Drive is null ? null : Obstacle?.Remedy;
+    /// <summary>The command that would make the drive vote again, if one is advised.</summary>
+    public Remedy? Remedy => Drive is null ? Replacement : Obstacle?.Remedy;
 
     /// <summary>Whether the store has read quorums without this drive. An open index is recreated only then.</summary>
     public Func<bool> IsDispensable { get; set; } = static () => true;
@@ -225,8 +230,20 @@ public sealed class DriveBay : IDrive
         _toldState = State;
     }
 
+    /// <summary>Formats an empty replacement, which the bay then opens as a recovering drive.</summary>
+    /// <exception cref="DriveIoException">The path is not an empty replacement, or the device failed.</exception>
+    public async ValueTask FormatEmptyAsync()
+    {
+        await _parts.FormatEmptyAsync();
+        _isIndexDamaged = false;
+        Wake();
+    }
+
     /// <summary>Makes the bay check its drive and report changes at once.</summary>
     public void Wake() => Volatile.Read(ref _wake).TrySetResult();
+
+    // A node that is still starting has no admin API, and a drive that the store cannot do without cannot be rebuilt.
+    private Remedy? Replacement => _isEmpty && _needsTrust && IsDispensable() ? new(ReplaceCommand, [Id.ToString()]) : null;
 
     private LocalDrive? Served => _mounted?.Drive is { } drive && (!_needsTrust || drive.Marks.IsTrusted) ? drive : null;
 
@@ -338,11 +355,13 @@ public sealed class DriveBay : IDrive
             _mounted = await _parts.MountAsync(OnFault);
             Problem = null;
             IsLockedByOther = false;
+            _isEmpty = false;
         }
         catch (DriveIoException e)
         {
             IsLockedByOther = e is { Fault: DriveFault.Busy, IsOutOfResources: false };
-            _isIndexDamaged |= e.IsOfIndex;
+            _isEmpty = e.IsEmptyFolder;
+            _isIndexDamaged = !_isEmpty && (_isIndexDamaged || e.IsOfIndex);
             Problem = e.IsOfIndex
                 ? e.Message + " The drive will be rebuilt once all other drives are healthy and healed; "
                     + "if that is not possible, empty its folder and restart the node."

@@ -29,6 +29,13 @@ public sealed record DriveBayParts
     /// </summary>
     public Func<ValueTask> RenewIndexAsync { get; init; } = static () => ValueTask.CompletedTask;
 
+    /// <summary>
+    /// Formats the path as a recovering drive with the bay's ID. It throws DriveIoException with a message for the user
+    /// unless the path is an empty replacement.
+    /// </summary>
+    public Func<ValueTask> FormatEmptyAsync { get; init; } =
+        static () => throw new DriveIoException(DriveFault.Offline, "This drive cannot be replaced.");
+
     public required TimeProvider Time { get; init; }
 
     public required IWorkScheduler Scheduler { get; init; }

@@ -74,14 +74,14 @@ public sealed record DriveSetPlan
     }
 
     // Expect a mount point if all formatted drives are mount points or, when none is formatted, if any path is one.
-    private static bool LacksMount(DriveProbe probe, IReadOnlyList<DriveProbe> probes)
+    internal static bool LacksMount(DriveProbe probe, IReadOnlyList<DriveProbe> probes)
     {
         DriveProbe[] made = [.. probes.Where(other => other.Finding == DriveFinding.Formatted)];
         return probe is { Finding: DriveFinding.Empty, IsMountPoint: false }
             && (made.Length == 0 ? probes.Any(other => other.IsMountPoint) : made.All(other => other.IsMountPoint));
     }
 
-    private static DriveProbe AsUnmounted(DriveProbe probe) => probe with
+    internal static DriveProbe AsUnmounted(DriveProbe probe) => probe with
     {
         Finding = DriveFinding.Unusable,
         Problem = "no file system is mounted there, although the other drives are mount points; mount the drive",

@@ -75,6 +75,10 @@ public static class DriveProber
         }
     }
 
+    /// <summary>Whether an existing folder may be formatted.</summary>
+    internal static bool IsEmpty(string folder) =>
+        !PathStatus.IsEntry(Path.Combine(folder, DriveFormat.FileName)) && ProbeUnformatted(folder).Finding == DriveFinding.Empty;
+
     /// <summary>A nested drive that does not exist yet may be created in an empty folder, or beside the files of another store.</summary>
     private static DriveProbe ProbeRoot(string root)
     {
@@ -99,7 +103,8 @@ public static class DriveProber
         // Lock files remain after an attempt to open an empty folder, or after a formatting that was interrupted at its
         // start.
         bool isLockOnly = names.All(
-            name => name is DriveLock.FileName or DriveLock.TokenName or DriveFolders.LostAndFound);
+            name => name is DriveLock.FileName or DriveLock.TokenName or DriveFolders.LostAndFound
+                or DriveFormatter.MarkName + DriveDocuments.TemporarySuffix);
         return isEmpty || isUnfinished || isLockOnly
             ? new DriveProbe(path, DriveFinding.Empty)
             : Unusable(path, DescribeFiles(names));

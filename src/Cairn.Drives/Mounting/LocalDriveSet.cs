@@ -67,7 +67,8 @@ public sealed class LocalDriveSet : IAsyncDisposable
 
             IReadOnlyList<DriveBay> bays = [];
             bays = await Task.WhenAll(paths.Select((path, i) => OpenBayAsync(
-                path, plan.Formats[i], failures[i], environment, options, () => bays))); // (5)
+                new DrivePath(path, plan.Formats[i], probes, environment, options),
+                plan.Formats[i], failures[i], environment, options, () => bays))); // (5)
             return new LocalDriveSet(environment, options, plan, bays);
         }
         catch
@@ -210,26 +211,8 @@ public sealed class LocalDriveSet : IAsyncDisposable
         }
     }
 
-    private static async ValueTask<MountedDrive> MountAsync(
-        string path,
-        DriveFormat format,
-        RocksDbEnvironment environment,
-        OsDriveOptions options,
-        Action<DriveIoException> onFault)
-    {
-        // Probe before locking, because the lock leaves files in the folder, which may be the mount point of an
-        // unmounted drive.
-        DriveProbe probe = await DriveProber.ProbeAsync(path, options.Time);
-        return probe.Finding is DriveFinding.Empty or DriveFinding.Missing
-            ? throw new DriveIoException(
-                DriveFault.Offline,
-                $"The drive at {path} cannot be used: "
-                + $"{options.Remembered.Judge(probe, format.Deployment).Problem ?? DriveVerdict.Refusal(null, format)}.")
-            : await OsDriveMount.OpenAsync(path, format, environment, options, onFault);
-    }
-
     private static Task<DriveBay> OpenBayAsync(
-        string path,
+        DrivePath path,
         DriveFormat format,
         DriveIoException? failure,
         RocksDbEnvironment environment,
@@ -238,10 +221,11 @@ public sealed class LocalDriveSet : IAsyncDisposable
         DriveBay.OpenAsync(new DriveBayParts
         {
             Id = format.Drive,
-            Name = path,
-            MountAsync = onFault => failure is null ? MountAsync(path, format, environment, options, onFault) : throw failure,
+            Name = path.Name,
+            MountAsync = onFault => failure is null ? path.MountAsync(onFault) : throw failure,
+            FormatEmptyAsync = () => failure is null ? path.FormatEmptyAsync() : throw failure,
             MayRenewIndexAsync = new IndexRenewal(format.Drive, bays, options.Time).MayBeginAsync,
-            RenewIndexAsync = () => OsDriveMount.RenewIndexAsync(path, format, environment, options),
+            RenewIndexAsync = () => OsDriveMount.RenewIndexAsync(path.Name, format, environment, options),
             Time = options.Time,
             Scheduler = options.Scheduler,
             ProbePeriod = options.ProbePeriod,

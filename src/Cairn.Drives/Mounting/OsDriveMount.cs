@@ -65,9 +65,17 @@ internal sealed class OsDriveMount : IAsyncDisposable
         string path, DriveFormat format, bool isRecovering, RocksDbEnvironment environment, OsDriveOptions options)
     {
         await using OsDriveMount mount = await TakeAsync(path, environment, options);
+
+        // A drive may have been mounted at the path since it was probed. The pinned folder cannot change any more.
+        if (!await mount.Threads.RunAsync(() => OsFault.Guard(() => DriveProber.IsEmpty(mount._folder.Path))))
+        {
+            throw new DriveIoException(DriveFault.Offline, "it is no longer empty");
+        }
+
         await DriveFormatter.BeginAsync(mount.Files, CancellationToken.None);
         await mount.Threads.RunAsync(() => OsFault.Guard(() => ClearForFormat(mount._folder.Path)));
         string? wal = mount.WalFolderOf(format.Drive);
+        mount._wal.KeepFormer(wal);
         await mount._wal.CreateAsync(wal);
         await using RocksDbIndex index = await RocksDbIndex.OpenAsync(
             mount.Settings(wal, RocksDbMode.Create), mount.Threads);

@@ -33,6 +33,15 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
             && (place.Token is null || Encoding.UTF8.GetString(mark).Contains(place.Token, StringComparison.Ordinal));
     }
 
+    /// <summary>Renames the log of a replaced drive with the same ID, because it holds that drive's last writes.</summary>
+    public void KeepFormer(string? wal)
+    {
+        if (wal is not null && PathStatus.IsFolder(wal))
+        {
+            OsFault.Guard(() => Directory.Move(wal, $"{wal}.replaced-{token}"));
+        }
+    }
+
     /// <summary>Starts an empty log, and deletes whatever is in its folder.</summary>
     /// <param name="wal">The log's folder, or null to store the log with the index.</param>
     public async ValueTask CreateAsync(string? wal)

@@ -13,6 +13,9 @@ public sealed class DriveIoException : IOException
     /// <summary>The user of this process lacks a permission.</summary>
     public bool IsDenied { get; init; }
 
+    /// <summary>The drive's path holds an empty folder that can be formatted as its replacement.</summary>
+    public bool IsEmptyFolder { get; init; }
+
     /// <summary>The process has no descriptor or thread left. The fault is Busy, and the drive itself may be healthy.</summary>
     public bool IsOutOfResources { get; init; }
 

@@ -89,8 +89,7 @@ public static class EraseCheck
                 voters.Add(own);
             }
 
-            Electorate electorate = layout.FormerVoters.Count == 0 ? new(layout.Voters) : new(layout.Voters, layout.FormerVoters);
-            proposals.Add(new Proposal(layout, electorate.IsMajority(voters)));
+            proposals.Add(new Proposal(layout, VotingPeers.ElectorateOf(layout).IsMajority(voters)));
         }
 
         return proposals;

@@ -35,6 +35,9 @@ public sealed class LayoutWatch
     /// <summary>There is, or may be, something new: look at once.</summary>
     public void Hurry() => _hurry.TrySetResult();
 
+    /// <summary>Lets this node enter the agreement again if it has lost its vote with a drive.</summary>
+    internal void EnsureVote() => _entry.Reset();
+
     /// <summary>Waits until it is time to look, or there is a reason.</summary>
     /// <exception cref="OperationCanceledException">Stopped.</exception>
     public async Task WaitAsync(CancellationToken stop)

@@ -70,6 +70,8 @@ public sealed class StoreFormation : IAsyncDisposable
     /// <summary>What an administrator sees and changes of the layout.</summary>
     public required LayoutAdministration Administration { get; init; }
 
+    public required DriveReplacement Replacement { get; init; }
+
     /// <summary>Background work of all nodes.</summary>
     public required ClusterJobs Jobs { get; init; }
 
@@ -126,6 +128,7 @@ public sealed class StoreFormation : IAsyncDisposable
                 },
                 Jobs = new ClusterJobs(store, parts.Own.Name, () => connections?.GetOthers() ?? [], environment.Time),
                 Questions = questions,
+                Replacement = new DriveReplacement(store, acceptor, formed.Watch, environment.Time),
             };
             questions.Others = formation.GetOthers;
             connections?.Membership.Agent.SetCluster(formed.Deployment.Value);

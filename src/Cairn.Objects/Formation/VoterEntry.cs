@@ -14,9 +14,12 @@ namespace Cairn.Objects.Formation;
 internal sealed class VoterEntry(string node, AgreementEntry entry, StoreLayout layout)
 {
     private bool _isWanted = layout.HasNode(node);
-    private bool _hasEntered;
+    private volatile bool _hasEntered;
 
     public void Take(StoreLayout layout) => _isWanted = layout.HasNode(node);
+
+    /// <summary>Checks again whether the node votes. Any thread may call this.</summary>
+    public void Reset() => _hasEntered = false;
 
     public async ValueTask TryEnterAsync(CancellationToken cancellationToken)
     {

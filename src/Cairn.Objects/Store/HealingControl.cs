@@ -113,6 +113,15 @@ public sealed class HealingControl
             _bays.Any(bay => bay.Id == drive.Drive && bay.Drive is { Marks.IsAccepted: true });
     }
 
+    /// <summary>Finds the bay of a drive that is on this node and has not left the layout.</summary>
+    internal DriveBay? FindBay(DriveId id) =>
+        _engine.Layout.Drives.Any(drive => drive.Id == id && drive.Duty != Layout.LayoutDuty.Left)
+            ? _bays.FirstOrDefault(bay => bay.Id == id)
+            : null;
+
+    /// <summary>Whether this node is healing a drive of the layout, or is about to.</summary>
+    internal bool IsHealing(DriveId id) => _healer.IsBusy(_engine.HandleOf(id));
+
     // Subscribe before the first scan, so that a change during the scan is not missed.
     internal void Follow(IReadOnlyList<IDrive> drives)
     {

@@ -421,6 +421,7 @@ internal sealed class Node : IAsyncDisposable
         IsDefaultCode = model is { StandardParity: null, ReducedParity: null },
         Layout = () => formation.Layout,
         Administration = formation.Administration,
+        Replacement = formation.Replacement,
         Jobs = formation.Jobs,
         Questions = formation.Questions,
         AddressOf = model.Topology.IsDistributed ? name => model.Topology.AddressOf(name).ToString() : null,

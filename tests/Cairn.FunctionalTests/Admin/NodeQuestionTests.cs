@@ -21,6 +21,8 @@ public sealed class NodeQuestionTests(S3Server server) : IDisposable
         DriveReport report = await _root.Admin.GetDriveAsync(listed.Id, Cancellation);
         Assert.Equal((listed.Id, listed.Path, "online"), (report.Drive.Id, report.Drive.Path, report.Drive.State));
         Assert.Equal((1_024, 1_024, server.NodeName), (report.Holds, report.Partitions, Assert.Single(report.SeenBy).Node));
+        Assert.Equal("DriveNotReplaced", (await RefusalOf(_root.Admin.ReplaceDriveAsync(listed.Id, Cancellation))).Code);
+        Assert.Equal("NoSuchDrive", (await RefusalOf(_root.Admin.ReplaceDriveAsync("other", Cancellation))).Code);
         Assert.Equal("NoSuchDrive", (await RefusalOf(_root.Admin.GetDriveAsync("a b/ü", Cancellation))).Code);
     }
 

@@ -50,6 +50,7 @@ internal sealed class SimNode
     private readonly int _number;
     private readonly List<SimDisk> _disks = [];
     private ClusterMachinery? _machinery;
+    private DriveReplacement? _replacement;
     private ClusterReform? _reform;
     private int _starts;
 
@@ -164,6 +165,10 @@ internal sealed class SimNode
         return await process.RunAsync(() => reform.ApplyAsync([.. plan.Retired.Keys], CancellationToken.None));
     }
 
+    /// <summary>Runs "cairn admin drive replace" for a drive of this node, and returns the refusal or null.</summary>
+    /// <exception cref="ProcessKilledException">Whether the call took effect is unknown.</exception>
+    public Task<string?> ReplaceDriveAsync(DriveId drive) => CallAsync(_ => _replacement!.RunAsync(drive));
+
     /// <summary>Finds the disk that holds a drive of this node; null if the node is down or has no such drive.</summary>
     public SimDisk? FindDisk(DriveId drive) => _machinery?.Bays.Zip(_disks).FirstOrDefault(pair => pair.First.Id == drive).Second;
 
@@ -210,7 +215,7 @@ internal sealed class SimNode
         }
     }
 
-    /// <summary>Puts an empty disk in a place. The node must be down.</summary>
+    /// <summary>Puts an empty disk in a place. It is formatted at the next start, or by ReplaceDriveAsync.</summary>
     public void Replace(int place)
     {
         _disks[place].Remove();
@@ -308,6 +313,7 @@ internal sealed class SimNode
         };
         Open(machinery, drives, nodes, service, environment);
         jobs.Store = machinery.Store;
+        _replacement = new DriveReplacement(machinery.Store, acceptor, formed.Watch, process.Time);
         await machinery.ServeAsync(Name, environment);
         await Opened(machinery.Store, process);
         questions.Others = () => machinery.Others;

@@ -71,14 +71,15 @@ internal sealed class SimDriveSet
             }
 
             DriveFormat format = plan.Formats[i];
-            SimDisk disk = disks[i];
+            int place = i;
             bays[i] = await DriveBay.OpenAsync(new DriveBayParts
             {
                 Id = format.Drive,
-                Name = disk.Name,
-                MountAsync = onFault => MountAsync(disk, process, format, onFault),
+                Name = disks[place].Name,
+                MountAsync = onFault => MountAsync(disks[place], process, format, onFault),
+                FormatEmptyAsync = () => FormatEmptyAsync(disks[place], process, format),
                 MayRenewIndexAsync = new IndexRenewal(format.Drive, () => opened, process.Time).MayBeginAsync,
-                RenewIndexAsync = () => RenewIndexAsync(disk, process, format),
+                RenewIndexAsync = () => RenewIndexAsync(disks[place], process, format),
                 Time = process.Time,
                 Scheduler = process.Work,
             });
@@ -150,6 +151,16 @@ internal sealed class SimDriveSet
         }
     }
 
+    private static async ValueTask FormatEmptyAsync(SimDisk disk, SimProcess process, DriveFormat format)
+    {
+        if ((await ProbeAsync(disk)).Finding != DriveFinding.Empty)
+        {
+            throw new DriveIoException(DriveFault.Offline, $"{disk.Name} is not empty.");
+        }
+
+        await FormatAsync(disk, process, DriveStep.FormatRecovering, format, doNewDrivesRecover: true);
+    }
+
     private static async ValueTask UpdateAsync(SimDisk disk, DriveFormat format)
     {
         if ((await ProbeAsync(disk)).Format is { } found
@@ -193,7 +204,7 @@ internal sealed class SimDriveSet
         DriveFormat? found = await DriveFormatter.ReadAsync(files, CancellationToken.None);
         if (DriveVerdict.Refusal(found, expected) is { } refusal)
         {
-            throw new DriveIoException(DriveFault.Offline, refusal);
+            throw new DriveIoException(DriveFault.Offline, refusal) { IsEmptyFolder = found is null };
         }
 
         SimIndex index = await SimIndex.OpenAsync(mount, process);
