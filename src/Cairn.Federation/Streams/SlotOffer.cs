@@ -2,6 +2,7 @@ using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
 using Cairn.Objects;
 using Cairn.Objects.Changes;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Sites.Intents;
 
@@ -211,7 +212,17 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
             return null;
         }
 
-        SlotState state = await site.Replicas.ReadAsync(name, change.IsAmendment ? -1 : MostBodyBytes, token);
+        SlotState state;
+        try
+        {
+            state = await site.Replicas.ReadAsync(name, change.IsAmendment ? -1 : MostBodyBytes, token);
+        }
+        catch (DataUnavailableException)
+        {
+            // The version is listed as unparsable. If it becomes readable, the next comparison of the sites finds it.
+            return null;
+        }
+
         if (state.From == from.Id || (state = await rules.OfferAsync(state, from, token)).IsUnknown)
         {
             return null;

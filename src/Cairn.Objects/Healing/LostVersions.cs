@@ -154,7 +154,7 @@ public sealed class LostVersions
 
         if (reverts && version.LastReadable is null)
         {
-            return "The version has no earlier state that can be read. Upload it again, or give it up.";
+            return "The drives that respond hold no earlier state of the key that can be read.";
         }
 
         if (!isForced && version.AbsentDrives.Count > 0)
@@ -173,7 +173,13 @@ public sealed class LostVersions
         (_, RegisterKey key, VersionId slot, _) = line;
         bool isUndecided = await _engine.Losses.HasAsync(LossJournal.Undecided, key, slot, cancellationToken);
         LossKind kind = isUndecided && found.Kind != LossKind.Unparsable ? LossKind.Undecided : found.Kind!.Value;
-        LossFinding earlier = await FindEarlierAsync(key, slot, cancellationToken);
+
+        // Drives that healing has not reached yet may still hold the earlier state in the slot itself.
+        bool isKept = found is { Kind: not LossKind.Undecided, Value: { } lost }
+            && await _fallbacks.TryKeepAsync(key, lost, cancellationToken);
+        LossFinding earlier = isKept
+            ? await FindEarlierAsync(key, slot, cancellationToken)
+            : new LossFinding(LossKind.Unreachable, null);
         LostVersion version = new(IdOf(line), await _names.DescribeAsync(key), slot, kind)
         {
             Bucket = await _names.FindAsync(key.Bucket),

@@ -185,6 +185,12 @@ public sealed class ReplicaCatalog
     {
         BucketDescription? bucket = await _reader.FindBucketAsync(name.Bucket, cancellationToken);
         RegisterValue? value = await _reader.ReadValueAsync(bucket, name, withInline: mostBodyBytes >= 0, cancellationToken);
+        if (value is not null && !VersionRecordCodec.CanParse(value))
+        {
+            _engine.Losses.Suspect(RegisterNames.OfObject(bucket!.Id, name.Key), name.Slot);
+            throw new DataUnavailableException($"The record of {name} is malformed, or a newer release wrote it.");
+        }
+
         HeldSlot held = await _reader.CompleteAsync(bucket, name, value, cancellationToken);
         if (held is { IsUnfinished: true, State.Writes.Count: 0 })
         {

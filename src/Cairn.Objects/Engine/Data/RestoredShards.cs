@@ -7,8 +7,4 @@ namespace Cairn.Objects.Engine.Data;
 /// The positions whose drives now have the data, or will receive it inline with the accept.
 /// </param>
 /// <param name="Inline">The inline shards by position, or null if the shards are sealed files on their drives.</param>
-internal readonly record struct RestoredShards(PositionSet Positions, IReadOnlyList<ReadOnlyMemory<byte>>? Inline)
-{
-    /// <summary>The responding drives have lost too many shards, so waiting does not help.</summary>
-    public bool IsLost { get; init; }
-}
+internal readonly record struct RestoredShards(PositionSet Positions, IReadOnlyList<ReadOnlyMemory<byte>>? Inline);

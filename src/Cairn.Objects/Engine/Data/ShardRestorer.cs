@@ -42,8 +42,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         RestoredShards restored = new(targets, null);
         foreach (DataPiece piece in pieces)
         {
-            RestoredShards next = await RestoreFilesAsync(partition, piece, restored.Positions, cancellationToken);
-            restored = next with { IsLost = restored.IsLost || next.IsLost };
+            restored = await RestoreFilesAsync(partition, piece, restored.Positions, cancellationToken);
         }
 
         return restored;
@@ -78,29 +77,6 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         }
     }
 
-    /// <summary>
-    /// Prepares a drive to accept a value that has too few shards left. Pieces that can be restored are restored. For
-    /// the others, the drive records its shard as damaged. The drive can then hold the value and report it to readers.
-    /// </summary>
-    /// <returns>Whether the drive can now accept an entry that refers to all data of the value.</returns>
-    public async ValueTask<bool> TryGiveUpAsync(
-        Partition partition, Proposal value, DriveReplica drive, CancellationToken cancellationToken)
-    {
-        PositionSet position = PositionSet.Of(partition.PositionOf(drive.Drive));
-        foreach (DataPiece piece in engine.PiecesOf(value.Key, value.Body, value.Data))
-        {
-            RestoredShards restored = await RestoreFilesAsync(partition, piece, position, cancellationToken);
-            long length = new StripeGeometry(piece.Size, piece.Code.DataShards).ShardLength;
-            if (restored.Positions.IsEmpty
-                && (!restored.IsLost || await drive.Drive.AdmitLostShardAsync(piece.Id, length) != DriveFault.None))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
     private bool IsInline(DataPiece piece)
     {
         StripeGeometry geometry = new(piece.Size, piece.Code.DataShards);
@@ -116,7 +92,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         using StripeRun? run = await shards.ReadAsync(0, length, targets, cancellationToken);
         if (run is null)
         {
-            return new RestoredShards(default, null) { IsLost = (shards.Damaged | shards.Excluded).Count > shards.Code.ParityShards };
+            return new RestoredShards(default, null);
         }
 
         ReadOnlyMemory<byte>[] inline = new ReadOnlyMemory<byte>[partition.Width];
@@ -145,7 +121,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
             missing = (await FindLackingAsync(partition, piece, missing, length)).Positions;
         }
 
-        return new RestoredShards(targets - missing, null) { IsLost = lacking.IsLost };
+        return new RestoredShards(targets - missing, null);
 
         async ValueTask<DriveResult<IShardWriter>> BeginAsync(Replica drive, long size)
         {

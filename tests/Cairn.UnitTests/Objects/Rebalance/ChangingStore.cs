@@ -91,6 +91,10 @@ internal sealed class ChangingStore : ILayoutRegister, ILogger
     public Task BeginAsync(int width) =>
         PlanAsync(new LayoutChange { Added = _drives[Layout.Drives.Count..width], Code = CodeOf(width) });
 
+    /// <summary>Adds all spare drives, and begins to change to the default code for a width.</summary>
+    public Task WidenAsync(int width) =>
+        PlanAsync(new LayoutChange { Added = _drives[Layout.Drives.Count..], Code = CodeOf(width) });
+
     /// <summary>Drains a drive to the next spare one.</summary>
     public Task DrainAsync(int drive) =>
         PlanAsync(new LayoutChange { Added = [_drives[Layout.Drives.Count]], Drained = [_drives[drive].Id] });
