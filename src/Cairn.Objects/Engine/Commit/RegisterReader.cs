@@ -86,6 +86,12 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
             return ToResolved(views, judgement);
         }
 
+        return await SettleAsync(key, slot, cancellationToken);
+    }
+
+    private async ValueTask<ObjectResult<ResolvedRegister>> SettleAsync(
+        RegisterKey key, VersionId? slot, CancellationToken cancellationToken)
+    {
         // (4) If settling is outbid repeatedly, do not report a conflict, because a read cannot conflict with anything.
         // Report that the state is unavailable for now, so that the caller can retry.
         PreparedRegister prepared = await settler.PrepareAsync(key, slot, cancellationToken);

@@ -231,6 +231,7 @@ public sealed class CodeMoverTests
         ChangingStore.Run(4, 8, async store =>
         {
             VersionId lost = await store.PutAsync("key", FileSize);
+            await store.Disks.SettleAsync();
             DataId data = Assert.Single(await store.ListAsync(0)).Entry.Data[0];
             Array.ForEach([0, 1, 2], drive => store.Disks.LoseFile(drive, data));
             if (hasOtherVersion)
