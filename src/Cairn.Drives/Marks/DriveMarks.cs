@@ -26,6 +26,7 @@ public sealed class DriveMarks
     private readonly DriveStanding _standing;
     private readonly Committer _committer;
     private readonly Dictionary<DriveId, DriveMark> _remembered;
+    private readonly TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private DriveMark _own;
     private DriveMark? _proof;
     private Suspicion? _suspicion;
@@ -48,6 +49,10 @@ public sealed class DriveMarks
 
         // An older release begins a new history without clearing the runs of the old one.
         _runs = [.. stored.Runs.Append(last).Where(run => run.Count > last.Opened - HistoryGap).TakeLast(MaxRuns)];
+        if (last.Count == 0)
+        {
+            _checked.SetResult();
+        }
     }
 
     /// <summary>
@@ -164,10 +169,9 @@ public sealed class DriveMarks
             {
                 isOutdated = true;
                 _suspicion = null;
-                _standing.IsRetaining = true;
                 scope.Put(IndexFamily.System, MarkRow.RestoredKey, MarkRow.Encode(MarkRow.RestoredKey, proof));
                 scope.Delete(IndexFamily.System, MarkRow.SuspicionKey);
-                scope.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
+                BeginRetention(scope);
                 SetVoting(scope, false);
             }
         });
@@ -202,6 +206,7 @@ public sealed class DriveMarks
 
             _isAccepted = true;
             scope.Put(IndexFamily.System, MarkRow.AcceptedKey, SystemRow.EncodeMark(MarkRow.AcceptedKey));
+            BeginRetention(scope);
             SetVoting(scope, true);
             BeginHistory(scope, latest: 0);
         });
@@ -236,6 +241,7 @@ public sealed class DriveMarks
                 // A drive that returns to service keeps its number, because its announced marks carry it.
                 _own = _own with { Run = _own.Run == 0 ? run : _own.Run };
                 _isTrusted = true;
+                _checked.TrySetResult();
             }
         }
     }
@@ -272,6 +278,21 @@ public sealed class DriveMarks
             }
         }
     });
+
+    /// <summary>Waits until the drive is trusted, unless it was opened without a mark. Call this only once.</summary>
+    internal async Task WaitForCheckAsync(CancellationToken closing)
+    {
+        await using (closing.Register(() => _checked.TrySetCanceled(closing)))
+        {
+            await _checked.Task;
+        }
+    }
+
+    private void BeginRetention(BatchScope scope)
+    {
+        _standing.IsRetaining = true;
+        scope.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
+    }
 
     // Declares the drive's contents valid as they are, so that no remembered mark contradicts them.
     private void BeginHistory(BatchScope scope, long latest)

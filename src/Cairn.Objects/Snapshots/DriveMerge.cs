@@ -6,7 +6,6 @@ using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Snapshots;
@@ -17,7 +16,7 @@ namespace Cairn.Objects.Snapshots;
 /// quorums and cannot repair this.
 /// Steps: (1) read the slot on all drives; (2) send the value under its own ballot; (3) if a drive has promised a
 /// higher ballot, have the value chosen again.
-/// Invariants: a value with too few shards is not copied, because its commit would drop a readable predecessor.
+/// Failure: a value with too few shards is copied too. Healing first lists it as lost and keeps its predecessor.
 /// </remarks>
 internal sealed class DriveMerge(StoreEngine engine)
 {
@@ -25,7 +24,7 @@ internal sealed class DriveMerge(StoreEngine engine)
     private readonly ShardRestorer _restorer = new(engine);
     private readonly HashSet<(DriveHandle Drive, BucketId Bucket)> _closed = [];
 
-    /// <returns>Whether the drives of the walk agree on all readable values.</returns>
+    /// <returns>Whether the drives of the walk agree on all committed values.</returns>
     /// <exception cref="HealInterruptedException">A drive or the buckets cannot be listed.</exception>
     public async ValueTask<bool> TryRunAsync(PeerWalk walk, CancellationToken stopping)
     {
@@ -60,16 +59,22 @@ internal sealed class DriveMerge(StoreEngine engine)
         PositionSet closed = partition.Find(replica => _closed.Contains((replica.Members[0].Drive, key.Bucket)));
         PositionSet lacking = views.Heard - value.Holders - closed;
         Proposal late = Proposal.Again(key, entry, views.DataShardsOf(entry), entry.Ballot) with { IsNoted = true };
-        if (lacking.IsEmpty
-            || (value.Holders.Count < views.DataShardsOf(entry) && await IsLostAsync(partition, late, lacking, stopping)))
+        if (lacking.IsEmpty)
         {
             return isDone;
+        }
+
+        // Drives without the entry may have retained its files. The attempt to restore the shards makes them readable.
+        if (lacking.Count > 1)
+        {
+            await _restorer.RestoreAsync(partition, late, lacking, stopping);
         }
 
         // (2)
         bool? isCopied = await CopyAsync(partition, late, lacking, stopping);
         if (isCopied is null && partition.Quorums.CanWrite(partition.All - closed))
         {
+            await _healer.SupplyAsync(partition, late, lacking, stopping);
             isCopied = await TryChooseAgainAsync(key, entry, lacking, stopping);
         }
 
@@ -91,25 +96,6 @@ internal sealed class DriveMerge(StoreEngine engine)
         }
 
         return outcomes.Contains(null) ? null : outcomes.TrueForAll(outcome => outcome is { IsWhole: true });
-    }
-
-    // Drives without the entry may have retained its shards. The attempt to restore them makes them readable.
-    private async ValueTask<bool> IsLostAsync(
-        Partition partition, Proposal value, PositionSet lacking, CancellationToken stopping)
-    {
-        await _restorer.RestoreAsync(partition, value, lacking, stopping);
-        foreach (DataPiece piece in engine.PiecesOf(value.Key, value.Body, value.Data))
-        {
-            await using PieceShards shards = new(engine, partition, piece, []);
-            int length = (int)Math.Min(shards.Geometry.ShardLength, StripeGeometry.ChunkSize);
-            using StripeRun? run = await shards.ReadAsync(0, length, PositionSet.First(piece.Code.DataShards), stopping);
-            if (run is null)
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     // (3) The quorum that promises may lack the value. The second survey shows that no client has replaced it, and the

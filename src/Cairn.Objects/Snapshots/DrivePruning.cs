@@ -63,14 +63,23 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
 
         // A shard does not record its position, so one of a former position would be read as the wrong shard.
         bool isInPlace = engine.PartitionOf(key).PositionOf(_target) == entry.ShardIndex;
-        if (!isInPlace || !views.GroupsOf(entry.Slot).Exists(value => value.IsSameValue(entry) || IsLostSuccessor(value)))
+        if (!isInPlace || !await IsNeededAsync(views, entry, stopping))
         {
             Demand(await drive.PruneAsync(key, entry, keepsShards: isInPlace));
         }
+    }
 
-        // The entry may then be the last readable state. It stays hidden, because its successor is committed.
-        bool IsLostSuccessor(ValueGroup value) =>
-            value.Committed?.Ballot > entry.Ballot && views.HoldersOfData(value).Count < views.DataShardsOf(value.Entry);
+    private async ValueTask<bool> IsNeededAsync(ReplicaViews views, RegisterEntry entry, CancellationToken stopping)
+    {
+        List<ValueGroup> values = views.GroupsOf(entry.Slot);
+        if (values.Exists(value => value.IsSameValue(entry)))
+        {
+            return true;
+        }
+
+        // The entry may be the last readable state. It stays hidden, because its successor is committed.
+        return values.Find(value => value.Committed?.Ballot > entry.Ballot) is { Entry.IsRemoved: false } successor
+            && await new LossProbe(engine).FindLossAsync(views.Key, RegisterValue.Of(successor.Entry), stopping) is not null;
     }
 
     private async ValueTask<ReplicaViews> ReadQuorumAsync(RegisterKey key, VersionId slot, CancellationToken stopping)
