@@ -45,6 +45,7 @@ internal static class ClusterVerdict
         [
             .. facts.Nodes.Given.SelectMany(given => given.Answer.Advice),
             .. SafetyAdvice.Find(facts, missing),
+            .. SafetyAdvice.FindLostMajority(safety),
             .. silent.SelectMany(ClusterAdvice.FindInDrives),
             .. facts.StoreAdvice,
             .. CodeChangeReports.FindAdvice(facts),
@@ -87,6 +88,7 @@ internal static class ClusterVerdict
                 hasSiteQuorum && safety.ReducedWrites is not null,
                 canWrite && nodes.Length > 0 && nodes.All(node => node.CanEncrypt),
                 hasSiteQuorum && safety.Deletes is not null),
+            SpareVoters = safety.SpareVoters,
             CanDecrypt = CanDecrypt(nodes),
             Nodes = drives.DistinctBy(drive => drive.Node).Count(),
             Zones = drives.DistinctBy(drive => drive.Zone).Count(),

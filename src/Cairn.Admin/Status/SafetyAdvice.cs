@@ -1,6 +1,8 @@
 using Cairn.Client.Admin;
+using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Safety;
+using Cairn.Primitives.Remedies;
 
 namespace Cairn.Admin.Status;
 
@@ -43,9 +45,12 @@ internal static class SafetyAdvice
             bool hasDrives = safety.Layout.HasNode(node.Node);
             if (hasDrives && !away.Contains(node.Node))
             {
-                string cause = node.IsOlder
-                    ? "The node runs an older release, which does not report its health. Upgrade it."
-                    : "The node did not report its health in time. If this persists, check its load and its log.";
+                string cause = (node.IsOlder, safety.SpareVoters) switch
+                {
+                    (true, _) => "The node runs an older release, which does not report its health. Upgrade it.",
+                    (_, null) => "The node does not report its health. It may be waiting for a majority of the voters.",
+                    _ => "The node did not report its health in time. If this persists, check its load and its log.",
+                };
                 yield return new Advice(Unknown, node.Node, cause, ClusterAdvice.Warn);
             }
         }
@@ -77,6 +82,21 @@ internal static class SafetyAdvice
                 "Layout",
                 $"Losing {unit} may lose data until the erasure code has changed to {safety.Layout.Standard}.",
                 ClusterAdvice.Bad);
+        }
+    }
+
+    /// <summary>Reports that the voters of a cluster have no majority.</summary>
+    public static IEnumerable<Advice> FindLostMajority(StoreSafety safety)
+    {
+        string[] nodes = [.. safety.Layout.Drives.Select(drive => drive.Node).Distinct().Where(safety.Layout.HasNode)];
+        if (safety.SpareVoters is null && nodes.Length > 1)
+        {
+            string running = nodes.Except(safety.Unreported.Select(node => node.Node)).FirstOrDefault(nodes[0]);
+            Remedy remedy = ClusterReform.RemedyFor(running);
+            string message = "Too few voters are working, so no node can start and the layout cannot change. Do not "
+                + "restart the healthy nodes. Start the others, with empty drives if theirs are lost for good. "
+                + $"If they keep waiting, re-form the cluster. {remedy.Describe()}";
+            yield return new Advice("noMajority", "Voters", message, ClusterAdvice.Bad) { Remedy = remedy };
         }
     }
 

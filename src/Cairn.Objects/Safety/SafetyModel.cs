@@ -82,6 +82,7 @@ internal sealed class SafetyModel
             Unreported = _unreported,
             Stalled = _stalled,
             IsHealing = HasDamage || HasAbandonedWrites || isCatchingUp,
+            SpareVoters = VoterMargin.Compute(_layout, IsRunning, CanStoreVote)?.Nodes,
             IsCatchingUp = isCatchingUp,
             Drives = _drives with
             {
@@ -91,6 +92,12 @@ internal sealed class SafetyModel
             BrokenLinks = [.. FindBrokenLinks().Distinct()],
         };
     }
+
+    private bool IsRunning(string node) =>
+        _views.ContainsKey(node) || _answers.Missing.Contains(new MissingNode(node, IsOlder: true));
+
+    private bool CanStoreVote(int number) =>
+        IsConfirmed(number) && GetOwnersView(number) is not { Responds: false, IsFull: false };
 
     private HashSet<DriveId> FindDrives(Func<int, bool> matches) =>
     [

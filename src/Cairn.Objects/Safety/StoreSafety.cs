@@ -19,6 +19,9 @@ public sealed record StoreSafety
     /// <summary>The number of shards that the least protected data can lose, whichever disks they are on.</summary>
     public int SpareShards { get; init; }
 
+    /// <summary>How many nodes can fail before the voters lose their majority. Null if they have lost it.</summary>
+    public int? SpareVoters { get; init; } = 0;
+
     /// <summary>The state of the drives, for the margins of a planned layout.</summary>
     public DriveConditions Drives { get; init; } = DriveConditions.Ideal;
 

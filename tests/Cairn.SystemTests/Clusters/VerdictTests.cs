@@ -45,7 +45,7 @@ public sealed class VerdictTests
         await nodes[2].KillAsync();
         VerdictReport refused = await WaitAsync(nodes[0], "writesFail", missingNodes: 2);
         Assert.Equal((0, 1_024, 0), (refused.SpareShards, refused.PartitionsWithoutWrites, refused.PartitionsWithoutReads));
-        AssertAdvice(refused, "nodeAway bad", "nodeAway bad");
+        AssertAdvice(refused, "nodeAway bad", "nodeAway bad", "noMajority bad");
 
         // Nobody can read the users any more; root is signed in to the console, and sees it there.
         using var browser = new HttpClient { BaseAddress = nodes[0].ConsoleEndpoint };

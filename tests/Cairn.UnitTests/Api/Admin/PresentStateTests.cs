@@ -73,7 +73,15 @@ public sealed class PresentStateTests
     {
         StoreLayout layout = LayoutPlanner.PlanFirst(Four.Drives);
         VerdictReport verdict = Summarize(Compute(layout, View(layout, default, default)));
-        Assert.Contains("REDUCED_REDUNDANCY objects may fail", VerdictText.Summarize(verdict), StringComparison.Ordinal);
+        AssertOne("REDUCED_REDUNDANCY objects may fail", [VerdictText.Summarize(verdict)]);
+    }
+
+    [Fact]
+    public void Verdict_counts_the_voters_and_names_the_command_for_a_lost_majority()
+    {
+        Assert.Equal(1, Summarize(Compute(Four, View(Four))).Safety!.SpareVoters);
+        StoreSafety halved = Compute(Four, View(Four, default, default), new("n1", false), new("n2", false));
+        Assert.Equal("cairn cluster reform --node n3", Summarize(halved).Advice[0].Remedy?.CommandLine);
     }
 
     private static VerdictReport Summarize(StoreSafety safety) =>
