@@ -89,7 +89,8 @@ public sealed class DriveBay : IDrive
     public Remedy? Remedy => Drive is null ? Replacement : Obstacle?.Remedy;
 
     /// <summary>Whether the store has read quorums without this drive. An open index is recreated only then.</summary>
-    public Func<bool> IsDispensable { get; set; } = static () => true;
+    /// <remarks>It is null until a store uses the bay.</remarks>
+    public Func<bool>? IsDispensable { get; set; }
 
     /// <summary>
     /// True if the drive's index is damaged. It is recreated as soon as all other drives are healthy and healed.
@@ -243,7 +244,8 @@ public sealed class DriveBay : IDrive
     public void Wake() => Volatile.Read(ref _wake).TrySetResult();
 
     // A node that is still starting has no admin API, and a drive that the store cannot do without cannot be rebuilt.
-    private Remedy? Replacement => _isEmpty && _needsTrust && IsDispensable() ? new(ReplaceCommand, [Id.ToString()]) : null;
+    private Remedy? Replacement =>
+        _isEmpty && _needsTrust && IsDispensable?.Invoke() != false ? new(ReplaceCommand, [Id.ToString()]) : null;
 
     private LocalDrive? Served => _mounted?.Drive is { } drive && (!_needsTrust || drive.Marks.IsTrusted) ? drive : null;
 
@@ -292,7 +294,9 @@ public sealed class DriveBay : IDrive
             await UnmountAsync($"The drive at {Name} is missing. It will be used again when you put it back.");
         }
 
-        if (_isIndexDamaged && (Drive is null || IsDispensable()) && await _parts.MayRenewIndexAsync(_closing.Token))
+        if (_isIndexDamaged
+            && (Drive is null || IsDispensable?.Invoke() != false)
+            && await _parts.MayRenewIndexAsync(_closing.Token))
         {
             await RenewIndexAsync();
         }

@@ -15,6 +15,7 @@ namespace Cairn.Drives.Bays;
 /// (2) They have no value that has been pending since before (1) became true, because only a commit records in the
 /// journals which drives lack a value.
 /// (3) No journal has a line about any of them.
+/// (4) The only drive of a node needs the store's word that other nodes hold all of its entries.
 /// Failure: a journal line is on every drive that holds the value, so the other journals have the lines that the
 /// damaged drive cannot read. If some data can no longer be healed, the damaged index stays, and an operator decides
 /// what to give up.
@@ -31,7 +32,12 @@ internal sealed class IndexRenewal(DriveId damaged, Func<IReadOnlyList<DriveBay>
     {
         IReadOnlyList<DriveBay> all = bays();
         DriveBay[] others = [.. all.Where(bay => bay.Id != damaged)];
-        if (others.Length == 0 || !others.All(IsWell))
+        if (others.Length == 0)
+        {
+            return all is [{ IsDispensable: { } isDispensable }] && isDispensable(); // (4)
+        }
+
+        if (!others.All(IsWell))
         {
             _wellSince = null;
             return false; // (1)

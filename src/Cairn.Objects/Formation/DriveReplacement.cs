@@ -59,7 +59,7 @@ public sealed class DriveReplacement(ObjectStore store, AgreementAcceptor accept
             return $"{bay.Name} was not formatted, because it still holds the drive. Put an empty drive there first.";
         }
 
-        if (!bay.IsDispensable()) // (1)
+        if (bay.IsDispensable?.Invoke() == false) // (1)
         {
             return $"{bay.Name} was not formatted, because too few other drives are online to rebuild it. "
                 + "Bring back the original drive or the other offline drives.";

@@ -15,6 +15,9 @@ namespace Cairn.Objects.Healing;
 /// </remarks>
 internal sealed class DriveHealing
 {
+    // Damaged rows that can be healed are healed within this many attempts.
+    private const int MaxAttemptsWithoutSources = 4;
+
     private readonly StoreEngine _engine;
     private readonly DriveHandle _target;
     private readonly HealPace _pace;
@@ -25,6 +28,7 @@ internal sealed class DriveHealing
     private bool _isExpected;
     private volatile bool _isOwed;
     private bool _wasAbsent;
+    private volatile int _attemptsWithoutSources;
     private string _obstacle = "";
 
     // Since when the run has seen it recovering without a break: it may be emptied while the run goes on.
@@ -51,6 +55,9 @@ internal sealed class DriveHealing
 
     /// <summary>A run goes on, or waits for its turn; it may find nothing to do.</summary>
     public bool IsBusy => _run.IsRunning;
+
+    /// <summary>The rebuild keeps failing, and would fail even if the offline drives returned.</summary>
+    public bool IsStuck => _attemptsWithoutSources >= MaxAttemptsWithoutSources;
 
     /// <summary>A write missed it, and this node has not looked after that yet.</summary>
     public bool IsOwed
@@ -88,12 +95,15 @@ internal sealed class DriveHealing
         TimeSpan pause = _pace.FirstRetry;
         while (_target.State is DriveState.Online or DriveState.Recovering && !await TryHealAsync(stopping))
         {
+            bool lacksSources = _target.State == DriveState.Recovering && _rebuild.LacksSources(_target);
+            _attemptsWithoutSources = lacksSources ? _attemptsWithoutSources + 1 : 0;
             Progress.Retry($"another attempt: {_obstacle}");
             await Task.Delay(pause, _engine.Environment.Time, stopping);
             Progress.GoOn();
             pause = new Backoff(_pace.FirstRetry, _pace.LastRetry).Next(pause);
         }
 
+        _attemptsWithoutSources = 0;
         if (Progress.Activity != HealActivity.Idle)
         {
             Progress.End();

@@ -25,6 +25,7 @@ internal sealed class DriveRebuild
     private readonly Job _job;
     private readonly RegisterWalk _walk;
     private readonly Workers<(RegisterHealer Healer, BackgroundPace Pace)> _workers;
+    private readonly HashSet<DriveHandle> _damaged = [];
 
     /// <param name="engine">The store.</param>
     /// <param name="pace">What it leaves to clients.</param>
@@ -33,9 +34,18 @@ internal sealed class DriveRebuild
     {
         _engine = engine;
         _job = job;
-        _walk = new RegisterWalk(engine);
+        _walk = new RegisterWalk(engine) { Damaged = drive => _damaged.Add(drive) };
         _workers = new Workers<(RegisterHealer, BackgroundPace)>(
             [.. Enumerable.Range(0, Concurrency).Select(_ => Hire(pace))]);
+    }
+
+    /// <summary>Whether the voting drives are too few or too damaged, even if all of them respond.</summary>
+    /// <remarks>Call this between two passes.</remarks>
+    public bool LacksSources(DriveHandle target)
+    {
+        HashSet<DriveHandle> voting = [.. _engine.Drives.Where(drive => drive.State != DriveState.Recovering)];
+        return !HasReadQuorums(target, [.. voting.Except(_damaged)])
+            || voting.Count < _engine.Layout.Standard.DataShards;
     }
 
     /// <summary>One pass over all other drives.</summary>
@@ -46,6 +56,7 @@ internal sealed class DriveRebuild
     {
         DriveHandle[] sources =
             [.. _engine.Drives.Where(drive => drive != target && drive.State == DriveState.Online)];
+        _damaged.Clear();
         if (sources.Length == 0)
         {
             return false;
@@ -55,7 +66,7 @@ internal sealed class DriveRebuild
         PartitionFilter held = PartitionFilter.Of(_engine.Partitions
             .Where(partition => partition.PositionOf(target) >= 0).Select(partition => partition.Index));
         long registers = 0;
-        HealInterruptedException? interruption = await WalkAsync(sources[0], held, page =>
+        _ = await WalkAsync(sources[0], held, page =>
         {
             registers += page.Rows.Count;
             return ValueTask.CompletedTask;
@@ -63,25 +74,35 @@ internal sealed class DriveRebuild
         progress.Expect(registers * sources.Length);
 
         // (2)
+        Dictionary<DriveHandle, HealInterruptedException> failures = [];
         foreach (DriveHandle source in sources)
         {
-            interruption = await WalkAsync(
-                source, held, page => HealAsync(page, target, progress, cancellationToken), cancellationToken) ?? interruption;
+            HealInterruptedException? failure = await WalkAsync(
+                source, held, page => HealAsync(page, target, progress, cancellationToken), cancellationToken);
+            if (failure is not null)
+            {
+                failures.Add(source, failure);
+            }
         }
 
-        if (interruption is not null)
+        // A damaged index may wait for this rebuild before it is recreated, so the rebuild must not wait for it.
+        sources = [.. sources.Except(failures.Keys)];
+        if (failures.Count > 0
+            && !(_damaged.IsSupersetOf(failures.Keys) && HasReadQuorums(target, [.. sources.Except(_damaged)])))
         {
-            throw interruption;
+            throw failures.Values.Last();
         }
 
         // (3)
         return !progress.HasFailures
             && await BucketGateCopy.TryBringAsync(sources, target)
             && await ChangeNoteCopy.TryBringAsync(_engine, sources, target, cancellationToken)
-            && _engine.Partitions.All(partition =>
-            partition.PositionOf(target) < 0
-            || partition.Quorums.CanRead(partition.Find(replica => sources.Contains(replica.Members[0].Drive))));
+            && HasReadQuorums(target, [.. sources]);
     }
+
+    private bool HasReadQuorums(DriveHandle target, HashSet<DriveHandle> sources) =>
+        _engine.Partitions.All(partition => partition.PositionOf(target) < 0
+            || partition.Quorums.CanRead(partition.Find(replica => sources.Contains(replica.Members[0].Drive))));
 
     /// <returns>Why the walk is not complete; null: it is. The other drives are worth a walk in any case.</returns>
     private async ValueTask<HealInterruptedException?> WalkAsync(

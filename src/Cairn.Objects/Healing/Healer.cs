@@ -78,6 +78,9 @@ internal sealed class Healer
     /// <summary>Whether this node is healing the drive or is about to.</summary>
     public bool IsBusy(DriveHandle drive) => _drives[drive.Index].IsBusy;
 
+    /// <inheritdoc cref="DriveHealing.IsStuck"/>
+    public bool IsStuck(DriveHandle drive) => _drives.ElementAtOrDefault(drive.Index)?.IsStuck == true;
+
     public HealStatus GetStatus()
     {
         StoreLayout layout = _engine.Layout;

@@ -41,7 +41,8 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
     private LayoutDrive Member => engine.Layout.Drives[_target.Index];
 
     private bool IsNeeded => Member.Duty != LayoutDuty.Left
-        && bay.Drive is { Marks.IsRestored: true } or { Marks.IsAccepted: true } or { IsRetaining: true };
+        && (bay.Drive is { Marks.IsRestored: true } or { Marks.IsAccepted: true } or { IsRetaining: true }
+            || healer.IsStuck(_target));
 
     /// <summary>Whether the other drives hold every entry of this one.</summary>
     public bool IsDispensable() => HasQuorums(drive => drive.State == DriveState.Online);
@@ -139,7 +140,8 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
         }
 
         // (3) A full drive cannot wait for absent drives, because its rebuild needs the space.
-        return !hearing.HasAcceptedDrive
+        return drive.IsRetaining
+            && !hearing.HasAcceptedDrive
             && (areAllPresent || drive.IsFull)
             && GetPartitions().All(partition => CanRead(partition, sound.Contains))
             && await new ShardRelease(engine, drive).TryRunAsync(walk, stopping);
@@ -163,7 +165,7 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
         bool canOthersSuffice = HasQuorums(other => other.State != DriveState.Recovering && !hearing.IsSuspected(other.Id));
         if (!drive.Marks.IsRestored)
         {
-            return drive.State != DriveState.Recovering || canOthersSuffice ? null : new DriveObstacle(
+            return drive.State != DriveState.Recovering || (canOthersSuffice && !healer.IsStuck(_target)) ? null : new DriveObstacle(
                 $"{subject} may have lost writes, and too few other drives are complete to rebuild it.", accept);
         }
 

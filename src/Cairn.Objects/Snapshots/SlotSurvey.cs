@@ -24,6 +24,10 @@ internal static class SlotSurvey
             {
                 views.Add(position, replies[position].Value);
             }
+            else if (replies[position].Fault == DriveFault.Corrupt)
+            {
+                engine.Repairs.Add(new RepairTicket(key, slot));
+            }
         }
 
         return views;

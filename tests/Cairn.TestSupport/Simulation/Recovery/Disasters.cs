@@ -79,7 +79,7 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
             Array.ForEach(lost, KillOwner);
         }
 
-        Array.ForEach(lost, Destroy);
+        Array.ForEach(lost, Replace);
     }
 
     private async Task LoseNodesAsync()

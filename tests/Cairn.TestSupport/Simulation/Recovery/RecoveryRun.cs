@@ -116,7 +116,8 @@ internal sealed class RecoveryRun
             }
         }
 
-        IEnumerable<string?> problems = _cluster.Nodes.SelectMany(node => node.Bays).Select(bay => bay.Problem);
+        IEnumerable<string> problems = _cluster.Nodes.SelectMany(node => node.Bays).Select(bay =>
+            $"{bay.Name}: damaged {bay.IsIndexDamaged} accepted {bay.Drive?.Marks.IsAccepted} {bay.Problem}");
         throw _world.Fail(
             $"No way out of {disaster} with {_shape}:\n{_cluster.Condition()}\n{string.Join('\n', problems)}");
     }

@@ -1,7 +1,9 @@
 using Cairn.Drives;
+using Cairn.Drives.Bays;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Healing;
+using Cairn.Primitives.Ids;
 using Cairn.Primitives.Remedies;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Disks;
@@ -133,6 +135,8 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
             {
                 "drive accept" when remedy.NeedsStoppedNode => await AcceptAsync(node, remedy),
                 ClusterReform.Command => await ReformAsync(node),
+                DriveBay.ReplaceCommand => Describe(
+                    await node.ReplaceDriveAsync(new DriveId(Guid.Parse(remedy.Arguments[0])))),
                 "admin lost give-up" => Describe(await node.CallAsync(
                     store => store.Lost.GiveUpAsync(remedy.Arguments[0], isForced: false, default))),
                 "admin lost revert" => Describe(await node.CallAsync(
