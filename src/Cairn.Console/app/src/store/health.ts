@@ -103,7 +103,7 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
         trouble: 'Data was lost.',
         state: 'bad',
         rest: 'The remaining data is readable.',
-        detail: `More drives have been lost than the store can tolerate${since}. If a drive comes back, its data may be recovered.`,
+        detail: 'Some versions have too few intact shards left. The alerts name them, and say what you can do.',
       };
     case 'readsFail':
       return {

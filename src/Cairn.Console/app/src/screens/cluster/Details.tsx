@@ -44,7 +44,7 @@ export function DrivePanel({
             </>
           ) : (
             <>
-              <strong>Replace or remount this drive.</strong> Its data is then rebuilt from the other drives.
+              <strong>Replace or remount this drive.</strong> The alert on the overview says how to rebuild its data.
             </>
           )}
         </Note>

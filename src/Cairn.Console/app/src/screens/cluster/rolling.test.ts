@@ -14,7 +14,7 @@ function cluster(broken?: string) {
       const there = ['a', 'b', 'c'].filter(n => since(n) >= 3000);
       const isHealing = there.some(n => since(n) < 5000);
       const instances = Object.fromEntries(there.map(n => [n, left.has(n) ? 'new' : 'old']));
-      return { instances, waitsFor: isHealing ? ['Healing.'] : [], asOf: '' };
+      return { instances, waitsFor: isHealing ? ['Healing.'] : [], asOf: '', isVerified: true };
     },
     restart: async node => (left.set(node, now), { instance: 'old' }),
     pause: async () => void (now += 1000),

@@ -29,6 +29,8 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
   switch (code) {
     case 'dataLost':
       return show(`${subject} cannot be rebuilt`);
+    case 'dataUnreadable':
+      return show(`${subject} cannot be read now`);
     case 'nodeAway':
       return show(`${subject} is offline`);
     case 'driveFailing':
@@ -92,7 +94,7 @@ export function setupAdvice({ drivesOnOneDevice, parityShards, advice }: Verdict
 
 /** Separates the advised command from the message that ends with it, so that the command can be copied. */
 export function splitCommand({ message, remedy }: Advice): { text: string; command?: string } {
-  if (remedy === undefined) return { text: message };
+  if (remedy?.commandLine === undefined) return { text: message };
   const text = message.endsWith(remedy.commandLine) ? message.slice(0, -remedy.commandLine.length) : message;
   return { text: text.trimEnd(), command: remedy.commandLine };
 }
