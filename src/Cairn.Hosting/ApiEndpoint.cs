@@ -26,7 +26,6 @@ using Cairn.S3.Routing;
 using Cairn.S3.Websites;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
-using Cairn.Telemetry.Metrics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
