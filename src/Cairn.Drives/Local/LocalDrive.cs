@@ -524,6 +524,12 @@ public sealed class LocalDrive : IDrive
         {
             bool isRecalled = !_standing.MayHavePending || await TryRecallPendingAsync();
             _isPendingKnown = isRecalled;
+            if (_standing.WasUnclean)
+            {
+                // If the index is from a snapshot, a file without a row may belong to a current object.
+                await Marks.WaitForCheckAsync(_closing.Token);
+            }
+
             if (_standing.WasUnclean && !IsRetaining)
             {
                 await OrphanSweep.RunAsync(_parts.Index, _parts.Files, _files, kept: null, _closing.Token);

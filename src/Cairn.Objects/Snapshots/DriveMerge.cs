@@ -1,4 +1,3 @@
-using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
@@ -120,6 +119,6 @@ internal sealed class DriveMerge(StoreEngine engine)
 
         Proposal again = promised.ToProposal(value, prepared.Ballot) with { IsNoted = true };
         return (await settler.WriteBackAsync(promised, value, prepared.Ballot, stopping)).IsChosen
-            && await CopyAsync(promised.Partition, again, lacking, stopping) != false;
+            && await CopyAsync(promised.Partition, again, lacking, stopping) == true;
     }
 }

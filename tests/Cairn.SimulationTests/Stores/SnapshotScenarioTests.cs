@@ -158,7 +158,7 @@ public sealed class SnapshotScenarioTests
         await s.Store.StopAsync();
         await SimDriveSet.AcceptAsync(s.Store.Disks, s.World.Root);
         await s.Store.StartAsync();
-        Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+        Assert.True(await s.Store.TryAwaitAsync(() => !s.Store.Bays.Any(bay => bay.Drive!.Marks.IsAccepted), Timeout));
         s.Store.Disks[0].Remove();
         s.Store.Disks[1].Remove();
         Assert.Equal((ObjectError.None, older), await s.GetAsync("old"));
