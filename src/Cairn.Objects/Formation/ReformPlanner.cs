@@ -169,7 +169,7 @@ internal sealed class ReformPlanner
             {
                 if (_present.Max(node => node.Report.Missed.GetValueOrDefault(drive.Id.Value)) is > 0 and int count)
                 {
-                    yield return $"Drive {drive.Id} of {drive.Node} has missed writes (at least {count}).";
+                    yield return $"Drive {drive.Id} of {drive.Node} has not confirmed {count} or more writes.";
                 }
             }
         }

@@ -5,6 +5,6 @@ namespace Cairn.Objects.Formation;
 /// <param name="Epoch">The epoch of the layout with which the node serves, or -1 while it waits.</param>
 /// <param name="Drives">All drives of the node.</param>
 /// <param name="Working">Those that are open, and neither suspected nor being rebuilt.</param>
-/// <param name="Missed">For drives of any node, a lower bound of the number of writes that they have missed.</param>
+/// <param name="Missed">For drives of any node, a lower bound of the writes that they have not confirmed.</param>
 internal sealed record ReformReport(
     byte[] Vote, long Epoch, Guid[] Drives, Guid[] Working, IReadOnlyDictionary<Guid, int> Missed);
