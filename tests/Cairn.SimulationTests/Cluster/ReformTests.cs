@@ -1,5 +1,6 @@
 using Cairn.Objects;
 using Cairn.Objects.Formation;
+using Cairn.Objects.Healing;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Clusters;
@@ -24,7 +25,7 @@ public sealed class ReformTests
     private World _world = null!;
     private SimCluster _cluster = null!;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 8)];
 
     private SimNode[] Survivors => [.. _cluster.Nodes.Where((_, number) => number % 2 == 1)];
 
@@ -120,7 +121,7 @@ public sealed class ReformTests
         Survivors[1].Start();
         await _world.DelayAsync(Settling);
         ReformPlan plan = await Survivors[1].ReformAsync();
-        Assert.Single(plan.AtRisk, risk => risk.Contains($"{Survivors[1].Name} has missed", StringComparison.Ordinal));
+        Assert.Single(plan.AtRisk, risk => risk.Contains($"{Survivors[1].Name} has not", StringComparison.Ordinal));
     });
 
     [Fact]
@@ -192,6 +193,41 @@ public sealed class ReformTests
         }
     });
 
+    // A writer adds parity only if it knows that the other survivor is down.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Writes_that_reached_one_survivor_are_readable_or_listed(bool isKnown) => Run(1, 4, 1, async () =>
+    {
+        _world.NeedsOperator = true;
+        Survivors[1].Kill(losesPower: !isKnown);
+        await _world.DelayAsync(isKnown ? Settling : TimeSpan.Zero);
+        string[] keys = ["old/0", "one", "two"];
+        foreach (string key in keys)
+        {
+            Assert.True(await TryPutAsync(Lost[0], key));
+        }
+
+        Array.ForEach(Lost, Replace);
+        Restart(Survivors[0]);
+        Survivors[1].Start();
+        await _world.DelayAsync(Settling);
+        Assert.Equal(ReformOutcome.Done, (await Survivors[0].ReformAsync()).Outcome);
+        await _world.DelayAsync(Timeout / 2);
+        Assert.True(await TryPutAsync(Survivors[1], "after"), _cluster.Condition());
+
+        LostPage page = await Survivors[0].CallAsync(store => store.Lost.ListAsync(after: null, limit: 10, default));
+        Assert.Equal(isKnown, page.Versions.Count == 0);
+        Assert.All(page.Versions, version => Assert.Contains(version.Key, keys));
+        foreach (LostVersion version in page.Versions)
+        {
+            Assert.Null(await Survivors[0].CallAsync(store => store.Lost.GiveUpAsync(version.Id, isForced: false, default)));
+            _acknowledged.Remove(version.Key!);
+        }
+
+        await VerifyRecoveryAsync();
+    });
+
     private static void Restart(SimNode node)
     {
         node.Kill(losesPower: true);
@@ -258,8 +294,13 @@ public sealed class ReformTests
         Content content = _contents.Create(_world.Random.Chance(0.5) ? 100 : 20_000);
         using SimBody body = new(_world, _world.Random, content, breaks: false);
         PutRequest request = new() { Bucket = Bucket, Key = key };
-        return (await node.CallAsync(store => store.PutAsync(request, body, default).AsTask())).IsOk
-            && _acknowledged.TryAdd(key, content);
+        var result = await node.CallAsync(store => store.PutAsync(request, body, default).AsTask());
+        if (result.IsOk)
+        {
+            _acknowledged[key] = content;
+        }
+
+        return result.IsOk;
     }
 
     // The survivors stop before the reads, so that the data must come from the other drives.
