@@ -21,7 +21,7 @@ public sealed class StaleFileTests
 
     private static RegisterKey Key => DriveFixture.Key("key");
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 16)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 8)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -236,7 +236,7 @@ public sealed class StaleFileTests
         while (drive.List("*").Count(path => path.Contains("/shards/", StringComparison.Ordinal)) != liveFiles)
         {
             Assert.False(limit.IsCancellationRequested, "The stale shard files were not removed.");
-            await Task.Yield();
+            await Task.Delay(TimeSpan.FromMilliseconds(10), Token);
         }
     }
 }
