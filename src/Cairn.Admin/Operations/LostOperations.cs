@@ -22,16 +22,19 @@ internal static class LostOperations
         }
         catch (FormatException)
         {
-            return S3Error.InvalidArgument.Because("The parameter 'from' must be the 'next' value of the previous page.");
+            return S3Error.InvalidArgument.Because(
+                "The parameter 'from' must be the 'next' value of the previous page.");
         }
 
         LostReport report = new([.. page.Versions.Select(Describe)]) { Next = page.Next };
         return await call.AnswerAsync(report, AdminJson.Default.LostReport);
     }
 
-    public static Task<S3Error?> GiveUpAsync(AdminCall call) => ResolveAsync(call, call.Services.Store.Lost.GiveUpAsync);
+    public static Task<S3Error?> GiveUpAsync(AdminCall call) =>
+        ResolveAsync(call, call.Services.Store.Lost.GiveUpAsync);
 
-    public static Task<S3Error?> RevertAsync(AdminCall call) => ResolveAsync(call, call.Services.Store.Lost.RevertAsync);
+    public static Task<S3Error?> RevertAsync(AdminCall call) =>
+        ResolveAsync(call, call.Services.Store.Lost.RevertAsync);
 
     private static async Task<S3Error?> ResolveAsync(
         AdminCall call, Func<string, bool, CancellationToken, Task<string?>> resolve)
@@ -50,7 +53,8 @@ internal static class LostOperations
         return null;
     }
 
-    private static LostEntry Describe(LostVersion lost) => new(lost.Id, lost.Name, lost.Version.ToString(), NameOf(lost.Kind))
+    private static LostEntry Describe(LostVersion lost) =>
+        new(lost.Id, lost.Name, lost.Version.ToString(), NameOf(lost.Kind))
     {
         Written = lost.Written,
         LastReadable = lost.LastReadable,

@@ -53,7 +53,8 @@ public static class VerdictSource
 
         try
         {
-            IReadOnlyList<string> names = await services.Store.Lost.ReadNamesAsync(LossAdvice.MaxNames + 1, cancellationToken)
+            IReadOnlyList<string> names =
+                await services.Store.Lost.ReadNamesAsync(LossAdvice.MaxNames + 1, cancellationToken)
                 .WaitAsync(LiveLimits.AnswerTime, time, cancellationToken);
             return LossAdvice.Describe(names, areDrivesAbsent: safety.Quorum.AbsentDrives > 0);
         }

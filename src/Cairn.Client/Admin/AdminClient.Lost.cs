@@ -6,7 +6,9 @@ public sealed partial class AdminClient
     public Task<LostReport> ListLostAsync(string from, CancellationToken cancellationToken) => SendAsync(
         Request(HttpMethod.Get, AdminPaths.Lost).With("from", from), AdminJson.Default.LostReport, cancellationToken);
 
-    /// <summary>Deletes a version that cannot be read. Unless forced, this fails while one of its drives is absent.</summary>
+    /// <summary>
+    /// Deletes a version that cannot be read. Unless forced, this fails while one of its drives is absent.
+    /// </summary>
     public Task GiveUpLostAsync(string id, bool isForced, CancellationToken cancellationToken) =>
         ResolveLostAsync(AdminPaths.LostGiveUp, id, isForced, cancellationToken);
 
@@ -17,6 +19,7 @@ public sealed partial class AdminClient
     private async Task ResolveLostAsync(string path, string id, bool isForced, CancellationToken cancellationToken)
     {
         using HttpResponseMessage response = await SendAsync(
-            Request(HttpMethod.Post, path).With("id", id).With("force", isForced ? "true" : "false"), cancellationToken);
+            Request(HttpMethod.Post, path).With("id", id).With("force", isForced ? "true" : "false"),
+            cancellationToken);
     }
 }

@@ -21,7 +21,9 @@ public static class AdminPaths
     /// <summary>POST: deletes the unreadable version that the parameter "id" names.</summary>
     public const string LostGiveUp = "lost/give-up";
 
-    /// <summary>POST: replaces the unreadable version that the parameter "id" names with the last readable state.</summary>
+    /// <summary>
+    /// POST: replaces the unreadable version that the parameter "id" names with the last readable state.
+    /// </summary>
     public const string LostRevert = "lost/revert";
 
     /// <summary>GET: <see cref="VerdictReport"/>, whether all is well, and what to do.</summary>

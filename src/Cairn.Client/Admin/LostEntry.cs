@@ -21,6 +21,8 @@ public sealed record LostEntry(string Id, string Name, string Version, string St
     /// <summary>Whether object lock protects the version.</summary>
     public bool IsLocked { get; init; }
 
-    /// <summary>The command that resolves the entry without destroying readable data, or null if there is none.</summary>
+    /// <summary>
+    /// The command that resolves the entry without destroying readable data, or null if there is none.
+    /// </summary>
     public Remedy? Remedy { get; init; }
 }

@@ -92,7 +92,9 @@ internal sealed class Fallbacks(StoreEngine engine)
         return (await engine.Quorum.MutateAsync(KeyOf(key), value.Slot, Decide, cancellationToken)).IsOk;
 
         MutationDecision Decide(ResolvedRegister state) =>
-            state.Slot is { } kept && kept.Birth >= value.Birth ? MutationDecision.Nothing : MutationDecision.Accept(draft);
+            state.Slot is { } kept && kept.Birth >= value.Birth
+                ? MutationDecision.Nothing
+                : MutationDecision.Accept(draft);
     }
 
     // Lists the values with other data that the drives hold below the lost one, newest first, down to the last delete.
@@ -103,7 +105,8 @@ internal sealed class Fallbacks(StoreEngine engine)
         DriveReplica[] drives = [.. partition.Drives.SelectMany(replica => replica.Members)];
         DriveResult<RegisterView>[] views =
             await Task.WhenAll(drives.Select(drive => drive.ReadAsync(key, lost.Slot, withInline: false).AsTask()));
-        HashSet<DriveReplica> votes = [.. drives.Where((_, index) => views[index] is { IsOk: true, Value.IsVoting: true })];
+        HashSet<DriveReplica> votes =
+            [.. drives.Where((_, index) => views[index] is { IsOk: true, Value.IsVoting: true })];
         if (!partition.Quorums.CanRead(partition.Find(replica => votes.Contains(replica.Members[0]))))
         {
             return null;

@@ -36,7 +36,8 @@ internal sealed class LostShards(StoreEngine engine)
         }
 
         engine.Losses.Suspect(chosen.Key, chosen.Slot);
-        bool isUndecided = await engine.Losses.HasAsync(LossJournal.Undecided, chosen.Key, chosen.Slot, cancellationToken);
+        bool isUndecided =
+            await engine.Losses.HasAsync(LossJournal.Undecided, chosen.Key, chosen.Slot, cancellationToken);
         return (loss != LossKind.Unreachable || isUndecided || IsOverdue(partition))
             && await engine.Losses.TryAddAsync(chosen.Key, chosen.Slot, isUndecided)
             && await _fallbacks.TryKeepAsync(chosen.Key, chosen.ToValue(), cancellationToken);
@@ -76,7 +77,8 @@ internal sealed class LostShards(StoreEngine engine)
             await settler.PauseAsync(attempt, cancellationToken);
             using StorePlacement.Use use = engine.Enter();
             PreparedRegister prepared = await settler.PrepareAsync(key, undecided.Slot, cancellationToken);
-            if (prepared is not { Undecided: { } open, Views: { } views } || !open.Entry.Data.SequenceEqual(undecided.Data))
+            if (prepared is not { Undecided: { } open, Views: { } views }
+                || !open.Entry.Data.SequenceEqual(undecided.Data))
             {
                 return prepared.Error == ObjectError.None;
             }
@@ -123,7 +125,8 @@ internal sealed class LostShards(StoreEngine engine)
         }
     }
 
-    private static bool IsDamage(DriveFault fault) => fault is DriveFault.NotFound or DriveFault.Corrupt or DriveFault.Io;
+    private static bool IsDamage(DriveFault fault) =>
+        fault is DriveFault.NotFound or DriveFault.Corrupt or DriveFault.Io;
 
     /// <returns>The fault of the source. If the target fails, it lacks the shard and refuses the value.</returns>
     private static async ValueTask<DriveFault> CopyAsync(

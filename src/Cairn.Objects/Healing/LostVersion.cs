@@ -27,6 +27,8 @@ public sealed record LostVersion(string Id, string Name, VersionId Version, Loss
     /// <summary>Whether object lock protects the version.</summary>
     public bool IsLocked { get; init; }
 
-    /// <summary>The command that resolves the entry without destroying readable data, or null if there is none.</summary>
+    /// <summary>
+    /// The command that resolves the entry without destroying readable data, or null if there is none.
+    /// </summary>
     public Remedy? Remedy { get; init; }
 }

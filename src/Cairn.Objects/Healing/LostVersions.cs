@@ -91,7 +91,8 @@ public sealed class LostVersions
     public Task<string?> RevertAsync(string id, bool isForced, CancellationToken cancellationToken) =>
         ResolveAsync(id, reverts: true, isForced, cancellationToken);
 
-    private async Task<string?> ResolveAsync(string id, bool reverts, bool isForced, CancellationToken cancellationToken)
+    private async Task<string?> ResolveAsync(
+        string id, bool reverts, bool isForced, CancellationToken cancellationToken)
     {
         if (await ReadLinesAsync(null, cancellationToken).Where(listed => IdOf(listed) == id).Take(1)
             .ToListAsync(cancellationToken) is not [var line])
@@ -160,7 +161,8 @@ public sealed class LostVersions
         if (!isForced && version.AbsentDrives.Count > 0)
         {
             return "These drives are offline or recovering, and may hold the missing shards: "
-                + $"{string.Join(", ", version.AbsentDrives)}. Wait for them, or add --force if they are gone for good.";
+                + string.Join(", ", version.AbsentDrives)
+                + ". Wait for them, or add --force if they are gone for good.";
         }
 
         return !isForced && found.Kind == LossKind.Unparsable
@@ -168,7 +170,8 @@ public sealed class LostVersions
             : null;
     }
 
-    private async Task<LostVersion> DescribeAsync(MissedWrite line, LossFinding found, CancellationToken cancellationToken)
+    private async Task<LostVersion> DescribeAsync(
+        MissedWrite line, LossFinding found, CancellationToken cancellationToken)
     {
         (_, RegisterKey key, VersionId slot, _) = line;
         bool isUndecided = await _engine.Losses.HasAsync(LossJournal.Undecided, key, slot, cancellationToken);
@@ -206,7 +209,8 @@ public sealed class LostVersions
     }
 
     // The earlier state is the value that the version overwrote, or else the version that would become current.
-    private async Task<LossFinding> FindEarlierAsync(RegisterKey key, VersionId slot, CancellationToken cancellationToken)
+    private async Task<LossFinding> FindEarlierAsync(
+        RegisterKey key, VersionId slot, CancellationToken cancellationToken)
     {
         LossFinding kept = await _fallbacks.FindAsync(key, slot, cancellationToken);
         if (kept != default || key.Space != RegisterSpace.Objects)

@@ -134,7 +134,8 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
 
         AcceptRound round = await engine.Quorum.Settler.WriteBackAsync(
             prepared.Views, winner, prepared.Ballot, cancellationToken);
-        Proposal again = prepared.Views.ToProposal(winner, prepared.Ballot) with { IsNoted = prepared.Views.IsNoted(winner) };
+        Proposal again =
+            prepared.Views.ToProposal(winner, prepared.Ballot) with { IsNoted = prepared.Views.IsNoted(winner) };
         Partition partition = prepared.Views.Partition;
         if (!round.IsChosen)
         {

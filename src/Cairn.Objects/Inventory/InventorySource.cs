@@ -97,7 +97,8 @@ public sealed class InventorySource
     {
         if (!VersionRecordCodec.CanParse(value))
         {
-            return new ObservedVersion(Descriptions.OfUnparsable(key, value, !value.Slot.IsNull), value.Ballot, value.Birth, 0);
+            return new ObservedVersion(
+                Descriptions.OfUnparsable(key, value, !value.Slot.IsNull), value.Ballot, value.Birth, 0);
         }
 
         VersionRecord record = VersionRecordCodec.Decode(value, withParts: false);

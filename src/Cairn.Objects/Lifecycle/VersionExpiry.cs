@@ -39,7 +39,8 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
         if (verdict.Subject.NoncurrentSince is not null && Losses is not null)
         {
             List<MissedWrite> lost =
-                await Losses.FindAsync(LossJournal.Unreadable, RegisterNames.OfObject(bucket.Id, key), cancellationToken);
+                await Losses.FindAsync(
+                    LossJournal.Unreadable, RegisterNames.OfObject(bucket.Id, key), cancellationToken);
             if (lost.Count > 0 && !lost.Exists(line => line.Slot == verdict.Version.Slot))
             {
                 return false;

@@ -30,6 +30,8 @@ public sealed record ObjectQuery
     /// <summary>Also what an upload said about each object: its stored headers and tags.</summary>
     public bool WithMetadata { get; init; }
 
-    /// <summary>The listing fails at a key whose last write is undecided, instead of showing what it may hold.</summary>
+    /// <summary>
+    /// The listing fails at a key whose last write is undecided, instead of showing what it may hold.
+    /// </summary>
     public bool IsStrict { get; init; }
 }

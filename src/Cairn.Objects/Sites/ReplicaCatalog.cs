@@ -207,7 +207,8 @@ public sealed class ReplicaCatalog
         PieceRange all = new(only.Id.Birth, 0, 0, (int)piece.Size);
         try
         {
-            return held.State with { Writes = [only with { Body = await _reader.ReadAsync(shown, all, cancellationToken) }] };
+            ReadOnlyMemory<byte>? body = await _reader.ReadAsync(shown, all, cancellationToken);
+            return held.State with { Writes = [only with { Body = body }] };
         }
         catch (DataUnavailableException)
         {

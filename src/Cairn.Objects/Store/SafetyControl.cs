@@ -114,9 +114,11 @@ public sealed class SafetyControl
 
         // Once a change is complete, the margins no longer allow for a late write that still has the old code.
         int weakened = placement.Layout.CodeChange is null ? _engine.Repairs.Count : _engine.Repairs.DamagedCount;
-        IEnumerable<DriveHandle> own = placement.Drives.Where(drive => drive.IsOwn && !stalled.Contains(drive.Id.ToString()));
+        IEnumerable<DriveHandle> own =
+            placement.Drives.Where(drive => drive.IsOwn && !stalled.Contains(drive.Id.ToString()));
         bool hasDamage = weakened > 0
-            || await _engine.Losses.ReadAsync(LossJournal.Unreadable, own, null, cancellationToken).AnyAsync(cancellationToken);
+            || await _engine.Losses.ReadAsync(LossJournal.Unreadable, own, null, cancellationToken)
+                .AnyAsync(cancellationToken);
 
         // A drive that stalls between an accept and its commit keeps the value pending, but no margin counts that drive.
         bool hasAbandonedWrites =

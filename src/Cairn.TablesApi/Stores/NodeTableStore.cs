@@ -91,7 +91,8 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
         ObjectResult<ObjectPage> page = await FindBucketAsync(cancellationToken) is null
             ? ObjectError.NoSuchBucket
             : await store.ListAsync(
-                new ObjectQuery { Bucket = bucket, Prefix = prefix, After = after, IsStrict = true }, cancellationToken);
+                new ObjectQuery { Bucket = bucket, Prefix = prefix, After = after, IsStrict = true },
+                cancellationToken);
         return ToPage(page);
     }
 

@@ -38,7 +38,8 @@ public sealed class JobScenarioTests
             await s.World.DelayAsync(TimeSpan.FromMinutes(3));
 
             Assert.True(s.Store.IsWhole, s.Store.Condition());
-            LostVersion lost = Assert.Single((await s.Store.CallAsync(store => store.Lost.ListAsync(null, 10, default))).Versions);
+            LostVersion lost =
+                Assert.Single((await s.Store.CallAsync(store => store.Lost.ListAsync(null, 10, default))).Versions);
             Assert.Equal(("bucket/strange", LossKind.Unparsable, null), (lost.Name, lost.Kind, lost.Remedy));
             ObjectQuery query = new() { Bucket = StoreScenario.Bucket, WithMetadata = true };
             ObjectPage page = (await s.Store.CallAsync(store => store.ListAsync(query, default))).Demand();

@@ -104,7 +104,8 @@ public sealed class LostVersionTests
     public void Locked_version_is_not_given_up() => Run(async s =>
     {
         await EnableVersioningAsync(s);
-        (await s.Store.CallAsync(store => store.SetLockAsync(StoreScenario.Bucket, new BucketLock(null), default))).Demand();
+        (await s.Store.CallAsync(store => store.SetLockAsync(StoreScenario.Bucket, new BucketLock(null), default)))
+            .Demand();
         Assert.Equal(ObjectError.None, await s.PutAsync("key", s.Contents.Create(FileSize)));
         await HoldAsync(true);
         await s.World.DelayAsync(TimeSpan.FromSeconds(5));
@@ -137,11 +138,13 @@ public sealed class LostVersionTests
         Assert.True(await ReadStatusAsync() is { Failed: 0, Unhealed: null });
 
         Task<DriveHealStatus> ReadStatusAsync() => s.Store.CallAsync(
-            store => Task.FromResult(store.Healing.GetStatus().Drives.Single(drive => drive.Drive == s.Store.Bays[0].Id)));
+            store => Task.FromResult(
+                store.Healing.GetStatus().Drives.Single(drive => drive.Drive == s.Store.Bays[0].Id)));
     });
 
     private static IEnumerable<string> ShardsOf(SimDisk disk) =>
-        disk.Names.Files().Select(file => file.Path).Where(path => path.StartsWith("shards/", StringComparison.Ordinal));
+        disk.Names.Files().Select(file => file.Path)
+            .Where(path => path.StartsWith("shards/", StringComparison.Ordinal));
 
     private static async Task<IReadOnlyList<LostVersion>> ListAsync(StoreScenario s) =>
         (await s.Store.CallAsync(store => store.Lost.ListAsync(null, 10, default))).Versions;
@@ -171,7 +174,8 @@ public sealed class LostVersionTests
     /// <summary>It also refuses promises, so that the writer cannot give its value more parity.</summary>
     private sealed class InterruptedDrive(IDrive inner, Func<DriveId[]?> reached) : PassingDrive(inner)
     {
-        public override ValueTask<DriveResult<AcceptReply>> AcceptAsync(AcceptRequest request, CancellationToken cancellationToken) =>
+        public override ValueTask<DriveResult<AcceptReply>> AcceptAsync(
+            AcceptRequest request, CancellationToken cancellationToken) =>
             reached()?.Contains(Id) == false ? new(DriveFault.Offline) : Inner.AcceptAsync(request, cancellationToken);
 
         public override ValueTask<DriveResult<PrepareReply>> PrepareAsync(

@@ -7,7 +7,9 @@ using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Commands.Admin;
 
-/// <summary><c>cairn admin lost</c>: lists the versions that cannot be read, and gives them up or reverts them.</summary>
+/// <summary>
+/// <c>cairn admin lost</c>: lists the versions that cannot be read, and gives them up or reverts them.
+/// </summary>
 internal static class LostCommand
 {
     public static Command Build() => new CommandWithExamples(
@@ -95,7 +97,9 @@ internal static class LostCommand
             }
 
             using var client = new AdminClient(endpoint);
-            chosen = chosen.Length > 0 ? chosen : [.. (await ListAsync(client, cancellationToken)).Select(entry => entry.Id)];
+            chosen = chosen.Length > 0
+                ? chosen
+                : [.. (await ListAsync(client, cancellationToken)).Select(entry => entry.Id)];
             bool isForced = parsed.GetValue(force);
             string warning = isForced ? " They stay deleted even if a drive with their shards returns." : "";
             if (chosen.Length > 0 && !confirmation.Allows(parsed, consequence + warning))
@@ -157,7 +161,8 @@ internal static class LostCommand
         foreach (LostEntry entry in entries)
         {
             string state = entry.IsLocked ? $"{entry.State}, locked" : entry.State;
-            table.Add(entry.Id, state, Format(entry.Written), Format(entry.LastReadable), entry.Version, SafeText.Of(entry.Name));
+            string name = SafeText.Of(entry.Name);
+            table.Add(entry.Id, state, Format(entry.Written), Format(entry.LastReadable), entry.Version, name);
         }
 
         table.Write(output);
@@ -165,13 +170,14 @@ internal static class LostCommand
         string absent = string.Join(", ", entries.SelectMany(entry => entry.AbsentDrives).Distinct());
         if (absent.Length > 0)
         {
-            output.WriteLine($"Wait for these offline or recovering drives, which may hold the missing shards: {absent}");
+            output.WriteLine(
+                $"Wait for these offline or recovering drives, which may hold the missing shards: {absent}");
         }
 
-        output.WriteLine("If you have another copy of an object, upload it again.");
+        output.WriteLine("If you have another copy of an object, upload it again instead of changing it here.");
         foreach (LostEntry entry in entries.Where(entry => entry.Remedy is not null))
         {
-            output.WriteLine($"If you have none of {SafeText.Of(entry.Name)}: {entry.Remedy!.Describe()}");
+            output.WriteLine($"{SafeText.Of(entry.Name)}: {entry.Remedy!.Describe()}");
         }
     }
 

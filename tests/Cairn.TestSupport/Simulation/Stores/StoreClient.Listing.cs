@@ -18,7 +18,8 @@ internal sealed partial class StoreClient
         {
             long start = _history.Tick();
             var query = new ObjectQuery { Bucket = StoreWorkload.Bucket, Delimiter = delimiter, After = after, Limit = limit };
-            ObjectResult<ObjectPage> result = await CallAsync((store, cancel) => store.ListAsync(query with { IsStrict = true }, cancel));
+            ObjectResult<ObjectPage> result =
+                await CallAsync((store, cancel) => store.ListAsync(query with { IsStrict = true }, cancel));
             Count("list", result.Error);
             if (!result.IsOk)
             {

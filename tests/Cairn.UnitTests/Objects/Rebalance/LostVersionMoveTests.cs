@@ -31,7 +31,8 @@ public sealed class LostVersionMoveTests
         ChangingStore.Run(3, 5, async store =>
         {
             (await store.Store.UpdateBucketAsync(
-                ChangingStore.Bucket, bucket => bucket with { Versioning = BucketVersioning.Suspended }, default)).Demand();
+                ChangingStore.Bucket, bucket => bucket with { Versioning = BucketVersioning.Suspended }, default))
+                    .Demand();
             await store.PutAsync("key", 20_000);
             await store.Disks.SettleAsync();
             RegisterEntry old = Assert.Single(await store.ListAsync(1)).Entry;
