@@ -86,7 +86,7 @@ internal sealed class LossJournal(StoreEngine engine)
         (await FindAsync(mark, key, cancellationToken)).Exists(line => line.Slot == slot);
 
     /// <summary>Merges the lines of those drives that respond, in key order and with one line for each slot.</summary>
-    public async IAsyncEnumerable<MissedWrite> ReadAsync(
+    public static async IAsyncEnumerable<MissedWrite> ReadAsync(
         DriveId mark,
         IEnumerable<DriveHandle> drives,
         RegisterKey? after,

@@ -153,7 +153,7 @@ internal sealed class LossWatch
     {
         bool hasLines = false;
         IEnumerable<DriveHandle> drives = _engine.Drives.Where(drive => drive.IsOwn || _readsAllDrives);
-        await foreach (MissedWrite line in _engine.Losses.ReadAsync(LossJournal.Unreadable, drives, null, stopping))
+        await foreach (MissedWrite line in LossJournal.ReadAsync(LossJournal.Unreadable, drives, null, stopping))
         {
             hasLines = true;
             await _job.TryAsync(line.Key, () => ReviewAsync(line, stopping), stopping);

@@ -281,5 +281,5 @@ public sealed class LostVersions
         : throw new FormatException("The position is too short.");
 
     private IAsyncEnumerable<MissedWrite> ReadLinesAsync(RegisterKey? after, CancellationToken cancellationToken) =>
-        _engine.Losses.ReadAsync(LossJournal.Unreadable, _engine.Drives, after, cancellationToken);
+        LossJournal.ReadAsync(LossJournal.Unreadable, _engine.Drives, after, cancellationToken);
 }

@@ -117,7 +117,7 @@ public sealed class SafetyControl
         IEnumerable<DriveHandle> own =
             placement.Drives.Where(drive => drive.IsOwn && !stalled.Contains(drive.Id.ToString()));
         bool hasDamage = weakened > 0
-            || await _engine.Losses.ReadAsync(LossJournal.Unreadable, own, null, cancellationToken)
+            || await LossJournal.ReadAsync(LossJournal.Unreadable, own, null, cancellationToken)
                 .AnyAsync(cancellationToken);
 
         // A drive that stalls between an accept and its commit keeps the value pending, but no margin counts that drive.

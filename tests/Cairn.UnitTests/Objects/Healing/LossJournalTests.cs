@@ -23,7 +23,7 @@ public sealed class LossJournalTests
             }
 
             List<MissedWrite> lines =
-                await journal.ReadAsync(LossJournal.Unreadable, store.Engine.Drives, null, default).ToListAsync();
+                await LossJournal.ReadAsync(LossJournal.Unreadable, store.Engine.Drives, null, default).ToListAsync();
             Assert.Equal(keys.Order(), lines.Select(line => line.Key));
             Assert.True(await journal.HasAsync(LossJournal.Undecided, keys[10], VersionId.Null, default));
             Assert.False(await journal.HasAsync(LossJournal.Undecided, keys[1], VersionId.Null, default));
