@@ -57,7 +57,7 @@ internal sealed class VersionChanger(ObjectWrites writes, BucketWrites buckets)
                 {
                     ObjectResult<VersionRecord> changed = change(new FoundVersion(target, record));
                     return changed.IsOk
-                        ? MutationDecision.Accept(VersionDrafts.Change(target, changed.Value))
+                        ? MutationDecision.Accept(VersionDrafts.Change(target, changed.Value) with { IsRepeatable = true })
                         : MutationDecision.Stop(changed.Error);
                 }
 

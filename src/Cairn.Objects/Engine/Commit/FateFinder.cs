@@ -127,6 +127,11 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         }
 
         SlotVerdict verdict = views.Judge(proposal.Slot);
+        if (FindOutbid(attempt, views) is { } outbid && outbid.Ballot != verdict.Winner?.Ballot)
+        {
+            verdict = new SlotVerdict(SlotCertainty.MaybeChosen, outbid, HasLeftovers: false);
+        }
+
         ValueGroup? winner = verdict.Winner;
         if (winner is not null && proposal.IsHeldAs(winner.Entry))
         {
@@ -164,6 +169,17 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             return (ProposalFate.Chosen, default);
         }
 
+        if (winner is not null && IsResultOf(proposal, winner) && views.HighestBirth() <= proposal.Birth)
+        {
+            if (verdict.Chosen?.Ballot > proposal.Ballot)
+            {
+                return (ProposalFate.Chosen, default);
+            }
+
+            AcceptRound again = await settler.WriteBackAsync(views, winner, ballot, cancellationToken);
+            return (again.IsChosen ? ProposalFate.Chosen : ProposalFate.Unknown, again.Highest);
+        }
+
         // If the slot has no winner and a drive still shows the proposal, the proposal cannot have been chosen under a
         // higher ballot and then removed: that drive would have dropped it. If there is a winner, it records the
         // ballots under which no other value was chosen. That says nothing about the same value under another ballot.
@@ -178,17 +194,48 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             : await SupersedeAsync(proposal, views, winner, ballot, cancellationToken);
     }
 
-    // Only this proposal can have created a version whose birth is its ballot. Another value with that birth, such as
+    // A proposal that merely lost to a promise is completed, although it was not chosen. Clearing it away would make
+    // its holders drop their shard files, and too few might be left for another attempt.
+    private static ValueGroup? FindOutbid(AcceptRound attempt, ReplicaViews views)
+    {
+        Proposal proposal = attempt.Proposal;
+        bool isMerelyOutbid = attempt is { IsFull: false, IsFenced: false, IsBucketClosed: false }
+            && attempt.Highest > proposal.Ballot;
+        if (!isMerelyOutbid || proposal is not { IsNewVersion: true, Data.Count: > 0, InlineShards: null })
+        {
+            return null;
+        }
+
+        bool isUnchallenged = views.HighestBirth() <= proposal.Birth && !views.Excludes(proposal);
+        return isUnchallenged && views.GroupsOf(proposal.Slot) is [var top, ..] && proposal.IsHeldAs(top.Entry)
+            ? top
+            : null;
+    }
+
+    // Another coordinator has settled the proposal, and may have re-encoded it. It may instead have made an equal
+    // change of the version, such as the same tags. The two changes then take effect together.
+    private bool IsResultOf(Proposal proposal, ValueGroup winner) =>
+        proposal is { IsRemoved: false, IsRepeatable: true }
+        && winner.Ballot > proposal.Ballot
+        && IsSameInAnyCode(proposal, winner.Entry);
+
+    private bool IsSameInAnyCode(Proposal proposal, RegisterEntry entry) => proposal.IsSameValue(entry)
+        || engine.Records.DifferOnlyInPieces(proposal.Key, proposal.RequestFor(0).Entry, entry);
+
+    // Only this proposal can have created a version with its birth. Another value with that birth, such as
     // one with re-encoded pieces, was derived from the proposal by a coordinator that knew it to be chosen.
     private static bool IsAmendmentOf(Proposal proposal, RegisterEntry entry) =>
-        !proposal.IsRemoved && !entry.IsRemoved && proposal.Birth == proposal.Ballot && entry.Birth == proposal.Birth;
+        !proposal.IsRemoved
+        && !entry.IsRemoved
+        && entry.Birth == proposal.Birth
+        && (proposal.Birth == proposal.Ballot || proposal is { IsNewVersion: true, Data.Count: > 0 });
 
     /// <summary>
     /// Whether the winning value proves that the proposal was not chosen. See argument 7 of the proof.
     /// </summary>
-    private static bool RulesOut(RegisterEntry winner, Proposal proposal)
+    private bool RulesOut(RegisterEntry winner, Proposal proposal)
     {
-        if (proposal.IsSameValue(winner))
+        if (IsSameInAnyCode(proposal, winner))
         {
             return false;
         }

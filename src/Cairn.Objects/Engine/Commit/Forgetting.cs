@@ -21,7 +21,8 @@ namespace Cairn.Objects.Engine.Commit;
 /// are fenced (Partition.HasFormerDrive). A drive that has joined the partition is missing from older layouts, so
 /// drives do not report tombstones as committed to callers with such a layout (FencedDrive).
 /// A tombstone also stays while any drive holds a value that only this tombstone proves was not chosen
-/// (RegisterEntry.ExcludesYounger).
+/// (RegisterEntry.ExcludesYounger). While the layout changes, background work may outbid a client's write with a
+/// tombstone. Such a tombstone stays too, because it is the only evidence that the write may start again.
 /// Failure: if a drive does not respond or fails to collect the tombstone, a needless tombstone stays. No data is lost.
 /// </remarks>
 internal static class Forgetting
@@ -57,6 +58,12 @@ internal static class Forgetting
                     entry is { IsRemoved: true, IsCommitted: true } && entry.Slot == slot && entry.Ballot == ballot)
                 : null;
             if (held is null || view.Value.Entries.Any(other => !other.IsCommitted && held.Excludes(other)))
+            {
+                return false;
+            }
+
+            bool mayHaveOutbid = held.AloneSince is not null || (slot.IsNull && held.Birth != held.Ballot);
+            if (mayHaveOutbid && partition.Layout.IsChanging)
             {
                 return false;
             }

@@ -22,6 +22,9 @@ internal sealed record Proposal
     /// </summary>
     public bool IsAmendment { get; init; }
 
+    /// <inheritdoc cref="RegisterDraft.IsRepeatable"/>
+    public bool IsRepeatable { get; init; }
+
     /// <summary>The proposal repeats a value that the drives have already noted, so its commit writes no note.</summary>
     public bool IsNoted { get; init; }
 
@@ -96,6 +99,7 @@ internal sealed record Proposal
             Ballot = ballot,
             IsNewVersion = birth == ballot,
             IsRemoved = draft.IsRemoval,
+            IsRepeatable = draft.IsRepeatable,
             AsksEveryDrive = draft.AsksEveryDrive,
             Body = draft.Body,
             Data = draft.AllData,

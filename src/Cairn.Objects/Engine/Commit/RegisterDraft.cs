@@ -36,6 +36,9 @@ internal sealed record RegisterDraft
     /// <summary>The draft only gives the present value other pieces, which is no news for the change log.</summary>
     public bool IsSwap { get; init; }
 
+    /// <summary>The change may succeed twice, like setting tags, so it does not matter which writer has made it.</summary>
+    public bool IsRepeatable { get; init; }
+
     public ReadOnlyMemory<byte> Body { get; init; }
 
     /// <summary>Newly staged data that the value will own.</summary>
