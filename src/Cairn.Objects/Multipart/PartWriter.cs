@@ -95,6 +95,7 @@ internal sealed class PartWriter(
             Slot = VersionId.Null,
             Body = PartRecordCodec.Encode(record),
             Staged = staged,
+            AddsParity = true,
         };
         ObjectResult<RegisterValue> written = await registers.WriteAsync(register, draft, CancellationToken.None);
         written = await Parity.EnsureAsync(register, written, isEncrypted: encryption is not null);

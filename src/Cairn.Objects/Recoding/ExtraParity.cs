@@ -15,7 +15,8 @@ namespace Cairn.Objects.Recoding;
 /// Purpose: the code of a piece is chosen for the drives that work when its upload begins.
 /// Steps: (1) Find the drives that hold the value. (2) If they are too few for its spare shards, encode it again for
 /// those drives. (3) Swap the pieces, and start over if another drive has failed meanwhile.
-/// Failure: the value is already chosen, so an error is reported as an unknown outcome.
+/// Failure: the value is already chosen, so an error is reported as an unknown outcome. PendingWatch commits a value
+/// that could not be swapped.
 /// See: docs/design/commit-proof.md, "Spare shards".
 /// </remarks>
 internal sealed class ExtraParity(StoreEngine engine, VersionRequirement requirement)
@@ -33,11 +34,12 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
         // Encrypted data keeps its original ID in a form that releases before 0.3.0 do not know.
         if (written.IsOk && isEncrypted && !requirement.IsMet(ProtocolRange.WithCodeChanges))
         {
+            written.Value.Shortfall?.ReleaseCommit();
             DemandFormat(key);
             return new(written);
         }
 
-        return written is { IsOk: true, Value.MayLackSpareShards: true }
+        return written is { IsOk: true, Value.Shortfall: not null }
             ? AddAsync(key, written.Value, isEncrypted)
             : new(written);
     }
@@ -82,7 +84,7 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
 
             if (read.Value.Slot is not { Data.Count: 1 } present
                 || present.Birth != written.Birth
-                || await TryAddAsync(key, present, isEncrypted))
+                || await TryAddAsync(key, present, written.Shortfall!, isEncrypted))
             {
                 return written;
             }
@@ -91,7 +93,7 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
         return ObjectError.OutcomeUnknown;
     }
 
-    private async ValueTask<bool> TryAddAsync(RegisterKey key, RegisterValue value, bool isEncrypted)
+    private async ValueTask<bool> TryAddAsync(RegisterKey key, RegisterValue value, AcceptRound round, bool isEncrypted)
     {
         // (1)
         Partition partition = engine.PartitionOf(key);
@@ -99,6 +101,7 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
         PositionSet holders = await FindHoldersAsync(partition, key, value.Slot, piece.Id);
         if (holders.Count >= piece.Code.DataShards + SpareShards.CountFor(partition, [piece]))
         {
+            round.ReleaseCommit();
             return true;
         }
 
@@ -127,7 +130,7 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
                 : MutationDecision.Nothing,
             CancellationToken.None);
         recoded.IsKept = swapped.Value is not null || swapped.Error == ObjectError.OutcomeUnknown;
-        return swapped.Value is { MayLackSpareShards: false } || swapped.Error == ObjectError.StorageFull;
+        return swapped.Value is { Shortfall: null } || swapped.Error == ObjectError.StorageFull;
     }
 
     private async ValueTask<PositionSet> FindHoldersAsync(

@@ -317,6 +317,12 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
                 return MutationDecision.Stop(ObjectError.PreconditionFailed);
             }
 
+            // The swap would make the drives drop the shards of a client's write. PendingWatch clears an abandoned one.
+            if (state.IsContested)
+            {
+                return MutationDecision.Stop(ObjectError.PreconditionFailed);
+            }
+
             if (await describe(present, recoded.Pieces) is not { } body)
             {
                 return MutationDecision.Stop(ObjectError.Conflict);

@@ -153,6 +153,7 @@ internal sealed class VersionWriter(
             Slot = bucket.NewSlot(),
             Body = VersionRecordCodec.Encode(record),
             Staged = bytes,
+            AddsParity = true,
         };
         ObjectResult<RegisterValue> written = await CommitAsync(bucket, register, draft, request);
         if (written.Error == ObjectError.NoSuchBucket

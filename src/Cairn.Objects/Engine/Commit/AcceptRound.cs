@@ -18,6 +18,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     private readonly CommitSender _commits;
     private readonly long _began;
     private bool _isCommitSent;
+    private bool _isCommitHeld;
 
     public AcceptRound(Partition partition, Proposal proposal, CommitSender commits, StoreEngine engine)
         : base(partition, engine)
@@ -105,9 +106,21 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     public void Start()
     {
+        _isCommitHeld = Proposal is { AddsParity: true, SpareShards: 0 } && Earlier is { Proposal.SpareShards: > 0 };
         PositionSet preferred = Proposal.Positions & Partition.Writable();
         bool asksAll = Proposal.AsksEveryDrive || !IsEnough(preferred) || !HasSpareShards(preferred);
         Ask(asksAll ? Proposal.Positions & Partition.WritableAtAll() : preferred);
+    }
+
+    /// <summary>Sends the commit of a waived proposal, which was held back to keep the previous value.</summary>
+    public void ReleaseCommit()
+    {
+        lock (Gate)
+        {
+            _isCommitHeld = false;
+        }
+
+        CommitIfChosen();
     }
 
     /// <summary>Checks that the drives that hold the proposal are enough to acknowledge it.</summary>
@@ -205,7 +218,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         PositionSet holders;
         lock (Gate)
         {
-            if (_isCommitSent || !IsChosen)
+            if (_isCommitSent || _isCommitHeld || !IsChosen)
             {
                 return;
             }

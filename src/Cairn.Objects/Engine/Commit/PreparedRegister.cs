@@ -16,5 +16,8 @@ internal readonly record struct PreparedRegister(
 
     public ResolvedRegister ToResolved() => new(
         Judgement.Current is { } current ? RegisterValue.Of(current.Entry) : null,
-        Judgement.Asked is { } asked ? RegisterValue.Of(asked.Entry) : null);
+        Judgement.Asked is { } asked ? RegisterValue.Of(asked.Entry) : null)
+    {
+        IsContested = Judgement.Asked is { } live && Views!.Judge(live.Entry.Slot).HasLeftovers,
+    };
 }

@@ -25,6 +25,9 @@ internal sealed record Proposal
     /// <inheritdoc cref="RegisterDraft.IsRepeatable"/>
     public bool IsRepeatable { get; init; }
 
+    /// <inheritdoc cref="RegisterDraft.AddsParity"/>
+    public bool AddsParity { get; init; }
+
     /// <summary>The proposal repeats a value that the drives have already noted, so its commit writes no note.</summary>
     public bool IsNoted { get; init; }
 
@@ -100,6 +103,7 @@ internal sealed record Proposal
             IsNewVersion = birth == ballot,
             IsRemoved = draft.IsRemoval,
             IsRepeatable = draft.IsRepeatable,
+            AddsParity = draft.AddsParity,
             AsksEveryDrive = draft.AsksEveryDrive,
             Body = draft.Body,
             Data = draft.AllData,

@@ -274,8 +274,15 @@ internal sealed class RegisterQuorum
 
             // A requested removal has no AloneSince, so a drive that collects it raises its floor to the removal's own
             // ballot. That is necessary because its writer may still need to determine its outcome.
-            AloneSince = draft is { IsRemoval: false, Slot: { } slot } ? prepared.Views.NothingChosenSince(slot) : null,
+            AloneSince = FindAloneSince(draft, prepared.Views, present),
         };
+    }
+
+    // A swap keeps the exclusive range of the value that it replaces, which proves to outbid writers that they lost.
+    private static Ballot? FindAloneSince(RegisterDraft draft, ReplicaViews views, ValueGroup? present)
+    {
+        Ballot? since = draft is { IsRemoval: false, Slot: { } slot } ? views.NothingChosenSince(slot) : null;
+        return draft.IsSwap && since is not null ? present?.Entry.AloneSince ?? since : since;
     }
 
     private Proposal AdaptToCode(Proposal proposal, RegisterDraft draft, Partition partition)
@@ -294,7 +301,7 @@ internal sealed class RegisterQuorum
     private static RegisterValue ToValue(Proposal proposal, AcceptRound round)
     {
         bool hasSpareShards = proposal.SpareShards == 0 || round is { IsChosen: true, Proposal.SpareShards: > 0 };
-        return hasSpareShards ? proposal.ToValue() : proposal.ToValue() with { MayLackSpareShards = true };
+        return hasSpareShards ? proposal.ToValue() : proposal.ToValue() with { Shortfall = round };
     }
 
     // Whether the draft refers to other data than its slot has now.

@@ -225,6 +225,20 @@ internal sealed class RegisterSettler(StoreEngine engine)
 
         RestoredShards restored = await _restorer.RestoreAsync(
             views.Partition, proposal, round.LackingShards, cancellationToken);
+
+        // Healing may be writing the same shards. The drives then accept the value once it has finished.
+        for (int attempt = 1; attempt < engine.Options.MaxAttempts && IsBlocked(round, restored); attempt++)
+        {
+            await PauseAsync(attempt, cancellationToken);
+            round = await ProposeAsync(views.Partition, proposal, cancellationToken, canRestoreShards: true);
+            if (round.IsChosen || round.LackingShards.IsEmpty)
+            {
+                return round;
+            }
+
+            restored = await _restorer.RestoreAsync(views.Partition, proposal, round.LackingShards, cancellationToken);
+        }
+
         return await ProposeAsync(
             views.Partition,
             proposal with
@@ -296,6 +310,11 @@ internal sealed class RegisterSettler(StoreEngine engine)
                 cancellationToken);
         return (again.IsChosen, again.Highest);
     }
+
+    private bool IsBlocked(AcceptRound round, RestoredShards restored) =>
+        !restored.IsLost
+        && !round.Partition.Quorums.CanWrite(round.Votes | round.Outstanding | restored.Positions)
+        && engine.Environment.Time.GetElapsedTime(round.Began) < engine.Options.StragglerDelay;
 
     // Whether a fresh ballot may succeed. An equal ballot counts as outbid, because a drive that has collected a
     // tombstone since its promise refuses even the ballot that it promised.

@@ -21,8 +21,8 @@ internal sealed record RegisterValue
     /// <summary>The inline shards that were read, by shard index. It is empty if they were not requested.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>?> InlineShards { get; init; } = [];
 
-    /// <summary>Set in the result of a write whose data may be on too few drives to survive further failures.</summary>
-    public bool MayLackSpareShards { get; init; }
+    /// <summary>The last round of a write whose data may lack its spare shards. Otherwise null.</summary>
+    public AcceptRound? Shortfall { get; init; }
 
     /// <summary>Returns the value of an entry that is known to be chosen.</summary>
     public static RegisterValue Of(RegisterEntry entry) => new()
