@@ -44,6 +44,13 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
             : new(written);
     }
 
+    // Ends the attempts with the value as it is.
+    private static bool Release(AcceptRound round)
+    {
+        round.ReleaseCommit();
+        return true;
+    }
+
     private static byte[] Encode(RegisterKey key, RegisterValue present, DataPiece piece, bool isEncrypted)
     {
         if (key.Space == RegisterSpace.Objects)
@@ -72,6 +79,7 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
     private async ValueTask<ObjectResult<RegisterValue>> AddAsync(
         RegisterKey key, RegisterValue written, bool isEncrypted)
     {
+        AcceptRound round = written.Shortfall!;
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             await engine.Quorum.Settler.PauseAsync(attempt, CancellationToken.None);
@@ -79,12 +87,16 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
                 key, written.Slot, withInline: true, CancellationToken.None);
             if (!read.IsOk)
             {
-                break;
+                continue;
             }
 
-            if (read.Value.Slot is not { Data.Count: 1 } present
-                || present.Birth != written.Birth
-                || await TryAddAsync(key, present, written.Shortfall!, isEncrypted))
+            if (read.Value.Slot is not { Data.Count: 1 } present || present.Birth != written.Birth)
+            {
+                engine.Commits.NoteSuperseded(round.Partition, round.Proposal);
+                return written;
+            }
+
+            if (await TryAddAsync(key, present, round, isEncrypted))
             {
                 return written;
             }
@@ -99,10 +111,15 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
         Partition partition = engine.PartitionOf(key);
         DataPiece piece = engine.PiecesOf(key, value.Body, value.Data)[0];
         PositionSet holders = await FindHoldersAsync(partition, key, value.Slot, piece.Id);
+        if (!partition.Quorums.CanWrite(holders) && round.Proposal.Data.Contains(piece.Id))
+        {
+            // The quorum needs the slow drives too.
+            holders |= round.Accepted & partition.WritableAtAll();
+        }
+
         if (holders.Count >= piece.Code.DataShards + SpareShards.CountFor(partition, [piece]))
         {
-            round.ReleaseCommit();
-            return true;
+            return Release(round);
         }
 
         if (!partition.Quorums.CanWrite(holders))
@@ -118,7 +135,7 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
         if (await recoded.StageAsync(pace: null, CancellationToken.None) != RecodeVerdict.Recoded)
         {
             // A store without space for a second copy still takes the write. The safety model reports the risk.
-            return recoded.IsFull;
+            return recoded.IsFull && Release(round);
         }
 
         // (3)
@@ -130,7 +147,7 @@ internal sealed class ExtraParity(StoreEngine engine, VersionRequirement require
                 : MutationDecision.Nothing,
             CancellationToken.None);
         recoded.IsKept = swapped.Value is not null || swapped.Error == ObjectError.OutcomeUnknown;
-        return swapped.Value is { Shortfall: null } || swapped.Error == ObjectError.StorageFull;
+        return swapped.Value is { Shortfall: null } || (swapped.Error == ObjectError.StorageFull && Release(round));
     }
 
     private async ValueTask<PositionSet> FindHoldersAsync(

@@ -127,6 +127,19 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
         PositionSet.Of(position),
         isForgotten: false);
 
+    /// <summary>Notes a chosen value for the change log, although another has replaced it before its commit.</summary>
+    public void NoteSuperseded(Partition partition, Proposal proposal) => background.Start(async _ =>
+    {
+        ChangeKind change = await FindNoteAsync(proposal);
+        if (change != ChangeKind.None)
+        {
+            ChangeNote[] notes = [new(proposal.Key, proposal.Slot, proposal.Ballot, change)];
+            await Task.WhenAll(partition.Drives
+                .SelectMany(replica => replica.Members)
+                .Select(member => member.Drive.AddNotesAsync(notes).AsTask()));
+        }
+    });
+
     /// <summary>Returns what the commit of a value must note for the change log: None if nobody follows it.</summary>
     public async ValueTask<ChangeKind> FindNoteAsync(Proposal proposal)
     {

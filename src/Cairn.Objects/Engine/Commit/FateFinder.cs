@@ -108,7 +108,17 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         }
 
         PreparedRegister prepared = await settler.PrepareAsync(proposal.Key, proposal.Slot, cancellationToken);
-        return prepared.Error == ObjectError.None && prepared.Ballot < grace;
+        if (prepared.Error != ObjectError.None || prepared.Ballot >= grace)
+        {
+            return false;
+        }
+
+        if (prepared.Judgement.Asked?.Entry.Birth != proposal.Birth)
+        {
+            engine.Commits.NoteSuperseded(attempt.Partition, proposal);
+        }
+
+        return true;
     }
 
     /// <returns>

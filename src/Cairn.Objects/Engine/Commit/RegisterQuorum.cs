@@ -282,7 +282,13 @@ internal sealed class RegisterQuorum
     private static Ballot? FindAloneSince(RegisterDraft draft, ReplicaViews views, ValueGroup? present)
     {
         Ballot? since = draft is { IsRemoval: false, Slot: { } slot } ? views.NothingChosenSince(slot) : null;
-        return draft.IsSwap && since is not null ? present?.Entry.AloneSince ?? since : since;
+        if (!draft.IsSwap || since is null || present?.Entry is not { AloneSince: { } kept, Birth: var birth })
+        {
+            return since;
+        }
+
+        // The range omits the ballot that created the version, or an older release would conclude that its write lost.
+        return kept > birth ? kept : birth.Next;
     }
 
     private Proposal AdaptToCode(Proposal proposal, RegisterDraft draft, Partition partition)
@@ -340,7 +346,11 @@ internal sealed class RegisterQuorum
         Partition partition, Proposal proposal, long? prepared, CancellationToken cancellationToken)
     {
         CommitInvariants.CheckNewValue(proposal, isPrepared: prepared is not null);
-        AcceptRound round = await Settler.ProposeAsync(partition, proposal, cancellationToken);
+
+        // A drive that missed one part of an upload gets it now. Otherwise it would lose its shards of all the others.
+        bool restoresSpareShards = proposal is { SpareShards: > 0, AddsParity: false };
+        AcceptRound round = await Settler.ProposeAsync(
+            partition, proposal, cancellationToken, canRestoreShards: restoresSpareShards);
         if (round.IsChosen || round.LackingShards.IsEmpty)
         {
             return round;
@@ -348,7 +358,7 @@ internal sealed class RegisterQuorum
 
         RestoredShards restored = await _restorer.RestoreAsync(
             partition, proposal, round.LackingShards, cancellationToken);
-        return restored.Positions.IsEmpty || (prepared is { } time && IsTooLateFor(time))
+        return (restored.Positions.IsEmpty && !restoresSpareShards) || (prepared is { } time && IsTooLateFor(time))
             ? round
             : await Settler.ProposeAsync(
                 partition,

@@ -312,8 +312,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
     }
 
     private bool IsBlocked(AcceptRound round, RestoredShards restored) =>
-        !restored.IsLost
-        && !round.Partition.Quorums.CanWrite(round.Votes | round.Outstanding | restored.Positions)
+        !round.Partition.Quorums.CanWrite(round.Votes | round.Outstanding | restored.Positions)
         && engine.Environment.Time.GetElapsedTime(round.Began) < engine.Options.StragglerDelay;
 
     // Whether a fresh ballot may succeed. An equal ballot counts as outbid, because a drive that has collected a
