@@ -157,7 +157,7 @@ public sealed class LayoutFormation
         {
             _turn++;
             return isFormed && voters.Count == 0
-                ? Wait(known, "to learn the agreed layout", Forgotten)
+                ? WaitForLayout(known)
                 : Wait(known, "to learn the agreed layout");
         }
 
@@ -459,6 +459,14 @@ public sealed class LayoutFormation
         string why = "to reach a majority. If nodes have lost their drives for good, start them with empty drives "
             + $"and re-form the cluster. {remedy.Describe()}";
         return Wait(known, why, "nodes that still have their drives", remedy);
+    }
+
+    private StoreLayout? WaitForLayout(NodeDescription?[] known)
+    {
+        Remedy remedy = ClusterReform.RemedyFor(_nodes.Names[_nodes.Self]);
+        string why = "to learn the agreed layout. If their drives are lost for good, find out what can be recovered. "
+            + remedy.Describe();
+        return Wait(known, why, Forgotten, remedy);
     }
 
     // While nobody is missing, it is on those who are there.
