@@ -3,6 +3,7 @@ using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Drives;
 using Cairn.TestSupport.Simulation.Members;
 using Cairn.TestSupport.Simulation.Recoding;
+using Cairn.TestSupport.Simulation.Recovery;
 using Cairn.TestSupport.Simulation.Safety;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.TestSupport.Simulation.Stores;
@@ -59,6 +60,10 @@ public sealed class WorkloadTests
 
     [Fact]
     public void The_claims_of_the_safety_model_hold() => Sweep.Pass(6, seed => SafetyRun.Run(new World(seed), StoreMutation.None));
+
+    [Fact]
+    public void An_operator_recovers_from_disasters() =>
+        Sweep.Pass(8, seed => RecoveryRun.Run(new World(seed), StoreMutation.None));
 
     [Fact]
     public void Sites_pass() => Sweep.Pass(2, seed => SitesRun.Run(new World(seed), SiteMutation.None));

@@ -121,6 +121,9 @@ internal sealed class Excuse
     public static Excuse SiteLostItsVotes { get; } = Add(
         "A destroyed or restored site has forgotten its votes, so the order of writes is not checked.");
 
+    public static Excuse LossDuringStall { get; } = Add(
+        "A loss during a long stall can leave an interrupted overwrite unreadable, but its predecessor must survive.");
+
     // Situations that a workload avoids.
 
     public static Excuse LossExceedsBudget { get; } = Add(

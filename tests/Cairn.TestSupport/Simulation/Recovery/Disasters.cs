@@ -1,3 +1,4 @@
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Layout;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Disks;
@@ -62,7 +63,9 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
         }
 
         Task[] writes = [.. client.Keys.Select(key => client.TryPutAsync(_random.Pick([nodes[0], .. nodes]), key))];
+        TimeSpan began = _world.Now;
         await _random.Pick(writes);
+        bool hasStalled = _world.Now - began >= SpareShards.Patience;
         SimDisk[] lost = [.. Shuffle(cluster.Disks).Take(claim.Drives)];
         if (claim.Nodes > 0 && _random.Chance(0.75))
         {
@@ -73,7 +76,9 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
         Array.ForEach(lost, disk => disk.Remove());
         cluster.Network.Faults.MendAll();
         await Task.WhenAll(writes);
-        await oracle.CheckServedAsync(Shuffle(nodes).First(node => node.IsUp), "after a loss within the claim");
+
+        // The link that lagged may still be retransmitting, which would be a second failure for the nodes at its ends.
+        await oracle.CheckServedAsync(nodes[nodes.Length / 2], "after a loss within the claim", hasStalled);
         if (_random.Chance(0.5))
         {
             Array.ForEach(lost, KillOwner);

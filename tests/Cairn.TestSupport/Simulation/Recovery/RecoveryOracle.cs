@@ -73,11 +73,20 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
     }
 
     /// <summary>Every version and the listing must be readable at the first attempt.</summary>
-    public async Task CheckServedAsync(SimNode node, string occasion)
+    public async Task CheckServedAsync(SimNode node, string occasion, bool hasStalled = false)
     {
-        if (await ReadAllAsync(node) is [var slot, ..])
+        foreach (LedgerSlot slot in await ReadAllAsync(node))
         {
-            throw _world.Fail($"Unreadable {occasion}: {Describe(slot, new ShardCensus(cluster.Disks))}");
+            ShardCensus census = new(cluster.Disks.Where(disk => disk.IsPresent));
+            bool isInterrupted = slot.Writes[^1].Acknowledged is null;
+            bool canRevert = slot.Writes[FindAcknowledged(slot)].Content is not { } content || census.IsStored(content);
+            if (Excuse.LossDuringStall.UseIf(hasStalled && isInterrupted && canRevert))
+            {
+                continue;
+            }
+
+            string kind = isInterrupted ? "Unreadable under an interrupted write" : "Unreadable";
+            throw _world.Fail($"{kind} {occasion}: {Describe(slot, census)}");
         }
 
         await ListAsync(node, occasion);
