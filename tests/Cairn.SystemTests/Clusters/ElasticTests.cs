@@ -96,6 +96,9 @@ public sealed class ElasticTests
         Assert.Equal(4, waiting.Drives.Count);
 
         string former = waiting.Drives.Single(drive => drive.Node == NameOf(grown)).Id;
+        AdminException refusal = await Assert.ThrowsAsync<AdminException>(
+            () => admin.PlanLayoutAsync(new LayoutChangeRequest { Drain = [former] }, default));
+        Assert.EndsWith($"--add {NameOf(grown)} --drain {former}", refusal.Message, StringComparison.Ordinal);
         await admin.ApplyLayoutAsync(new LayoutChangeRequest { Drain = [former], Add = [NameOf(grown)] }, default);
         LayoutReport moved = await WaitAsync(admin, report => report is { State: "at rest", Candidates.Count: 0 });
         LayoutDriveReport added = Assert.Single(moved.Drives, drive => drive.Id == candidate.Drives[0]);
