@@ -16,7 +16,18 @@ internal sealed class BlockDevices(string sys, string machine)
 
     /// <summary>Locates a directory of this machine. It blocks while the device hangs.</summary>
     /// <returns>Null if the directory or its mount cannot be found.</returns>
-    public static DriveLocation? Find(string path) => Mount.Find(path) is { } mount ? Own.Locate(path, mount) : null;
+    public static DriveLocation? Find(string path)
+    {
+        try
+        {
+            // An open drive is addressed through its file descriptor, which means nothing to an operator.
+            return Mount.Find(path) is { } mount ? Own.Locate(LinuxCalls.ResolvePath(path), mount) : null;
+        }
+        catch (DriveIoException)
+        {
+            return null;
+        }
+    }
 
     public DriveLocation Locate(string path, Mount mount)
     {

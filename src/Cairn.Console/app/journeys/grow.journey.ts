@@ -10,7 +10,7 @@ let browser: Browser;
 
 afterAll(() => Promise.all([browser?.close(), store?.end()]));
 
-it('grows from one drive to four, and pauses the change of the code', { timeout: 300_000 }, async () => {
+it('grows from one drive to four, and resumes the paused change of the code', { timeout: 300_000 }, async () => {
   [store, browser] = await Promise.all([Store.start(1, 1, () => ({ CAIRN_ZONE: 'attic' })), openBrowser()]);
   const node = store.nodes[0]!;
   const { page, faults } = await openPage(browser);
@@ -26,6 +26,11 @@ it('grows from one drive to four, and pauses the change of the code', { timeout:
     mkdirSync(node.drives.at(-1)!);
   }
   await node.startAgain();
+  // So small a change could end before a click pauses it, so it begins paused.
+  const paused = await page.request.post(`${node.console}/cairn/admin/v1/layout/stop`, {
+    headers: { 'X-Cairn-Console': '1' },
+  });
+  expect(paused.status()).toBe(200);
   await page.goto(`${node.console}/cluster`);
   await page.getByText('3 new drives on 1 node are waiting').waitFor();
   await page.getByRole('link', { name: 'Review and add' }).click();
@@ -46,7 +51,6 @@ it('grows from one drive to four, and pauses the change of the code', { timeout:
   await choice.selectOption('');
   await page.getByRole('button', { name: 'Start and change the code to 2+2' }).click();
 
-  await page.getByRole('button', { name: 'Pause change' }).click();
   await page.getByText('The change of the erasure code from 1+0 to 2+2 is paused').waitFor();
   await page.getByText('The weakest code in use is 1+0.').waitFor();
   await picture(page, 'layout-paused');
