@@ -164,10 +164,10 @@ public sealed class SalvageDrive : IAsyncDisposable
 
         Index = await SalvageIndex.LoadAsync(_database, _warn);
         Id ??= Index.Owner;
-        if (_database.WasLossy)
+        if (_database.WasLossy && _hasWholeLog)
         {
             _hasWholeLog = false;
-            _warn("Its write-ahead log is damaged, so it may lack its latest writes.");
+            _warn("Its write-ahead log is damaged or incomplete, so it may lack its latest writes.");
         }
     }
 

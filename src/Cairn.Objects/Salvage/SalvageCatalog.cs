@@ -48,11 +48,11 @@ public sealed class SalvageCatalog
     public int CountUncoveredPartitions() => Enumerable.Range(0, StoreLayout.PartitionCount)
         .Count(partition => !_layout.HasReadQuorum(_layout.Drives, partition));
 
-    /// <summary>Lists the keys of all buckets, one bucket after the other.</summary>
+    /// <summary>Lists the keys of all buckets, and then the last readable states of lost versions.</summary>
     public IEnumerable<SalvagedKey> ListKeys()
     {
-        foreach ((RegisterKey key, HashSet<SalvageDrive> listers, bool isPrefix)
-            in Merge([(byte)RegisterSpace.Objects]))
+        var registers = Merge([(byte)RegisterSpace.Objects]).Concat(Merge([(byte)RegisterSpace.Fallbacks]));
+        foreach ((RegisterKey key, HashSet<SalvageDrive> listers, bool isPrefix) in registers)
         {
             if (!_buckets.TryGetValue(key.Bucket, out SalvagedBucket? bucket))
             {

@@ -15,6 +15,9 @@ internal sealed class SalvageRegister(SalvageLayout layout, RegisterKey key)
 
     public RegisterKey Key => key;
 
+    /// <summary>Whether the register keeps the last readable state of a lost version.</summary>
+    public bool IsFallback => key.Space == RegisterSpace.Fallbacks;
+
     /// <summary>Whether rows are damaged, and too few intact copies remain to know what they held.</summary>
     public bool MayLackVersions =>
         _copies.Exists(held => !held.Copy.IsIntact)

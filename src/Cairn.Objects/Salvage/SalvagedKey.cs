@@ -32,10 +32,11 @@ public sealed class SalvagedKey
     public async IAsyncEnumerable<SalvagedVersion> ListVersionsAsync()
     {
         await _register.LoadAsync(_listers);
+        string? doubt = _register.IsFallback ? "It is the last readable state before a lost write." : Bucket.Doubt;
         await foreach (JudgedValue value in _register.ListValuesAsync())
         {
-            string? doubt = value.Standing == VersionStanding.Deleted ? null : Bucket.Doubt;
-            yield return new SalvagedVersion(_register, doubt is null ? value : value.Doubt(doubt));
+            bool isDeleted = value.Standing == VersionStanding.Deleted;
+            yield return new SalvagedVersion(_register, doubt is null || isDeleted ? value : value.Doubt(doubt));
         }
     }
 }

@@ -29,7 +29,7 @@ public sealed class SalvagedVersion
     public string? Reason => _value.Reason;
 
     /// <summary>The version ID, or the birth of a null version, because the drives may hold several of those.</summary>
-    public string UniqueId => _value.Entry.Birth.ToString();
+    public string UniqueId => $"{_value.Entry.Birth}{(_register.IsFallback ? "-kept" : "")}";
 
     /// <summary>False if the last copy had neither an MD5 digest nor a checksum to be compared with.</summary>
     public bool IsVerified { get; private set; } = true;

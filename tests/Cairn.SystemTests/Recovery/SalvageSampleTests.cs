@@ -9,6 +9,8 @@ namespace Cairn.SystemTests.Recovery;
 [Trait("suite", "interop")]
 public sealed class SalvageSampleTests : IDisposable
 {
+    private const string LargeKey = "large/3000001";
+
     private readonly ScratchFolder _home = new();
 
     [Theory]
@@ -72,6 +74,31 @@ public sealed class SalvageSampleTests : IDisposable
     }
 
     [Fact]
+    public async Task Damaged_shards_and_drives_without_an_index_still_add_up()
+    {
+        string intact = await DamageAsync(
+            """
+            printf 'rotten bytes' | dd of=d1/$shard bs=1 seek=30 conv=notrunc
+            printf 'rotten bytes' | dd of=d2/$shard bs=1 seek=200000 conv=notrunc
+            truncate -s 1000000 d3/$shard
+            rm -r d1/lock d1/format.json d3/index
+            """);
+
+        Assert.Equal(intact, await SalvageLargeAsync("d1", "d2", "d3"));
+        Assert.Equal("current unreadable", await SalvageLargeAsync("d1", "d2"));
+    }
+
+    [Fact]
+    public async Task A_shard_with_wrong_bytes_under_valid_checksums_is_left_out()
+    {
+        // A chunk's checksum does not cover the index of its shard.
+        string intact = await DamageAsync("cp -a d1 wrong; cp d2/$shard wrong/$shard");
+
+        Assert.Equal(intact, await SalvageLargeAsync("wrong", "d1", "d3"));
+        Assert.Equal("current unreadable", await SalvageLargeAsync("wrong", "d3"));
+    }
+
+    [Fact]
     public async Task Other_stores_and_unsafe_targets_are_refused()
     {
         string[] drives = await UnpackAsync("905bd7b0", "node");
@@ -101,6 +128,23 @@ public sealed class SalvageSampleTests : IDisposable
             JsonNode.Parse(File.ReadAllText(RepositoryFolder.Source("Releases", release, $"{kind}.json")))!;
         return manifest["buckets"]!.AsObject()
             .SelectMany(bucket => bucket.Value!["objects"]!.AsArray().Select(version => (bucket.Key, version!)));
+    }
+
+    /// <summary>Runs a script on the shards of the large object, and describes its intact version.</summary>
+    private async Task<string> DamageAsync(string script)
+    {
+        await UnpackAsync("905bd7b0", "node");
+        await new ForeignProgram("/bin/bash", _home.Combine("node"), new Dictionary<string, string>())
+            .CallAsync("-ec", $"shard=$(cd d1; find shards -size +1400k -size -1600k)\n{script}");
+        JsonNode large = ReadManifest("905bd7b0", "node").Single(held => $"{held.Version["key"]}" == LargeKey).Version;
+        return $"current {large["sha256"]}";
+    }
+
+    private async Task<string> SalvageLargeAsync(params string[] drives)
+    {
+        SalvageResult result =
+            await SalvageResult.RunAsync(_home.Combine("node"), ["--only", $"plain/{LargeKey}", .. drives]);
+        return Assert.Single(result.VersionsOf(LargeKey));
     }
 
     private async Task<string[]> UnpackAsync(string release, string kind)

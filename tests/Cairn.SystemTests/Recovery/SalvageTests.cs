@@ -5,7 +5,8 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Recovery;
 
-/// <summary>Salvages the damaged, outdated and encrypted drives of a node with the code 2+2.</summary>
+/// <summary>Salvages the crashed, outdated and encrypted drives of a node with the code 2+2.</summary>
+/// <remarks>A slow drive gives new data more parity, so the tests that count shards use the samples.</remarks>
 [Trait("suite", "interop")]
 public sealed class SalvageTests : IAsyncDisposable
 {
@@ -89,39 +90,6 @@ public sealed class SalvageTests : IAsyncDisposable
         Assert.Equal([$"current {kept}"], result.VersionsOf("kept"));
         Assert.Equal([$"deleted {old}", $"current {changed}"], result.VersionsOf("changed"));
         Assert.Matches($"^(deleted|undecided) {gone}$", Assert.Single(result.VersionsOf("gone")));
-        Assert.Equal(["current unreadable"], (await SalvageAsync("old1", "drive1")).VersionsOf("kept"));
-    }
-
-    [Fact]
-    public async Task Damaged_shards_and_drives_without_an_index_still_add_up()
-    {
-        await StartAsync();
-        string large = await PutAsync("large", LargeBytes);
-        await StopAsync(_node);
-        await ShellAsync(
-            """
-            printf 'rotten bytes' | dd of=$(echo drive1/shards/*/*) bs=1 seek=30 conv=notrunc
-            printf 'rotten bytes' | dd of=$(echo drive2/shards/*/*) bs=1 seek=200000 conv=notrunc
-            truncate -s 1000000 drive3/shards/*/*
-            rm -r drive1/lock drive1/format.json drive3/index
-            """);
-
-        Assert.Equal([$"current {large}"], (await SalvageAsync(Drives[..3])).VersionsOf("large"));
-        Assert.Equal(["current unreadable"], (await SalvageAsync(Drives[..2])).VersionsOf("large"));
-    }
-
-    [Fact]
-    public async Task A_shard_with_wrong_bytes_under_valid_checksums_is_left_out()
-    {
-        await StartAsync();
-        string large = await PutAsync("large", 1 << 20);
-        await StopAsync(_node);
-
-        // A chunk's checksum does not cover the index of its shard.
-        await ShellAsync("cp -a drive1 wrong; cp drive2/shards/*/* wrong/shards/*/*");
-
-        Assert.Equal(["current unreadable"], (await SalvageAsync("wrong", "drive3")).VersionsOf("large"));
-        Assert.Equal([$"current {large}"], (await SalvageAsync("wrong", "drive1", "drive3")).VersionsOf("large"));
     }
 
     [Fact]
@@ -149,7 +117,7 @@ public sealed class SalvageTests : IAsyncDisposable
             new PutBucketVersioningRequest { BucketName = Bucket, VersioningConfig = new() { Status = "Enabled" } },
             Token);
         await PutAsync("key");
-        await PutAsync("key", 100, put => put.StorageClass = S3StorageClass.ReducedRedundancy);
+        await PutAsync("key", 100, put => put.ServerSideEncryptionMethod = "AES256");
         await StopAsync(_node);
         await using ProcessNode target = await ProcessNode.StartNewAsync();
         using AmazonS3Client client = S3Clients.Create(TestEndpoint.Of(target));
