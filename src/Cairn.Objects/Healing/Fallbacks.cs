@@ -2,6 +2,7 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
@@ -33,6 +34,16 @@ internal sealed class Fallbacks(StoreEngine engine)
         {
             RegisterValue value = RegisterValue.Of(older);
             LossKind? loss = await _probe.FindLossAsync(key, value, cancellationToken);
+            if (loss == LossKind.Lost && older.IsCommitted)
+            {
+                // A drive that has lost the entry may have retained the file, which this attempt makes readable.
+                Partition partition = engine.PartitionOf(key);
+                int dataShards = VersionDrafts.MostDataShards(engine.PiecesOf(key, value.Body, value.Data));
+                Proposal again = Proposal.Again(key, older, dataShards, older.Ballot);
+                await new ShardRestorer(engine).RestoreAsync(partition, again, partition.All, cancellationToken);
+                loss = await _probe.FindLossAsync(key, value, cancellationToken);
+            }
+
             if (loss is null)
             {
                 return await TryWriteAsync(key, value, cancellationToken);
