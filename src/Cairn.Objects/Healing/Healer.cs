@@ -4,6 +4,7 @@ using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Recoding;
+using Cairn.Objects.Swaps;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
 

@@ -5,6 +5,7 @@ using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Recoding;
+using Cairn.Objects.Swaps;
 
 namespace Cairn.Objects.Rebalance;
 

@@ -1,3 +1,5 @@
+using Cairn.Objects.Swaps;
+
 namespace Cairn.Objects.Recoding;
 
 /// <summary>The result of re-encoding one slot, and the amount of work that it took.</summary>

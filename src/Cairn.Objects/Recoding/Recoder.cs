@@ -7,6 +7,7 @@ using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
+using Cairn.Objects.Swaps;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Memory;
 

@@ -21,6 +21,7 @@ using Cairn.Objects.Recoding;
 using Cairn.Objects.Records;
 using Cairn.Objects.Scanning;
 using Cairn.Objects.Sites;
+using Cairn.Objects.Swaps;
 using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;

@@ -145,34 +145,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         ValueGroup? winner = verdict.Winner;
         if (winner is not null && proposal.IsHeldAs(winner.Entry))
         {
-            if (verdict.Chosen?.Ballot == proposal.Ballot)
-            {
-                return (ProposalFate.Chosen, default);
-            }
-
-            // A younger version may have been acknowledged before this write began. The drives that hold it refused
-            // this proposal. Settling the proposal now would acknowledge a write that no read ever sees as current.
-            if (proposal.IsNewVersion && views.HighestBirth() > proposal.Birth)
-            {
-                return IsChosenByNobody(attempt, without, winner)
-                    ? await ForceAsync(views.Partition, proposal.AsRemoval(ballot), ProposalFate.Dead, cancellationToken)
-                    : (ProposalFate.Unknown, default);
-            }
-
-            // (2) The coordinator still has the data, so it does not matter how few shards the drives hold.
-            return verdict.Certainty == SlotCertainty.Certain
-                ? (ProposalFate.Chosen, default)
-                : await ForceAsync(
-                    views.Partition,
-                    proposal with
-                    {
-                        Ballot = ballot,
-                        AddsParity = false,
-                        ExcludesYounger = views.HasNothingYounger(proposal.Birth),
-                        SpareShards = views.CountSpareShards(winner),
-                    },
-                    ProposalFate.Chosen,
-                    cancellationToken);
+            return await CompleteAsync(attempt, views, without, verdict, ballot, cancellationToken);
         }
 
         if (winner is not null && IsAmendmentOf(proposal, winner.Entry) && views.HighestBirth() <= proposal.Birth)
@@ -203,6 +176,47 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         return verdict.Chosen?.Ballot > proposal.Ballot
             ? (ProposalFate.Dead, default)
             : await SupersedeAsync(proposal, views, winner, ballot, cancellationToken);
+    }
+
+    // The proposal is the winning value.
+    private async ValueTask<(ProposalFate Fate, Ballot Outbid)> CompleteAsync(
+        AcceptRound attempt,
+        ReplicaViews views,
+        PositionSet without,
+        SlotVerdict verdict,
+        Ballot ballot,
+        CancellationToken cancellationToken)
+    {
+        Proposal proposal = attempt.Proposal;
+        ValueGroup winner = verdict.Winner!;
+        if (verdict.Chosen?.Ballot == proposal.Ballot)
+        {
+            return (ProposalFate.Chosen, default);
+        }
+
+        // A younger version may have been acknowledged before this write began. The drives that hold it refused
+        // this proposal. Settling the proposal now would acknowledge a write that no read ever sees as current.
+        if (proposal.IsNewVersion && views.HighestBirth() > proposal.Birth)
+        {
+            return IsChosenByNobody(attempt, without, winner)
+                ? await ForceAsync(views.Partition, proposal.AsRemoval(ballot), ProposalFate.Dead, cancellationToken)
+                : (ProposalFate.Unknown, default);
+        }
+
+        // (2) The coordinator still has the data, so it does not matter how few shards the drives hold.
+        return verdict.Certainty == SlotCertainty.Certain
+            ? (ProposalFate.Chosen, default)
+            : await ForceAsync(
+                views.Partition,
+                proposal with
+                {
+                    Ballot = ballot,
+                    AddsParity = false,
+                    ExcludesYounger = views.HasNothingYounger(proposal.Birth),
+                    SpareShards = views.CountSpareShards(winner),
+                },
+                ProposalFate.Chosen,
+                cancellationToken);
     }
 
     // A proposal that merely lost to a promise is completed, although it was not chosen. Clearing it away would make

@@ -11,6 +11,7 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Recoding;
 using Cairn.Objects.Store;
+using Cairn.Objects.Swaps;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Store;

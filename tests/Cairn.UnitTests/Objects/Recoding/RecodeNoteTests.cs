@@ -1,6 +1,6 @@
 using Cairn.Drives;
 using Cairn.Objects.Changes;
-using Cairn.Objects.Recoding;
+using Cairn.Objects.Swaps;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

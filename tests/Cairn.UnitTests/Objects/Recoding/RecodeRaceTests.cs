@@ -7,7 +7,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Multipart;
-using Cairn.Objects.Recoding;
+using Cairn.Objects.Swaps;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
 using Cairn.UnitTests.Objects.Commit;

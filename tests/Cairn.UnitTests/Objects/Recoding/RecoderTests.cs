@@ -9,6 +9,7 @@ using Cairn.Objects.Locks;
 using Cairn.Objects.Recoding;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
+using Cairn.Objects.Swaps;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
 using Cairn.Primitives.Ids;

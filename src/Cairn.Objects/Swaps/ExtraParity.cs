@@ -8,7 +8,7 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
-namespace Cairn.Objects.Recoding;
+namespace Cairn.Objects.Swaps;
 
 /// <summary>Gives an object or part more parity before it is acknowledged, if drives failed during its write.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 
-namespace Cairn.Objects.Recoding;
+namespace Cairn.Objects.Swaps;
 
 /// <summary>Supplies the stored bytes of one piece to the write that encodes them again.</summary>
 /// <remarks>

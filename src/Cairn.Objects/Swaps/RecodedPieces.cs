@@ -9,7 +9,7 @@ using Cairn.Objects.Versions;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 
-namespace Cairn.Objects.Recoding;
+namespace Cairn.Objects.Swaps;
 
 /// <summary>The pieces of one value in a new erasure code, from their staging until the swap.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Cairn.Objects.Recoding;
+namespace Cairn.Objects.Swaps;
 
 /// <summary>The result of re-encoding one slot.</summary>
 internal enum RecodeVerdict
