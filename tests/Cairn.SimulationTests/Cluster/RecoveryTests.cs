@@ -1,6 +1,7 @@
 using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Recovery;
 using Cairn.TestSupport.Simulation.Stores.Mutations;
+using Xunit;
 
 namespace Cairn.SimulationTests.Cluster;
 

@@ -7,6 +7,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Stores;
 
 /// <summary>A key stays readable if as many drives as writes survive are lost during or right after a write.</summary>
+[Trait("suite", "gate")]
 public sealed class SpareShardTests
 {
     private const string Key = "key";

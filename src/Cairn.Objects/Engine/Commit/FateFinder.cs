@@ -35,6 +35,11 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             return ProposalFate.Dead;
         }
 
+        return await SearchAsync(attempt, cancellationToken);
+    }
+
+    private async ValueTask<ProposalFate> SearchAsync(AcceptRound attempt, CancellationToken cancellationToken)
+    {
         Partition partition = attempt.Partition;
         Proposal proposal = attempt.Proposal;
         Ballot above = attempt.Highest;
