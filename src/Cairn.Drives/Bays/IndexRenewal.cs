@@ -15,7 +15,8 @@ namespace Cairn.Drives.Bays;
 /// (2) They have no value that has been pending since before (1) became true, because only a commit records in the
 /// journals which drives lack a value.
 /// (3) No journal has a line about any of them.
-/// (4) The only drive of a node needs the store's word that other nodes hold all of its entries.
+/// (4) The only drive of a node needs the store's word that other nodes hold all of its entries, and its journal
+/// must name none of their drives.
 /// Failure: a journal line is on every drive that holds the value, so the other journals have the lines that the
 /// damaged drive cannot read. If some data can no longer be healed, the damaged index stays, and an operator decides
 /// what to give up.
@@ -34,7 +35,7 @@ internal sealed class IndexRenewal(DriveId damaged, Func<IReadOnlyList<DriveBay>
         DriveBay[] others = [.. all.Where(bay => bay.Id != damaged)];
         if (others.Length == 0)
         {
-            return all is [{ IsDispensable: { } isDispensable }] && isDispensable(); // (4)
+            return all is [var only] && await IsDispensableAsync(only, cancellationToken); // (4)
         }
 
         if (!others.All(IsWell))
@@ -63,6 +64,19 @@ internal sealed class IndexRenewal(DriveId damaged, Func<IReadOnlyList<DriveBay>
         }
 
         return true;
+    }
+
+    private async ValueTask<bool> IsDispensableAsync(DriveBay only, CancellationToken cancellationToken)
+    {
+        foreach (DriveId other in only.Drive?.Marks.Testify().Remembered.Select(mark => mark.Drive) ?? [])
+        {
+            if (await MayLackAsync(only, other, cancellationToken))
+            {
+                return false;
+            }
+        }
+
+        return only.IsDispensable?.Invoke() == true;
     }
 
     private static bool IsWell(DriveBay bay) =>

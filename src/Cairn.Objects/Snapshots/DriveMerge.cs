@@ -69,6 +69,14 @@ internal sealed class DriveMerge(StoreEngine engine)
             await _restorer.RestoreAsync(partition, late, lacking, stopping);
         }
 
+        // A drive that has retained its shard would commit the value without noticing that the others are lost.
+        if (late.Data.Count > 0
+            && await new LossProbe(engine).FindLossAsync(key, late.ToValue(), stopping) is not null
+            && !await new LostShards(engine).TryRecordAsync(partition, late, stopping))
+        {
+            return false;
+        }
+
         // (2)
         bool? isCopied = await CopyAsync(partition, late, lacking, stopping);
         if (isCopied is null && partition.Quorums.CanWrite(partition.All - closed))

@@ -36,6 +36,9 @@ internal sealed class LedgerClient
 
     public List<LedgerSlot> Slots { get; } = [];
 
+    /// <summary>The keys with a put whose outcome is unknown.</summary>
+    public HashSet<string> InterruptedKeys { get; } = [];
+
     /// <summary>Changes the first key and a share of the others at the same time, through any nodes.</summary>
     public Task ChangeAsync(double share) =>
         Task.WhenAll(Keys.Where((_, number) => number == 0 || _random.Chance(share)).Select(ChangeKeyAsync));
@@ -47,6 +50,11 @@ internal sealed class LedgerClient
         using SimBody body = new(_world, _random, content, breaks: false);
         PutRequest request = new() { Bucket = Bucket, Key = key };
         PutReceipt? receipt = await TryCallAsync(node, store => store.PutAsync(request, body, default));
+        if (receipt is null)
+        {
+            InterruptedKeys.Add(key);
+        }
+
         bool isVersioned = Bucket == ClusterShape.VersionedBucket;
         if (isVersioned && receipt is null)
         {

@@ -29,8 +29,7 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
                 }
             }
 
-            slot.Survivor = Math.Max(0, slot.Writes.FindLastIndex(
-                write => write is { Acknowledged: not null, Content: { } content } && census.IsStored(content)));
+            slot.Survivor = FindSurvivor(slot, census);
             _world.Record("oracle", "finds", Describe(slot, census));
         }
     }
@@ -78,7 +77,7 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
         foreach (LedgerSlot slot in await ReadAllAsync(node))
         {
             ShardCensus census = new(cluster.Disks.Where(disk => disk.IsPresent));
-            bool isInterrupted = slot.Writes[^1].Acknowledged is null;
+            bool isInterrupted = client.InterruptedKeys.Contains(slot.Key);
             bool canRevert = slot.Writes[FindAcknowledged(slot)].Content is not { } content || census.IsStored(content);
             if (Excuse.LossDuringStall.UseIf(hasStalled && isInterrupted && canRevert))
             {
@@ -147,6 +146,25 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
         ObjectResult<VersionPage> page =
             await node.CallAsync(store => store.ListVersionsAsync(query, default).AsTask());
         return page.Value?.Versions ?? throw _world.Fail($"The listing fails {occasion}: {page.Error}.");
+    }
+
+    // A drive that has accepted an acknowledged overwrite may drop the older shard, even if the commit comes later.
+    private static int FindSurvivor(LedgerSlot slot, ShardCensus census)
+    {
+        for (int index = slot.Writes.Count - 1; index > 0; index--)
+        {
+            if (slot.Writes[index] is { Acknowledged: not null, Content: { } content })
+            {
+                if (census.IsStored(content))
+                {
+                    return index;
+                }
+
+                census = new ShardCensus(census.FindDisksWithout(content));
+            }
+        }
+
+        return 0;
     }
 
     private static int FindAcknowledged(LedgerSlot slot) =>

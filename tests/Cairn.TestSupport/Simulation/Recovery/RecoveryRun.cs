@@ -54,7 +54,10 @@ internal sealed class RecoveryRun
         Disasters disasters = new(_cluster, _client, _oracle);
         await disasters.StartAllAsync();
         _world.NeedsOperator = true;
-        _world.ExpectsFailure = failure => failure is HealInterruptedException;
+
+        // These jobs try again, and the run fails if they never succeed.
+        _world.ExpectsFailure = failure => failure is HealInterruptedException
+            || failure.Message.StartsWith("Cannot list the records to check", StringComparison.Ordinal);
         string disaster = await disasters.StrikeAsync();
         if (_cluster.Mutation.ErasesEarly)
         {

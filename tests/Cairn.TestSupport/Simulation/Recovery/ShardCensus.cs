@@ -40,6 +40,13 @@ internal sealed class ShardCensus
     public bool IsStored(Content content) =>
         FindPieces(content).Any(piece => CountStored(piece) >= piece.Code.DataShards);
 
+    /// <summary>Lists the disks that have no entry for these bytes.</summary>
+    public IEnumerable<SimDisk> FindDisksWithout(Content content)
+    {
+        HashSet<DataId> data = [.. FindPieces(content).Select(piece => piece.Id)];
+        return _disks.Where(disk => !ReadValues(disk).Any(value => data.Overlaps(value.Data)));
+    }
+
     public bool HasAllShards(Content content) =>
         FindPieces(content).Any(piece => CountStored(piece) == piece.Code.Total);
 
