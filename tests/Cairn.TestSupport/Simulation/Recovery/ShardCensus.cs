@@ -2,7 +2,6 @@ using Cairn.Drives.Index;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;
-using Cairn.Objects;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
