@@ -40,11 +40,14 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
     public async ValueTask<ObjectResult<RegisterValue?>> RunAsync(CancellationToken cancellationToken)
     {
         TimeProvider time = engine.Environment.Time;
+        long first = time.GetTimestamp();
         for (int attempt = 1; ; attempt++)
         {
             long started = time.GetTimestamp();
             ObjectResult<RegisterValue?>? written = await TryAsync(cancellationToken);
-            if (written is not null || attempt == MostAttempts)
+
+            // Between nearby sites, all attempts can fit into the time that one rival needs for its commit.
+            if (written is not null || (attempt >= MostAttempts && time.GetElapsedTime(first) >= LongestPause))
             {
                 return written ?? ObjectError.Conflict;
             }
