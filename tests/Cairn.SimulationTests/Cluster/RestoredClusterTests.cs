@@ -81,7 +81,7 @@ public sealed class RestoredClusterTests
         await PutAsync("during");
         Assert.Contains("different copies", stray.Store!.Healing.GetOwnDrives()[0].Problem, StringComparison.Ordinal);
         Assert.Null(FindRemedy(stray));
-        Assert.Equal(rows, stray.Disks[0].Tables.Table(IndexFamily.Heads));
+        Assert.Equal(rows.ToArray(), stray.Disks[0].Tables.Table(IndexFamily.Heads).ToArray());
         Swap(stray, original);
         await AwaitWholeAsync();
         Assert.Equal(["before", "during"], await ListAsync());

@@ -21,7 +21,9 @@ public sealed class PlatformTests
         IEnumerable<string> names =
             CairnCommandLine.BuildRoot(NodeCommands.All, []).Subcommands.Select(one => one.Name);
 
-        Assert.Equal(["server", "tables", "inspect", "salvage", "drive", "operator", "dev"], names.Select(Find).OfType<string>());
+        Assert.Equal(
+            ["server", "tables", "inspect", "salvage", "drive", "cluster", "operator", "dev"],
+            names.Select(Find).OfType<string>());
     }
 
     [Theory]

@@ -301,7 +301,9 @@ public sealed class DataStoreTests
         byte[] content = Content(size);
         SetAside(store, key, 2);
         DataPiece piece = await PutAsync(store, key, content, storageClass: StorageClasses.ReducedRedundancy);
-        Assert.Equal(new ErasureCode(3, 3), piece.Code);
+
+        // Four drives hold the piece, and writes survive the loss of two.
+        Assert.Equal(new ErasureCode(2, 4), piece.Code);
         await store.SettleAsync();
         Array.ForEach(store.DrivesOf(key)[..3], drive => drive.IsOffline = true);
         Assert.Equal(content, await GetAsync(store, key, 0, size));
