@@ -21,12 +21,13 @@ internal sealed class VersionRepair(StoreEngine engine, RegisterHealer healer)
     {
         Partition partition = engine.PartitionOf(ticket.Key);
         PositionSet due = await FindDueAsync(partition, ticket, cancellationToken);
+        RegisterEntry? newest = await FindNewestAsync(partition, ticket);
         int repaired = 0;
         bool isWhole = true;
         foreach (DriveReplica drive in partition.Drives.SelectMany(replica => replica.Members))
         {
             if (drive.State is not (DriveState.Online or DriveState.Recovering)
-                || await IsWellAsync(drive, ticket, due.Contains(partition.PositionOf(drive.Drive))))
+                || await IsWellAsync(drive, ticket, newest, due.Contains(partition.PositionOf(drive.Drive))))
             {
                 continue;
             }
@@ -62,12 +63,27 @@ internal sealed class VersionRepair(StoreEngine engine, RegisterHealer healer)
         return view.IsOk ? view.Value.Entries.FirstOrDefault(held => held.Slot == ticket.Slot && held.IsCommitted) : null;
     }
 
+    private static async ValueTask<RegisterEntry?> FindNewestAsync(Partition partition, RepairTicket ticket)
+    {
+        RegisterEntry?[] entries = await Task.WhenAll(partition.Drives.SelectMany(replica => replica.Members)
+            .Where(drive => drive.State is DriveState.Online or DriveState.Recovering)
+            .Select(drive => FindCommittedAsync(drive, ticket).AsTask()));
+        return entries.OfType<RegisterEntry>().MaxBy(entry => entry.Ballot);
+    }
+
     // (1)
-    private static async ValueTask<bool> IsWellAsync(DriveReplica drive, RepairTicket ticket, bool isDue)
+    private static async ValueTask<bool> IsWellAsync(
+        DriveReplica drive, RepairTicket ticket, RegisterEntry? newest, bool isDue)
     {
         if (await FindCommittedAsync(drive, ticket) is not { } entry)
         {
             return !isDue && !await DuePositions.HasRecordAsync(drive, ticket.Key, ticket.Slot);
+        }
+
+        // A drive that has missed an overwrite holds an intact value, but not the current one.
+        if (isDue && newest is not null && entry.Ballot < newest.Ballot && !entry.Data.SequenceEqual(newest.Data))
+        {
+            return false;
         }
 
         foreach (DataId data in entry.Data)
