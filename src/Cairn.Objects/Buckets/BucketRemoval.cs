@@ -33,6 +33,8 @@ internal sealed class BucketRemoval(
     VacancyCheck vacancy,
     UploadRemover uploads)
 {
+    private const int MaxAttempts = 3;
+
     private readonly KeyedLock _deletions = new();
 
     public async ValueTask<ObjectError> DeleteAsync(BucketRef bucket, CancellationToken cancellationToken)
@@ -57,9 +59,21 @@ internal sealed class BucketRemoval(
         }
 
         // From here on nothing is cancelled: a caller who hangs up must not leave a bucket half deleted.
-        ObjectResult<BucketRecord> begun = await catalog.BeginDeletionAsync( // (2)
-            name, id, mayBegin: true, CancellationToken.None);
-        return begun.IsOk ? await FinishAsync(name, begun.Value) : begun.Error;
+        // A node that has just started takes over every deletion that it finds, which must not fail this request.
+        ObjectError outcome = ObjectError.Conflict;
+        for (int attempt = 0; attempt < MaxAttempts && outcome == ObjectError.Conflict; attempt++)
+        {
+            ObjectResult<BucketRecord> begun = await catalog.BeginDeletionAsync( // (2)
+                name, id, mayBegin: true, CancellationToken.None);
+            if (attempt > 0 && begun.Error == ObjectError.NoSuchBucket)
+            {
+                return ObjectError.None;
+            }
+
+            outcome = begun.IsOk ? await FinishAsync(name, begun.Value) : begun.Error;
+        }
+
+        return outcome;
     }
 
     /// <summary>Ends a deletion that was begun and left; waits for one that goes on in this process.</summary>

@@ -77,6 +77,35 @@ public sealed class BucketRaceTests
         },
         seed: 1);
 
+    [Fact]
+    public void Deletion_that_another_node_has_taken_over_succeeds() => StoreFixture.RunSeed(
+        async fixture =>
+        {
+            await fixture.SettleAsync();
+            Task<ObjectError> first = await StallAfterClosingAsync(fixture.Store, fixture.Drives);
+            Task<ObjectError> second = await StallAfterClosingAsync(fixture.OtherStore, fixture.OtherDrives);
+
+            Array.ForEach(fixture.Drives, drive => drive.Release());
+            Assert.Equal(ObjectError.None, await first);
+            Array.ForEach(fixture.OtherDrives, drive => drive.Release());
+            Assert.Equal(ObjectError.None, await second);
+
+            async Task<Task<ObjectError>> StallAfterClosingAsync(ObjectStore store, FaultyDrive[] drives)
+            {
+                int orders = 0;
+                foreach (FaultyDrive drive in drives)
+                {
+                    drive.LoseAnswer = called => HangAll(called == "SetBucketGate" && ++orders == 4, drives);
+                }
+
+                Task<ObjectError> deletion = store.DeleteBucketAsync(StoreFixture.Bucket, default).AsTask();
+                await fixture.DelayAsync(TimeSpan.FromMilliseconds(200));
+                Assert.Equal(4, orders);
+                return deletion;
+            }
+        },
+        seed: 1);
+
     private static bool HangAll(bool isTime, FaultyDrive[] drives)
     {
         if (isTime)
