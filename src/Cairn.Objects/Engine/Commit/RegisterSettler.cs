@@ -24,6 +24,14 @@ internal sealed class RegisterSettler(StoreEngine engine)
     // This many entries are enough to get past a handful of removed versions in one call.
     private const int DeepLimit = 64;
 
+    // Most conflicts end within this many attempts, so these keep the short backoff.
+    private const int QuickAttempts = 4;
+
+    // A competitor needs up to three rounds to settle a register, whereas an attempt that is outbid may take only one.
+    private const int AttemptsPerPause = 4;
+
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
+
     private readonly ShardRestorer _restorer = new(engine);
 
     /// <remarks>
@@ -34,9 +42,10 @@ internal sealed class RegisterSettler(StoreEngine engine)
         RegisterKey key, VersionId? slot, CancellationToken cancellationToken, bool awaitsCommits = false)
     {
         Partition partition = engine.PartitionOf(key);
+        long began = engine.Environment.Time.GetTimestamp();
         for (int attempt = 0; attempt < engine.Options.MaxAttempts; attempt++)
         {
-            await PauseAsync(attempt, cancellationToken);
+            await PauseAsync(attempt, began, cancellationToken);
 
             // (1)
             PrepareRound round = new(partition, key, engine.Clock.Next(), slot, engine);
@@ -114,9 +123,10 @@ internal sealed class RegisterSettler(StoreEngine engine)
     {
         Partition partition = engine.PartitionOf(key);
         VersionId due = slot;
+        long began = engine.Environment.Time.GetTimestamp();
         for (int attempt = 0; attempt < engine.Options.MaxAttempts; attempt++)
         {
-            await PauseAsync(attempt, cancellationToken);
+            await PauseAsync(attempt, began, cancellationToken);
             PrepareRound round = new(partition, key, engine.Clock.Next(), due, engine);
             round.Start();
             await round.WaitAsync(cancellationToken);
@@ -217,19 +227,14 @@ internal sealed class RegisterSettler(StoreEngine engine)
     {
         CommitInvariants.CheckPromises(views);
         Proposal proposal = views.ToProposal(group, ballot);
-        AcceptRound round = await ProposeAsync(views.Partition, proposal, cancellationToken, canRestoreShards: true);
-        if (round.IsChosen || round.LackingShards.IsEmpty)
-        {
-            return round;
-        }
-
-        RestoredShards restored = await _restorer.RestoreAsync(
-            views.Partition, proposal, round.LackingShards, cancellationToken);
+        AcceptRound round;
+        RestoredShards restored;
+        int attempt = 0;
 
         // Healing may be writing the same shards. The drives then accept the value once it has finished.
-        for (int attempt = 1; attempt < engine.Options.MaxAttempts && IsBlocked(round, restored); attempt++)
+        do
         {
-            await PauseAsync(attempt, cancellationToken);
+            await PauseAsync(attempt++, cancellationToken);
             round = await ProposeAsync(views.Partition, proposal, cancellationToken, canRestoreShards: true);
             if (round.IsChosen || round.LackingShards.IsEmpty)
             {
@@ -238,6 +243,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
 
             restored = await _restorer.RestoreAsync(views.Partition, proposal, round.LackingShards, cancellationToken);
         }
+        while (attempt < engine.Options.MaxAttempts && IsBlocked(round, restored));
 
         return await ProposeAsync(
             views.Partition,
@@ -281,7 +287,23 @@ internal sealed class RegisterSettler(StoreEngine engine)
     /// Backs off so that a competing coordinator can finish. The delay grows with the attempts, and is random so that
     /// the two do not retry in step.
     /// </summary>
-    public async ValueTask PauseAsync(int attempt, CancellationToken cancellationToken)
+    public ValueTask PauseAsync(int attempt, CancellationToken cancellationToken) =>
+        PauseAsync(attempt, engine.Options.RetryPause, cancellationToken);
+
+    // Slow drives delay the competitor too, so the backoff grows with the time that the attempts have taken.
+    private ValueTask PauseAsync(int attempt, long began, CancellationToken cancellationToken)
+    {
+        TimeSpan limit = engine.Options.RetryPause;
+        if (attempt >= QuickAttempts)
+        {
+            TimeSpan needed = engine.Environment.Time.GetElapsedTime(began) * AttemptsPerPause / attempt;
+            limit = TimeSpan.FromTicks(Math.Max(limit.Ticks, Math.Min(needed.Ticks, MaxPause.Ticks)));
+        }
+
+        return PauseAsync(attempt, limit, cancellationToken);
+    }
+
+    private async ValueTask PauseAsync(int attempt, TimeSpan limit, CancellationToken cancellationToken)
     {
         if (attempt <= 0)
         {
@@ -289,7 +311,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
         }
 
         double fraction = (engine.Environment.Entropy.NextUInt64() >> 11) / (double)(1UL << 53);
-        TimeSpan pause = engine.Options.RetryPause * (fraction * Math.Min(attempt, 8) / 8);
+        TimeSpan pause = limit * (fraction * Math.Min(attempt, 8) / 8);
         await Task.Delay(pause, engine.Environment.Time, cancellationToken);
     }
 

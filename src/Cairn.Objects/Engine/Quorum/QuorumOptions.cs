@@ -14,6 +14,7 @@ public sealed record QuorumOptions
 
     /// <summary>
     /// The maximum backoff between two attempts on a contended register. The actual delay is random and shorter.
+    /// A coordinator that keeps failing to settle a register on slow drives waits longer.
     /// </summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromMilliseconds(20);
 
