@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Cairn.SystemTests.Chaos;
 
-/// <summary>Inflicts the selected faults in passes. Each pass has every fault once, in a random order.</summary>
+/// <summary>Inflicts the faults of one weight in passes. Each pass has every fault once, in a random order.</summary>
 /// <remarks>
 /// Invariants: at most two nodes have a fault at a time, unless a single fault affects the whole cluster. At most one
 /// node lacks acknowledged data. A fault that the verdict must report begins in a healthy store and has no second fault
@@ -16,10 +16,10 @@ internal sealed class ChaosNemesis(
     private readonly ChaosFault[] _lightFaults = [.. faults.Where(fault => fault.Weight == FaultWeight.Light)];
 
     /// <summary>Runs one whole pass, continues until the time is up, and waits until the store is healthy.</summary>
-    public async Task RunAsync(TimeSpan minLength, CancellationToken cancellationToken)
+    public async Task RunAsync(FaultWeight weight, TimeSpan minLength, CancellationToken cancellationToken)
     {
         var clock = Stopwatch.StartNew();
-        ChaosFault[] order = [.. faults];
+        ChaosFault[] order = [.. faults.Where(fault => fault.Weight == weight)];
         bool needsCalm = false;
         for (int round = 0; round < order.Length || clock.Elapsed < minLength; round++)
         {

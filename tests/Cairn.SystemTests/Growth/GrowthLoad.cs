@@ -11,7 +11,7 @@ namespace Cairn.SystemTests.Growth;
 /// <remarks>
 /// Invariants: nothing is retried. A request may fail only if the test ended its node before the response arrived.
 /// Each key has one writer, and all clients read it. Writers do not race here, because the outcome of the losing write
-/// may be unknown while a drive is slow or offline, even in a store at rest. ChaosTests covers such races.
+/// may be unknown while a drive is slow or offline, even in a store at rest. ChaosRun covers such races.
 /// </remarks>
 internal sealed class GrowthLoad(GrowingStore store, ChaosHistory history) : IAsyncDisposable
 {

@@ -7,11 +7,10 @@ namespace Cairn.SystemTests.Chaos;
 /// <summary>Real processes under faults: no response may contradict another, and the verdict must be true.</summary>
 /// <remarks>
 /// Failure: the history and the nodes' logs are kept in artifacts/system-tests.
-/// See: "The same checker on real processes" in docs/internals/testing.md, which lists the faults and the variables.
+/// See: docs/internals/testing.md, which lists the faults and the variables.
 /// </remarks>
-[Collection(AloneGroup.Name)]
-[Trait("suite", "soak")]
-public sealed class ChaosTests
+/// <param name="weight">Selects the faults of this run. Light faults also accompany the others.</param>
+internal sealed class ChaosRun(FaultWeight weight)
 {
     private const int Clients = 6;
 
@@ -24,12 +23,12 @@ public sealed class ChaosTests
     private readonly ChaosHistory _history = new();
     private readonly ChaosContents _contents = new();
 
-    [Fact]
-    public async Task Four_nodes_act_as_one_store_under_faults_and_survive_what_their_verdict_claims()
+    public async Task RunAsync()
     {
         Assert.SkipWhen(NodeNetwork.WhyNot() is not null, NodeNetwork.WhyNot() ?? "");
+        Assert.SkipUnless(_options.Faults.Any(fault => fault.Weight == weight), "No such fault is selected.");
         _history.Remark($"Seed {_options.Seed}");
-        bool hasOwnClocks = _options.Faults.Any(fault => fault.IsNamed("clock"));
+        bool hasOwnClocks = _options.Faults.Any(fault => fault.Weight == weight && fault.IsNamed("clock"));
         await using ChaosCluster cluster = await ChaosCluster.LaunchAsync(hasOwnClocks);
         var verdicts = new ChaosVerdicts(cluster, _history);
         try
@@ -64,7 +63,7 @@ public sealed class ChaosTests
         var clock = Stopwatch.StartNew();
         using var stop = new CancellationTokenSource();
         var nemesis = new ChaosNemesis(cluster, verdicts, _history, _options.Faults, _options.Seed);
-        List<Task> tasks = [nemesis.RunAsync(_options.MinLength, stop.Token)];
+        List<Task> tasks = [nemesis.RunAsync(weight, _options.MinLength, stop.Token)];
         for (int number = 1; number <= Clients; number++)
         {
             tasks.Add(CreateClient(cluster, $"client {number}", number).RunAsync(_options.MaxPauseMs, stop.Token));
