@@ -92,6 +92,9 @@ public sealed class DriveBay : IDrive
     /// <remarks>It is null until a store uses the bay.</remarks>
     public Func<bool>? IsDispensable { get; set; }
 
+    /// <summary>Like <see cref="IsDispensable"/>, but asks the other drives instead of using their last states.</summary>
+    public Func<CancellationToken, ValueTask<bool>>? ConfirmDispensableAsync { get; set; }
+
     /// <summary>
     /// True if the drive's index is damaged. It is recreated as soon as all other drives are healthy and healed.
     /// </summary>
@@ -376,7 +379,15 @@ public sealed class DriveBay : IDrive
     // (4)
     private async ValueTask RenewIndexAsync()
     {
+        bool wasOpen = Drive is not null;
         await UnmountAsync($"The index of the drive at {Name} is damaged and is being recreated.");
+
+        // The drive is closed before the others are asked, so two nodes cannot both rely on the other's index.
+        if (wasOpen && ConfirmDispensableAsync is { } confirmAsync && !await confirmAsync(_closing.Token))
+        {
+            return;
+        }
+
         try
         {
             await _parts.RenewIndexAsync();

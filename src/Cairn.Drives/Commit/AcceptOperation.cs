@@ -152,6 +152,12 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         }
 
         ShardRow shard = ShardRow.Decode(key, row);
+        if (isOffered && shard is { IsInline: true, Referrers.Count: 0 })
+        {
+            // A retained shard may belong to another position, whereas the offered one is known to be right.
+            return PutRow(scope, key, data, isOffered);
+        }
+
         if (!shard.IsReferredBy(Referrer))
         {
             scope.Put(IndexFamily.Shards, key, shard.With(Referrer).Encode(key));

@@ -256,20 +256,11 @@ public sealed class LocalDrive : IDrive
 
     /// <summary>Frees all retained shards but the needed ones, and returns whether the retention has ended.</summary>
     public ValueTask<DriveResult<bool>> FreeRetainedAsync(IReadOnlySet<DataId> needed, CancellationToken stopping) =>
-        UseAsync(
-            async () =>
-            {
-                using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, stopping);
-                try
-                {
-                    return await _retained.FreeAsync(needed, stop.Token);
-                }
-                catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
-                {
-                    return false;
-                }
-            },
-            stopping);
+        UseUntilClosedAsync(stop => _retained.FreeAsync(needed, stop), stopping);
+
+    /// <summary>Removes the shard files that have no row, and returns their number.</summary>
+    public ValueTask<DriveResult<int>> SweepOrphansAsync(CancellationToken stopping) => UseUntilClosedAsync(
+        async stop => await OrphanSweep.RunAsync(_parts.Index, _parts.Files, _files, kept: null, stop), stopping);
 
     /// <summary>
     /// Reads a document that a higher layer stored on this drive. Returns null if there is none with that name.
@@ -355,6 +346,27 @@ public sealed class LocalDrive : IDrive
             if (hasRow is { IsOk: true, Value: false } && State == DriveState.Online && !IsRetaining)
             {
                 _ = await DropShardToItsEndAsync(claim.Data);
+            }
+        }
+    }
+
+    // Work that takes long must not keep the drive from closing.
+    private async ValueTask<DriveResult<T>> UseUntilClosedAsync<T>(
+        Func<CancellationToken, ValueTask<T>> work, CancellationToken stopping)
+    {
+        DriveResult<DriveResult<T>> used = await UseAsync(RunAsync, stopping);
+        return used.IsOk ? used.Value : used.Fault;
+
+        async ValueTask<DriveResult<T>> RunAsync()
+        {
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, stopping);
+            try
+            {
+                return await work(stop.Token);
+            }
+            catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
+            {
+                return DriveFault.Offline;
             }
         }
     }

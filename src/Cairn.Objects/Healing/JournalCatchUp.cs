@@ -129,16 +129,9 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
             return true;
         }
 
-        // Several journals tell of the same write.
-        if (!isDamage && await RegisterHealer.HoldsAsync(
-            partition.MemberAt(position, target), missed.Key, missed.Slot, missed.Ballot))
-        {
-            return true;
-        }
-
         HealOutcome outcome = isDamage
             ? await healer.HealRegisterAsync(missed.Key, target, cancellationToken)
-            : await healer.HealSlotAsync(missed.Key, missed.Slot, target, cancellationToken);
+            : await HealWriteAsync(healer, missed, partition.MemberAt(position, target), cancellationToken);
         progress.Count(missed.Key, outcome);
         if (isDamage && outcome.Verdict == HealVerdict.Healed)
         {
@@ -146,5 +139,21 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
         }
 
         return outcome.IsWhole;
+    }
+
+    private static async ValueTask<HealOutcome> HealWriteAsync(
+        RegisterHealer healer, MissedWrite missed, DriveReplica drive, CancellationToken cancellationToken)
+    {
+        // Several journals have a line for the same write.
+        if (await HoldsAsync())
+        {
+            return new HealOutcome(HealVerdict.Nothing);
+        }
+
+        // A client that overwrites the key defeats the attempt, but its own write may have healed the drive.
+        HealOutcome outcome = await healer.HealSlotAsync(missed.Key, missed.Slot, drive.Drive, cancellationToken);
+        return !outcome.IsWhole && await HoldsAsync() ? new HealOutcome(HealVerdict.Nothing) : outcome;
+
+        ValueTask<bool> HoldsAsync() => RegisterHealer.HoldsAsync(drive, missed.Key, missed.Slot, missed.Ballot);
     }
 }

@@ -85,7 +85,10 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
         ReplicaViews? views = await ReadOthersAsync(partition, key, slot, target, cancellationToken);
         if (views is null)
         {
-            return new HealOutcome(HealVerdict.Unavailable);
+            // Another drive may have lost this row, and its repair may wait for the target. The target then votes too.
+            return partition.Drives.All(drive => drive.State == DriveState.Online)
+                ? await HealOpenAsync(key, slot, target, cancellationToken)
+                : new HealOutcome(HealVerdict.Unavailable);
         }
 
         SlotVerdict verdict = views.Judge(slot);
@@ -247,10 +250,15 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
     {
         int position = partition.PositionOf(target);
         DriveReplica drive = partition.MemberAt(position, target);
-        DriveResult<AcceptReply> reply = await ChangeAsync(() => drive.AcceptAsync(chosen.RequestFor(position)));
-        if (reply.Fault != DriveFault.NotFound)
+
+        // After a layout change, a retained inline shard may belong to another position. A computed one replaces it.
+        if (!partition.Layout.Progress.HasBegun || !target.IsRetaining() || chosen.Data.Count == 0)
         {
-            return reply;
+            DriveResult<AcceptReply> reply = await ChangeAsync(() => drive.AcceptAsync(chosen.RequestFor(position)));
+            if (reply.Fault != DriveFault.NotFound)
+            {
+                return reply;
+            }
         }
 
         RestoredShards restored = await SupplyAsync(partition, chosen, PositionSet.Of(position), cancellationToken);

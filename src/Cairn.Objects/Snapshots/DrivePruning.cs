@@ -6,6 +6,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
 
@@ -32,6 +33,9 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
 
     private readonly DriveHandle _target = engine.HandleOf(drive.Id);
 
+    // The position that the drive had in each partition at the time of the snapshot, as far as its entries show it.
+    private readonly int[] _formerPositions = [.. Enumerable.Repeat(-1, StoreLayout.PartitionCount)];
+
     /// <exception cref="HealInterruptedException">The drive failed, or too few others responded.</exception>
     public async ValueTask RunAsync(Job job, CancellationToken stopping)
     {
@@ -54,8 +58,17 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
             Demand(await drive.ClearNotesAsync([.. notes.Select(note => note.Ballot)], stopping));
         }
 
+        // The drive never accepted a file without a row, so nothing says to which position such a file belongs.
+        if (MayHaveMoved())
+        {
+            Demand(await drive.SweepOrphansAsync(stopping));
+        }
+
         Demand(await drive.Marks.EndPruningAsync());
     }
+
+    private bool MayHaveMoved() => engine.Layout.Progress.HasBegun
+        && engine.Partitions.Any(partition => partition.PositionOf(_target) != _formerPositions[partition.Index]);
 
     private async Task PruneAsync(RegisterKey key, RegisterEntry entry, CancellationToken stopping)
     {
@@ -63,6 +76,7 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
 
         // A shard does not record its position, so one of a former position would be read as the wrong shard.
         bool isInPlace = engine.PartitionOf(key).PositionOf(_target) == entry.ShardIndex;
+        _formerPositions[StoreLayout.PartitionOf(key)] = entry.ShardIndex;
         if (!isInPlace || !await IsNeededAsync(views, entry, stopping))
         {
             Demand(await drive.PruneAsync(key, entry, keepsShards: isInPlace));

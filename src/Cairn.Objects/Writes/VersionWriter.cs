@@ -89,7 +89,7 @@ internal sealed class VersionWriter(
             : request.Quota.IsSet ? await PutWithinQuotaAsync(bucket.Value, register, request, encryption, staged.Value)
             : await PutAsync(bucket.Value, register, request, encryption, staged.Value);
 
-        // With an unknown outcome the data may be a version's by now; if not, the next start of the drives sweeps it.
+        // With an unknown outcome a version may refer to the data. If none does, the drives free it later.
         if (put.Error is not (ObjectError.None or ObjectError.OutcomeUnknown))
         {
             await data.DiscardAsync(staged.Value);

@@ -103,6 +103,21 @@ internal sealed class SimDriveSet
         }
     }
 
+    /// <summary>Returns the readable inline shards of a disk as rows that no entry refers to.</summary>
+    public static IndexBatch RetainInlineShards(SimDisk disk)
+    {
+        IndexBatch inline = new();
+        foreach (IndexRow row in disk.Tables.Table(IndexFamily.Shards))
+        {
+            if (!row.IsRotten && RetainedShards.ToRetainedRow(row.Key, row.Value) is { } retained)
+            {
+                inline.Put(IndexFamily.Shards, row.Key, retained);
+            }
+        }
+
+        return inline;
+    }
+
     /// <summary>New drives are part of a store now, and it does without those that were left out.</summary>
     public async ValueTask SettleAsync()
     {
@@ -180,15 +195,7 @@ internal sealed class SimDriveSet
             throw new DriveIoException(DriveFault.Offline, refusal);
         }
 
-        IndexBatch inline = new();
-        foreach (IndexRow row in disk.Tables.Table(IndexFamily.Shards))
-        {
-            if (!row.IsRotten && RetainedShards.ToRetainedRow(row.Key, row.Value) is { } retained)
-            {
-                inline.Put(IndexFamily.Shards, row.Key, retained);
-            }
-        }
-
+        IndexBatch inline = RetainInlineShards(disk);
         disk.Tables.Clear();
         disk.Tables.Apply(inline.Changes);
         disk.World.Record(disk.Name, "index begun anew");

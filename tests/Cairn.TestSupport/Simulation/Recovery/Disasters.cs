@@ -20,6 +20,9 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
     // The disks that do not know the present, with the time of their state.
     private readonly Dictionary<SimDisk, TimeSpan> _outdated = [];
 
+    /// <summary>The disaster has flipped bits, which the store notices only when it reads them.</summary>
+    public bool HasRot { get; private set; }
+
     /// <summary>Starts the nodes that are down, and waits until the cluster is healthy.</summary>
     public async Task StartAllAsync()
     {
@@ -228,11 +231,13 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
     {
         if (_random.Chance(chance))
         {
+            HasRot = true;
             _damage.RotShards();
         }
 
         if (_random.Chance(chance / 4))
         {
+            HasRot = true;
             _damage.RotIndex();
         }
     }

@@ -70,12 +70,12 @@ internal sealed class RecoveryRun
             node.Start();
         }
 
-        _outcomes.Count(disaster, await RecoverAsync(disaster));
+        _outcomes.Count(disaster, await RecoverAsync(disaster, disasters.HasRot));
         _outcomes.Count("code", _shape.ToString());
         _oracle.CheckShards();
     }
 
-    private async Task<string> RecoverAsync(string disaster)
+    private async Task<string> RecoverAsync(string disaster, bool hasRot)
     {
         TimeSpan end = _world.Now + Timeout;
         int crashes = _random.PickWeighted([3, 1]);
@@ -107,7 +107,7 @@ internal sealed class RecoveryRun
                 return "ends with salvage";
             }
 
-            if (!hasActed && await _operator.IsSatisfiedAsync(node))
+            if (!hasActed && await _operator.IsSatisfiedAsync(node, hasRot))
             {
                 await _oracle.CheckEndAsync(node, _operator.Lost);
                 if (!await _client.TryPutAsync(node, _random.Pick(_client.Keys)))

@@ -27,6 +27,7 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
     private readonly bool _resolvesLosses = SimRandom.Named(cluster.World.Seed, "losses").Chance(0.7);
     private Offer? _earlier;
     private int _commands;
+    private bool _hasLosses;
 
     /// <summary>The store has said that it cannot be re-formed, and has named <c>cairn salvage</c>.</summary>
     public bool IsSentToSalvage { get; private set; }
@@ -58,25 +59,30 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
         return true;
     }
 
-    /// <summary>Whether the store is healthy apart from its listed losses, even after a check of all shards.</summary>
-    /// <remarks>The check stands in for the scrub, which would take weeks to find rot.</remarks>
-    public async Task<bool> IsSatisfiedAsync(SimNode node)
+    /// <summary>Whether the store calls itself healthy, apart from its listed losses.</summary>
+    /// <remarks>
+    /// After rot, a check of all shards stands in for the scrub, which would take weeks. After a loss, it stands in for
+    /// the verdict, which stays unhealthy. In all other cases, the verdict must be true by itself.
+    /// </remarks>
+    public async Task<bool> IsSatisfiedAsync(SimNode node, bool hasRot)
     {
-        if (!IsCalm())
+        bool needsCheck = hasRot || _hasLosses;
+        if (!IsCalm() || (needsCheck && !await TryCheckAsync()) || (await ReadOffersAsync()).Count > 0 || !IsCalm())
         {
             return false;
         }
 
+        return (await ListLossesAsync(node)).Count > 0 ? needsCheck : (await node.ReadSafetyAsync()).IsComplete;
+    }
+
+    private async Task<bool> TryCheckAsync()
+    {
         CheckRequest request = new() { Id = $"check {++_commands}", Verifies = true };
         _world.Record("operator", "runs", "cairn admin heal --verify");
         await Task.WhenAll(cluster.Nodes.Select(
             each => each.CallAsync(store => Task.FromResult(store.Healing.StartCheck(request)))));
-        bool hasEnded = await cluster.TryAwaitAsync(
+        return await cluster.TryAwaitAsync(
             () => cluster.Nodes.All(each => each.Store?.Healing.GetCheck() is { IsRunning: false }), CheckTimeout);
-        return hasEnded
-            && (await ReadOffersAsync()).Count == 0
-            && IsCalm()
-            && ((await ListLossesAsync(node)).Count > 0 || (await node.ReadSafetyAsync()).IsComplete);
     }
 
     private bool IsCalm() => cluster.Nodes.All(node => node.IsUp && node.Bays.All(bay => bay is
@@ -112,6 +118,7 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
     private async Task<IReadOnlyList<LostVersion>> ListLossesAsync(SimNode node)
     {
         LostPage page = await node.CallAsync(store => store.Lost.ListAsync(null, MaxListed, default));
+        _hasLosses = page.Versions.Count > 0;
         Lost = [.. page.Versions.SelectMany(FindSlots)];
         foreach (LedgerSlot slot in Lost.Where(slot => !slot.WasListedAsLost))
         {
