@@ -13,6 +13,9 @@ namespace Cairn.Cluster.Agreement;
 /// </remarks>
 public sealed class AgreementAcceptor(IAcceptorStore store)
 {
+    // The node has accepted a document, but no longer knows which. This keeps empty nodes from forming a new store.
+    private static readonly AcceptorState Forgotten = AcceptorState.Empty with { Accepted = Ballot.Zero.Next };
+
     private readonly AsyncLock _gate = new();
     private AcceptorState? _state;
 
@@ -24,7 +27,8 @@ public sealed class AgreementAcceptor(IAcceptorStore store)
         AcceptorState? state = _state ??= await store.LoadAsync(cancellationToken);
         if (state is null)
         {
-            return new AgreementReply(AcceptorVote.Blank, AcceptorState.Empty);
+            bool hasServed = await store.HasServedAsync(cancellationToken);
+            return new AgreementReply(AcceptorVote.Blank, hasServed ? Forgotten : AcceptorState.Empty);
         }
 
         if (state.Document.Version > 0

@@ -220,10 +220,23 @@ internal sealed class BatchScope(
         if (rest.Referrers.Count != 0 || isRetained)
         {
             Put(IndexFamily.Shards, key, rest.Encode(key));
+            if (rest.Referrers.Count == 0)
+            {
+                BeginRetention();
+            }
+
             return;
         }
 
         Drop(key, data, hasFile: !shard.IsInline);
+    }
+
+    /// <summary>Makes the drive keep its shards without an entry until the store has found them unneeded.</summary>
+    public void BeginRetention()
+    {
+        standing.IsRetaining = true;
+        standing.Retentions++;
+        Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
     }
 
     /// <summary>Removes the row of a shard. Its file is removed once that is durable.</summary>

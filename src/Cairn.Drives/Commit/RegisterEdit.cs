@@ -91,6 +91,9 @@ internal sealed class RegisterEdit
     public async ValueTask RemoveAsync(StoredEntry entry, bool keepsShards = false)
     {
         _entries.Remove(entry);
+
+        // A failed attempt to keep a value must not take the retained shard with it that the next attempt needs.
+        keepsShards |= !entry.IsCommitted && Key.Space == RegisterSpace.Fallbacks;
         ShardReferrer referrer = new(Key, entry.Slot);
         foreach (DataId data in entry.Value.Data)
         {

@@ -54,6 +54,9 @@ public sealed class LocalDrive : IDrive
     /// <summary>True while the drive keeps shards that none of its entries refers to.</summary>
     public bool IsRetaining => _standing.IsRetaining;
 
+    /// <inheritdoc cref="DriveStanding.Retentions"/>
+    public int Retentions => _standing.Retentions;
+
     public DriveId Id => _standing.Id;
 
     public DriveState State => _standing.State;
@@ -255,8 +258,9 @@ public sealed class LocalDrive : IDrive
         UseAsync(() => _retained.ContainsAsync(data), cancellationToken);
 
     /// <summary>Frees all retained shards but the needed ones, and returns whether the retention has ended.</summary>
-    public ValueTask<DriveResult<bool>> FreeRetainedAsync(IReadOnlySet<DataId> needed, CancellationToken stopping) =>
-        UseUntilClosedAsync(stop => _retained.FreeAsync(needed, stop), stopping);
+    public ValueTask<DriveResult<bool>> FreeRetainedAsync(
+        IReadOnlySet<DataId> needed, int retentions, CancellationToken stopping) =>
+        UseUntilClosedAsync(stop => _retained.FreeAsync(needed, retentions, stop), stopping);
 
     /// <summary>Removes the shard files that have no row, and returns their number.</summary>
     public ValueTask<DriveResult<int>> SweepOrphansAsync(CancellationToken stopping) => UseUntilClosedAsync(

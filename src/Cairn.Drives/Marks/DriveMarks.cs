@@ -171,7 +171,7 @@ public sealed class DriveMarks
                 _suspicion = null;
                 scope.Put(IndexFamily.System, MarkRow.RestoredKey, MarkRow.Encode(MarkRow.RestoredKey, proof));
                 scope.Delete(IndexFamily.System, MarkRow.SuspicionKey);
-                BeginRetention(scope);
+                scope.BeginRetention();
                 SetVoting(scope, false);
             }
         });
@@ -206,7 +206,7 @@ public sealed class DriveMarks
 
             _isAccepted = true;
             scope.Put(IndexFamily.System, MarkRow.AcceptedKey, SystemRow.EncodeMark(MarkRow.AcceptedKey));
-            BeginRetention(scope);
+            scope.BeginRetention();
             SetVoting(scope, true);
             BeginHistory(scope, latest: 0);
         });
@@ -286,12 +286,6 @@ public sealed class DriveMarks
         {
             await _checked.Task;
         }
-    }
-
-    private void BeginRetention(BatchScope scope)
-    {
-        _standing.IsRetaining = true;
-        scope.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
     }
 
     // Declares the drive's contents valid as they are, so that no remembered mark contradicts them.

@@ -67,6 +67,9 @@ internal sealed class DriveStanding
         set => _isRetaining = value;
     }
 
+    /// <summary>How often the drive has begun to retain further shards since it was opened.</summary>
+    public int Retentions { get; set; }
+
     /// <summary>
     /// True if the drive was not closed cleanly, so that sealed shards without a referrer may remain.
     /// </summary>

@@ -69,8 +69,14 @@ internal sealed class RetainedShards(
     }
 
     /// <summary>Frees the retained shards that are not needed. If none is needed, the retention ends.</summary>
+    /// <param name="needed">The retained shards that a drive still refers to.</param>
+    /// <param name="retentions">
+    /// The drive's count from before that search. If it has changed, the search may have missed a shard.
+    /// </param>
+    /// <param name="cancellationToken">After cancellation, some shards may have been freed.</param>
     /// <returns>Whether the retention has ended.</returns>
-    public async ValueTask<bool> FreeAsync(IReadOnlySet<DataId> needed, CancellationToken cancellationToken)
+    public async ValueTask<bool> FreeAsync(
+        IReadOnlySet<DataId> needed, int retentions, CancellationToken cancellationToken)
     {
         byte[] after = [];
         while (await IndexPage.ReadAsync(parts.Index, IndexFamily.Shards, after, PageRows, PageBytes) is [_, ..] rows)
@@ -78,7 +84,9 @@ internal sealed class RetainedShards(
             cancellationToken.ThrowIfCancellationRequested();
             IEnumerable<DataId> retained =
                 rows.Where(row => IsUnreferenced(row.Key, row.Row)).Select(row => DataId.Read(row.Key));
-            await ChangeAsync(scope => DropAsync(scope, retained.Where(data => !needed.Contains(data))));
+            await ChangeAsync(scope => standing.Retentions == retentions
+                ? DropAsync(scope, retained.Where(data => !needed.Contains(data)))
+                : ValueTask.CompletedTask);
             after = rows[^1].Key;
         }
 
@@ -90,11 +98,15 @@ internal sealed class RetainedShards(
 
         await ChangeAsync(scope =>
         {
-            scope.Delete(IndexFamily.System, SystemRow.RetainingKey);
-            standing.IsRetaining = false;
+            if (standing.Retentions == retentions)
+            {
+                scope.Delete(IndexFamily.System, SystemRow.RetainingKey);
+                standing.IsRetaining = false;
+            }
+
             return ValueTask.CompletedTask;
         });
-        return true;
+        return !standing.IsRetaining;
     }
 
     private static bool IsUnreferenced(byte[] key, byte[] row) =>

@@ -67,6 +67,11 @@ internal sealed class Fallbacks(StoreEngine engine)
     public async ValueTask<bool> TryDropAsync(
         RegisterKey key, VersionId slot, RegisterValue? readable, CancellationToken cancellationToken)
     {
+        if (await HasSuccessorAsync(key, slot, readable))
+        {
+            return false;
+        }
+
         if (key.Space != RegisterSpace.Objects || await ReadAsync(KeyOf(key)) is { IsOk: true, Value.Slot: null })
         {
             return true;
@@ -77,6 +82,7 @@ internal sealed class Fallbacks(StoreEngine engine)
         // This runs under promises, so a node that keeps a value for a newer loss in the meantime outbids the removal.
         async ValueTask<MutationDecision> DecideAsync(ResolvedRegister state, CancellationToken token) =>
             await ReadAsync(key) is { IsOk: true } read && read.Value.Slot?.Birth == readable?.Birth
+            && !await HasSuccessorAsync(key, slot, readable)
                 ? MutationDecision.Accept(new RegisterDraft { Slot = slot, IsRemoval = true })
                 : MutationDecision.Stop(ObjectError.PreconditionFailed);
 
@@ -106,6 +112,14 @@ internal sealed class Fallbacks(StoreEngine engine)
             state.Slot is { } kept && kept.Birth >= value.Birth
                 ? MutationDecision.Nothing
                 : MutationDecision.Accept(draft);
+    }
+
+    // Until accepted drives are merged, a quorum of them can miss the lost value and return its predecessor.
+    private async ValueTask<bool> HasSuccessorAsync(RegisterKey key, VersionId slot, RegisterValue? readable)
+    {
+        ReplicaViews views = await SlotSurvey.ReadAsync(engine, engine.PartitionOf(key), key, slot);
+        return views.GroupsOf(slot) is [{ IsCommitted: true, Entry: { IsRemoved: false } newest }, ..]
+            && newest.Birth != readable?.Birth;
     }
 
     // Lists the values with other data that the drives hold below the lost one, newest first, down to the last delete.

@@ -43,6 +43,33 @@ internal sealed class LostShards(StoreEngine engine)
             && await _fallbacks.TryKeepAsync(chosen.Key, chosen.ToValue(), cancellationToken);
     }
 
+    /// <summary>Whether a drive that has its shard of a value may commit it, which drops the value before it.</summary>
+    /// <remarks>A retained shard was not computed from the others, so it does not show that they exist.</remarks>
+    public async ValueTask<bool> MayCommitAsync(
+        Partition partition, Proposal chosen, DriveReplica drive, CancellationToken cancellationToken)
+    {
+        if (chosen.Data.Count == 0 || (drive.Drive.IsOwn && !drive.Drive.IsRetaining()))
+        {
+            return true;
+        }
+
+        DriveResult<RegisterView> view = await drive.ReadAsync(chosen.Key, chosen.Slot, withInline: false);
+        if (!view.IsOk || !view.Value.Entries.Any(IsPredecessor)
+            || await _probe.FindLossAsync(chosen.Key, chosen.ToValue(), cancellationToken) is null)
+        {
+            return view.IsOk;
+        }
+
+        // The shards may be gone because a client has replaced the value.
+        ReplicaViews views = await SlotSurvey.ReadAsync(engine, partition, chosen.Key, chosen.Slot);
+        return !views.GroupsOf(chosen.Slot).Exists(value => value.Committed?.Ballot > chosen.Ballot)
+            && await TryRecordAsync(partition, chosen, cancellationToken);
+
+        bool IsPredecessor(RegisterEntry entry) => entry.Slot == chosen.Slot
+            && entry.Ballot < chosen.Ballot
+            && entry.Data.Except(chosen.Data).Any();
+    }
+
     /// <summary>Takes step (2) on these positions.</summary>
     public async ValueTask AdmitAsync(
         Partition partition, Proposal value, PositionSet positions, CancellationToken cancellationToken)

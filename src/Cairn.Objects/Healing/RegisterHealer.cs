@@ -191,8 +191,14 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             bool isAccepted = reply.Value.IsAccepted;
             if (damaged.Count == 0)
             {
-                return !read.IsOk ? new HealOutcome(HealVerdict.Unavailable)
-                    : isAccepted ? await CommitAsync(partition, chosen, drive, read.Value)
+                if (!read.IsOk
+                    || (isAccepted && !await _lost.MayCommitAsync(partition, chosen, drive, cancellationToken)))
+                {
+                    return new HealOutcome(HealVerdict.Unavailable);
+                }
+
+                return isAccepted
+                    ? await CommitAsync(partition, chosen, drive, read.Value)
                     : new HealOutcome(HealVerdict.Healed, read.Value);
             }
 

@@ -1,4 +1,3 @@
-using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
@@ -94,17 +93,10 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
         for (int waits = 0; ; waits++)
         {
             Partition partition = engine.PartitionOf(key);
-            DriveResult<RegisterView>[] replies = await Task.WhenAll(
-                partition.Drives.Select(drive => drive.ReadAsync(key, slot, withInline: false).AsTask()));
-            if (!replies.All(reply => reply is { IsOk: true, Value.IsVoting: true }))
+            ReplicaViews views = await SlotSurvey.ReadAsync(engine, partition, key, slot);
+            if (views.Voting != partition.All)
             {
                 return null;
-            }
-
-            ReplicaViews views = new(key, slot, partition, engine.Records);
-            foreach (int position in partition.All)
-            {
-                views.Add(position, replies[position].Value);
             }
 
             if (waits == MaxWaits || views.GroupsOf(slot).Count == 0 || FindCommitted(views, slot, seen) is not null)

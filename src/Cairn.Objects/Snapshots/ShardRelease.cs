@@ -21,9 +21,12 @@ internal sealed class ShardRelease(StoreEngine engine, LocalDrive drive)
     /// <exception cref="HealInterruptedException">The walk is incomplete, so nothing was freed.</exception>
     public async ValueTask<bool> TryRunAsync(PeerWalk walk, CancellationToken stopping)
     {
+        int retentions = drive.Retentions;
+
         // A visit that fails leaves its shards among the needed ones.
         await walk.TryRunAsync((key, entry) => TryAdoptAsync(key, entry, stopping), stopping);
-        return await drive.FreeRetainedAsync(_needed.Keys.ToHashSet(), stopping) is { IsOk: true, Value: true };
+        return await drive.FreeRetainedAsync(_needed.Keys.ToHashSet(), retentions, stopping)
+            is { IsOk: true, Value: true };
     }
 
     private async ValueTask<bool> TryAdoptAsync(RegisterKey key, RegisterEntry entry, CancellationToken stopping)

@@ -57,7 +57,7 @@ public sealed class InlineShardRescueTests
         LocalDrive drive = renewed.Bays[0].Drive!;
         Assert.True(areTablesLost || !await Expect.Ok(drive.IsRetainedAsync(moved, Token)));
         Assert.True(await Expect.Ok(drive.IsRetainedAsync(deleted, Token)));
-        Assert.False(await Expect.Ok(drive.FreeRetainedAsync(new HashSet<DataId> { needed }, Token)));
+        Assert.False(await Expect.Ok(drive.FreeRetainedAsync(new HashSet<DataId> { needed }, drive.Retentions, Token)));
         Assert.Equal(DriveFault.NotFound, (await drive.OpenShardAsync(deleted, Token)).Fault);
         await using IShardReader reader = await Expect.Ok(drive.OpenShardAsync(needed, Token));
         byte[] read = new byte[size];

@@ -5,7 +5,7 @@ using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 
-namespace Cairn.Objects.Snapshots;
+namespace Cairn.Objects.Healing;
 
 /// <summary>Reads a slot from all reachable drives. Unlike a client's read, it does not stop at a quorum.</summary>
 internal static class SlotSurvey
