@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Cairn.Primitives.Clocks;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
@@ -69,13 +70,26 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
 
         MetadataEdit? Begin(TableState newest) =>
             newest.IsMaintained && !CompactionPlan.HasRestoredColumn(state.Metadata, newest.Metadata) ? core.Roots.Edit(newest) : null;
+        ExceptionDispatchInfo? skipped = null;
         foreach (IReadOnlyList<ScanFile> group in CompactionPlan.Choose(files.Scans, TimeText.ToDay(core.Time.GetUtcNow()), core.Parts)
             .TakeWhile(_ => room > 0))
         {
             room -= group.Sum(scan => scan.File.SizeBytes);
             FileTarget target = state.Target with { Partition = state.IsManaged ? null : group[0].File.Partition };
-            IReadOnlyList<DataFile> written = await core.Parts.Engine.WriteAsync(
-                new WriteJob(new TableScan(state.Id, state.Metadata.Columns, group, [], false), target, []), cancellationToken);
+            WriteJob job = new(new TableScan(state.Id, state.Metadata.Columns, group, [], false), target, []);
+            IReadOnlyList<DataFile> written;
+            try
+            {
+                written = await core.Parts.Engine.WriteAsync(job, cancellationToken);
+            }
+            catch (Exception failure) when (failure is FileGoneException
+                or TableException { Error: TableError.Unavailable or TableError.Damaged })
+            {
+                // A file that cannot be read costs only its own group.
+                skipped ??= ExceptionDispatchInfo.Capture(failure);
+                continue;
+            }
+
             if (await core.CommitFilesAsync(state, new FileChange("replace", written, group), Begin, cancellationToken) is not null)
             {
                 replaced += group.Count;
@@ -83,6 +97,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
             }
         }
 
+        skipped?.Throw();
         return replaced;
     }
 

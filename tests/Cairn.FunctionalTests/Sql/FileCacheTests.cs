@@ -1,5 +1,6 @@
 using Cairn.Primitives.Memory;
 using Cairn.Sql.Files;
+using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
@@ -64,6 +65,31 @@ public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
         }
 
         folder.Delete(recursive: true);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Compaction_reports_a_lost_file_and_finishes_the_other_days(int lostDay)
+    {
+        string table = $"lost{lostDay}";
+        string? lost = null;
+        for (int n = 0; n < 16; n++)
+        {
+            string[] before = ListFiles();
+            await tables.WriteAsync(table, $"{n} 2024-01-0{1 + (n / 8)}T00:00:00Z {{'n':{n}}}");
+            await tables.Service.FoldAsync(table, default);
+            lost = n / 8 == lostDay ? ListFiles().Except(before).Single() : lost;
+        }
+
+        await tables.Bucket.DeleteAsync(lost!, default);
+        await using SqlTables uncached = new(tables.Bucket, options => options);
+
+        await Assert.ThrowsAsync<TableException>(() => uncached.Service.CompactAsync(table, default));
+
+        Assert.Equal(9, (await uncached.Service.Definitions.DescribeAsync(table, default)).Statistics.Files);
+
+        string[] ListFiles() => [.. tables.Bucket.Keys("").Where(key => Path.GetExtension(key) == ".parquet")];
     }
 
     private async Task<byte[]> ExportAsync(string sql)
