@@ -8,6 +8,20 @@ internal static class RecordFormat
     /// <summary>Creates a reader that throws <see cref="RecordFormatException"/> if the record is malformed.</summary>
     public static ByteReader Reader(ReadOnlySpan<byte> record) => new(record, RecordFormatException.Malformed);
 
+    /// <summary>Decodes a record. Returns null if it is malformed, or if a newer release wrote it.</summary>
+    public static TRecord? TryDecode<TStored, TRecord>(TStored stored, Func<TStored, TRecord> decode)
+        where TRecord : class
+    {
+        try
+        {
+            return decode(stored);
+        }
+        catch (RecordFormatException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Reads the format version of a record, and rejects a version that is newer than this release knows.</summary>
     public static byte Format(this ref ByteReader reader, string recordName, int known)
     {

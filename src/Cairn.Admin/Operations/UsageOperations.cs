@@ -90,7 +90,7 @@ internal static class UsageOperations
         S3Call request = call.Request;
         bool seesAll = request.MaySee(Action);
         Dictionary<string, long> quotas = [];
-        foreach (BucketDescription bucket in buckets)
+        foreach (BucketDescription bucket in buckets.Where(bucket => !bucket.IsUnparsable))
         {
             BucketModel model = await BucketLookup.LoadAsync(request, bucket.Name);
             request.OtherBucket = (bucket.Name, model);

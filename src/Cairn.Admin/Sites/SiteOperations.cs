@@ -55,7 +55,8 @@ internal static class SiteOperations
         List<SharedBucket> buckets = [];
         foreach (BucketDescription bucket in page.Buckets)
         {
-            (IReadOnlyList<string> sites, bool isFiltered) = await site.FindDestinationsAsync(bucket.Name, call.Cancellation);
+            (IReadOnlyList<string> sites, bool isFiltered) =
+                bucket.IsUnparsable ? ([], false) : await site.FindDestinationsAsync(bucket.Name, call.Cancellation);
             buckets.Add(new SharedBucket(bucket.Name, sites, isFiltered));
         }
 

@@ -15,6 +15,7 @@ namespace Cairn.Federation.Formats;
 [JsonSerializable(typeof(LedgerEntry))]
 [JsonSerializable(typeof(StreamCheckpoint))]
 [JsonSerializable(typeof(ComparisonCheckpoint))]
+[JsonSerializable(typeof(QuarantinedVersion[]))]
 [JsonSerializable(typeof(SiteCalls.Nothing))]
 [JsonSerializable(typeof(SiteCalls.Place))]
 [JsonSerializable(typeof(SiteCalls.PullRequest))]

@@ -137,6 +137,8 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             }
         }
 
+        // These entries stay as they are, and other sites hear nothing of them.
+        _rows = _rows.Where(row => !SourceOf(row.Key)!.IsUnknown(row.Key)).ToDictionary();
         bool isFirst = (await site.Store.Documents.FindAsync(Begun, cancellationToken)).OrNone().Demand() is null;
         long now = isFirst ? ItemStamp.BeforeJoining : site.Time.GetUtcNow().UtcTicks;
         foreach (string name in items.Keys.Union(_rows.Keys).Order(StringComparer.Ordinal).ToList())
@@ -218,6 +220,12 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
         if (!change.Stamp.IsAfter(before.Stamp) || SourceOf(change.Name) is not { } source)
         {
             return ItemOutcome.Done;
+        }
+
+        if (source.IsUnknown(change.Name))
+        {
+            LastFailure = $"{change.Name}: Its record at this site is malformed, or a newer release wrote it.";
+            return ItemOutcome.Postponed;
         }
 
         if (change.Stamp.Ticks > (site.Time.GetUtcNow() + ReplicaCatalog.MostLead).UtcTicks)

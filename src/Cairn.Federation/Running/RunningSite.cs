@@ -163,6 +163,7 @@ internal sealed class RunningSite : IAsyncDisposable
         .. others.Select(other => other.Member.Name).Append(Members.Own.Name).CountBy(name => name).Where(name => name.Value > 1)
             .Select(name =>
             $"Two sites are named {name.Key}. Rename one of them. If one no longer exists, remove it by its ID."),
+        .. _watches.Values.Select(watch => watch.Quarantined).OfType<string>(),
         .. Intake.OtherOwners.Select(bucket =>
             $"The bucket {bucket} belongs to different accounts on two sites, so its objects are not replicated. "
             + "Delete one of the two buckets, then run 'cairn admin site repair'."),
@@ -196,7 +197,9 @@ internal sealed class RunningSite : IAsyncDisposable
         });
         service.Answer(SiteCalls.Leave, async (from, request, token) =>
         {
-            if (await Comparisons.FindAsync(from.Id, token) is not { Cursor: null } || (await Items.FetchAsync(from, token)).Count > 0)
+            if (await Comparisons.FindAsync(from.Id, token) is not { Cursor: null }
+                || (await Intake.Quarantine.ListAsync(from, token)).Length > 0
+                || (await Items.FetchAsync(from, token)).Count > 0)
             {
                 throw new IOException("The receiving site does not yet have all data from the site that is leaving. Try again later.");
             }

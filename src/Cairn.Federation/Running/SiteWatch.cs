@@ -25,9 +25,14 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
     /// <summary>True once this site has completed a resync from the other site.</summary>
     public bool WasCompared => _comparison?.Ended is not null;
 
+    /// <summary>Describes the versions of the other site that this one has skipped, or is null.</summary>
+    public string? Quarantined { get; private set; }
+
     private string Greeting => $"Contacting site {first.Name}";
 
     private string Following => $"Following the changes of site {first.Name}";
+
+    private string Retrying => $"Retrying the quarantined versions of site {first.Name}";
 
     public void Start()
     {
@@ -55,6 +60,7 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
             _comparison = await running.Comparisons.FindAsync(other.Id, stopping);
             return IsDue(other) && await running.Comparisons.StepAsync(other, stopping) ? TimeSpan.Zero : IdlePause;
         });
+        StartJob("site-quarantine", Retrying, RetryAsync);
     }
 
     /// <summary>Stops the jobs and waits until they have ended.</summary>
@@ -82,7 +88,8 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
             RoundTrip = _roundTrip,
             ClockLead = heard?.Lead,
             Breaker = !running.Links.IsConnected(other) ? BreakerState.Open : failure is null ? BreakerState.Closed : BreakerState.HalfOpen,
-            Problem = failure ?? running.Work.FindProblem(SlotIntake.WorkOf(other)) ?? (items.Count == 0 ? null
+            Problem = failure ?? running.Work.FindProblem(SlotIntake.WorkOf(other)) ?? Quarantined
+                ?? (items.Count == 0 ? null
                 : running.Ledger.LastFailure is { } last && items.Any(item => last.StartsWith(item + ": ", StringComparison.Ordinal)) ? last
                 : $"{items[0]} is waiting to be applied: its timestamp is in the future, a user that it refers to is missing, "
                     + "or a bucket of another account has the same name at this site."),
@@ -110,6 +117,16 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
             _ended.Token));
 
     private bool IsDue(SiteMember other) => _site.IsWorker && running.Links.IsConnected(other);
+
+    private async ValueTask<TimeSpan> RetryAsync(SiteMember other, CancellationToken stopping)
+    {
+        string? cause = IsDue(other) ? await running.Intake.RetryQuarantinedAsync(other, stopping) : null;
+        QuarantinedVersion[] left = await running.Intake.Quarantine.ListAsync(other, stopping);
+        Quarantined = left.Length == 0 ? null
+            : FormattableString.Invariant($"{left.Length} version(s) of site {other.Name} could not be replicated. ")
+                + $"Cairn retries them every minute. The first is {left[0].Name}. {cause}".TrimEnd();
+        return Quarantine.RetryPeriod;
+    }
 
     private async ValueTask<TimeSpan> GreetAsync(SiteMember other, CancellationToken stopping)
     {

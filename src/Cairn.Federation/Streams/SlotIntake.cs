@@ -36,6 +36,8 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
     /// <summary>Buckets whose objects were left out since this node started, because they have another owner at another site.</summary>
     public IEnumerable<string> OtherOwners => _otherOwners.Keys;
 
+    public Quarantine Quarantine { get; } = new(site);
+
     public static string WorkOf(SiteMember from) => $"Replicating objects from site {from.Name}";
 
     /// <summary>Makes one attempt, on any node of this site.</summary>
@@ -108,14 +110,41 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         }
     }
 
-    /// <summary>Merges states, each again and again until it is done. One that has to wait holds up no other.</summary>
+    /// <summary>Merges states, and retries each until it is done or quarantined. None holds up another.</summary>
     /// <returns>How many of them changed this site.</returns>
     public async Task<int> MergeAllAsync(SiteMember from, IReadOnlyList<SlotState> states, long drops, CancellationToken cancellationToken)
     {
-        MergeOutcome[] outcomes = await Task.WhenAll(states.Select(state => PersistAsync(from, state, drops, cancellationToken)));
+        MergeOutcome?[] outcomes =
+            await Task.WhenAll(states.Select(state => PersistAsync(from, state, drops, cancellationToken)));
         int changed = outcomes.Count(outcome => outcome is MergeOutcome.Applied or MergeOutcome.Conflict);
         traffic.MeterOf(from.Id).NoteReceived(changed);
         return changed;
+    }
+
+    /// <summary>Makes one attempt to merge the present state of each quarantined version.</summary>
+    /// <returns>The message of the first failure, or null.</returns>
+    public async ValueTask<string?> RetryQuarantinedAsync(SiteMember from, CancellationToken token)
+    {
+        string? cause = null;
+        foreach (QuarantinedVersion version in await Quarantine.ListAsync(from, token))
+        {
+            try
+            {
+                long drops = (await site.Replicas.FindSiteAsync(token)).Drops;
+                SlotState state = await new Source(this, from).ReadStateAsync(version.Name, token);
+                MergeOutcome outcome = await MergeAsync(from, state, drops, token);
+                if (outcome is not (MergeOutcome.BucketMissing or MergeOutcome.DateAhead))
+                {
+                    await Quarantine.RemoveAsync(from, version, token);
+                }
+            }
+            catch (Exception failure) when (SiteWork.IsExpected(failure))
+            {
+                cause ??= failure.Message;
+            }
+        }
+
+        return cause;
     }
 
     /// <summary>What another site knows of the same versions, in the same order.</summary>
@@ -135,7 +164,8 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         return known;
     }
 
-    private async Task<MergeOutcome> PersistAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
+    private async Task<MergeOutcome?> PersistAsync(
+        SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
     {
         object attempt = new();
         try
@@ -148,9 +178,10 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         }
     }
 
-    private async Task<MergeOutcome> PersistAsync(
+    private async Task<MergeOutcome?> PersistAsync(
         SiteMember from, SlotState state, long drops, Action<Exception> report, CancellationToken cancellationToken)
     {
+        long? failingSince = null;
         for (int failures = 0; ; failures++)
         {
             try
@@ -160,7 +191,17 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
                     await Task.Delay(work.PauseAfter(failures), site.Time, cancellationToken);
                 }
 
+                if (failingSince is { } since && site.Time.GetElapsedTime(since) >= Quarantine.Delay)
+                {
+                    failingSince = null;
+                    if (await Quarantine.TryAddAsync(from, state.Name, cancellationToken))
+                    {
+                        return null;
+                    }
+                }
+
                 MergeOutcome outcome = await MergeAsync(from, state, drops, cancellationToken);
+                failingSince = null;
                 if (outcome is not (MergeOutcome.BucketMissing or MergeOutcome.DateAhead))
                 {
                     return outcome;
@@ -179,6 +220,7 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
+                failingSince = links.IsConnected(from) ? failingSince ?? site.Time.GetTimestamp() : null;
                 report(SiteWork.IsExpected(failure) ? new IOException($"{state.Name}: {failure.Message}", failure) : failure);
             }
         }

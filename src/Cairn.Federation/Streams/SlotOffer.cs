@@ -1,6 +1,7 @@
 using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Sites;
@@ -101,12 +102,20 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         for (int limit = WalkedAtOnce; ; limit = Math.Max(1, limit / 10))
         {
             (IReadOnlyList<SlotState> states, WalkCursor? next) =
-                await site.Replicas.WalkAsync(request.Body.Cursor ?? WalkCursor.Start, limit, token);
+                await ReadPageAsync(request.Body.Cursor ?? WalkCursor.Start, limit, token);
             List<ReadOnlyMemory<byte>> runs = [];
             foreach (SlotState state in states)
             {
-                SlotState offered = await rules.OfferAsync(state, from, token);
-                runs.AddRange(offered.IsUnknown ? [] : [SlotCodec.Encode(offered)]);
+                try
+                {
+                    SlotState offered = await rules.OfferAsync(state, from, token);
+                    runs.AddRange(offered.IsUnknown ? [] : [SlotCodec.Encode(offered)]);
+                }
+                catch (RecordFormatException) when (state.Writes.Count == 0)
+                {
+                    // The tombstone belongs to an unparsable bucket. It stays until every site has merged it.
+                    continue;
+                }
             }
 
             if (limit == 1 || runs.Sum(run => (long)run.Length) <= BatchBytes)
@@ -160,6 +169,27 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
             await GetsAsync(from, name, token) ? await site.Replicas.Intents.ReadBytesAsync(name, range, token) : null;
         traffic.NoteSent(from, bytes?.Length ?? 0, 0);
         return new(new SiteCalls.Nothing(), bytes is { } run ? [run] : []);
+    }
+
+    // A comparison only adds, so it may skip an unparsable bucket. The sweep of a restored site must not.
+    private async ValueTask<(IReadOnlyList<SlotState> States, WalkCursor? Next)> ReadPageAsync(
+        WalkCursor cursor, int limit, CancellationToken token)
+    {
+        try
+        {
+            return await site.Replicas.WalkAsync(cursor, limit, token);
+        }
+        catch (RecordFormatException) when (cursor.Bucket.Length > 0)
+        {
+            BucketPage own = (await site.Store.ListBucketsAsync(cursor.Bucket, "", 1, token)).Demand();
+            if (own.Buckets is not [{ IsUnparsable: true }])
+            {
+                throw;
+            }
+
+            BucketPage later = (await site.Store.ListBucketsAsync("", cursor.Bucket, 1, token)).Demand();
+            return ([], later.Buckets is [var next] ? new WalkCursor(next.Name, "", null) : null);
+        }
     }
 
     private async ValueTask<bool> GetsAsync(SiteMember other, SlotName name, CancellationToken token) =>
@@ -217,9 +247,9 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         {
             state = await site.Replicas.ReadAsync(name, change.IsAmendment ? -1 : MostBodyBytes, token);
         }
-        catch (DataUnavailableException)
+        catch (IOException failure) when (failure is DataUnavailableException or RecordFormatException)
         {
-            // The version is listed as unparsable. If it becomes readable, the next comparison of the sites finds it.
+            // The version or its bucket is unparsable. If it becomes readable, the next comparison finds it.
             return null;
         }
 

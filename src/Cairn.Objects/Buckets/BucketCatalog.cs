@@ -29,6 +29,9 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
     private readonly RecordLister _lister = new(registers, RegisterSpace.Buckets);
     private readonly SharedCache<BucketDescription> _cache = new(environment, peers, "", static _ => DescriptionSize);
 
+    /// <summary>Receives the unparsable records that listings find.</summary>
+    public LossJournal? Losses { private get; init; }
+
     /// <summary>As SharedCache.Changed.</summary>
     public Action<string> Changed
     {
@@ -203,7 +206,7 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
             prefix,
             string.CompareOrdinal(after, SitesBucket) < 0 ? SitesBucket : after,
             limit,
-            static (name, value) => Describe(name, value, BucketRecordCodec.Decode(value.Body.Span)),
+            DescribeListed,
             cancellationToken);
         return listed.Error != ObjectError.None ? listed.Error : new BucketPage(listed.Value.Buckets, listed.Value.Next);
     }
@@ -242,6 +245,18 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
         Lock = record.Lock,
         Tags = record.Tags,
     };
+
+    private BucketDescription DescribeListed(string name, RegisterValue value)
+    {
+        if (RecordFormat.TryDecode(value.Body, static body => BucketRecordCodec.Decode(body.Span)) is { } record)
+        {
+            return Describe(name, value, record);
+        }
+
+        Losses?.Suspect(RegisterNames.OfBucket(name), value.Slot);
+        BucketId id = BucketRecordCodec.FindId(value.Body.Span) ?? default;
+        return new BucketDescription { Name = name, Id = id, Created = value.Birth.Time, IsUnparsable = true };
+    }
 
     private async ValueTask<ObjectResult<RegisterValue?>> ChangeAsync(
         string name,

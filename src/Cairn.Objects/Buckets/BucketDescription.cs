@@ -32,6 +32,12 @@ public sealed record BucketDescription
 
     public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
 
+    /// <summary>
+    /// The record cannot be parsed, so the owner, versioning, lock and tags are unknown. The ID is 0 if it is unknown
+    /// too. Only listings return such a bucket, so that no caller takes it for deleted.
+    /// </summary>
+    public bool IsUnparsable { get; init; }
+
     /// <summary>Where its other settings are. Made with the bucket, because every request looks there.</summary>
     internal string SettingsDocument { get; private init; } = "";
 

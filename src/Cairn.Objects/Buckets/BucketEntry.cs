@@ -1,4 +1,5 @@
 using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Buckets;
 
@@ -8,6 +9,9 @@ namespace Cairn.Objects.Buckets;
 /// <param name="Problem">Why it cannot be read.</param>
 internal readonly record struct BucketEntry(string Name, BucketRecord? Record, RecordFormatException? Problem)
 {
+    /// <summary>The ID under which the bucket's registers are stored, or null if even that cannot be read.</summary>
+    public BucketId? Id { get; init; } = Record?.Id;
+
     /// <exception cref="RecordFormatException">It cannot be read.</exception>
     public BucketRecord Demand() => Record ?? throw Problem!;
 }

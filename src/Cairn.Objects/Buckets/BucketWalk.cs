@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Drives.Registers;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Records;
@@ -7,7 +8,7 @@ using Cairn.Objects.Records;
 namespace Cairn.Objects.Buckets;
 
 /// <summary>Lists all buckets for background work: one whose record cannot be read keeps nobody from the others.</summary>
-internal sealed class BucketWalk(RegisterQuorum registers)
+internal sealed class BucketWalk(StoreEngine engine)
 {
     /// <returns>By name; null when too few drives answer.</returns>
     public async ValueTask<IReadOnlyList<BucketEntry>?> TryListAsync(CancellationToken cancellationToken)
@@ -17,7 +18,7 @@ internal sealed class BucketWalk(RegisterQuorum registers)
         bool isEnd = false;
         while (!isEnd)
         {
-            ObjectResult<RegisterPage> page = await registers.ListAsync(
+            ObjectResult<RegisterPage> page = await engine.Quorum.ListAsync(
                 new ListRequest { Space = RegisterSpace.Buckets, Bucket = default, From = from, Limit = ListLimits.WalkEntries },
                 cancellationToken);
             if (!page.IsOk)
@@ -37,7 +38,7 @@ internal sealed class BucketWalk(RegisterQuorum registers)
         return buckets;
     }
 
-    private static BucketEntry Read(RegisterRow row)
+    private BucketEntry Read(RegisterRow row)
     {
         string name = Encoding.UTF8.GetString(row.Name.Span);
         try
@@ -46,7 +47,8 @@ internal sealed class BucketWalk(RegisterQuorum registers)
         }
         catch (RecordFormatException problem)
         {
-            return new BucketEntry(name, null, problem);
+            engine.Losses.Suspect(RegisterNames.OfBucket(name), row.Values[0].Slot);
+            return new BucketEntry(name, null, problem) { Id = BucketRecordCodec.FindId(row.Values[0].Body.Span) };
         }
     }
 }

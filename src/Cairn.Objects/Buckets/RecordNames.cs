@@ -20,8 +20,8 @@ internal sealed class RecordNames(BucketWalk buckets)
     {
         if (!_names.ContainsKey(bucket) && await buckets.TryListAsync(CancellationToken.None) is { } found)
         {
-            _names = found.Where(entry => entry.Record is not null)
-                .ToDictionary(entry => entry.Record!.Id, entry => entry.Name);
+            _names = found.Where(entry => entry.Id is not null)
+                .ToDictionary(entry => entry.Id!.Value, entry => entry.Name);
         }
 
         return _names.GetValueOrDefault(bucket, $"removed bucket {bucket.Value:x16}");
@@ -30,7 +30,7 @@ internal sealed class RecordNames(BucketWalk buckets)
     /// <summary>Makes the jobs of a store report the records that they skip under these names.</summary>
     public static void UseFor(StoreEngine engine)
     {
-        RecordNames names = new(new BucketWalk(engine.Quorum));
+        RecordNames names = new(new BucketWalk(engine));
         engine.Jobs.DescribeAsync = record => record is RegisterKey key ? names.DescribeAsync(key) : new($"{record}");
     }
 }

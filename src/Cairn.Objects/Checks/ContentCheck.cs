@@ -25,7 +25,7 @@ internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
     /// </summary>
     private const int MaxAttempts = 3;
 
-    private readonly RecordNames _names = new(new BucketWalk(engine.Quorum));
+    private readonly RecordNames _names = new(new BucketWalk(engine));
 
     /// <summary>Compares one version, and counts the outcome. A delete marker, or a version that has just gone, is not counted.</summary>
     public async ValueTask RunAsync(

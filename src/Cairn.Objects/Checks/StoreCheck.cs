@@ -58,7 +58,7 @@ internal sealed class StoreCheck
     public StoreCheck(StoreEngine engine, HealPace pace, ObjectKeys keys)
     {
         _engine = engine;
-        _buckets = new BucketWalk(engine.Quorum);
+        _buckets = new BucketWalk(engine);
         _repair = new VersionRepair(engine, new RegisterHealer(engine));
         _workers = new Workers<BackgroundPace>([.. Enumerable.Range(0, Concurrency).Select(
             _ => new BackgroundPace(engine, () => pace.BesideClients / Math.Max(1, _workers!.Busy)))]);
@@ -185,7 +185,7 @@ internal sealed class StoreCheck
                 RegisterNames.OfBucket(bucket.Name),
                 () =>
                 {
-                    BucketId id = bucket.Demand().Id;
+                    BucketId id = bucket.Id ?? throw bucket.Problem!;
                     foreach (RegisterSpaceModel space in RegisterSpaces.OfBuckets)
                     {
                         ranges.Enqueue(new CheckRange(space.Space, id, prefix));

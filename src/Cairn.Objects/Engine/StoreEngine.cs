@@ -109,8 +109,8 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public DriveAbsences Absences { get; }
 
-    /// <summary>Returns whether a responding node lacks the space <see cref="RegisterSpace.Fallbacks"/>.</summary>
-    public Func<CancellationToken, ValueTask<bool>> HasOlderNodeAsync { get; set; } = static _ => new(false);
+    /// <summary>Shuts out releases that lack the space of fallbacks. Returns false if that must wait.</summary>
+    public Func<CancellationToken, ValueTask<bool>> TryAllowFallbacksAsync { get; set; } = static _ => new(true);
 
     public RegisterQuorum Quorum { get; }
 

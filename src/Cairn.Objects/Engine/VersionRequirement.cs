@@ -54,7 +54,10 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
     /// <returns>
     /// Null if such records may be written. Otherwise, a sentence that names the obstacle and the remedy.
     /// </returns>
-    public async ValueTask<string?> EnsureAsync(byte version, CancellationToken cancellationToken)
+    public ValueTask<string?> EnsureAsync(byte version, CancellationToken cancellationToken) =>
+        EnsureAsync(version, ignoresAbsent: false, cancellationToken);
+
+    private async ValueTask<string?> EnsureAsync(byte version, bool ignoresAbsent, CancellationToken cancellationToken)
     {
         if (IsMet(version)) // (1)
         {
@@ -75,7 +78,9 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
                 return null;
             }
 
-            if (FindObstacle(layout, await Register.AskAsync(cancellationToken), version) is { } obstacle) // (2)
+            IReadOnlyList<NodeStanding> standings = await Register.AskAsync(cancellationToken); // (2)
+            if (FindObstacle(layout, standings, version) is { } obstacle
+                && (!ignoresAbsent || standings.Any(node => node.Version < version)))
             {
                 return obstacle;
             }
@@ -140,9 +145,12 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
             : layout.LeastVersion >= version ? null
             : FindObstacle(layout, await Register.AskAsync(cancellationToken), version);
 
-    /// <summary>Whether a node that responds lacks a wire version.</summary>
-    public async ValueTask<bool> HasOlderNodeAsync(byte version, CancellationToken cancellationToken) =>
-        !IsMet(version) && (await Register.AskAsync(cancellationToken)).Any(node => node.Version < version);
+    /// <summary>Raises the minimum unless a node that responds is older. Returns whether the minimum holds.</summary>
+    /// <remarks>
+    /// A recovery cannot wait for nodes that may never return. If one of them is older, it must be upgraded to start.
+    /// </remarks>
+    public async ValueTask<bool> TryImposeAsync(byte version, CancellationToken cancellationToken) =>
+        await EnsureAsync(version, ignoresAbsent: true, cancellationToken) is null;
 
     /// <summary>Whether versions and uploads may have fields. Raises the minimum wire version if necessary.</summary>
     public async ValueTask<bool> AllowsFieldsAsync(CancellationToken cancellationToken) =>

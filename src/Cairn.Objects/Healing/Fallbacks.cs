@@ -87,7 +87,7 @@ internal sealed class Fallbacks(StoreEngine engine)
     private async ValueTask<bool> TryWriteAsync(
         RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
     {
-        if (await engine.HasOlderNodeAsync(cancellationToken) || !engine.Follow(value.Ballot))
+        if (!await engine.TryAllowFallbacksAsync(cancellationToken) || !engine.Follow(value.Ballot))
         {
             return false;
         }

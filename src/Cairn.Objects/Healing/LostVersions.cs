@@ -4,6 +4,7 @@ using System.Text;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
@@ -34,11 +35,13 @@ public sealed class LostVersions
         _engine = engine;
         _probe = new LossProbe(engine);
         _fallbacks = new Fallbacks(engine);
-        _names = new RecordNames(new BucketWalk(engine.Quorum));
+        _names = new RecordNames(new BucketWalk(engine));
     }
 
     /// <summary>The command that shows the list.</summary>
     public static Remedy Listing { get; } = new("admin lost list", []);
+
+    internal ObjectKeys? Keys { private get; init; }
 
     /// <summary>Returns the names of the first entries without examining them, which is fast.</summary>
     public async Task<IReadOnlyList<string>> ReadNamesAsync(int limit, CancellationToken cancellationToken)
@@ -107,6 +110,13 @@ public sealed class LostVersions
             return found.Value is null ? null : "The version can be read again, so it was not changed.";
         }
 
+        if (line.Key.Space == RegisterSpace.Buckets
+            && found.Value is { } bucket
+            && BucketRecordCodec.FindId(bucket.Body.Span) is not null)
+        {
+            return "Without this record, all objects of the bucket would be lost. Run the release that wrote it.";
+        }
+
         if (FindRefusal(await DescribeAsync(line, found, cancellationToken), found, reverts, isForced) is { } refusal)
         {
             return refusal;
@@ -116,6 +126,11 @@ public sealed class LostVersions
         if (kept.Kind is not null)
         {
             return NoQuorum;
+        }
+
+        if (kept.Value is { } earlier && await KeepMasterKeyAsync(line.Key, earlier) is { } problem)
+        {
+            return problem;
         }
 
         RegisterDraft draft = DraftOf(line.Slot, kept.Value);
@@ -133,6 +148,19 @@ public sealed class LostVersions
 
         await LossWatch.ReleaseAsync(_engine, line, written.Value, cancellationToken);
         return null;
+    }
+
+    // A value that was kept after a rotation had passed it still has the former master key.
+    private async Task<string?> KeepMasterKeyAsync(RegisterKey register, RegisterValue earlier)
+    {
+        SealedKey? key = VersionRecordCodec.DecodeFields(earlier.Body.Span).Encryption;
+        return (Keys is null ? ObjectError.None : await Keys.KeepAsync(register, key)) switch
+        {
+            ObjectError.None => null,
+            ObjectError.MasterKeyMissing =>
+                $"The earlier state needs the master key {key!.Wrapped.MasterKey}. Add it on all nodes, and try again.",
+            _ => NoQuorum,
+        };
     }
 
     private static string? FindRefusal(LostVersion version, LossFinding found, bool reverts, bool isForced)
@@ -185,7 +213,9 @@ public sealed class LostVersions
             : new LossFinding(LossKind.Unreachable, null);
         LostVersion version = new(IdOf(line), await _names.DescribeAsync(key), slot, kind)
         {
-            Bucket = await _names.FindAsync(key.Bucket),
+            Bucket = key.Space == RegisterSpace.Buckets
+                ? Encoding.UTF8.GetString(key.Name.Span)
+                : await _names.FindAsync(key.Bucket),
             Key = key.Space == RegisterSpace.Objects ? Encoding.UTF8.GetString(key.Name.Span) : null,
             Written = found.Value?.Birth.Time,
             LastReadable = earlier.Kind is null ? earlier.Value?.Birth.Time : null,
@@ -252,7 +282,7 @@ public sealed class LostVersions
         catch (RecordFormatException)
         {
             // The version counts as locked, unless its bucket cannot have locks.
-            IReadOnlyList<BucketEntry>? buckets = await new BucketWalk(_engine.Quorum).TryListAsync(cancellationToken);
+            IReadOnlyList<BucketEntry>? buckets = await new BucketWalk(_engine).TryListAsync(cancellationToken);
             return buckets?.Any(bucket => bucket.Record is { Lock: null } record && record.Id == key.Bucket) != true;
         }
     }

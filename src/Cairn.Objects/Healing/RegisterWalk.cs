@@ -21,7 +21,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
     /// <summary>The most entries that are joined into one row. Without their values, they take about 40 MB.</summary>
     private const int MaxRowEntries = 250_000;
 
-    private readonly BucketWalk _buckets = new(engine.Quorum);
+    private readonly BucketWalk _buckets = new(engine);
 
     /// <summary>Goes over removed buckets too: a drive that missed their end still holds something of them.</summary>
     public bool AreRemovedIncluded { get; init; }
@@ -37,7 +37,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
     /// <param name="wanted">Partitions of interest: the drive leaves out most rows of others, but not all.</param>
     /// <param name="cancellationToken">Ends the walk.</param>
     /// <exception cref="HealInterruptedException">
-    /// The drive, or the quorum for the buckets, does not answer; or, at the end, a bucket cannot be read.
+    /// The drive, or the quorum for the buckets, does not answer; or, at the end, a bucket's ID cannot be read.
     /// </exception>
     public async IAsyncEnumerable<WalkPage> ReadAsync(
         DriveHandle source, PartitionFilter wanted, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -55,8 +55,8 @@ internal sealed class RegisterWalk(StoreEngine engine)
 
         IReadOnlyList<BucketEntry> entries = await _buckets.TryListAsync(cancellationToken)
             ?? throw new HealInterruptedException("too few drives responded to list the buckets");
-        Dictionary<BucketId, string> buckets = entries.Where(entry => entry.Record is not null)
-            .ToDictionary(entry => entry.Record!.Id, entry => entry.Name);
+        Dictionary<BucketId, string> buckets = entries.Where(entry => entry.Id is not null)
+            .ToDictionary(entry => entry.Id!.Value, entry => entry.Name);
         foreach (BucketId bucket in AreRemovedIncluded ? buckets.Keys.Union(await ListClosedAsync()) : buckets.Keys)
         {
             foreach (RegisterSpaceModel space in RegisterSpaces.OfBuckets)
@@ -69,7 +69,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
         }
 
         // Last, so that all others come first: nobody can tell what such a bucket holds, so the walk is not complete.
-        if (entries.FirstOrDefault(entry => entry.Problem is not null) is { Problem: { } problem, Name: var name })
+        if (entries.FirstOrDefault(entry => entry.Id is null) is { Problem: { } problem, Name: var name })
         {
             throw new HealInterruptedException($"bucket {name} cannot be read: {problem.Message}");
         }

@@ -133,7 +133,7 @@ internal sealed class LifecycleCalendar
     /// <summary>Rules that count for a midnight. A bucket whose rules cannot be read is named, and keeps no other one waiting.</summary>
     private async ValueTask<DatedRules?> FindRulesAsync(DateTimeOffset midnight, CancellationToken stopping)
     {
-        IReadOnlyList<BucketEntry> buckets = await new BucketWalk(_engine.Quorum).TryListAsync(stopping)
+        IReadOnlyList<BucketEntry> buckets = await new BucketWalk(_engine).TryListAsync(stopping)
             ?? throw new IOException("Cannot list the buckets: too few drives are responding.");
         foreach (BucketEntry bucket in buckets.Where(bucket => bucket.Record is not null))
         {

@@ -12,6 +12,13 @@ namespace Cairn.Objects.Multipart;
 /// <param name="Size">Of the content, in bytes; the piece may be encrypted, and longer.</param>
 internal sealed record HeldPart(int Number, Ballot Birth, PartRecord Record, long Size)
 {
+    /// <summary>The part is listed as empty, and a completion that names it fails.</summary>
+    /// <remarks>If it were omitted, a client that completes the listed parts would create a truncated object.</remarks>
+    public bool IsUnparsable { get; private init; }
+
+    public static HeldPart OfUnparsable(int number, Ballot birth) =>
+        new(number, birth, new PartRecord(default, new(default, 0, default), null), 0) { IsUnparsable = true };
+
     public static HeldPart Of(int number, Ballot birth, PartRecord record, bool isSealed) => new(
         number, birth, record, isSealed ? SealedSizes.ContentOf(record.Piece.Size) : record.Piece.Size);
 

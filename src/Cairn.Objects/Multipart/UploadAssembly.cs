@@ -28,7 +28,7 @@ internal static class UploadAssembly
     public static ObjectResult<VersionRecord> Plan(
         HeldUpload upload, List<HeldPart> held, CompleteRequest request, long smallestPart, out CompletionFault? fault)
     {
-        HeldPart[] parts = Choose(held, request.Parts, out fault);
+        HeldPart[] parts = Choose(held.FindAll(static part => !part.IsUnparsable), request.Parts, out fault);
         if (fault is not null)
         {
             return ObjectError.InvalidPart;

@@ -24,7 +24,8 @@ internal sealed class UploadCatalog(
     OriginWriter origins,
     BucketWrites buckets,
     ObjectKeys keys,
-    VersionRequirement requirement)
+    VersionRequirement requirement,
+    LossJournal losses)
 {
     private readonly UploadRegisters _states = new(registers);
 
@@ -143,7 +144,16 @@ internal sealed class UploadCatalog(
             {
                 RegisterValue value = row.Values[0];
                 int number = RegisterNames.ParsePartNumber(row.Name.Span);
-                parts.Add(HeldPart.Of(number, value.Birth, PartRecordCodec.Decode(value), isSealed));
+                if (RecordFormat.TryDecode(value, PartRecordCodec.Decode) is { } record)
+                {
+                    parts.Add(HeldPart.Of(number, value.Birth, record, isSealed));
+                }
+                else
+                {
+                    losses.Suspect(RegisterKey.Of(RegisterSpace.Parts, upload.Bucket, row.Name.Span), value.Slot);
+                    parts.Add(HeldPart.OfUnparsable(number, value.Birth));
+                }
+
                 from = RegisterNames.After(row.Name.Span);
             }
 

@@ -1,9 +1,11 @@
 using System.Text;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Multipart;
 
@@ -12,7 +14,7 @@ namespace Cairn.Objects.Multipart;
 /// The delimiter is applied here and not by the drives: to them an upload id is part of the name, and a delimiter could
 /// be found in it.
 /// </remarks>
-internal sealed class UploadLister(RegisterQuorum registers, BucketCatalog buckets)
+internal sealed class UploadLister(RegisterQuorum registers, BucketCatalog buckets, LossJournal losses)
 {
     // Sorts behind KeyEnd and before every other byte that can follow a key.
     private const byte BehindKeyEnd = RegisterNames.KeyEnd + 1;
@@ -67,7 +69,7 @@ internal sealed class UploadLister(RegisterQuorum registers, BucketCatalog bucke
                 continue;
             }
 
-            uploads.Add(Describe(row));
+            uploads.Add(Describe(request.Bucket, row));
             page = page with { NextKey = uploads[^1].Key, NextUpload = uploads[^1].UploadId };
             from = RegisterNames.After(row.Name.Span);
         }
@@ -90,9 +92,16 @@ internal sealed class UploadLister(RegisterQuorum registers, BucketCatalog bucke
         return from is not null && from.AsSpan().SequenceCompareTo(prefix) < 0 ? [] : from;
     }
 
-    private static UploadDescription Describe(RegisterRow row)
+    private UploadDescription Describe(BucketId bucket, RegisterRow row)
     {
         (string key, string uploadId) = RegisterNames.ParseUpload(row.Name.Span);
-        return UploadCatalog.Describe(key, uploadId, row.Values[0], UploadRecordCodec.Decode(row.Values[0]));
+        RegisterValue value = row.Values[0];
+        if (RecordFormat.TryDecode(value, UploadRecordCodec.Decode) is { } record)
+        {
+            return UploadCatalog.Describe(key, uploadId, value, record);
+        }
+
+        losses.Suspect(RegisterNames.OfUpload(bucket, key, uploadId), value.Slot);
+        return new UploadDescription(key, uploadId, value.Birth.Time, "STANDARD", null, null);
     }
 }

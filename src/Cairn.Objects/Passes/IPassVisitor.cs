@@ -1,3 +1,4 @@
+using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Records;
 
@@ -33,7 +34,13 @@ internal interface IPassVisitor
     /// <returns>How many versions were changed; or an error, after which the visit is repeated a few times.</returns>
     ValueTask<ObjectResult<int>> VisitAsync(string run, PassedObject passed, CancellationToken cancellationToken);
 
-    /// <summary>The same for an upload that was not completed.</summary>
+    /// <summary>Visits the states that are kept for the lost versions of a bucket, before its versions.</summary>
+    /// <returns>False if too few drives respond to list them.</returns>
+    ValueTask<bool> TryVisitFallbacksAsync(
+        string run, BucketDescription bucket, PartitionFilter? partitions, CancellationToken cancellationToken) =>
+        new(true);
+
+    /// <summary>Visits an upload that was not completed.</summary>
     ValueTask<ObjectResult<int>> VisitAsync(
         string run, BucketDescription bucket, HeldUpload upload, CancellationToken cancellationToken);
 }

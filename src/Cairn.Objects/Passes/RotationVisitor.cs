@@ -1,7 +1,10 @@
+using System.Text;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
+using Cairn.Objects.Healing;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
@@ -16,7 +19,8 @@ namespace Cairn.Objects.Passes;
 /// Failure: an object whose present master key is missing here stays as it is and is named; others go on.
 /// </remarks>
 internal sealed class RotationVisitor(
-    ObjectKeys keys, VersionChanger changer, UploadCatalog uploads, ClockGuard clock) : IPassVisitor
+    RegisterQuorum registers, ObjectKeys keys, VersionChanger changer, UploadCatalog uploads, ClockGuard clock)
+    : IPassVisitor
 {
     public const string PassName = "rotate-keys";
 
@@ -91,6 +95,69 @@ internal sealed class RotationVisitor(
             ObjectError.NoSuchUpload => 0,
             _ => moved.Error,
         };
+    }
+
+    public async ValueTask<bool> TryVisitFallbacksAsync(
+        string run, BucketDescription bucket, PartitionFilter? partitions, CancellationToken cancellationToken)
+    {
+        ListRequest request = new()
+        {
+            Space = RegisterSpace.Fallbacks,
+            Bucket = bucket.Id,
+            AllVersions = true,
+            ShowsUndecided = true,
+            Limit = ListLimits.WalkEntries,
+        };
+        string? failed = null;
+        while (await registers.ListAsync(request, cancellationToken) is { IsOk: true, Value: { } page })
+        {
+            foreach (RegisterRow row in page.Rows)
+            {
+                RegisterKey register = RegisterKey.Of(RegisterSpace.Objects, bucket.Id, row.Name.Span);
+                foreach (RegisterValue kept in partitions?.Contains(register.Encoded.Span) == false ? [] : row.Values)
+                {
+                    bool isDone = await TryRewrapAsync(RotationPlan.Parse(run), register, kept, cancellationToken);
+                    failed = isDone ? failed : Encoding.UTF8.GetString(row.Name.Span);
+                }
+
+                request = row is { IsCut: true, Values: [.., var last] }
+                    ? request with { From = row.Name, OlderThan = last.Birth }
+                    : request with { From = RegisterNames.After(row.Name.Span), OlderThan = null };
+            }
+
+            if (page.IsEnd || page.Rows.Count == 0)
+            {
+                return failed is null
+                    ? true
+                    : throw new IOException($"The last readable state of {failed} still needs its former master key.");
+            }
+        }
+
+        return false;
+    }
+
+    // The data key stays bound to the object's own register, to which a revert returns the value.
+    private async ValueTask<bool> TryRewrapAsync(
+        RotationPlan plan, RegisterKey register, RegisterValue kept, CancellationToken cancellationToken)
+    {
+        return !NeedsChange(kept)
+            || (await keys.PrepareAsync(plan.Target, cancellationToken) == ObjectError.None
+                && (await registers.MutateAsync(Fallbacks.KeyOf(register), kept.Slot, Decide, cancellationToken)).IsOk);
+
+        bool NeedsChange(RegisterValue value) =>
+            IsMeant(plan, register, VersionRecordCodec.DecodeFields(value.Body.Span));
+
+        MutationDecision Decide(ResolvedRegister state)
+        {
+            if (state.Slot is not { } value || !NeedsChange(value))
+            {
+                return MutationDecision.Nothing;
+            }
+
+            VersionRecord record = VersionRecordCodec.Decode(value, withParts: true);
+            record = record with { Fields = Rewrap(plan, register, record.Fields) };
+            return MutationDecision.Accept(VersionDrafts.Change(value, record) with { IsRepeatable = true });
+        }
     }
 
     private bool IsMeant(RotationPlan plan, RegisterKey register, RecordFields fields)

@@ -135,7 +135,7 @@ internal sealed class ShareWalk
 
     private async ValueTask<Queue<(BucketDescription Bucket, PassScope Scope)>> PlanAsync(CancellationToken stopping)
     {
-        IReadOnlyList<BucketEntry> all = await new BucketWalk(_engine.Quorum).TryListAsync(stopping)
+        IReadOnlyList<BucketEntry> all = await new BucketWalk(_engine).TryListAsync(stopping)
             ?? throw new IOException("Cannot list the buckets: too few drives are responding.");
         Queue<(BucketDescription Bucket, PassScope Scope)> wanted = [];
         foreach (BucketEntry entry in all.Where(entry => string.CompareOrdinal(entry.Name, _share.Position.Bucket) >= 0))
@@ -143,6 +143,7 @@ internal sealed class ShareWalk
             ObjectResult<BucketDescription> found = default;
             ObjectResult<bool> isWanted = false;
             ObjectResult<PassScope> scope = PassScope.All;
+            bool isListed = true;
             bool isKnown = await _job.TryAsync(
                 RegisterNames.OfBucket(entry.Name),
                 async () =>
@@ -150,9 +151,11 @@ internal sealed class ShareWalk
                     found = await _catalog.FindAsync(entry.Name, stopping);
                     isWanted = found.IsOk ? await _visitor.WantsAsync(_run, found.Value, stopping) : found.Error;
                     scope = isWanted.Value ? await _visitor.FindScopeAsync(_run, found.Value!, stopping) : scope;
+                    isListed = !isWanted.Value
+                        || await _visitor.TryVisitFallbacksAsync(_run, found.Value!, _partitions, stopping);
                 },
                 stopping);
-            if (isWanted.Error is not (ObjectError.None or ObjectError.NoSuchBucket) || !scope.IsOk)
+            if (isWanted.Error is not (ObjectError.None or ObjectError.NoSuchBucket) || !scope.IsOk || !isListed)
             {
                 throw new IOException("Cannot read the buckets: too few drives are responding.");
             }

@@ -56,13 +56,13 @@ internal sealed class PartitionScan(
     public async IAsyncEnumerable<List<ScannedRegister>> ReadAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        IReadOnlyList<BucketEntry> buckets = await new BucketWalk(engine.Quorum).TryListAsync(cancellationToken)
+        IReadOnlyList<BucketEntry> buckets = await new BucketWalk(engine).TryListAsync(cancellationToken)
             ?? throw new HealInterruptedException("too few drives responded to list the buckets");
         IEnumerable<(RegisterSpaceModel Space, BucketId Bucket)> ofBuckets =
             from bucket in buckets
-            where bucket.Record is not null
+            where bucket.Id is not null
             from space in RegisterSpaces.OfBuckets.OrderBy(space => TurnOf(space.Space))
-            select (space, bucket.Record!.Id);
+            select (space, bucket.Id!.Value);
         foreach ((RegisterSpaceModel space, BucketId bucket) in
             RegisterSpaces.WithoutBucket.Select(space => (space, default(BucketId))).Concat(ofBuckets))
         {
@@ -72,7 +72,7 @@ internal sealed class PartitionScan(
             }
         }
 
-        if (buckets.FirstOrDefault(bucket => bucket.Problem is not null) is { Problem: { } problem, Name: var name })
+        if (buckets.FirstOrDefault(bucket => bucket.Id is null) is { Problem: { } problem, Name: var name })
         {
             throw new HealInterruptedException($"bucket {name} cannot be read: {problem.Message}");
         }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Cairn.Objects.Locks;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
@@ -61,6 +62,15 @@ internal static class BucketRecordCodec
             Lock = format >= Format ? ReadLock(ref reader) : null,
         };
     }
+
+    /// <summary>Reads the ID from the header, which all formats share. Returns null if that is malformed.</summary>
+    public static BucketId? FindId(ReadOnlySpan<byte> record) =>
+        record is [> 0, var state, .. var rest]
+        && Enum.IsDefined((BucketState)state)
+        && BinaryPrimitives.TryReadUInt64BigEndian(rest, out ulong id)
+        && id != 0
+            ? new BucketId(id)
+            : null;
 
     private static BucketLock ReadLock(ref ByteReader reader)
     {

@@ -26,8 +26,14 @@ internal sealed class RecordPieces : IRecordPieces
         }
     }
 
-    public bool CanParse(RegisterSpace space, RegisterValue value) =>
-        space != RegisterSpace.Objects || VersionRecordCodec.CanParse(value);
+    public bool CanParse(RegisterSpace space, RegisterValue value) => space switch
+    {
+        RegisterSpace.Objects => VersionRecordCodec.CanParse(value),
+        RegisterSpace.Buckets => RecordFormat.TryDecode(value.Body, body => BucketRecordCodec.Decode(body.Span)) is { },
+        RegisterSpace.Uploads => RecordFormat.TryDecode(value, UploadRecordCodec.Decode) is { },
+        RegisterSpace.Parts => RecordFormat.TryDecode(value, PartRecordCodec.Decode) is { },
+        _ => true,
+    };
 
     public bool IsDeleteMarker(RegisterSpace space, ReadOnlyMemory<byte> body) =>
         space == RegisterSpace.Objects && VersionRecordCodec.IsDeleteMarker(body.Span);

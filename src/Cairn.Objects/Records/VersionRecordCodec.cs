@@ -96,18 +96,8 @@ internal static class VersionRecordCodec
         }
     }
 
-    public static bool CanParse(RegisterValue value)
-    {
-        try
-        {
-            _ = Decode(value, withParts: true);
-            return true;
-        }
-        catch (RecordFormatException)
-        {
-            return false;
-        }
-    }
+    public static bool CanParse(RegisterValue value) =>
+        RecordFormat.TryDecode(value, static stored => Decode(stored, withParts: true)) is not null;
 
     /// <summary>Reads the fields alone; most versions have none.</summary>
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>

@@ -18,7 +18,7 @@ internal sealed class CrashSweep(StoreEngine engine, BucketRemoval removal, Uplo
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
-    private readonly BucketWalk _buckets = new(engine.Quorum);
+    private readonly BucketWalk _buckets = new(engine);
     private readonly Job _job = engine.Jobs.Add("sweep");
 
     public Task RunAsync(CancellationToken stopping) =>

@@ -29,10 +29,15 @@ internal sealed class BucketItems(
     /// <summary>Rules name the targets of one site, and would send everything several times. The last is a local date.</summary>
     private static readonly string[] LocalSettings = ["notification", "replication", BucketSettingsCatalog.LifecycleSince];
 
+    private HashSet<string> _unparsable = [];
+
     public string Prefix => ReplicaCatalog.BucketItemPrefix;
 
     public IItemFields? FindFields(string name) =>
         name.EndsWith($"/{Setting}policy", StringComparison.Ordinal) ? PolicyFields.Instance : null;
+
+    public bool IsUnknown(string name) =>
+        _unparsable.Count > 0 && _unparsable.Contains(name[Prefix.Length..].Split('@')[0]);
 
     public async ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken)
     {
@@ -44,17 +49,22 @@ internal sealed class BucketItems(
         }
 
         // Asked afterwards: a bucket that is ending loses its settings first, which must not pass for a change of them.
-        IReadOnlyList<BucketEntry> later = await new BucketWalk(engine.Quorum).TryListAsync(cancellationToken)
+        IReadOnlyList<BucketEntry> later = await new BucketWalk(engine).TryListAsync(cancellationToken)
             ?? throw new IOException("Cannot list the buckets: too few drives are responding.");
 
         // Other sites hear that such a bucket is gone. If its deletion was broken off, it would be listed here until the next start.
-        foreach (BucketEntry ending in later.Where(entry => entry.Demand().State == BucketState.Ending))
+        foreach (BucketEntry ending in later.Where(entry => entry.Record?.State == BucketState.Ending))
         {
             await removal.SettleAsync(ending.Name, cancellationToken);
         }
 
-        var living =
-            later.Select(entry => entry.Demand()).Where(record => record.State != BucketState.Ending).ToLookup(record => record.Id);
+        _unparsable =
+        [
+            .. read.Where(one => one.Bucket.IsUnparsable).Select(one => one.Bucket.Name),
+            .. later.Where(entry => entry.Record is null).Select(entry => entry.Name),
+        ];
+        var living = later.Where(entry => !_unparsable.Contains(entry.Name)).Select(entry => entry.Demand())
+            .Where(record => record.State != BucketState.Ending).ToLookup(record => record.Id);
         Dictionary<string, SharedItem> items = new(StringComparer.Ordinal);
         foreach ((BucketDescription bucket, BucketSettings texts) in read.Where(one => living.Contains(one.Bucket.Id)))
         {

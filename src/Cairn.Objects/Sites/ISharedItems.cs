@@ -15,6 +15,9 @@ public interface ISharedItems
     /// <summary>All items as they are on the drives, by their whole names.</summary>
     ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken);
 
+    /// <summary>Whether the last read could not determine an item. Its absence then is not a deletion.</summary>
+    bool IsUnknown(string name) => false;
+
     /// <summary>Gives an item the content that it has at another site, if it is still as it was read.</summary>
     /// <param name="name">Of the item.</param>
     /// <param name="content">Null removes it.</param>

@@ -83,7 +83,11 @@ public sealed class JobControl
     /// <summary>Lets this node work on master key rotations, including one that is already running.</summary>
     public void StartRotations() =>
         _rotations = AddPass(new RotationVisitor(
-            _parts.Keys, new VersionChanger(_parts.Writes, _parts.Buckets), _parts.Uploads, new ClockGuard(_engine.Environment.Time)));
+            _engine.Quorum,
+            _parts.Keys,
+            new VersionChanger(_parts.Writes, _parts.Buckets),
+            _parts.Uploads,
+            new ClockGuard(_engine.Environment.Time)));
 
     /// <summary>Starts re-encrypting all data keys with another master key, unless a rotation is running. It survives restarts.</summary>
     /// <returns>The current rotation, or the error from updating its document.</returns>

@@ -73,9 +73,9 @@ public sealed class ObjectStore : IAsyncDisposable
         RegisterQuorum registers = engine.Quorum;
         DataStore data = engine.Data;
         UploadRemover uploadRemover = new(registers);
-        _catalog = new BucketCatalog(registers, engine.Environment, parts.Peers);
+        _catalog = new BucketCatalog(registers, engine.Environment, parts.Peers) { Losses = engine.Losses };
         _requirement = new VersionRequirement(engine, parts.Register);
-        engine.HasOlderNodeAsync = token => _requirement.HasOlderNodeAsync(ProtocolRange.WithRecovery, token);
+        engine.TryAllowFallbacksAsync = token => _requirement.TryImposeAsync(ProtocolRange.WithRecovery, token);
         Documents = new DocumentCatalog(engine, parts.Peers, _requirement);
         Changes = new ChangeLog(engine, Documents, _requirement, parts.Peers);
         engine.Commits.KindOf = Changes.KindOf;
@@ -110,9 +110,9 @@ public sealed class ObjectStore : IAsyncDisposable
 
         _objectLister = new ObjectLister(registers, _catalog, _requirement, engine.Environment.Time);
         _versionLister = new VersionLister(registers, _catalog);
-        _uploadLister = new UploadLister(registers, _catalog);
+        _uploadLister = new UploadLister(registers, _catalog, engine.Losses);
 
-        _uploads = new UploadCatalog(registers, engine.Clock, _origins, _buckets, _keys, _requirement);
+        _uploads = new UploadCatalog(registers, engine.Clock, _origins, _buckets, _keys, _requirement, engine.Losses);
         UploadWithdrawal withdrawal = new(registers);
         _uploadReader = new UploadReader(_catalog, _uploads, _keys);
         _parts = new PartWriter(registers, data, _buckets, _uploads, _keys, quotas) { Parity = parity };
@@ -188,7 +188,7 @@ public sealed class ObjectStore : IAsyncDisposable
     public HealingControl Healing { get; }
 
     /// <summary>The versions that cannot be read, and what an operator can do about them.</summary>
-    public LostVersions Lost => field ??= new(_engine);
+    public LostVersions Lost => field ??= new(_engine) { Keys = _keys };
 
     public LayoutControl Layouts { get; }
 

@@ -187,8 +187,9 @@ internal sealed class QuotaGuard(StoreEngine engine, UsageCatalog usage, BucketC
             return all.Error;
         }
 
+        // An unparsable bucket may belong to any account.
         long bytes = 0;
-        foreach (BucketDescription bucket in all.Value.Where(bucket => bucket.Owner == owner))
+        foreach (BucketDescription bucket in all.Value.Where(bucket => bucket.Owner == owner || bucket.IsUnparsable))
         {
             ObjectResult<long> sum = await SumAsync(bucket.Id, withParts);
             if (!sum.IsOk)

@@ -112,9 +112,9 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
     {
         // In this order: a summary whose bucket is missing afterwards is not that of a new bucket.
         Dictionary<BucketId, UsageSummary> summaries = (await catalog.ListSummariesAsync(stopping)).Demand();
-        IReadOnlyList<BucketEntry> entries = await new BucketWalk(engine.Quorum).TryListAsync(stopping)
+        IReadOnlyList<BucketEntry> entries = await new BucketWalk(engine).TryListAsync(stopping)
             ?? throw new IOException("Cannot list the buckets: too few drives are responding.");
-        BucketId[] buckets = [.. entries.Where(entry => entry.Record is not null).Select(entry => entry.Record!.Id)];
+        BucketId[] buckets = [.. entries.Select(entry => entry.Id).OfType<BucketId>()];
         foreach (BucketId gone in buckets.Length == entries.Count ? summaries.Keys.Except(buckets) : [])
         {
             if ((await documents.DeleteAsync(RangeTable.NameOf(gone), stopping)).OrNone().IsOk)

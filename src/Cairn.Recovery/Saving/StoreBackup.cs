@@ -33,6 +33,14 @@ internal sealed class StoreBackup(RecoveryNode node, CatalogUpdate update, Backu
 
     private Task SaveObjectsAsync(BucketDescription bucket, CancellationToken cancellationToken)
     {
+        if (bucket.IsUnparsable)
+        {
+            progress.Fail(
+                $"bucket {bucket.Name}",
+                "Its record is malformed, or a newer release wrote it. The backup has only what earlier runs saved.");
+            return Task.CompletedTask;
+        }
+
         ObjectCapture capture = new(node.Store.Exact, bucket, update, progress);
         return node.Tables is { } tables && tables.Store.Bucket == bucket.Name && bucket.Owner.Length == 0
             ? new ConsistentCopy(tables, (first, end) => capture.SaveRangeAsync(first, end, cancellationToken))
@@ -44,7 +52,7 @@ internal sealed class StoreBackup(RecoveryNode node, CatalogUpdate update, Backu
     {
         if (await record.ReadAsync(token) is not { } content)
         {
-            return [];
+            return record.IsUnparsable ? saved : [];
         }
 
         string digest = SystemRecord.ComputeETag(content);

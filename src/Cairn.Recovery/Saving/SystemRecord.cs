@@ -8,5 +8,8 @@ namespace Cairn.Recovery.Saving;
 /// <param name="ReadAsync">Returns the content, or null if the record has been deleted.</param>
 internal sealed record SystemRecord(string Key, DateTimeOffset? Date, Func<CancellationToken, Task<byte[]?>> ReadAsync)
 {
+    /// <summary>The record has no content although it exists, so the backup keeps its earlier entry.</summary>
+    public bool IsUnparsable { get; init; }
+
     public static string ComputeETag(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));
 }

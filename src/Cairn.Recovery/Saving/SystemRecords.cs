@@ -31,7 +31,10 @@ internal sealed class SystemRecords(RecoveryNode node, BackupProgress progress)
     {
         foreach (BucketDescription bucket in buckets)
         {
-            yield return new(CatalogKeys.Buckets + bucket.Name, bucket.Created, token => node.Store.Exact.ReadBucketAsync(bucket, token));
+            string key = CatalogKeys.Buckets + bucket.Name;
+            yield return bucket.IsUnparsable
+                ? new(key, bucket.Created, _ => Task.FromResult<byte[]?>(null)) { IsUnparsable = true }
+                : new(key, bucket.Created, token => node.Store.Exact.ReadBucketAsync(bucket, token));
         }
 
         Credential root = node.Root();

@@ -10,6 +10,7 @@ namespace Cairn.S3.Listings;
 /// <remarks>
 /// Purpose: whoever may not list all buckets sees those that he may list or locate, as in MinIO: its clients begin with this list.
 /// Buckets of other accounts are never in it, also where they are open to the caller.
+/// An unparsable bucket has no known owner, and is shown to those who may list all buckets of the store's own account.
 /// </remarks>
 public static class VisibleBuckets
 {
@@ -53,6 +54,11 @@ public static class VisibleBuckets
     // Only the caller's own policies count. Buckets that are open to everybody would stand in everybody's list.
     private static bool IsVisible(S3Call call, BucketDescription bucket)
     {
+        if (bucket.IsUnparsable)
+        {
+            return false;
+        }
+
         call.OtherBucket = (bucket.Name, BucketModel.None.OwnedBy(bucket.Owner));
         return call.Authorize("s3:ListBucket", bucket.Name, "") is null || call.Authorize("s3:GetBucketLocation", bucket.Name, "") is null;
     }

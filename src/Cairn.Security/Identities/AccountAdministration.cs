@@ -119,7 +119,7 @@ public sealed class AccountAdministration(ObjectStore store, AccountDirectory ac
             return Unavailable;
         }
 
-        string[] buckets = [.. all[account.Id]];
+        string[] buckets = [.. all[account.Id], .. all[null]];
         if (buckets.Length > 0)
         {
             await UpdateAsync(account, record => record with { IsLeaving = false }, cancellationToken);
@@ -197,7 +197,8 @@ public sealed class AccountAdministration(ObjectStore store, AccountDirectory ac
     };
 
     /// <summary>The names of all buckets by the account that they belong to; null when too few drives answer.</summary>
-    private async Task<ILookup<string, string>?> ListBucketsAsync(CancellationToken cancellationToken)
+    /// <remarks>Unparsable buckets are under the key null, because they may belong to any account.</remarks>
+    private async Task<ILookup<string?, string>?> ListBucketsAsync(CancellationToken cancellationToken)
     {
         List<BucketDescription> buckets = [];
         string? next = "";
@@ -213,6 +214,6 @@ public sealed class AccountAdministration(ObjectStore store, AccountDirectory ac
             next = page.Value.Next;
         }
 
-        return buckets.ToLookup(bucket => bucket.Owner, bucket => bucket.Name);
+        return buckets.ToLookup(bucket => bucket.IsUnparsable ? null : bucket.Owner, bucket => bucket.Name);
     }
 }

@@ -50,6 +50,25 @@ public sealed class StoreBackupTests : IAsyncLifetime
         Directory.Delete(_root, recursive: true);
     }
 
+    [Fact]
+    public async Task Unparsable_bucket_is_reported_and_keeps_what_earlier_runs_saved()
+    {
+        await _old.BackUpAsync(_archive);
+        await _old.PutAsync("other", "key");
+        List<string> expected = await _old.DescribeAsync();
+        await _old.Client.DeleteObjectAsync("abc", "small", Token);
+        await _old.Parts.Store.DeleteBucketAsync("abc", Token);
+
+        // This call stores the record before it parses it.
+        await Assert.ThrowsAnyAsync<IOException>(
+            () => _old.Parts.Store.Exact.EnsureBucketAsync("abc", _old.Parts.Now.AddDays(-1), [99], Token));
+
+        Assert.Equal(1, (await _old.BackUpAsync(_archive)).FailureCount);
+        Assert.Equal(["abc", "other"], (await _old.Client.ListBucketsAsync(Token)).Select(bucket => bucket.Name));
+        await _new.RestoreAsync(_archive, isPartial: true);
+        Assert.Equal(expected, await _new.DescribeAsync());
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

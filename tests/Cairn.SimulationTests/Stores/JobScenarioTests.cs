@@ -55,7 +55,6 @@ public sealed class JobScenarioTests
         },
         wrap: static drive => new NewerDrive(drive));
 
-    // What is in such a bucket nobody can tell: the drive gets everything else, and does not count.
     [Fact]
     public void A_bucket_of_a_newer_release_does_not_keep_a_replaced_drive_from_getting_the_others() => StoreScenario.Run(
         4,
@@ -69,10 +68,9 @@ public sealed class JobScenarioTests
             await s.Store.StartAsync();
             await s.World.DelayAsync(TimeSpan.FromMinutes(3));
 
-            HealStatus healing = await s.Store.CallAsync(store => Task.FromResult(store.Healing.GetStatus()));
-            DriveHealStatus replaced = healing.Drives.Single(drive => drive.State == "recovering");
+            Assert.True(s.Store.IsWhole, s.Store.Condition());
             Assert.Single(ShardsOf(s.Store.Disks[0]));
-            Assert.StartsWith("another attempt: bucket strange cannot be read: ", replaced.WaitsFor, StringComparison.Ordinal);
+            Assert.Equal(["bucket strange"], await s.Store.CallAsync(store => store.Lost.ReadNamesAsync(10, default)));
             IReadOnlyList<JobStatus> jobs = await s.Store.CallAsync(store => Task.FromResult(store.Jobs.GetStatus()));
             Assert.Equal(1, jobs.Single(job => job.Name == "sweep").SetAside);
         },

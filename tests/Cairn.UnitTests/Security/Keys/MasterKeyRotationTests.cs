@@ -1,7 +1,9 @@
 using System.IO.Pipelines;
 using System.Text;
+using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Healing;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
@@ -9,6 +11,7 @@ using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Keys;
 using Cairn.TestSupport.Simulation;
+using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
@@ -61,6 +64,38 @@ public sealed class MasterKeyRotationTests
 
         // Repeated, it finds nothing to do.
         Assert.Equal(0, (await RotateAsync(store)).Counts.Changed);
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Revert_never_returns_a_version_that_cannot_be_decrypted(bool rotates) => Run(async (store, keys) =>
+    {
+        await PutAsync(store, "a", "earlier", SseS3);
+        await store.SettleAsync();
+        BucketId bucket = (await store.Store.GetBucketAsync(Bucket, default)).Demand().Id;
+        RegisterKey key = RegisterNames.OfObject(bucket, "a");
+        await RecordDamage.CopyAsync(store.Drives, key, Fallbacks.KeyOf(key), body => body);
+        await store.PutAsync("a", "lost");
+        await store.SettleAsync();
+        keys.Take(MasterKeyText.Parse(Next + Old), "file");
+        Assert.Equal(0, rotates ? (await RotateAsync(store)).Counts.Failed : 0);
+        keys.Take(MasterKeyText.Parse(Next), "file");
+        await RecordDamage.SetFormatAsync(store.Drives, key);
+        await Assert.ThrowsAnyAsync<IOException>(
+            () => store.Store.Exact.ReadAsync(bucket, "a", VersionId.Null, _ => Task.CompletedTask, default));
+        await store.DelayAsync(TimeSpan.FromSeconds(10));
+        string id = Assert.Single((await store.Store.Lost.ListAsync(null, 10, default)).Versions).Id;
+
+        if (!rotates)
+        {
+            string? refusal = await store.Store.Lost.RevertAsync(id, isForced: true, default);
+            Assert.Contains("master key old", refusal, StringComparison.Ordinal);
+            keys.Take(MasterKeyText.Parse(Next + Old), "file");
+        }
+
+        Assert.Null(await store.Store.Lost.RevertAsync(id, isForced: true, default));
+        Assert.Equal("earlier", await ReadAsync(store, "a"));
     });
 
     [Fact]

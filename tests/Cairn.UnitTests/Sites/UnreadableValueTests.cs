@@ -1,0 +1,99 @@
+using Cairn.Drives;
+using Cairn.Federation.Streams;
+using Cairn.Objects;
+using Cairn.Objects.Versions;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Sites;
+using Cairn.UnitTests.Objects.Commit;
+using Xunit;
+
+namespace Cairn.UnitTests.Sites;
+
+/// <summary>Replication between sites continues past a value that its source cannot read.</summary>
+public sealed class UnreadableValueTests
+{
+    private const string Bucket = "bucket";
+
+    private readonly List<FaultyDrive> _drives = [];
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Lost_version_is_skipped_and_named_until_it_returns_or_goes(bool returns) => Run(async (all, a, b) =>
+    {
+        long before = await ReadCheckpointAsync(a);
+        _drives[0].Refuse = call => call is "OpenShard" or "HoldShards" ? DriveFault.NotFound : DriveFault.None;
+        await PutAsync(all, a, Bucket, 300_000);
+        await all.World.DelayAsync(Quarantine.Delay + (1.5 * Quarantine.RetryPeriod));
+
+        Assert.True(await ReadCheckpointAsync(a) > before);
+        Assert.True(await IsNamedAsync());
+        Exception? refusal = await a.AskAsync(
+            (_, site) => Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(30), default).AsTask()));
+        Assert.IsType<IOException>(refusal);
+
+        b.Kill(losesPower: true);
+        if (returns)
+        {
+            _drives[0].Refuse = null;
+        }
+        else
+        {
+            (await a.CallAsync(store => store.DeleteAsync(Bucket, "key", null, null, default))).Demand();
+        }
+
+        await b.StartAsync();
+        await all.World.DelayAsync(1.1 * Quarantine.RetryPeriod);
+        Assert.Equal(returns, await SimFederation.ReadAsync(b, Bucket, "key") is not null);
+        Assert.False(await IsNamedAsync());
+
+        async Task<bool> IsNamedAsync() => (await SimFederation.StatusOfAsync(b)).Problems
+            .Any(problem => problem.Contains("bucket/key", StringComparison.Ordinal));
+    });
+
+    [Fact]
+    public void Unparsable_bucket_stays_at_the_other_site_and_holds_up_no_other_bucket() => Run(async (all, a, b) =>
+    {
+        all.World.ExpectsFailure = static failure => failure is RecordFormatException;
+        await a.CallAsync(async store =>
+        {
+            await RecordDamage.SetFormatAsync(_drives, RegisterNames.OfBucket(Bucket));
+            return (await store.CreateBucketAsync("other", default)).Demand();
+        });
+        await PutAsync(all, a, "other", 10);
+        await all.World.DelayAsync(TimeSpan.FromSeconds(40));
+        DateTimeOffset? compared = (await SimFederation.StatusOfAsync(b)).Others[0].Compared;
+        await b.AskAsync((_, site) => site.RepairAsync(default));
+
+        await all.AwaitAsync(
+            async () => (await SimFederation.StatusOfAsync(b)).Others[0].Compared > compared,
+            () => "The resync never ends.");
+        Assert.NotNull(await SimFederation.ReadAsync(b, "other", "key"));
+        Assert.True((await b.CallAsync(store => store.GetBucketAsync(Bucket, default))).IsOk);
+    });
+
+    private static async Task<long> ReadCheckpointAsync(SimSite source) =>
+        (await source.CallAsync(store => store.Changes.ListFollowersAsync(default))).Demand()
+        .Single(follower => SlotOffer.SiteOf(follower) is not null).Position;
+
+    private static async Task PutAsync(SimFederation all, SimSite site, string bucket, int size) =>
+        (await all.PutAsync(site, new PutRequest { Bucket = bucket, Key = "key" }, all.Contents.Create(size))).Demand();
+
+    private void Run(Func<SimFederation, SimSite, SimSite, Task> test)
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            SimFederation all = new(world, [1, 1]);
+            all.Sites[0].Wrap = (drive, _) =>
+            {
+                _drives.Add(new FaultyDrive(drive));
+                return _drives[^1];
+            };
+            await all.StartAsync();
+            (await all.Sites[0].CallAsync(store => store.CreateBucketAsync(Bucket, default))).Demand();
+            await all.SettleAsync();
+            await test(all, all.Sites[0], all.Sites[1]);
+        });
+    }
+}
