@@ -72,7 +72,11 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
             return false;
         }
 
-        return (await ListLossesAsync(node)).Count > 0 ? needsCheck : (await node.ReadSafetyAsync()).IsComplete;
+        // A loss without a remedy is still being decided.
+        IReadOnlyList<LostVersion> losses = await ListLossesAsync(node);
+        return losses.Count > 0
+            ? needsCheck && losses.All(lost => lost.Remedy is not null)
+            : (await node.ReadSafetyAsync()).IsComplete;
     }
 
     private async Task<bool> TryCheckAsync()
