@@ -1,4 +1,5 @@
 using Cairn.Drives;
+using Cairn.Drives.Bays;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index;
 using Cairn.Drives.Mounting;
@@ -145,6 +146,92 @@ public sealed class StaleFileTests
         Assert.Equal(log, await File.ReadAllBytesAsync(Assert.Single(drive.List("unused-log-*")), Token));
     }
 
+    [Theory]
+    [InlineData(0, DriveState.Online, "later")]
+    [InlineData(1, DriveState.Recovering, "")]
+    public async Task Log_without_a_checkpoint_must_continue_the_mark(int skipped, DriveState state, string shown)
+    {
+        await using CopiedDrive drive = new(hasWalDirectory: true);
+        await ReopenAndMarkAsync();
+        await drive.StopAsync();
+        drive.Copy();
+        for (int run = 0; run <= skipped; run++)
+        {
+            await ReopenAndMarkAsync();
+        }
+
+        await drive.PutAsync(Key, DriveFixture.NullEntry(drive.NextBallot(), "later"));
+        string path = Assert.Single(drive.List("log-*"));
+        byte[] log = await File.ReadAllBytesAsync(path, Token);
+        await drive.SwitchToCopyAsync("drive");
+        await File.WriteAllBytesAsync(path, log, Token);
+
+        Assert.Equal((state, shown), await OpenWithoutCheckpointAsync(drive));
+        Assert.Equal(2 - skipped, ((DriveBay)drive.Drive).Drive!.Marks.Testify().Runs[^1].Count);
+
+        async Task ReopenAndMarkAsync()
+        {
+            await drive.ReopenAsync();
+            await ((DriveBay)drive.Drive).Drive!.Marks.AdvanceAsync();
+        }
+    }
+
+    // The purge raises no counter, because a later tombstone has been purged before.
+    [Theory]
+    [InlineData(false, DriveState.Recovering)]
+    [InlineData(true, DriveState.Online)]
+    public async Task Stale_purge_does_not_erase_a_later_write(bool isCommitInLog, DriveState state)
+    {
+        await using CopiedDrive drive = new(hasWalDirectory: false);
+        await drive.ReopenAsync();
+        Ballot ballot = drive.NextBallot();
+        RegisterEntry tombstone = DriveFixture.Tombstone(DriveFixture.NullEntry(ballot, ""), ballot);
+        await drive.AcceptAsync(Key, tombstone);
+        await DeleteAsync(drive, DriveFixture.Key("other"));
+        await (isCommitInLog ? drive.ReopenAsync() : drive.CommitAsync(Key, tombstone));
+        await (isCommitInLog ? drive.CommitAsync(Key, tombstone) : drive.ReopenAsync());
+        await Expect.Ok(drive.Drive.ForgetAsync(Key, VersionId.Null, ballot, Token));
+        drive.Copy();
+        await drive.PutAsync(Key, DriveFixture.NullEntry(drive.NextBallot(), "new"));
+        await drive.StopAsync();
+        drive.Copy();
+        await drive.SwitchToCopyAsync();
+
+        Assert.Equal((state, "new"), await OpenWithoutCheckpointAsync(drive));
+    }
+
+    [Fact]
+    public async Task Eviction_before_a_crash_is_not_taken_for_a_stale_purge()
+    {
+        await using CopiedDrive drive = new(hasWalDirectory: false);
+        await drive.ReopenAsync();
+        await drive.PutAsync(Key, DriveFixture.NullEntry(drive.NextBallot(), "moved", drive.NextData()), [1]);
+        await drive.ReopenAsync();
+        await Expect.Ok(drive.Drive.EvictAsync(Key, Token));
+        drive.Copy();
+        await drive.SwitchToCopyAsync();
+
+        Assert.Equal((DriveState.Online, ""), await OpenWithoutCheckpointAsync(drive));
+    }
+
+    [Fact]
+    public async Task Neither_of_two_logs_of_unknown_age_is_replayed()
+    {
+        await using CopiedDrive drive = new(hasWalDirectory: false);
+        await drive.ReopenAsync();
+        RegisterEntry entry = DriveFixture.NullEntry(drive.NextBallot(), "committed");
+        await drive.PrepareAsync(Key, entry.Ballot);
+        await drive.ReopenAsync();
+        await drive.AcceptAsync(Key, entry);
+        drive.Copy();
+        await drive.CommitAsync(Key, entry);
+        await drive.ReopenAsync();
+        drive.Copy();
+        await drive.SwitchToCopyAsync();
+
+        Assert.Equal((DriveState.Recovering, "committed"), await OpenWithoutCheckpointAsync(drive));
+    }
+
     [Fact]
     public async Task Log_that_was_moved_to_the_new_wal_directory_is_replayed()
     {
@@ -204,6 +291,13 @@ public sealed class StaleFileTests
         }
 
         return live.Values.ToDictionary();
+    }
+
+    private static async Task<(DriveState State, string Shown)> OpenWithoutCheckpointAsync(CopiedDrive drive)
+    {
+        drive.RemoveCheckpoint();
+        await drive.ReopenAsync();
+        return (drive.Drive.State, DriveFixture.Show(await drive.ReadAsync(Key)));
     }
 
     private static async Task DeleteAsync(CopiedDrive drive, RegisterKey key)

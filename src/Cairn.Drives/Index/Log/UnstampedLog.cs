@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
 
@@ -10,6 +11,9 @@ namespace Cairn.Drives.Index.Log;
 /// (1) a counter, which is a row that only grows, is higher in the index than at the end of the series;
 /// (2) the index records a clean shutdown that the series neither ends with nor follows; or
 /// (3) a register has a higher promise in the index, or has been purged since.
+/// Nothing is replayed, and writes count as lost, if
+/// (4) the series skips a count of the drive's mark, so that the index is an older copy; or
+/// (5) the series may be stale or current, and replaying it could undo writes.
 /// The keys and offsets here describe what those releases wrote, and must not follow later changes of the rows.
 /// </remarks>
 internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> findRow)
@@ -24,9 +28,11 @@ internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> 
     private static readonly Range BallotField = 1..(1 + Ballot.Size);
     private static readonly Range PromiseField = 2..(2 + Ballot.Size);
     private static readonly Range DriveField = 2..18;
+    private static readonly Range MarkOpenedField = 25..33;
     private static readonly Range MarkCountField = 33..41;
 
     private readonly Dictionary<IndexKey, Range> _counterFields = new() { [Highest] = BallotField, [Floor] = BallotField };
+    private IndexKey? _mark;
 
     /// <summary>The marker of a clean shutdown.</summary>
     public static IndexKey Stopped { get; } = SystemKey("stopped"u8);
@@ -36,7 +42,8 @@ internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> 
     {
         if (FindField(Identity, DriveField) is { } drive)
         {
-            _counterFields[SystemKey([(byte)'w', .. drive])] = MarkCountField;
+            _mark = SystemKey([(byte)'w', .. drive]);
+            _counterFields[_mark.Value] = MarkCountField;
         }
 
         Series[] singles = [.. numbers.Select(number => Read([number]))];
@@ -48,6 +55,12 @@ internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> 
         Series? newest = possible.FirstOrDefault(series => ages[series] == LogAge.Newer)
             ?? possible.FirstOrDefault(series => series.Counters.Count > 0);
         Series[] current = [.. possible.SkipWhile(series => newest is not null && series != newest)];
+        if (current is [var first, ..]
+            && (ages[first] == LogAge.Newer ? SkipsMark(first) : current.Length > 1 || MayEraseNewHead(first)))
+        {
+            return new LogSelection([], IsLossy: true);
+        }
+
         bool isLossy = current.Length > 1 || singles.Any(file => file.End.IsLossy);
         return new LogSelection(current.FirstOrDefault()?.Numbers ?? [], isLossy);
     }
@@ -97,6 +110,9 @@ internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> 
     {
         Dictionary<IndexKey, byte[]> promises = [];
         HashSet<IndexKey> restarted = [];
+
+        // The highest promise that a register has had since just before the series, or null if that is unknown.
+        Dictionary<IndexKey, byte[]?> bounds = [];
         Walk(series.Numbers, (_, change) =>
         {
             if (change.Family != IndexFamily.Heads)
@@ -105,7 +121,13 @@ internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> 
             }
 
             IndexKey key = new(change.Family, change.Key.ToArray());
-            if (FieldOf(key, change.Value.Span, PromiseField) is { } promise && (change.Value.Span[1] & DamagedHeadFlag) == 0)
+            byte[]? promise = FieldOf(key, change.Value.Span, PromiseField);
+            if (!bounds.TryGetValue(key, out byte[]? bound) || (bound is not null && Compare(promise, bound) > 0))
+            {
+                bounds[key] = promise;
+            }
+
+            if (promise is not null && (change.Value.Span[1] & DamagedHeadFlag) == 0)
             {
                 promises[key] = promise;
             }
@@ -115,11 +137,49 @@ internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> 
             }
         });
 
+        if (restarted.Any(key => bounds[key] is { } bound && Compare(FindField(key, PromiseField), bound) > 0))
+        {
+            return true;
+        }
+
         // A register is created only above the floor.
         byte[]? floor = series.Counters.ContainsKey(Floor) ? null : FindField(Floor, BallotField);
         return promises.Where(head => !restarted.Contains(head.Key)).Any(head => findRow(head.Key) is { } row
             ? Compare(head.Value, FieldOf(head.Key, row, PromiseField)) < 0
             : Compare(head.Value, floor) <= 0);
+    }
+
+    // (4) The count rises by one at a time, except in the mark that begins a new history.
+    private bool SkipsMark(Series series)
+    {
+        if (series.FirstMark is not { } mark || Compare(mark[MarkOpenedField], mark[MarkCountField]) == 0)
+        {
+            return false;
+        }
+
+        byte[]? stored =
+            findRow(_mark!.Value) is null ? new byte[sizeof(long)] : FindField(_mark.Value, MarkCountField);
+        return stored is not null
+            && BinaryPrimitives.ReadInt64BigEndian(mark.AsSpan(MarkCountField))
+                > BinaryPrimitives.ReadInt64BigEndian(stored) + 1;
+    }
+
+    // (5) A series without counters may precede or follow the shutdown that the index records. If it deletes a register
+    // above the floor, that is either a stale purge or a current eviction. Only an eviction also deletes live shards.
+    private bool MayEraseNewHead(Series series)
+    {
+        if (series.Counters.Count > 0 || findRow(Stopped) is null)
+        {
+            return false;
+        }
+
+        byte[]? floor = FindField(Floor, BallotField);
+        Dictionary<IndexKey, bool> isDeleted = [];
+        Walk(series.Numbers, (_, change) => isDeleted[new(change.Family, change.Key.ToArray())] = change.IsDelete);
+        ILookup<IndexFamily, IndexKey> deleted =
+            isDeleted.Where(row => row.Value).ToLookup(row => row.Key.Family, row => row.Key);
+        return deleted[IndexFamily.Heads].Any(key => Compare(FindField(key, PromiseField), floor) > 0)
+            && deleted[IndexFamily.Shards].All(key => findRow(key) is null);
     }
 
     private Series Read(long[] numbers)
@@ -137,6 +197,7 @@ internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> 
             {
                 series.Counters[SystemKey(change.Key.Span)] = count;
                 series.TouchesStoppedLast = false;
+                series.FirstMark ??= _mark?.Equals(key) == true ? change.Value.ToArray() : null;
             }
         });
 
@@ -174,6 +235,9 @@ internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> 
         public long? FirstSequence { get; set; }
 
         public LogEnd End { get; set; }
+
+        /// <summary>The first row of the drive's own mark in the files, or null.</summary>
+        public byte[]? FirstMark { get; set; }
 
         /// <summary>The last value of each counter that the files change.</summary>
         public Dictionary<IndexKey, byte[]> Counters { get; } = [];
