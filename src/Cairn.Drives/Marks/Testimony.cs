@@ -25,6 +25,36 @@ public sealed record Testimony(DriveId Drive, IReadOnlyList<DriveMark> Runs, IRe
     /// <summary>Whether the drive lacks the mark, and has been in service since its history left that path.</summary>
     public bool HasDiverged(DriveMark mark) => Lacks(mark) && (Runs[^1].Count > Runs[^1].Opened || Overlaps(mark));
 
+    /// <summary>Whether this drive remembers a mark that the other one lacks.</summary>
+    public bool Accuses(Testimony other) => Remembered.Any(other.Lacks);
+
+    /// <summary>Whether the two drives have run in different copies of the store. An unused snapshot has not.</summary>
+    public bool HasForkedFrom(Testimony other) =>
+        (Accuses(other) && other.Accuses(this))
+        || Remembered.Any(other.HasDiverged)
+        || other.Remembered.Any(HasDiverged)
+        || Remembered.Join(other.Remembered, mark => mark.Drive, mark => mark.Drive, Conflict).Contains(true);
+
+    public static Testimony[] ReadList(ref ByteReader reader)
+    {
+        Testimony[] testimonies = new Testimony[reader.Count()];
+        for (int i = 0; i < testimonies.Length; i++)
+        {
+            testimonies[i] = Read(ref reader);
+        }
+
+        return testimonies;
+    }
+
+    public static void WriteList(ref ByteWriter writer, IReadOnlyList<Testimony> testimonies)
+    {
+        writer.Number(testimonies.Count);
+        foreach (Testimony testimony in testimonies)
+        {
+            testimony.Write(ref writer);
+        }
+    }
+
     public static Testimony Read(ref ByteReader reader) =>
         new(new DriveId(reader.Uuid()), DriveMark.ReadList(ref reader), DriveMark.ReadList(ref reader))
         {
@@ -42,6 +72,8 @@ public sealed record Testimony(DriveId Drive, IReadOnlyList<DriveMark> Runs, IRe
     }
 
     // Within one history, each count belongs to a single opening.
-    private bool Overlaps(DriveMark mark) =>
-        Runs.Any(run => run.Run != mark.Run && Math.Max(run.Opened, mark.Opened) < Math.Min(run.Count, mark.Count));
+    private static bool Conflict(DriveMark left, DriveMark right) =>
+        left.Run != right.Run && Math.Max(left.Opened, right.Opened) < Math.Min(left.Count, right.Count);
+
+    private bool Overlaps(DriveMark mark) => Runs.Any(run => Conflict(run, mark));
 }

@@ -37,6 +37,9 @@ internal static class FormationMessages
     /// <summary>A report of marks -> a report of marks. It needs ProtocolRange.WithSafety.</summary>
     public const byte Marks = 8;
 
+    /// <summary>Nothing -> the node's history. It needs ProtocolRange.WithRecovery.</summary>
+    public const byte History = 9;
+
     private const int MaxNameBytes = 8192;
     private const int MaxRecordBytes = 1 + DocumentCatalog.MostNameBytes;
 
@@ -157,6 +160,8 @@ internal static class FormationMessages
 
     public static Frame EncodeReply(AgreementReply reply) =>
         Put(Frame.Rent(FrameKind.Response), AgreementCodec.Encode(reply));
+
+    public static Frame EncodeHistory(NodeHistory history) => Put(Frame.Rent(FrameKind.Response), history.Encode());
 
     public static Frame EncodeForget(string record)
     {

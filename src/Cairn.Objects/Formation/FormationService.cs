@@ -1,5 +1,6 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Transport;
+using Cairn.Drives.Bays;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 using Cairn.Objects.Snapshots;
@@ -26,6 +27,15 @@ public sealed class FormationService(
     internal NodeDescription Description => description;
 
     internal AgreementAcceptor Acceptor => acceptor;
+
+    internal IReadOnlyList<DriveBay> Bays => Marks?.Bays ?? [];
+
+    /// <summary>True while this node is starting, and its layout may come from another copy of the store.</summary>
+    internal bool WithholdsVote
+    {
+        get => Volatile.Read(ref field) && standing.Epoch < 0;
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Nodes that would like to be part of the store.</summary>
     public Candidates Candidates => candidates;
@@ -56,6 +66,19 @@ public sealed class FormationService(
         }
     }
 
+    /// <returns>Null if the node's vote cannot be read.</returns>
+    internal async ValueTask<NodeHistory?> ReadHistoryAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return NodeHistory.Of(await acceptor.GetStateAsync(cancellationToken), Bays);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
     internal NodeStanding? GetStanding(long epoch)
     {
         standing.Heard(epoch);
@@ -66,6 +89,11 @@ public sealed class FormationService(
 
     private async ValueTask<CallReply> AgreeAsync(ReadOnlyMemory<byte> request, bool withContent, CancellationToken cancellationToken)
     {
+        if (WithholdsVote)
+        {
+            return CallReply.Of(CallStatus.Failed);
+        }
+
         AgreementRequest asked;
         try
         {
@@ -118,6 +146,8 @@ public sealed class FormationService(
                     return ValueTask.FromResult(service.TellStanding(request));
                 case FormationMessages.Marks:
                     return service.TellMarksAsync(FormationMessages.DecodeMarks(request));
+                case FormationMessages.History:
+                    return service.TellHistoryAsync(cancellationToken);
                 default:
                     return ValueTask.FromResult(CallReply.Of(CallStatus.Unknown));
             }
@@ -137,6 +167,11 @@ public sealed class FormationService(
     private async ValueTask<CallReply> TellMarksAsync(MarkReport request) =>
         Marks is not null && await Marks.AnswerAsync(request) is { } report
             ? CallReply.Of(FormationMessages.EncodeMarks(Frame.Rent(FrameKind.Response), report))
+            : CallReply.Of(CallStatus.Failed);
+
+    private async ValueTask<CallReply> TellHistoryAsync(CancellationToken cancellationToken) =>
+        await ReadHistoryAsync(cancellationToken) is { } history
+            ? CallReply.Of(FormationMessages.EncodeHistory(history))
             : CallReply.Of(CallStatus.Failed);
 
     private CallReply TellStanding(ReadOnlyMemory<byte> request) =>

@@ -1,5 +1,6 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Remedies;
 
 namespace Cairn.Objects.Formation;
 
@@ -25,6 +26,13 @@ public interface IFormationNodes
     /// <param name="cancellationToken">The answer is of no use any more.</param>
     /// <returns>Null when there was no answer.</returns>
     ValueTask<AgreementReply?> AskAsync(int node, AgreementRequest request, CancellationToken cancellationToken);
+
+    /// <summary>Checks whether this node, which is starting, has run in another copy of the store.</summary>
+    /// <param name="responding">The nodes that respond, including this one.</param>
+    /// <param name="cancellationToken">Cancels the check.</param>
+    /// <returns>Null if the node may continue. Otherwise, the text after "waiting for ", and its remedy.</returns>
+    ValueTask<(string What, Remedy? Remedy)?> CheckCopyAsync(int[] responding, CancellationToken cancellationToken) =>
+        default;
 
     /// <summary>Asks a node what it is; this one too.</summary>
     /// <returns>Null when there was no answer.</returns>

@@ -130,6 +130,13 @@ public sealed class LayoutFormation
     private async ValueTask<StoreLayout?> TryStepAsync(CancellationToken cancellationToken)
     {
         NodeDescription?[] known = await DescribeAllAsync(cancellationToken);
+        int[] responding = [.. Enumerable.Range(0, known.Length).Where(node => known[node] is not null)];
+        if (await _nodes.CheckCopyAsync(responding, cancellationToken) is { } obstacle)
+        {
+            _advising(obstacle.What, obstacle.Remedy);
+            return null;
+        }
+
         if (!await _singleNode.TryCompleteAsync(known, held => RefuseDifferences(known, held), cancellationToken))
         {
             return null;

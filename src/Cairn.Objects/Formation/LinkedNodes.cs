@@ -3,6 +3,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Objects.Caching;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Snapshots;
+using Cairn.Primitives.Remedies;
 
 namespace Cairn.Objects.Formation;
 
@@ -30,6 +31,8 @@ public sealed class LinkedNodes(
 
     /// <summary>Connects to a node that the arguments do not name, and adds it.</summary>
     public Action<string> Connect { get; set; } = static _ => { };
+
+    private CloneCheck Clones => field ??= new CloneCheck(this, own);
 
     public int? Find(string name)
     {
@@ -61,6 +64,11 @@ public sealed class LinkedNodes(
             return await AskSelfAsync(request, cancellationToken);
         }
 
+        if (await Clones.IsForeignAsync(node, cancellationToken) != false)
+        {
+            return null;
+        }
+
         try
         {
             Frame frame = !request.NeedsContent && link.Peer?.Versions.Newest >= ProtocolRange.WithVersionPeek
@@ -75,6 +83,10 @@ public sealed class LinkedNodes(
             return null;
         }
     }
+
+    public ValueTask<(string What, Remedy? Remedy)?> CheckCopyAsync(
+        int[] responding, CancellationToken cancellationToken) =>
+        Clones.CheckStartAsync(responding, cancellationToken);
 
     public async ValueTask<NodeDescription?> DescribeAsync(int node, CancellationToken cancellationToken)
     {
@@ -197,6 +209,9 @@ public sealed class LinkedNodes(
             _links[node]?.Hurry();
         }
     }
+
+    /// <returns>Null for this node, and for one that is not connected.</returns>
+    internal NodeIdentity? PeerOf(int node) => _links[node]?.Peer;
 
     /// <summary>Calls another node, with the usual deadline.</summary>
     internal ValueTask<CallReply> CallAsync(int node, Frame request, CancellationToken cancellationToken) =>

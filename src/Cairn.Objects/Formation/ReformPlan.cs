@@ -17,6 +17,9 @@ public sealed record ReformPlan(ReformOutcome Outcome, string Message)
     /// <summary>The drives that can never rejoin afterward, by ID, each with the name of its node.</summary>
     public IReadOnlyDictionary<string, string> Retired { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Whether deleted objects may reappear, because nothing proves that the survivors are current.</summary>
+    public bool MayReviveData { get; init; }
+
     /// <summary>Sentences about what is known to survive.</summary>
     public IReadOnlyList<string> Certain { get; init; } = [];
 

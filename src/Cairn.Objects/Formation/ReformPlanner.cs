@@ -1,5 +1,7 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Snapshots;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Formation;
 
@@ -20,6 +22,10 @@ internal sealed class ReformPlanner
     private const string Salvage =
         "Bring back more of the original drives. If there are none, copy what is left with 'cairn salvage'.";
 
+    private const string DifferentCopies =
+        "have run in different copies of this store. Stop the machines of the copy, and start the original ones. If an "
+        + "original is gone, use empty drives instead, and keep the old ones for 'cairn salvage'.";
+
     private readonly AgreedDocument _document;
     private readonly StoreLayout _layout;
     private readonly Electorate _electorate;
@@ -28,6 +34,7 @@ internal sealed class ReformPlanner
     private readonly ReformNode[] _replacements;
     private readonly string[] _silent;
     private readonly bool[] _isWorking;
+    private readonly Hearing _hearing;
 
     private ReformPlanner(AgreedDocument document, IReadOnlyList<ReformNode> nodes)
     {
@@ -45,9 +52,16 @@ internal sealed class ReformPlanner
             .. _layout.Drives.Select(drive => drive.Duty != LayoutDuty.Left
                 && _present.Any(node => node.Name == drive.Node && node.Report.Working.Contains(drive.Id.Value))),
         ];
+        _hearing = new Hearing(_layout.Drives, _present.SelectMany(node => node.History.Testimonies));
     }
 
     private bool IsLayoutCertain => _electorate.OverlapsEveryMajority(NamesOf(_survivors));
+
+    /// <summary>Whether the drives that nothing speaks against are enough for the rebuild.</summary>
+    private bool SeemsCurrent => !_hearing.HasAcceptedDrive && CanRead(drive => !_hearing.IsSuspected(drive));
+
+    /// <summary>Whether enough drives have stayed open since their hearing, so they are not snapshots.</summary>
+    private bool IsCurrent => !_hearing.HasAcceptedDrive && CanRead(_hearing.IsSound);
 
     /// <param name="nodes">The nodes that have responded.</param>
     /// <param name="asked">The names of all nodes that were asked.</param>
@@ -66,6 +80,14 @@ internal sealed class ReformPlanner
         {
             return new(new ReformPlan(
                 ReformOutcome.Failed, "The nodes have drives of different stores. Check which drives are mounted."));
+        }
+
+        foreach (ReformNode node in nodes)
+        {
+            if (nodes.FirstOrDefault(other => other.History.IsForeignTo(node.History)) is { } foreign)
+            {
+                return new(new ReformPlan(ReformOutcome.Failed, $"{node.Name} and {foreign.Name} {DifferentCopies}"));
+            }
         }
 
         try
@@ -103,7 +125,8 @@ internal sealed class ReformPlanner
         {
             Retired = retired.ToDictionary(drive => drive.Id.ToString(), drive => _layout.Drives[drive.Index].Node),
             Certain = [.. DescribeCertain()],
-            AtRisk = [.. DescribeRisks()],
+            AtRisk = [.. DescribeRisks(), .. DescribeSnapshotRisks()],
+            MayReviveData = !IsCurrent,
         };
         return new ReformDecision(plan) { Document = document, Survivors = _survivors, Replacements = _replacements };
     }
@@ -117,7 +140,13 @@ internal sealed class ReformPlanner
                 "The voters have a majority, so there is nothing to re-form. Empty replacements join by themselves.");
         }
 
-        bool canRebuild = Meets(MarginNeeds.ToRead(_layout, StorageClasses.Standard));
+        if (Array.Find(_present, node => node.Drives.Any(_hearing.HasRival)) is { } rival)
+        {
+            return Describe(ReformOutcome.Failed, $"The drives of {rival.Name} and other drives {DifferentCopies}");
+        }
+
+        // A snapshot counts, because it can be accepted afterward. The plan names it as a risk.
+        bool canRebuild = CanRead(_ => true);
         if (_silent.Length > 0 && !(canRebuild && IsLayoutCertain && _electorate.IsMajority(NamesOf(_present))))
         {
             return Describe(
@@ -145,12 +174,18 @@ internal sealed class ReformPlanner
 
     private IEnumerable<string> DescribeCertain()
     {
-        if (IsLayoutCertain)
+        string survivors = IsCurrent ? "The survivors" : "Unless they were restored from snapshots, the survivors";
+        if (SeemsCurrent && IsLayoutCertain)
         {
-            yield return $"The survivors know every agreed layout. The newest has epoch {_layout.Epoch}.";
+            yield return $"{survivors} know every agreed layout. The newest has epoch {_layout.Epoch}.";
         }
 
-        yield return "The survivors know of every acknowledged write and delete, so no deleted object returns.";
+        if (SeemsCurrent)
+        {
+            string consequence = IsCurrent ? ", so no deleted object returns" : "";
+            yield return $"{survivors} know of every acknowledged write and delete{consequence}.";
+        }
+
         yield return $"Every partition keeps enough drives to rebuild the others under the code {_layout.Standard}.";
     }
 
@@ -180,6 +215,35 @@ internal sealed class ReformPlanner
         }
 
         yield return "An object may have too few shards if one on a surviving drive is damaged.";
+    }
+
+    private IEnumerable<string> DescribeSnapshotRisks()
+    {
+        const string Consequence = "later writes and layout changes may be lost, and deleted objects may reappear.";
+        foreach (LayoutDrive drive in _layout.Drives.Where(drive => _hearing.IsSuspected(drive.Id)))
+        {
+            yield return $"Drive {drive.Id} of {drive.Node} went back in time, as after a restore from a snapshot.";
+        }
+
+        if (_hearing.HasAcceptedDrive)
+        {
+            yield return $"A surviving drive was accepted in an older state, so {Consequence}";
+        }
+        else if (!SeemsCurrent)
+        {
+            yield return $"Too few drives are up to date, so {Consequence}";
+        }
+        else if (!IsCurrent)
+        {
+            yield return $"If the surviving drives were restored from snapshots, {Consequence}";
+        }
+    }
+
+    private bool CanRead(Func<DriveId, bool> counts)
+    {
+        bool[] isCounted = [.. _layout.Drives.Select((drive, number) => _isWorking[number] && counts(drive.Id))];
+        MarginNeed[] needs = MarginNeeds.ToRead(_layout, StorageClasses.Standard);
+        return MarginCount.OfPresent(_layout).Compute(isCounted, needs) is not null;
     }
 
     private bool Meets(MarginNeed[] needs) => MarginCount.OfPresent(_layout).Compute(_isWorking, needs) is not null;

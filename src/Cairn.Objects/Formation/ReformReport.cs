@@ -6,5 +6,6 @@ namespace Cairn.Objects.Formation;
 /// <param name="Drives">All drives of the node.</param>
 /// <param name="Working">Those that are open, and neither suspected nor being rebuilt.</param>
 /// <param name="Missed">For drives of any node, a lower bound of the writes that they have not confirmed.</param>
+/// <param name="History">The encoded <see cref="NodeHistory"/>.</param>
 internal sealed record ReformReport(
-    byte[] Vote, long Epoch, Guid[] Drives, Guid[] Working, IReadOnlyDictionary<Guid, int> Missed);
+    byte[] Vote, long Epoch, Guid[] Drives, Guid[] Working, IReadOnlyDictionary<Guid, int> Missed, byte[] History);

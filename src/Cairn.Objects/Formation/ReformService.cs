@@ -63,7 +63,8 @@ public sealed class ReformService(
             [.. bays.Select(bay => bay.Id.Value)],
             [.. working.Select(drive => drive.Id.Value)],
             counts.SelectMany(journal => journal).GroupBy(missed => missed.Drive, missed => missed.Count)
-                .ToDictionary(drive => drive.Key, drive => drive.Max()));
+                .ToDictionary(drive => drive.Key, drive => drive.Max()),
+            NodeHistory.Of(vote, bays).Encode());
     }
 
     /// <returns>Whether the node votes now.</returns>

@@ -131,7 +131,9 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
 
         if (request.Current.Count > 0) // (3)
         {
-            IEnumerable<LocalDrive> witnesses = drives.Where(drive => !drive.Marks.IsRefused);
+            // An unchecked drive may be a clone, which is recognized by the marks that it remembers.
+            IEnumerable<LocalDrive> witnesses =
+                drives.Where(drive => drive.Marks is { IsTrusted: true } or { IsRestored: true, IsRefused: false });
             return new MarkReport(await CollectAsync(witnesses.Select(drive => drive.Marks.RememberAsync(request.Current).AsTask())), []);
         }
 
@@ -206,6 +208,7 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
             : report?.Testimonies ?? [];
 
     // The node's own drives testify last, so that no witness can know a later mark of them than they do.
+    // A drive that the layout has never had is no witness, because it may have joined another copy of the store.
     private async Task<Hearing> JudgeAsync(StoreLayout layout, string[] nodes, MarkReport?[] reports)
     {
         LocalDrive[] drives = [.. OpenDrives()];
@@ -213,7 +216,8 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
             layout.Drives,
             [
                 .. drives.Select(drive => drive.Marks.Testify()),
-                .. nodes.SelectMany((node, number) => GetTestimonies(layout, node, reports[number])),
+                .. nodes.SelectMany((node, number) => GetTestimonies(layout, node, reports[number]))
+                    .Where(testimony => layout.HasHad(testimony.Drive)),
             ]);
         List<Task<DriveResult<DriveMark>>> lifts = [];
         foreach (LocalDrive drive in drives)

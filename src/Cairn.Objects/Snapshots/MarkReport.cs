@@ -34,12 +34,7 @@ internal sealed record MarkReport(IReadOnlyList<DriveMark> Current, IReadOnlyLis
         }
 
         bool wantsHearing = reader.Flag();
-        Testimony[] testimonies = new Testimony[reader.Count()];
-        for (int i = 0; i < testimonies.Length; i++)
-        {
-            testimonies[i] = Testimony.Read(ref reader);
-        }
-
+        Testimony[] testimonies = Testimony.ReadList(ref reader);
         return report with { IsExtended = true, WantsHearing = wantsHearing, Testimonies = testimonies };
     }
 
@@ -50,11 +45,7 @@ internal sealed record MarkReport(IReadOnlyList<DriveMark> Current, IReadOnlyLis
         if (IsExtended)
         {
             writer.Flag(WantsHearing);
-            writer.Number(Testimonies.Count);
-            foreach (Testimony testimony in Testimonies)
-            {
-                testimony.Write(ref writer);
-            }
+            Testimony.WriteList(ref writer, Testimonies);
         }
     }
 }

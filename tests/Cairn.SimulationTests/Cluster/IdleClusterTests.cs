@@ -51,8 +51,9 @@ public sealed class IdleClusterTests
 
         // The write comes just after the followers' periodic check, so only the merger's notification can wake them in time.
         await _world.DelayAsync(client.Process.Time.GetAlignedDelay(TimeSpan.FromSeconds(1)));
+        TimeSpan beforeNextCheck = _world.Now + TimeSpan.FromMilliseconds(950);
         await PutAsync(client, "after");
-        await _world.DelayAsync(TimeSpan.FromMilliseconds(600));
+        await _world.DelayAsync(beforeNextCheck - _world.Now);
         Assert.Contains(target.Received, told => told.Change.Key == "after");
         Assert.NotEqual(writes, cluster.Disks.Sum(disk => disk.WriteCount));
     });

@@ -1,5 +1,6 @@
 using Cairn.Drives.Index;
 using Cairn.Objects;
+using Cairn.Objects.Formation;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Remedies;
@@ -87,6 +88,99 @@ public sealed class RestoredClusterTests
         Assert.Equal(["before", "during"], await ListAsync());
     });
 
+    [Theory]
+    [InlineData("keeps running")]
+    [InlineData("restarts")]
+    [InlineData("gets an empty node")]
+    public void Clone_does_not_bring_its_layout_to_the_original(string production) => Run(async () =>
+    {
+        SimNode stray = _cluster.Nodes[3];
+        SimSnapshot clone = await RehearseLayoutChangeAsync();
+        SimSnapshot original = TakeSnapshots()[3];
+        Swap(stray, clone);
+        if (production == "restarts")
+        {
+            KillAll();
+            _cluster.Nodes.ToList().ForEach(node => node.Start());
+        }
+
+        await _world.DelayAsync(TimeSpan.FromSeconds(15));
+        await PutAsync("during");
+        if (production == "gets an empty node")
+        {
+            await EmptyAsync(_cluster.Nodes[2]);
+        }
+
+        Assert.False(_cluster.Nodes[0].Layout!.IsStopped);
+        Assert.Contains("different copies", stray.Problem, StringComparison.Ordinal);
+        Assert.Null(FindRemedy(stray));
+        Swap(stray, original);
+        await AwaitWholeAsync();
+        Assert.All(_cluster.Nodes, node => Assert.False(node.Layout!.IsStopped));
+    });
+
+    // Production has never heard of the clone's drive, and the rehearsal has never seen the third node run.
+    [Fact]
+    public void Replacement_from_a_rehearsed_reform_retires_no_original_drive() => Run(async () =>
+    {
+        SimSnapshot[] copy = TakeSnapshots();
+        SimDisk[] originals = [.. _cluster.Disks];
+        KillAll();
+        _cluster.Nodes[2].Disks[0] = _cluster.NewDisk();
+        _cluster.Nodes[3].Disks[0] = _cluster.NewDisk();
+        _cluster.Nodes.ToList().ForEach(node => node.Start());
+        await _world.DelayAsync(TimeSpan.FromSeconds(15));
+        await _cluster.Nodes[0].ReformAsync();
+        await AwaitWholeAsync();
+        KillAll();
+        Array.ForEach(copy, snapshot => snapshot.Restore());
+        _cluster.Nodes[2].Disks[0] = originals[2];
+        _cluster.Nodes.Take(3).ToList().ForEach(node => node.Start());
+        await _world.DelayAsync(TimeSpan.FromSeconds(15));
+
+        _cluster.Nodes[3].Start();
+        await _world.DelayAsync(TimeSpan.FromSeconds(15));
+
+        Assert.All(_cluster.Nodes.Take(3), node => Assert.Empty(node.Layout!.Former));
+        Assert.Contains("different copies", _cluster.Nodes[3].Problem, StringComparison.Ordinal);
+        await PutAsync("during");
+    });
+
+    [Fact]
+    public void Cluster_is_not_reformed_with_a_clone() => Run(async () =>
+    {
+        SimSnapshot clone = await RehearseLayoutChangeAsync();
+        KillAll();
+        Swap(_cluster.Nodes[3], clone);
+        _cluster.Nodes[0].Start();
+        await EmptyAsync(_cluster.Nodes[1]);
+        ReformPlan plan = await _cluster.Nodes[1].ReformAsync();
+        Assert.Contains("different copies", plan.Message, StringComparison.Ordinal);
+    });
+
+    [Theory]
+    [InlineData(0, "no deleted object returns")]
+    [InlineData(1, "node1:9000 went back in time")]
+    [InlineData(2, "If the surviving drives were restored")]
+    public void Reform_promises_only_what_the_survivors_prove(int restored, string expected) => Run(async () =>
+    {
+        SimSnapshot[] snapshots = TakeSnapshots();
+        await PutAsync("later");
+        await Task.WhenAll(_cluster.Nodes.Skip(2).Select(EmptyAsync));
+        for (int number = 0; number < restored; number++)
+        {
+            Swap(_cluster.Nodes[number], snapshots[number]);
+        }
+
+        await _world.DelayAsync(TimeSpan.FromSeconds(15));
+        ReformPlan plan = await _cluster.Nodes[2].ReformAsync();
+        string text = string.Join(' ', [.. plan.Certain, .. plan.AtRisk]);
+        Assert.Equal(ReformOutcome.Done, plan.Outcome);
+        Assert.Contains(expected, text, StringComparison.Ordinal);
+        Assert.Equal(restored > 0, plan.MayReviveData);
+        Assert.Equal(restored == 0, text.Contains("no deleted object returns", StringComparison.Ordinal));
+    });
+
     [Fact]
     public void Finding_is_lifted_when_the_original_replaces_its_only_witness() => Run(async () =>
     {
@@ -100,10 +194,17 @@ public sealed class RestoredClusterTests
         Assert.Equal(["kept"], await ListAsync());
     });
 
-    [Fact]
-    public void Late_witness_does_not_stop_a_majority_and_can_be_accepted() => Run(async () =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Late_witness_does_not_stop_a_majority_and_can_be_accepted(bool hasNewerLayout) => Run(async () =>
     {
         SimSnapshot[] snapshots = TakeSnapshots();
+        if (hasNewerLayout)
+        {
+            await PauseMovesAsync();
+        }
+
         await RestartAsync();
         await AwaitWholeAsync();
         SimNode late = _cluster.Nodes[3];
@@ -117,13 +218,14 @@ public sealed class RestoredClusterTests
         Assert.True(await _cluster.TryAwaitAsync(() => _cluster.Nodes.Count(node => node.IsUp) == 3, Timeout));
         await _world.DelayAsync(TimeSpan.FromSeconds(5));
         late.Start();
-        Assert.True(await _cluster.TryAwaitAsync(() => FindRemedy(late) is not null, Timeout));
+        Assert.True(await _cluster.TryAwaitAsync(() => FindRemedy(late) is { Command: "drive accept" }, Timeout));
         await PutAsync("key");
         await AcceptAsync(late);
         await AwaitWholeAsync();
     });
 
-    private static Remedy? FindRemedy(SimNode node) => node.Store?.Healing.GetOwnDrives()[0].Remedy;
+    private static Remedy? FindRemedy(SimNode node) =>
+        node.Store is { } store ? store.Healing.GetOwnDrives()[0].Remedy : node.WaitingRemedy;
 
     private static int CountShardFiles(SimNode node) =>
         node.Disks[0].Names.Files().Count(file => file.Path.StartsWith("shards/", StringComparison.Ordinal));
@@ -152,9 +254,45 @@ public sealed class RestoredClusterTests
 
     private async Task AcceptAsync(SimNode node)
     {
-        await node.StopAsync();
+        if (node.IsUp)
+        {
+            await node.StopAsync();
+        }
+        else
+        {
+            node.Kill(losesPower: false);
+        }
+
         await SimDriveSet.AcceptAsync(node.Disks, _world.Root);
         node.Start();
+    }
+
+    /// <returns>The last node of the rehearsal. The original cluster runs again.</returns>
+    private async Task<SimSnapshot> RehearseLayoutChangeAsync()
+    {
+        SimSnapshot[] copy = TakeSnapshots();
+        await RestartAsync();
+        await PauseMovesAsync();
+        SimSnapshot clone = TakeSnapshots()[3];
+        await RestartAsync(copy);
+        await AwaitWholeAsync();
+        await PutAsync("before");
+        return clone;
+    }
+
+    private async Task PauseMovesAsync()
+    {
+        await _cluster.Nodes[0].AdministerAsync(layout => layout.StopAsync(isStopped: true, default));
+        await _world.DelayAsync(TimeSpan.FromSeconds(5));
+        Assert.All(_cluster.Nodes, node => Assert.True(node.Layout!.IsStopped));
+    }
+
+    private async Task EmptyAsync(SimNode node)
+    {
+        node.Kill(losesPower: false);
+        node.Replace(0);
+        node.Start();
+        await _world.DelayAsync(TimeSpan.FromSeconds(15));
     }
 
     private void KillAll()

@@ -1,4 +1,5 @@
 using Cairn.Cluster.Agreement;
+using Cairn.Drives.Marks;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
@@ -49,6 +50,18 @@ public sealed class ReformPlannerTests
         }
     }
 
+    // The letter C stands for a survivor whose drive was aCcepted.
+    [Theory]
+    [InlineData("SSEE", false)]
+    [InlineData("SCEE", true)]
+    public void Accepted_survivor_may_revive_data(string states, bool mayRevive)
+    {
+        ReformPlan plan =
+            ReformPlanner.Plan([.. states.Select((state, node) => Report(First, node, state))], Names).Plan;
+        Assert.Equal((ReformOutcome.Ready, mayRevive), (plan.Outcome, plan.MayReviveData));
+        Assert.Equal(mayRevive, plan.AtRisk[^1].Contains("may reappear", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("abcd", "abcd", 1, 0)]
     [InlineData("acd", "acd", 1, 1)]
@@ -70,11 +83,13 @@ public sealed class ReformPlannerTests
         Ballot ballot = new(1, 1);
         AgreedDocument document = new(new DeploymentId(IdOf(state == 'O' ? 1 : 0)), 3, LayoutCodec.Encode(layout));
         Guid[] drives = [IdOf(state == 'E' ? number + 10 : number)];
+        Testimony testimony = new(new(drives[0]), [], []) { Trust = DriveTrust.Trusted, IsAccepted = state == 'C' };
         return new ReformNode(Names[number], new ReformReport(
             state == 'E' ? [] : AgreementCodec.Encode(new AcceptorState(ballot, ballot, document)),
             state == 'A' ? layout.Epoch + 1 : -1,
             drives,
             state is 'E' or 'R' ? [] : drives,
-            new Dictionary<Guid, int>()));
+            new Dictionary<Guid, int>(),
+            new NodeHistory("", [testimony]).Encode()));
     }
 }
