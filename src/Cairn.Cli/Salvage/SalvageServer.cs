@@ -67,21 +67,10 @@ public sealed class SalvageServer(S3ClientOptions options, string prefix) : ISal
         Dictionary<string, string> headers = await reader.ReadHeadersAsync(key, cancellationToken);
         Transfer transfer = new(_client, prefix + bucket) { AcceptsOtherETags = true };
         using ParallelTransfer upload = new(transfer, BuffersPerUpload, static _ => { });
-        try
-        {
-            await SendAsync(
-                prefix + bucket,
-                () => upload.SendAsync(key, headers, item.SizeBytes, reader.FillAsync, cancellationToken),
-                cancellationToken);
-        }
-        catch (IOException failure) when (failure.InnerException is InvalidDataException or S3Exception
-        {
-            RejectsCredentials: false, Status: < HttpStatusCode.InternalServerError or HttpStatusCode.NotImplemented,
-        })
-        {
-            throw new InvalidDataException($"The target refused it: {failure.InnerException.Message}", failure);
-        }
-
+        await SendVersionAsync(
+            prefix + bucket,
+            () => upload.SendAsync(key, headers, item.SizeBytes, reader.FillAsync, cancellationToken),
+            cancellationToken);
         return $"{prefix}{bucket}/{key}";
     }
 
@@ -89,7 +78,7 @@ public sealed class SalvageServer(S3ClientOptions options, string prefix) : ISal
     {
         await EnsureBucketAsync(bucket, isVersioned: true, cancellationToken);
         string name = prefix + bucket;
-        await SendAsync(name, () => _client.DeleteObjectAsync(name, key, cancellationToken), cancellationToken);
+        await SendVersionAsync(name, () => _client.DeleteObjectAsync(name, key, cancellationToken), cancellationToken);
     }
 
     public void Flush()
@@ -101,6 +90,21 @@ public sealed class SalvageServer(S3ClientOptions options, string prefix) : ISal
     private async Task<bool> HasObjectsAsync(string bucket, CancellationToken cancellationToken) =>
         await new S3Location(_client, bucket, "") { PageSize = 1 }.ListAsync(cancellationToken)
             .AnyAsync(cancellationToken);
+
+    private async Task SendVersionAsync(string bucket, Func<Task> request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SendAsync(bucket, request, cancellationToken);
+        }
+        catch (IOException failure) when (failure.InnerException is InvalidDataException or S3Exception
+        {
+            RejectsCredentials: false, Status: < HttpStatusCode.InternalServerError or HttpStatusCode.NotImplemented,
+        })
+        {
+            throw new InvalidDataException($"The target refused it: {failure.InnerException.Message}", failure);
+        }
+    }
 
     private async Task SendAsync(string bucket, Func<Task> request, CancellationToken cancellationToken)
     {

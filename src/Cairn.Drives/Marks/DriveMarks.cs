@@ -17,10 +17,7 @@ namespace Cairn.Drives.Marks;
 public sealed class DriveMarks
 {
     // A new history starts this far ahead, so it also passes the marks that unreachable drives remember of the old history.
-    private const long HistoryGap = 1L << 32;
-
-    // A clone is recognized by its own history for this many restarts. Each run adds 40 bytes to a testimony.
-    private const int MaxRuns = 32;
+    internal const long HistoryGap = 1L << 32;
 
     private readonly Lock _gate = new();
     private readonly DriveStanding _standing;
@@ -46,9 +43,7 @@ public sealed class DriveMarks
         _proof = stored.Proof;
         _suspicion = stored.Suspicion;
         _isAccepted = stored.IsAccepted;
-
-        // An older release begins a new history without clearing the runs of the old one.
-        _runs = [.. stored.Runs.Append(last).Where(run => run.Count > last.Opened - HistoryGap).TakeLast(MaxRuns)];
+        _runs = stored.ListRuns(last);
         if (last.Count == 0)
         {
             _checked.SetResult();

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Ids;
+
 namespace Cairn.Drives.Marks;
 
 /// <summary>The rows about marks that a drive reads when it is opened.</summary>
@@ -7,4 +9,21 @@ namespace Cairn.Drives.Marks;
 /// <param name="Suspicion">Null if there is no such finding, or if it cannot be lifted.</param>
 /// <param name="IsAccepted">Whether an operator accepted the drive, and it has not been merged yet.</param>
 internal sealed record StoredMarks(
-    List<DriveMark> Marks, DriveMark[] Runs, DriveMark? Proof, Suspicion? Suspicion, bool IsAccepted);
+    List<DriveMark> Marks, DriveMark[] Runs, DriveMark? Proof, Suspicion? Suspicion, bool IsAccepted)
+{
+    // A clone is recognized by its own history for this many restarts. Each run adds 40 bytes to a testimony.
+    private const int MaxRuns = 32;
+
+    /// <summary>Returns the last marks of the recent openings, given the drive's own mark.</summary>
+    /// <remarks>An older release begins a new history without clearing the runs of the old one.</remarks>
+    public DriveMark[] ListRuns(DriveMark last) =>
+        [.. Runs.Append(last).Where(run => run.Count > last.Opened - DriveMarks.HistoryGap).TakeLast(MaxRuns)];
+
+    /// <summary>Returns the history of a drive that is not in service.</summary>
+    public Testimony Testify(DriveId drive)
+    {
+        DriveMark last = Marks.Find(mark => mark.Drive == drive);
+        DriveMark[] runs = [.. ListRuns(last), new DriveMark(drive, Run: 0, last.Count, last.Count)];
+        return new Testimony(drive, runs, Marks.FindAll(mark => mark.Drive != drive)) { IsAccepted = IsAccepted };
+    }
+}

@@ -45,7 +45,8 @@ public sealed class SalvageDrive : IAsyncDisposable
     public SalvageIndex? Index { get; private set; }
 
     /// <summary>Whether nothing shows that the drive has lost a write that it had accepted.</summary>
-    public bool IsComplete => _hasWholeLog && Index is { IsVoting: true, IsRestored: false, HasGaps: false };
+    public bool IsComplete =>
+        _hasWholeLog && Index is { IsVoting: true, IsRestored: false, HasGaps: false, Testimony.IsAccepted: false };
 
     /// <param name="folder">The absolute path of the drive.</param>
     /// <param name="logFolders">Folders to search for a write-ahead log that is stored outside the drive.</param>

@@ -29,6 +29,9 @@ public sealed class SalvageIndex
     /// <summary>Whether the store had recognized that the drive went back in time.</summary>
     public bool IsRestored { get; private set; }
 
+    /// <summary>The drive's marks, or null if they cannot be read.</summary>
+    public Testimony? Testimony { get; private set; }
+
     /// <summary>Whether a listing has skipped damaged blocks.</summary>
     public bool HasGaps => Volatile.Read(ref _hasGaps);
 
@@ -66,6 +69,7 @@ public sealed class SalvageIndex
                 ?? throw new DriveIoException(DriveFault.Corrupt, "The index does not name its drive.");
             loaded._standing = await DriveStanding.LoadAsync(index, SystemRow.DecodeIdentity(identity).Drive);
             loaded.IsRestored = await index.GetAsync(IndexFamily.System, MarkRow.RestoredKey) is not null;
+            loaded.Testimony = (await MarkRow.LoadAsync(index)).Testify(loaded._standing.Id);
         }
         catch (DriveIoException failure)
         {

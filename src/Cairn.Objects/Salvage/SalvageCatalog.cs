@@ -43,6 +43,12 @@ public sealed class SalvageCatalog
     /// <summary>Whether the newest layout says that the drive was replaced or drained.</summary>
     public bool HasLeft(SalvageDrive drive) => _layout.HasLeft(drive);
 
+    /// <summary>Whether another drive remembers a later state of the drive.</summary>
+    public bool IsAccused(SalvageDrive drive) => _layout.Accusers.Contains(drive);
+
+    /// <summary>Lists the drives that have run in another copy of the store than the given one.</summary>
+    public IEnumerable<SalvageDrive> ListRivals(SalvageDrive drive) => _layout.Rivals[drive];
+
     /// <summary>Counts the partitions in which an acknowledged write may have missed all complete drives.</summary>
     /// <remarks>Call it after listing the keys, which may find damage.</remarks>
     public int CountUncoveredPartitions() => Enumerable.Range(0, StoreLayout.PartitionCount)

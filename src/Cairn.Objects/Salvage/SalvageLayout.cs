@@ -1,4 +1,5 @@
 using Cairn.Cluster.Agreement;
+using Cairn.Drives.Marks;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
@@ -15,6 +16,13 @@ internal sealed class SalvageLayout(IReadOnlyList<SalvageDrive> drives, Dictiona
     private readonly StoreLayout? _newest = own.Values.MaxBy(layout => layout.Epoch);
 
     public IReadOnlyList<SalvageDrive> Drives => drives;
+
+    /// <summary>For each drive that is an older copy of itself, the drives that remember a later state of it.</summary>
+    public ILookup<SalvageDrive, SalvageDrive> Accusers { get; } = Relate(drives, (one, other) => other.Accuses(one));
+
+    /// <summary>For each drive, those that have run in another copy of the store.</summary>
+    public ILookup<SalvageDrive, SalvageDrive> Rivals { get; } =
+        Relate(drives, (one, other) => one.HasForkedFrom(other));
 
     public IReadOnlyList<QuorumRule> Rules => _newest?.QuorumRules ?? [];
 
@@ -70,7 +78,8 @@ internal sealed class SalvageLayout(IReadOnlyList<SalvageDrive> drives, Dictiona
     public SlotWitness Describe(SalvageDrive drive, int partition, IReadOnlyList<RegisterEntry> entries) => new(entries)
     {
         Vote = FindVote(drive, partition),
-        IsOutdated = drive.Index!.IsRestored || !IsMember(drive, partition),
+        IsOutdated = drive.Index!.IsRestored || !IsMember(drive, partition) || Rivals.Contains(drive),
+        HasRival = Rivals.Contains(drive),
         Epoch = own.GetValueOrDefault(drive)?.Epoch ?? 0,
         Highest = drive.Index.Highest,
         Forgotten = drive.Index.Forgotten,
@@ -79,7 +88,8 @@ internal sealed class SalvageLayout(IReadOnlyList<SalvageDrive> drives, Dictiona
     // A drive that a position is moving to, and a position that a change of the code adds, are still being filled.
     private int? FindVote(SalvageDrive drive, int partition)
     {
-        if (_newest is null || !drive.IsComplete || FindPosition(_newest, drive, partition) is not { } position)
+        bool isCurrent = drive.IsComplete && !Accusers.Contains(drive) && !Rivals.Contains(drive);
+        if (_newest is null || !isCurrent || FindPosition(_newest, drive, partition) is not { } position)
         {
             return null;
         }
@@ -88,6 +98,13 @@ internal sealed class SalvageLayout(IReadOnlyList<SalvageDrive> drives, Dictiona
             position < Rules[0].Width && _newest.Drives[_newest.DrivesOf(partition)[position]].Id == drive.Id;
         return isFilled ? position : null;
     }
+
+    private static ILookup<SalvageDrive, SalvageDrive> Relate(
+        IReadOnlyList<SalvageDrive> all, Func<Testimony, Testimony, bool> holds) =>
+        (from drive in all
+         from other in all
+         where drive.Index?.Testimony is { } first && other.Index?.Testimony is { } second && holds(first, second)
+         select (drive, other)).ToLookup(pair => pair.drive, pair => pair.other);
 
     private static int? FindPosition(StoreLayout layout, SalvageDrive drive, int partition)
     {

@@ -49,7 +49,8 @@ internal sealed class SlotJudge(IReadOnlyList<SlotWitness> witnesses, IReadOnlyL
             }
 
             // The store may have continued without the drives that hold the later write.
-            if (IsSuperseded(write) && FindHolders(chosen!).Length == 0 && FindHolders(write).Length > 0)
+            if (IsSuperseded(write) && FindHolders(chosen!).Length == 0
+                && witnesses.Any(witness => (!witness.IsOutdated || witness.HasRival) && Holds(witness, write)))
             {
                 return new(write, VersionStanding.Undecided, "An outdated drive holds a later write or delete.");
             }

@@ -12,6 +12,9 @@ internal sealed record SlotWitness(IReadOnlyList<RegisterEntry> Entries)
     /// <summary>Whether the drive was replaced, has given up the partition, or was restored from a snapshot.</summary>
     public bool IsOutdated { get; init; }
 
+    /// <summary>Whether another drive has run in a different copy of the store. Both then count as outdated.</summary>
+    public bool HasRival { get; init; }
+
     /// <summary>The epoch of the layout on the drive.</summary>
     public long Epoch { get; init; }
 

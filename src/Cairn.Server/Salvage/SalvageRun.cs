@@ -99,7 +99,19 @@ internal sealed class SalvageRun(
         // If the newest version is unreadable or undecided, an older one must not take its place.
         if (showsOldVersion && target is not null)
         {
-            await target.HideAsync(key.Bucket.Name, key.Name, cancellationToken);
+            try
+            {
+                await target.HideAsync(key.Bucket.Name, key.Name, cancellationToken);
+            }
+            catch (InvalidDataException failure)
+            {
+                report.Add(new SalvageLine(SalvageLine.Incomplete)
+                {
+                    Bucket = key.Bucket.Name,
+                    Key = key.Name,
+                    Message = $"An older version appears current until you add a delete marker. {failure.Message}",
+                });
+            }
         }
 
         if (key.MayLackVersions)

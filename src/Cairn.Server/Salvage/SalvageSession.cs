@@ -82,7 +82,16 @@ internal sealed class SalvageSession(SalvageOptions options, SalvageReport repor
 
         string time = index.Highest == default ? "unknown" : $"{index.Highest.Time:yyyy-MM-dd HH:mm:ss} UTC";
         report.Say($"Reading {drive.Folder} (last write: {time}).");
-        if (catalog.HasLeft(drive) || index.IsRestored)
+        if (catalog.ListRivals(drive).Select(rival => rival.Folder).ToArray() is [_, ..] rivals)
+        {
+            report.Add(new SalvageLine(SalvageLine.Incomplete)
+            {
+                Drive = drive.Folder,
+                Message = $"It and {string.Join(", ", rivals)} have run in different copies of the store, so their "
+                    + "versions are undecided. Salvage the drives of each copy separately.",
+            });
+        }
+        else if (catalog.HasLeft(drive) || index.IsRestored)
         {
             string cause = index.IsRestored
                 ? "seems to be restored from a snapshot"
@@ -92,6 +101,10 @@ internal sealed class SalvageSession(SalvageOptions options, SalvageReport repor
         else if (!index.IsVoting)
         {
             Warn(drive.Folder, "Its rebuild had not finished, so it may lack versions.");
+        }
+        else if (catalog.IsAccused(drive) || index.Testimony is { IsAccepted: true })
+        {
+            Warn(drive.Folder, "It is in an older state than it once had, so it may lack writes and deletes.");
         }
     }
 

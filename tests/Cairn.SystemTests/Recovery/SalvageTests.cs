@@ -93,6 +93,30 @@ public sealed class SalvageTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Snapshots_and_drives_of_a_rehearsal_do_not_vote()
+    {
+        await StartAsync();
+        await PutAsync("key");
+        await StopAsync(_node);
+        await ShellAsync("mkdir old; cp -a drive? old");
+        await _node.StartAsync();
+        string real = await PutAsync("key");
+        await StopAsync(_node);
+        await ShellAsync("mkdir real; mv drive? real; cp -a old/drive? .");
+        await _node.StartAsync();
+        string rehearsed = await PutAsync("key");
+        await StopAsync(_node);
+
+        SalvageResult mixed = await SalvageAsync("real/drive1", "real/drive2", "drive3", "drive4");
+        SalvageResult outdated = await SalvageAsync("real/drive1", "old/drive2");
+
+        Assert.Multiple(
+            () => Assert.Equal([$"undecided {real}", $"undecided {rehearsed}"], mixed.VersionsOf("key")),
+            () => Assert.Contains("different copies", mixed.Program.Output, StringComparison.Ordinal),
+            () => Assert.Contains("Too few up-to-date drives", outdated.Program.Output, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_moved_logs_of_a_killed_node_are_found_or_reported()
     {
         _settings["CAIRN_WAL_DIR"] = _node.AsideFolder;
