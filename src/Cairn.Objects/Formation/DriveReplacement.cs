@@ -10,8 +10,10 @@ namespace Cairn.Objects.Formation;
 /// <remarks>
 /// The new drive keeps the ID, like a drive whose index is recreated, so neither the layout nor the code changes. If
 /// the old drive returns, its mark shows that it is outdated.
-/// Steps: (1) check that the other drives can rebuild this one; (2) format the folder as a recovering drive, which
+/// Steps: (1) check that the other drives are a read quorum; (2) format the folder as a recovering drive, which
 /// healing then fills; (3) store the node's vote on the layout there.
+/// Step (1) does not demand k shards. Formatting erases nothing, and a store that has lost more drives than its parity
+/// covers needs replacements too.
 /// Failure: a repeated call completes the work, and so does a restart.
 /// </remarks>
 public sealed class DriveReplacement(ObjectStore store, AgreementAcceptor acceptor, LayoutWatch watch, TimeProvider time)

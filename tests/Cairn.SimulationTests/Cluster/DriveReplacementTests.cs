@@ -71,6 +71,23 @@ public sealed class DriveReplacementTests
         Assert.Equal(0, node.Disks[0].UsedBytes);
     });
 
+    // Two drives of the code 3+1 are a read quorum, but cannot decode anything.
+    [Fact]
+    public void Replacement_with_too_few_shards_online_is_rebuilt_when_they_return() => _world.Run(async () =>
+    {
+        SimCluster cluster = await StartAsync(nodes: 4);
+        SimNode node = cluster.Nodes[0];
+        node.Replace(0);
+        cluster.Nodes[1].Disks[0].Remove();
+        await _world.DelayAsync(TimeSpan.FromSeconds(5));
+        Assert.Null(await node.ReplaceDriveAsync(DriveOf(node)));
+        await _world.DelayAsync(TimeSpan.FromMinutes(2));
+
+        cluster.Nodes[1].Disks[0].Return();
+        await AwaitWholeAsync(cluster);
+        Assert.Single(node.Disks[0].Names.Files(), file => file.Path.StartsWith("shards/", StringComparison.Ordinal));
+    });
+
     private static DriveId DriveOf(SimNode node) => node.Layout!.Drives.Single(drive => drive.Node == node.Name).Id;
 
     private static Remedy? RemedyOf(SimNode node) => node.Store!.Healing.GetOwnDrives()[0].Remedy;
@@ -94,9 +111,9 @@ public sealed class DriveReplacementTests
         return page.Value!.Objects.Count;
     }
 
-    private async Task<SimCluster> StartAsync()
+    private async Task<SimCluster> StartAsync(int nodes = 3)
     {
-        SimCluster cluster = new(_world, 3, 1, StoreMutation.None);
+        SimCluster cluster = new(_world, nodes, 1, StoreMutation.None) { Parity = 1 };
         await cluster.StartAllAsync(Timeout);
         await AwaitWholeAsync(cluster);
         using SimBody body = new(_world, _world.Random, new Contents().Create(20_000), breaks: false);

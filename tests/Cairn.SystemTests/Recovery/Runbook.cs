@@ -96,7 +96,11 @@ internal sealed partial class Runbook(IReadOnlyList<ProcessNode> nodes)
 
         string command =
             Id().Replace(line, id => _ids[id.Value]).Replace("/mnt", host.HomeFolder, StringComparison.Ordinal)
-            .Replace("sudo -u cairn ", "", StringComparison.Ordinal);
+            .Replace("sudo install -d -o cairn -g cairn ", "install -d ", StringComparison.Ordinal)
+            .Replace("sudo -u cairn cairn ", "cairn ", StringComparison.Ordinal);
+
+        // The node's user cannot write to /mnt, so any other command of that user needs a review.
+        Assert.DoesNotContain("sudo", command, StringComparison.Ordinal);
         foreach ((int index, ProcessNode node) in nodes.Index())
         {
             command = command.Replace($"node{index + 1}:9000", node.Endpoint.Authority, StringComparison.Ordinal);

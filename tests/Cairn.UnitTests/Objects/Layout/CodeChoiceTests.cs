@@ -170,6 +170,7 @@ public sealed class CodeChoiceTests
         if (plan.ChangesCode && plan.Layout.Width > plan.Layout.CodeChange!.OldStandard.Total)
         {
             Assert.Contains($"fewer than {plan.Layout.Width} drives", plan.Notes[0], StringComparison.Ordinal);
+            Assert.Contains("--keep-code", plan.Notes[0], StringComparison.Ordinal);
             notes = notes.Skip(1);
         }
 
