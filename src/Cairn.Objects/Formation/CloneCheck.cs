@@ -87,12 +87,7 @@ internal sealed class CloneCheck(LinkedNodes nodes, FormationService own)
             return (what, null);
         }
 
-        Remedy accept = new("drive accept", ["--accept-losses", .. own.Bays.Select(bay => bay.Name)])
-        {
-            Node = nodes.Names[nodes.Self],
-            NeedsStoppedNode = true,
-            MayReviveData = true,
-        };
+        Remedy accept = DriveReconciliation.CreateRemedy(nodes.Names[nodes.Self], own.Bays);
         what += " If this node is not a clone, and the others were restored from snapshots, accept its drives to "
             + $"keep their data. Its layout may then replace theirs. {accept.Describe()}";
         return (what, accept);

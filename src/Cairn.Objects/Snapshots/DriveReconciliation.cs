@@ -47,6 +47,15 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
         && (bay.Drive is { Marks.IsRestored: true } or { Marks.IsAccepted: true } or { IsRetaining: true }
             || healer.IsStuck(_target));
 
+    /// <summary>Returns the command that accepts the drives of a node as they are.</summary>
+    public static Remedy CreateRemedy(string node, IEnumerable<DriveBay> bays) =>
+        new("drive accept", ["--accept-losses", .. bays.Select(own => own.Name)])
+        {
+            Node = node,
+            NeedsStoppedNode = true,
+            MayReviveData = true,
+        };
+
     /// <summary>Whether the other drives hold every entry of this one.</summary>
     public bool IsDispensable() => HasQuorums(drive => drive.State == DriveState.Online);
 
@@ -177,12 +186,7 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
     private DriveObstacle? FindObstacle(LocalDrive drive, Hearing hearing)
     {
         string subject = $"The drive at {bay.Name}";
-        Remedy accept = new("drive accept", ["--accept-losses", .. marks.Bays.Select(own => own.Name)])
-        {
-            Node = Member.Node,
-            NeedsStoppedNode = true,
-            MayReviveData = true,
-        };
+        Remedy accept = CreateRemedy(Member.Node, marks.Bays);
         bool canOthersSuffice = HasQuorums(other => other.State != DriveState.Recovering && !hearing.IsSuspected(other.Id));
         if (!drive.Marks.IsRestored)
         {

@@ -2,7 +2,6 @@ using Cairn.Drives;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Scrub;
-using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Simulation;

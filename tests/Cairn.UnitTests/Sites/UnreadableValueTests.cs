@@ -29,7 +29,8 @@ public sealed class UnreadableValueTests
         Assert.True(await ReadCheckpointAsync(a) > before);
         Assert.True(await IsNamedAsync());
         Exception? refusal = await a.AskAsync(
-            (_, site) => Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(30), default).AsTask()));
+            (_, site) => Record.ExceptionAsync(
+                () => site.LeaveAsync(TimeSpan.FromSeconds(30), CancellationToken.None).AsTask()));
         Assert.IsType<IOException>(refusal);
 
         b.Kill(losesPower: true);

@@ -10,7 +10,7 @@ let browser: Browser;
 
 afterAll(() => Promise.all([browser?.close(), store?.end()]));
 
-it('grows from one drive to four, and resumes the paused change of the code', { timeout: 300_000 }, async () => {
+it('grows from one drive to four, and pauses and resumes the change of the code', { timeout: 300_000 }, async () => {
   [store, browser] = await Promise.all([Store.start(1, 1, () => ({ CAIRN_ZONE: 'attic' })), openBrowser()]);
   const node = store.nodes[0]!;
   const { page, faults } = await openPage(browser);
@@ -55,6 +55,17 @@ it('grows from one drive to four, and resumes the paused change of the code', { 
   await page.getByText('The weakest code in use is 1+0.').waitFor();
   await picture(page, 'layout-paused');
   expect(await findings(page)).toEqual([]);
+
+  // The page offers to pause only a running change, so it is told that this one runs.
+  await page.route('**/v1/layout', async route => {
+    const layout = (await (await route.fetch()).json()) as object;
+    await route.fulfill({ json: { ...layout, state: 'moving' } });
+  });
+  const stop = page.waitForResponse('**/v1/layout/stop');
+  await page.getByRole('button', { name: 'Pause change' }).click();
+  expect((await stop).status()).toBe(200);
+  await page.unrouteAll({ behavior: 'wait' });
+
   await page.getByRole('button', { name: 'Resume change' }).click();
   await page.getByText('Select drives to add or drain, or another erasure code.').waitFor({ timeout: 240_000 });
 

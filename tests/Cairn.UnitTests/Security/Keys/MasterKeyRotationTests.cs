@@ -83,7 +83,8 @@ public sealed class MasterKeyRotationTests
         keys.Take(MasterKeyText.Parse(Next), "file");
         await RecordDamage.SetFormatAsync(store.Drives, key);
         await Assert.ThrowsAnyAsync<IOException>(
-            () => store.Store.Exact.ReadAsync(bucket, "a", VersionId.Null, _ => Task.CompletedTask, default));
+            () => store.Store.Exact.ReadAsync(
+                bucket, "a", VersionId.Null, _ => Task.CompletedTask, CancellationToken.None));
         await store.DelayAsync(TimeSpan.FromSeconds(10));
         string id = Assert.Single((await store.Store.Lost.ListAsync(null, 10, default)).Versions).Id;
 
