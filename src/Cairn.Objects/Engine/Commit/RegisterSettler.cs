@@ -99,7 +99,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
             // (3)
             AcceptRound again = await WriteBackAsync(
                 views, judgement.OpenVerdict.Winner!, round.Ballot, cancellationToken);
-            if (!again.IsChosen && !WasOutbid(again.Highest, round.Ballot))
+            if (!again.IsChosen && !(WasOutbid(again.Highest, round.Ballot) && HasWriteQuorum(partition)))
             {
                 return new PreparedRegister(ObjectError.ReadQuorumLost, round.Ballot, views, judgement);
             }
@@ -165,7 +165,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
                 return true;
             }
 
-            if (!isClear && !WasOutbid(highest, round.Ballot))
+            if (!isClear && !(WasOutbid(highest, round.Ballot) && HasWriteQuorum(partition)))
             {
                 return false;
             }
@@ -336,6 +336,10 @@ internal sealed class RegisterSettler(StoreEngine engine)
     private bool IsBlocked(AcceptRound round, RestoredShards restored) =>
         !round.Partition.Quorums.CanWrite(round.Votes | round.Outstanding | restored.Positions)
         && engine.Environment.Time.GetElapsedTime(round.Began) < engine.Options.StragglerDelay;
+
+    // Without one, coordinators would only outbid each other until their attempts run out.
+    private static bool HasWriteQuorum(Partition partition) =>
+        partition.Quorums.CanWrite(partition.Acceptors(partition.WritableAtAll()));
 
     // Whether a fresh ballot may succeed. An equal ballot counts as outbid, because a drive that has collected a
     // tombstone since its promise refuses even the ballot that it promised.

@@ -3,6 +3,7 @@ using Cairn.Drives.Bays;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Safety;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Remedies;
 using Cairn.TestSupport.Simulation.Clusters;
@@ -72,11 +73,18 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
             return false;
         }
 
-        // A loss without a remedy is still being decided.
         IReadOnlyList<LostVersion> losses = await ListLossesAsync(node);
-        return losses.Count > 0
-            ? needsCheck && losses.All(lost => lost.Remedy is not null)
-            : (await node.ReadSafetyAsync()).IsComplete;
+        StoreSafety safety = await node.ReadSafetyAsync();
+        if (losses.Count == 0)
+        {
+            return safety.IsComplete;
+        }
+
+        // A loss without a remedy is still being decided, and so is a pending value.
+        return needsCheck
+            && !safety.IsCatchingUp
+            && losses.All(lost => lost.Remedy is not null)
+            && cluster.Nodes.SelectMany(each => each.Bays).All(bay => bay.FindPending(TimeSpan.Zero).Count == 0);
     }
 
     private async Task<bool> TryCheckAsync()
