@@ -127,7 +127,9 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
             return TimeSpan.Zero;
         }
 
-        return engine.Environment.Time.GetElapsedTime(began) * RestFactor;
+        // A merge that can finish is urgent, because reads may miss objects until then.
+        bool isUrgent = drive.Marks.IsAccepted && hearing.IsComplete;
+        return isUrgent ? TimeSpan.Zero : engine.Environment.Time.GetElapsedTime(began) * RestFactor;
     }
 
     private async ValueTask<bool> TryAdvanceAsync(LocalDrive drive, Hearing hearing, CancellationToken stopping)

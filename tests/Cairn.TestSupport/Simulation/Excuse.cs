@@ -72,6 +72,9 @@ internal sealed class Excuse
     public static Excuse TableRequestFails { get; } = Add(
         "A table request may fail because of a race, a killed node or a failing store.");
 
+    public static Excuse JobRetries { get; } = Add(
+        "A job may lack a quorum during a recovery. It tries again, and the run fails if it never succeeds.");
+
     // States that a checker accepts at the end of a run.
 
     public static Excuse UncommittedValue { get; } = Add(
@@ -123,6 +126,9 @@ internal sealed class Excuse
 
     public static Excuse LossDuringStall { get; } = Add(
         "A loss during a long stall can leave an interrupted overwrite unreadable, but its predecessor must survive.");
+
+    public static Excuse RotInInterruptedWrite { get; } = Add(
+        "An interrupted overwrite is committed without being read, so it replaces its predecessor even if it rots.");
 
     // Situations that a workload avoids.
 

@@ -30,6 +30,9 @@ internal sealed class RegisterSettler(StoreEngine engine)
     // A competitor needs up to three rounds to settle a register, whereas an attempt that is outbid may take only one.
     private const int AttemptsPerPause = 4;
 
+    // A restore also fails if a competitor replaces the value. If it keeps failing, the shards are damaged.
+    private const int MaxFailedRestores = 3;
+
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
 
     private readonly ShardRestorer _restorer = new(engine);
@@ -42,6 +45,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
         RegisterKey key, VersionId? slot, CancellationToken cancellationToken, bool awaitsCommits = false)
     {
         Partition partition = engine.PartitionOf(key);
+        int failedRestores = 0;
         long began = engine.Environment.Time.GetTimestamp();
         for (int attempt = 0; attempt < engine.Options.MaxAttempts; attempt++)
         {
@@ -99,7 +103,9 @@ internal sealed class RegisterSettler(StoreEngine engine)
             // (3)
             AcceptRound again = await WriteBackAsync(
                 views, judgement.OpenVerdict.Winner!, round.Ballot, cancellationToken);
-            if (!again.IsChosen && !(WasOutbid(again.Highest, round.Ballot) && HasWriteQuorum(partition)))
+            failedRestores += partition.Quorums.CanWrite(again.Proposal.Positions) ? 0 : 1;
+            bool maySucceed = failedRestores < MaxFailedRestores && HasWriteQuorum(partition);
+            if (!again.IsChosen && !(WasOutbid(again.Highest, round.Ballot) && maySucceed))
             {
                 return new PreparedRegister(ObjectError.ReadQuorumLost, round.Ballot, views, judgement);
             }
@@ -334,7 +340,8 @@ internal sealed class RegisterSettler(StoreEngine engine)
     }
 
     private bool IsBlocked(AcceptRound round, RestoredShards restored) =>
-        !round.Partition.Quorums.CanWrite(round.Votes | round.Outstanding | restored.Positions)
+        restored.WasRefused
+        && !round.Partition.Quorums.CanWrite(round.Votes | round.Outstanding | restored.Positions)
         && engine.Environment.Time.GetElapsedTime(round.Began) < engine.Options.StragglerDelay;
 
     // Without one, coordinators would only outbid each other until their attempts run out.

@@ -7,4 +7,8 @@ namespace Cairn.Objects.Engine.Data;
 /// The positions whose drives now have the data, or will receive it inline with the accept.
 /// </param>
 /// <param name="Inline">The inline shards by position, or null if the shards are sealed files on their drives.</param>
-internal readonly record struct RestoredShards(PositionSet Positions, IReadOnlyList<ReadOnlyMemory<byte>>? Inline);
+internal readonly record struct RestoredShards(PositionSet Positions, IReadOnlyList<ReadOnlyMemory<byte>>? Inline)
+{
+    /// <summary>A drive refused a shard file, perhaps because another node is writing the same one.</summary>
+    public bool WasRefused { get; init; }
+}

@@ -42,7 +42,8 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         RestoredShards restored = new(targets, null);
         foreach (DataPiece piece in pieces)
         {
-            restored = await RestoreFilesAsync(partition, piece, restored.Positions, cancellationToken);
+            RestoredShards files = await RestoreFilesAsync(partition, piece, restored.Positions, cancellationToken);
+            restored = files with { WasRefused = files.WasRefused || restored.WasRefused };
         }
 
         return restored;
@@ -113,6 +114,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         Lacking lacking = await FindLackingAsync(
             partition, piece, targets, new StripeGeometry(piece.Size, piece.Code.DataShards).ShardLength);
         bool wasBusy = false;
+        bool wasRefused = false;
         PositionSet missing = lacking.Positions - await FillAsync(partition, piece, lacking, BeginAsync, cancellationToken);
         if (wasBusy)
         {
@@ -121,11 +123,12 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
             missing = (await FindLackingAsync(partition, piece, missing, length)).Positions;
         }
 
-        return new RestoredShards(targets - missing, null);
+        return new RestoredShards(targets - missing, null) { WasRefused = wasRefused };
 
         async ValueTask<DriveResult<IShardWriter>> BeginAsync(Replica drive, long size)
         {
             DriveResult<IShardWriter> created = await CreateAsync(drive, piece.Id, size);
+            wasRefused |= !created.IsOk;
             wasBusy |= created.Fault == DriveFault.Busy;
             return created;
         }

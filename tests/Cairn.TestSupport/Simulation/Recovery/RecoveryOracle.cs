@@ -162,6 +162,10 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
 
                 census = new ShardCensus(census.FindDisksWithout(content));
             }
+            else if (slot.Writes[index].Content is { } open && Excuse.RotInInterruptedWrite.UseIf(census.IsRotten(open)))
+            {
+                census = new ShardCensus(census.FindDisksWithout(open));
+            }
         }
 
         return 0;

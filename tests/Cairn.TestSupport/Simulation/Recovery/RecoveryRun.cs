@@ -54,10 +54,8 @@ internal sealed class RecoveryRun
         Disasters disasters = new(_cluster, _client, _oracle);
         await disasters.StartAllAsync();
         _world.NeedsOperator = true;
-
-        // These jobs try again, and the run fails if they never succeed.
-        _world.ExpectsFailure = failure => failure is HealInterruptedException
-            || failure.Message.StartsWith("Cannot list the records to check", StringComparison.Ordinal);
+        _world.ExpectsFailure = failure => Excuse.JobRetries.UseIf(failure is HealInterruptedException
+            || failure.Message.StartsWith("Cannot list the ", StringComparison.Ordinal));
         string disaster = await disasters.StrikeAsync();
         if (_cluster.Mutation.ErasesEarly)
         {

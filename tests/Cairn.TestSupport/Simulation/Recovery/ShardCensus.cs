@@ -39,6 +39,14 @@ internal sealed class ShardCensus
     public bool IsStored(Content content) =>
         FindPieces(content).Any(piece => CountStored(piece) >= piece.Code.DataShards);
 
+    /// <summary>Whether most drives, and at least k, have accepted these bytes, but too few shards are intact.</summary>
+    public bool IsRotten(Content content)
+    {
+        int holders = _disks.Length - FindDisksWithout(content).Count();
+        return !IsStored(content)
+            && FindPieces(content).Any(piece => holders >= piece.Code.DataShards && 2 * holders > piece.Code.Total);
+    }
+
     /// <summary>Lists the disks that have no entry for these bytes.</summary>
     public IEnumerable<SimDisk> FindDisksWithout(Content content)
     {
