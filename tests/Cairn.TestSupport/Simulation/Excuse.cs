@@ -127,8 +127,8 @@ internal sealed class Excuse
     public static Excuse LossDuringStall { get; } = Add(
         "A loss during a long stall can leave an interrupted overwrite unreadable, but its predecessor must survive.");
 
-    public static Excuse RotInInterruptedWrite { get; } = Add(
-        "An interrupted overwrite is committed without being read, so it replaces its predecessor even if it rots.");
+    public static Excuse RotBeforeCommit { get; } = Add(
+        "A commit does not read its value, so it drops the previous one even if the new shards have just rotted.");
 
     // Situations that a workload avoids.
 

@@ -155,14 +155,14 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
         {
             if (slot.Writes[index] is { Acknowledged: not null, Content: { } content })
             {
-                if (census.IsStored(content))
+                if (census.IsStored(content) && !Excuse.RotBeforeCommit.UseIf(census.IsRotten(content)))
                 {
                     return index;
                 }
 
                 census = new ShardCensus(census.FindDisksWithout(content));
             }
-            else if (slot.Writes[index].Content is { } open && Excuse.RotInInterruptedWrite.UseIf(census.IsRotten(open)))
+            else if (slot.Writes[index].Content is { } open && Excuse.RotBeforeCommit.UseIf(census.IsRotten(open)))
             {
                 census = new ShardCensus(census.FindDisksWithout(open));
             }

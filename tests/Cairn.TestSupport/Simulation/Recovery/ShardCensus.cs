@@ -39,13 +39,13 @@ internal sealed class ShardCensus
     public bool IsStored(Content content) =>
         FindPieces(content).Any(piece => CountStored(piece) >= piece.Code.DataShards);
 
-    /// <summary>Whether most drives, and at least k, have accepted these bytes, but too few shards are intact.</summary>
-    public bool IsRotten(Content content)
+    /// <summary>Whether most drives have accepted an encoding that only rot has left with too few shards.</summary>
+    public bool IsRotten(Content content) => FindPieces(content).Any(piece =>
     {
-        int holders = _disks.Length - FindDisksWithout(content).Count();
-        return !IsStored(content)
-            && FindPieces(content).Any(piece => holders >= piece.Code.DataShards && 2 * holders > piece.Code.Total);
-    }
+        int holders = _disks.Count(disk => ReadValues(disk).Any(value => value.Data.Contains(piece.Id)));
+        int needed = piece.Code.DataShards;
+        return 2 * holders > piece.Code.Total && holders >= needed && CountStored(piece) < needed;
+    });
 
     /// <summary>Lists the disks that have no entry for these bytes.</summary>
     public IEnumerable<SimDisk> FindDisksWithout(Content content)
