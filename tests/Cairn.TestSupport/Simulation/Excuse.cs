@@ -92,6 +92,9 @@ internal sealed class Excuse
     public static Excuse DriveHasLeft { get; } = Add(
         "Nothing heals or cleans a drive that has left the layout.");
 
+    public static Excuse ReadOutlastsStop { get; } = Add(
+        "A stop does not wait for an abandoned read, which may hang. The read must close its file when it ends.");
+
     // Checks that are skipped.
 
     public static Excuse FlippedBits { get; } = Add(

@@ -208,6 +208,11 @@ internal sealed class SimNode
         ClusterMachinery machinery = _machinery!;
         _machinery = null;
         await Process.RunAsync(() => machinery.DisposeAsync().AsTask());
+        if (Excuse.ReadOutlastsStop.UseIf(_disks.Exists(disk => disk.OpenFiles.Count > 0)))
+        {
+            await _cluster.World.DelayAsync(TimeSpan.FromSeconds(1));
+        }
+
         Kill(losesPower: false);
         foreach (SimDisk disk in _disks.Where(d => d.OpenFiles.Count > 0))
         {
