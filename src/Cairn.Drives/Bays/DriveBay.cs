@@ -92,7 +92,7 @@ public sealed class DriveBay : IDrive
     /// <remarks>It is null until a store uses the bay.</remarks>
     public Func<bool>? IsDispensable { get; set; }
 
-    /// <summary>Like <see cref="IsDispensable"/>, but asks the other drives instead of using their last states.</summary>
+    /// <summary>Like <see cref="IsDispensable"/>, but asks the other drives first.</summary>
     public Func<CancellationToken, ValueTask<bool>>? ConfirmDispensableAsync { get; set; }
 
     /// <summary>
