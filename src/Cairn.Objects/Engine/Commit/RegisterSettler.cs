@@ -78,13 +78,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
                 mayHearMore = await round.HearSlowAsync(views, cancellationToken);
             }
 
-            RegisterJudgement judgement = await JudgeAsync(views, slot);
-            while (judgement.OpenVerdict.Certainty == SlotCertainty.TooThin
-                && (await round.HearMoreAsync(views, cancellationToken) || views.TryMarkFinal()))
-            {
-                judgement = await JudgeAsync(views, slot);
-            }
-
+            RegisterJudgement judgement = await JudgePromisesAsync(round, views, slot, cancellationToken);
             if (judgement.IsCertain)
             {
                 return new PreparedRegister(ObjectError.None, round.Ballot, views, judgement);
@@ -337,6 +331,20 @@ internal sealed class RegisterSettler(StoreEngine engine)
                 Proposal.Again(views.Key, groups[0].Entry, 0, ballot).AsRemoval(ballot, views.NothingChosenSince(slot)),
                 cancellationToken);
         return (again.IsChosen, again.Highest);
+    }
+
+    // A value that seems to have too few shards may have more on the drives that have not responded yet.
+    private static async ValueTask<RegisterJudgement> JudgePromisesAsync(
+        PrepareRound round, ReplicaViews views, VersionId? slot, CancellationToken cancellationToken)
+    {
+        RegisterJudgement judgement = await JudgeAsync(views, slot);
+        while (judgement.OpenVerdict.Certainty == SlotCertainty.TooThin
+            && (await round.HearMoreAsync(views, cancellationToken) || views.TryMarkFinal()))
+        {
+            judgement = await JudgeAsync(views, slot);
+        }
+
+        return judgement;
     }
 
     private bool IsBlocked(AcceptRound round, RestoredShards restored) =>
