@@ -164,7 +164,7 @@ internal sealed class ChangeAudit(StoreWorkload workload, StoreAccess access)
     private async Task<Dictionary<(string Key, VersionId Version), ObjectDescription>?> TryListAsync()
     {
         ObjectResult<VersionPage> listed = await access.CallAsync(store => store.ListVersionsAsync(
-            new VersionQuery { Bucket = StoreWorkload.Bucket, Limit = 1000 }, CancellationToken.None));
+            new VersionQuery { Bucket = StoreWorkload.Bucket, Limit = 1000, IsStrict = true }, CancellationToken.None));
         return listed.IsOk ? listed.Value.Versions.ToDictionary(version => (version.Key, version.Version)) : null;
     }
 
