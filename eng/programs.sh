@@ -40,6 +40,11 @@ ensure_analysts() {
     psycopg2=2.9.9 pyarrow=25.0.0 pyiceberg=0.11.1 requests=2.34.2 sqlalchemy=2.1.4
 }
 
+# The test brings its own adapter, because dbt-postgres could not be installed from conda-forge.
+ensure_dbt() {
+  ensure_environment dbt python=3.10 dbt-adapters=1.22.9 dbt-core=1.11.7 psycopg2=2.9.9
+}
+
 ensure_trino() {
   ensure_environment trino trino-server=434
 }
@@ -63,6 +68,7 @@ case ${1:-} in
     ensure_environment hugo hugo=0.162.1
     ensure_environment psycopg python=3.13 psycopg=3.2.3 sqlalchemy=2.1.4
     ensure_analysts
+    ensure_dbt
     # These drivers need older versions of Python than the other tools.
     ensure_environment adbc python=3.10 adbc-driver-postgresql=0.11.0 importlib_resources psqlodbc=17_00_0002 \
       pyarrow=24.0.0 pyodbc=5.3.0
@@ -99,11 +105,14 @@ case ${1:-} in
   analysts)
     ensure_analysts
     ;;
+  dbt)
+    ensure_dbt
+    ;;
   lint)
     ensure_environment lint actionlint=1.7.12 ruff=0.16.9 shellcheck=0.11.0
     ;;
   *)
-    echo "Usage: eng/programs.sh system | interop | release | soak | tpch | minio | analysts | lint" >&2
+    echo "Usage: eng/programs.sh system | interop | release | soak | tpch | minio | analysts | dbt | lint" >&2
     exit 2
     ;;
 esac
