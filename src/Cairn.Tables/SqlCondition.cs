@@ -73,4 +73,6 @@ public enum SqlCondition
 
     /// <summary>The source of a MERGE returned other rows when it was read again. The statement can run again at once.</summary>
     UnstableSource,
+
+    NullValueNotAllowed,
 }

@@ -16,7 +16,8 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
     /// <summary>Returns null if the call has no rule here.</summary>
     public Term? Translate(string name, Term[] arguments)
     {
-        arguments = clauses.IsDistinct ? [.. arguments.Select(Comparisons.Normalize)] : arguments;
+        Func<Term, Term> normalize = name == "count" ? Comparisons.ToKey : Comparisons.Normalize;
+        arguments = clauses.IsDistinct ? [.. arguments.Select(normalize)] : arguments;
         return (name, arguments) switch
         {
             ("count" or "count_star" or "row_number" or "rank" or "dense_rank", _) => Call(name, Kind.Int8, arguments),

@@ -64,6 +64,8 @@ internal sealed class ArrayCalls(Translation translation)
                 return Wrap(element, array) is { } last ? Concatenate(array, last) : null;
             case ("||" or "array_prepend", [var element, { Kind: Kind.Array } array]):
                 return Wrap(element, array) is { } first ? Concatenate(first, array) : null;
+            case (_, _) when arguments.Any(argument => argument.Type.HasJson):
+                return null;
             case ("array_position" or "array_remove", [{ Kind: Kind.Array } array, var element]):
                 return Wrap(element, array) is { } single
                     ? Search(name, translation.Comparisons.Unify([array, single]))
@@ -89,7 +91,7 @@ internal sealed class ArrayCalls(Translation translation)
         ("generate_series", _) => new TimeCalls(translation).ListSeries(arguments),
         ("regexp_split_to_table", _) => new PatternCalls(translation).Translate("regexp_split_to_array", arguments),
         ("string_to_table", _) => Translate("string_to_array", arguments),
-        _ => null,
+        _ => new JsonCalls(translation).ListRows(name, arguments),
     };
 
     /// <summary>

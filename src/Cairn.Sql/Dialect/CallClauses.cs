@@ -53,6 +53,9 @@ internal sealed class CallClauses
     public string Write(string function, IEnumerable<string> arguments) =>
         $"{function}({(IsDistinct ? "DISTINCT " : "")}{SqlText.List(arguments)}{_inside}){_after}";
 
+    /// <summary>Writes a call without DISTINCT and ORDER BY.</summary>
+    public string WriteUnordered(string function, string argument) => $"{function}({argument}){_after}";
+
     /// <summary>Writes a call with the same type of result, which refers to no column.</summary>
     public string WriteSample(string function, IEnumerable<string> arguments)
     {

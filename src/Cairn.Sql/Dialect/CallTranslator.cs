@@ -18,7 +18,7 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
     private static readonly HashSet<string> CalendarFunctions = [.. """
         century date_add date_diff date_sub datediff datepart datesub datetrunc day dayname dayofmonth dayofweek
         dayofyear decade hour isodow isoyear json_array json_object last_day millennium minute month monthname quarter
-        range strftime time_bucket to_json week weekday weekofyear year yearweek
+        range strftime time_bucket week weekday weekofyear year yearweek
         """.Split(' ', '\n')];
 
     /// <summary>Returns the name of the function in PostgreSQL, where DuckDB's parser has replaced it.</summary>
@@ -55,6 +55,11 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         if (LambdaFunctions.Contains(name) && children is [_, var lambda, ..] && lambda.Text("class") == "LAMBDA")
         {
             return TranslateLambda(name, children);
+        }
+
+        if (new JsonBuilders(translation, scope).Translate(name, call) is { } json)
+        {
+            return json;
         }
 
         Term[] arguments = [.. children.Select(child => translation.Expressions.Translate(child, scope))];
@@ -122,7 +127,8 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
             ("greatest" or "least", [_, ..]) => translation.Comparisons.ChooseExtreme(name, arguments),
             ("error", [var message]) => Term.Null with { Sql = $"\"error\"({message})" },
             ("nullif", [var value, var other]) => NullIf(value, other),
-            _ => NumberCalls.Translate(translation, name, arguments)
+            _ => new JsonCalls(translation).Translate(name, arguments)
+                ?? NumberCalls.Translate(translation, name, arguments)
                 ?? new TimeCalls(translation).Translate(name, arguments)
                 ?? arrays.Translate(name, arguments)
                 ?? new PatternCalls(translation).Translate(name, arguments)
@@ -159,7 +165,7 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
     private Term Delegate(JsonNode call, Term[] arguments, string[] names, CallClauses clauses)
     {
         string name = call.Function();
-        if (name is "to_char" or "to_date" or "to_number" || (name == "to_timestamp" && arguments.Length == 2))
+        if (name is "to_char" or "to_number" || (name == "to_timestamp" && arguments.Length == 2))
         {
             throw TableException.NotSupported(
                 $"Cairn does not support {name} with these arguments. Use a cast, strptime or printf.");

@@ -82,7 +82,7 @@ internal sealed class CastTranslator
     private Term ConvertArray(Term value, JsonNode element)
     {
         if (value.IsNull || (value.IsParameter && _translation.Job.IsDescribing) || value.Type.IsForeign
-            || value.Kind == Kind.Json)
+            || value.Type.IsJson)
         {
             return Term.Cast(value.Sql, SqlType.ArrayOf(Casts.ToElement(Convert(Term.Null, element)).Type));
         }
@@ -111,6 +111,8 @@ internal sealed class CastTranslator
                     "rpad", Kind.Char, Casts.Convert(value, Kind.Text), Term.Of(_sizes.FirstOrDefault(1)));
             case "VARCHAR" when _sizes is [var length]:
                 return Term.Cast($"left({Casts.Convert(value, Kind.Text)}, {length})", Kind.Text);
+            case "JSONB":
+                return Casts.Convert(value, Kind.Jsonb);
             case "VARCHAR" or "NAME":
                 return Casts.Convert(value, _name == "bpchar" ? Kind.Char : Kind.Text);
             case "INTERVAL" when _sizes.Count > 0

@@ -47,7 +47,12 @@ internal sealed class Casts(Translation translation)
             return Term.Cast(type.Kind == Kind.Numeric ? $"CAST({value} AS {ParameterDecimal})" : value.Sql, type);
         }
 
-        if (value.Kind == type.Kind && value.Type.Sql == type.Sql)
+        if (JsonCasts.Convert(this, value, type) is { } json)
+        {
+            return json;
+        }
+
+        if (value.Kind == type.Kind && value.Type.Sql == type.Sql && !type.HasJson)
         {
             return value with { Type = type };
         }

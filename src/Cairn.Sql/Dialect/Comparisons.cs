@@ -15,6 +15,8 @@ internal sealed class Comparisons(Casts casts)
     public static Term ToKey(Term value) => value.Kind switch
     {
         Kind.Numeric => OwnCalls.Call("numeric_key", Kind.Text, value) with { Literal = null },
+        Kind.Json or Kind.Jsonb => OwnCalls.Call("jsonb_key", Kind.Text, value),
+        Kind.Array when value.Type.HasJson => Casts.MapElements(value, ToKey),
 
         // DuckDB compares the fields one by one if their signs differ.
         Kind.Interval => new Term($"epoch_us({value})", Kind.Int8),
@@ -22,8 +24,14 @@ internal sealed class Comparisons(Casts casts)
     };
 
     /// <summary>Returns the same value in a form that DuckDB can group.</summary>
-    public static Term Normalize(Term value) =>
-        value.Kind == Kind.Numeric ? OwnCalls.Call("numeric_trim", Kind.Numeric, value) : value;
+    public static Term Normalize(Term value) => value.Kind switch
+    {
+        Kind.Numeric => OwnCalls.Call("numeric_trim", Kind.Numeric, value),
+        Kind.Json => OwnCalls.Call("jsonb_trim", Kind.Json, value),
+        Kind.Jsonb => OwnCalls.Call("jsonb_group", Kind.Jsonb, value),
+        Kind.Array when value.Type.HasJson => Casts.MapElements(value, Normalize),
+        _ => value,
+    };
 
     /// <summary>
     /// Whether text meets a number or a date. PostgreSQL refuses such a comparison, and DuckDB would round the text.
@@ -52,7 +60,7 @@ internal sealed class Comparisons(Casts casts)
             return only;
         }
 
-        if (types.All(type => type.IsNumber) || types.All(type => type.IsDated))
+        if (types.All(type => type.IsNumber) || types.All(type => type.IsDated) || types.All(type => type.IsJson))
         {
             return widest;
         }
@@ -84,9 +92,18 @@ internal sealed class Comparisons(Casts casts)
                 "The elements of an array cannot be compared as text and as numbers or dates at once. Add a cast.");
         }
 
+        // The row API stores JSON as text.
+        if (types.Any(each => each.Kind == Kind.Jsonb) && types.Any(each => each.IsText))
+        {
+            return [.. values.Select(value => casts.Convert(value, Kind.Jsonb))];
+        }
+
         if (FindCommonType(values) is not { } type)
         {
-            return [.. values.Select(casts.ToEngineValue)];
+            // DuckDB converts JSON to the other operand's type, so it must not become a sort key.
+            return [.. values.Select(value => value.Type.HasJson
+                ? value with { Type = new SqlType(Kind.Other, value.Type.Sql) }
+                : casts.ToEngineValue(value))];
         }
 
         Term[] typed = [.. values.Where(value => value.Kind != Kind.Untyped)];
@@ -162,6 +179,8 @@ internal sealed class Comparisons(Casts casts)
     {
         Kind.Numeric => OwnCalls.Call($"numeric_{function}", Kind.Numeric, values).Sql,
         Kind.Interval => OwnCalls.Call($"interval_{function}", Kind.Interval, values).Sql,
+        _ when values[0].Type.HasJson => throw TableException.NotSupported(
+            $"Cairn cannot use {function} for JSON values. Compare them in a CASE."),
         _ => $"{function}({SqlText.List(values.Select(value => value.Sql))})",
     });
 

@@ -28,12 +28,16 @@ internal sealed class ExpressionTranslator(Translation translation)
             "OPERATOR" => TranslateOperator(node, scope),
             "CASE" => TranslateCase(node, scope),
             "COLLATE" => Collate(Translate(node["child"]!, scope), node.Text("collation")),
-            "LAMBDA" => translation.Delegate(
-                [Translate(node["lhs"]!, scope), Translate(node["expr"]!, scope)], sides =>
-                    $"json_extract({sides[0]}, {sides[1]})"),
+            "LAMBDA" => new JsonCalls(translation)
+                .TranslateArrow(Translate(node["lhs"]!, scope), Translate(node["expr"]!, scope), isText: false),
             "PARAMETER" => throw new ForeignSyntaxException("a named parameter"),
             _ => throw new ForeignSyntaxException("* or COLUMNS in an expression"),
         });
+        if (term.Type.HasJson && scope.KeyedGroups.Contains(term.Sql))
+        {
+            return Groups.Refer(term, node);
+        }
+
         return term.Kind == Kind.Numeric && scope.NumericGroups.Contains(term.Sql) ? Comparisons.Normalize(term) : term;
     }
 
@@ -124,7 +128,7 @@ internal sealed class ExpressionTranslator(Translation translation)
             }
 
             ScopeColumn column = owner.FindColumn(names[..length])!;
-            Term value = length == 1 && owner != scope.Select && !owner.IsLambda
+            Term value = length == 1 && (owner != scope.Select || column.Value.Type.HasJson) && !owner.IsLambda
                 ? ReferToOuter(column, owner)
                 : column.Value with { Sql = Join([.. names[..(length - 1)], column.Name]) };
 
@@ -181,6 +185,7 @@ internal sealed class ExpressionTranslator(Translation translation)
                 ?? translation.Delegate(operands, values => Call("list_value", values)),
             ("ARRAY_EXTRACT", [{ Kind: Kind.Array } array, { Type.IsNumber: true } or { Kind: Kind.Untyped }]) =>
                 TakeElement(array, operands[1]),
+            ("ARRAY_EXTRACT", [{ Kind: Kind.Jsonb } json, var key]) => new JsonCalls(translation).Subscript(json, key),
             ("ARRAY_EXTRACT", _) => translation.Delegate(operands, values => $"({values[0]})[{values[1]}]"),
             ("STRUCT_EXTRACT", [var record, { Literal: { } field }]) => TakeField(record, field),
             ("GROUPING_FUNCTION", _) => Term.Cast(Call("GROUPING", operands), Kind.Int4),

@@ -64,8 +64,11 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         // Two tables of different schemas can have the same name.
         string qualifier = schema.Length > 0 ? $"{SqlText.Name(schema)}.{SqlText.Name(name)}" : SqlText.Name(name);
         ScopeColumn[] renamed = translation.Queries.Rename(columns, table.Texts("column_name_alias"));
-        ScopeColumn[] qualified = [.. renamed.Select(
-            column => column with { Value = column.Value with { Sql = $"{qualifier}.{column.Value}" } })];
+        ScopeColumn[] qualified = [.. renamed.Zip(columns, (column, original) => column with
+        {
+            Value = column.Value with { Sql = $"{qualifier}.{column.Value}" },
+            IsKey = original.IsKey && table.Text("type") == "BASE_TABLE",
+        })];
         scope.Tables.Add((schema.Length > 0 ? schema : TableName.DefaultNamespace, name, qualified));
         scope.Columns.AddRange(qualified);
         bool keepsColumns = table.Text("type") == "BASE_TABLE" && table.Texts("column_name_alias").Length == 0;
@@ -80,8 +83,32 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
             .Where(name => name.Length > 0)];
         string sql = string.Join('.', names.Select(SqlText.Name));
         IReadOnlyList<ScopeColumn> columns = (names is [var only] ? scope.FindQuery(only) : null)
-            ?? ToColumns(translation.Describe($"SELECT * FROM {sql}") ?? throw new ForeignSyntaxException("a table"));
+            ?? Describe(sql, names);
         return Add(table, sql, names[^1], columns);
+    }
+
+    private ScopeColumn[] Describe(string sql, string[] names)
+    {
+        ScopeColumn[] columns =
+            ToColumns(translation.Describe($"SELECT * FROM {sql}") ?? throw new ForeignSyntaxException("a table"));
+        string name = names.Length > 1 ? sql : $"{SqlText.Name(TableName.DefaultNamespace)}.{sql}";
+        return translation.Job.Traits.GetValueOrDefault(name.ToLowerInvariant())?.ApplyTo(columns) ?? columns;
+    }
+
+    /// <summary>Adds a function whose columns have their own names. Each one is given as a list of its values.</summary>
+    private string AddLists(JsonNode table, string name, ScopeColumn[] lists, bool isNumbered)
+    {
+        Term numbers = new($"generate_series(1, len({lists[0].Value}))", SqlType.ArrayOf(Kind.Int8));
+        ScopeColumn[] all = isNumbered ? [.. lists, new("ordinality", numbers)] : lists;
+        ScopeColumn[] columns = [.. all.Select(list => ScopeColumn.Of(list.Name, list.Value.Type.Element!))];
+
+        // The name of a function with one column also means that column.
+        if (lists.Length == 1 && !isNumbered)
+        {
+            columns[0] = columns[0] with { Synonym = table.Text("alias") is { Length: > 0 } alias ? alias : name };
+        }
+
+        return Add(table, $"(SELECT {SqlText.List(all.Select(list => $"unnest({list.Value})"))})", name, columns);
     }
 
     private string TranslateValues(JsonNode table)
@@ -124,6 +151,11 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         Term[] arguments = [.. call.Items("children").Select(child => translation.Expressions.Translate(child, scope))];
         bool isNumbered = table.Text("with_ordinality") == "WITH_ORDINALITY";
         string numbering = isNumbered ? " WITH ORDINALITY" : "";
+        if (new JsonCalls(translation).ListColumns(name, arguments) is { } lists)
+        {
+            return AddLists(table, name, lists, isNumbered);
+        }
+
         ArrayCalls arrays = new(translation);
 
         // A series of integers can be too long for a list.
@@ -154,11 +186,15 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
     private string TranslateJoin(JsonNode join)
     {
         int start = scope.Columns.Count;
+        int firstTable = scope.Tables.Count;
         string left = Translate(join["left"]!);
         int middle = scope.Columns.Count;
         int tableCount = scope.Tables.Count;
         string right = Translate(join["right"]!);
         string kind = join.Text("join_type");
+        Range optional =
+            (kind is "RIGHT" or "FULL" ? firstTable : tableCount)..(kind is "LEFT" or "FULL" ? ^0 : tableCount);
+        scope.OptionalTables.UnionWith(scope.Tables[optional].Select(table => table.Columns));
         string style = join.Text("ref_type");
         string[] shared = style == "NATURAL"
             ? [.. scope.Columns[start..middle].Select(column => column.Name)
@@ -207,7 +243,7 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
             ScopeColumn first = Take(left, name);
             Term[] sides = [first.Value, Take(right, name).Value];
             bool needsZone = translation.Clock != Clock.Utc && sides.Count(side => side.Kind == Kind.TimestampTz) == 1;
-            if (needsZone || sides.Any(side => side.Kind == Kind.Numeric)
+            if (needsZone || sides.Any(side => side.Kind == Kind.Numeric || side.Type.HasJson)
                 || Comparisons.MixesText([.. sides.Select(side => side.Type.Element ?? side.Type)]))
             {
                 throw TableException.NotSupported(

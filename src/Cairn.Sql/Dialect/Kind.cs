@@ -40,5 +40,6 @@ internal enum Kind
     Interval,
     Uuid,
     Json,
+    Jsonb,
     Array,
 }

@@ -35,6 +35,18 @@ internal sealed class Scope(Scope? outer)
     /// <summary>The SQL of the GROUP BY expressions that hold a numeric as text.</summary>
     public HashSet<string> NumericGroups { get; } = [];
 
+    /// <summary>The SQL of the GROUP BY expressions whose rows are grouped by their sort keys.</summary>
+    public HashSet<string> KeyedGroups { get; } = [];
+
+    /// <summary>The columns of each table that an outer join can fill with NULLs.</summary>
+    public HashSet<IReadOnlyList<ScopeColumn>> OptionalTables { get; } = [];
+
+    public bool IsOptional(IReadOnlyList<ScopeColumn> table) =>
+        OptionalTables.Contains(table) || outer?.IsOptional(table) == true;
+
+    public IReadOnlyList<ScopeColumn>? FindTable(string name) =>
+        Tables.Find(table => ScopeColumn.AreSame(table.Name, name)).Columns ?? outer?.FindTable(name);
+
     public IReadOnlyList<ScopeColumn>? FindQuery(string name) =>
         Queries.TryGetValue(name, out Func<IReadOnlyList<ScopeColumn>>? read) ? read() : outer?.FindQuery(name);
 

@@ -13,6 +13,9 @@ internal sealed record ScopeColumn(string Name, Term Value)
     /// <summary>The name that the column has in the other dialect. Statements may use either name.</summary>
     public string? Synonym { get; init; }
 
+    /// <summary>It belongs to the primary key of a table in this FROM clause.</summary>
+    public bool IsKey { get; init; }
+
     public static ScopeColumn Of(string name, SqlType type) => new(name, new Term(SqlText.Name(name), type));
 
     public static bool AreSame(string? name, string other) =>

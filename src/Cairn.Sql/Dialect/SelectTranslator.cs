@@ -21,7 +21,9 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
         SelectList select = new(translation, scope, needsNames);
         ScopeColumn[] items = select.Translate(list);
         clauses.Append(WriteGroups(items));
-        items = scope.NumericGroups.Count > 0 ? select.Translate(list) : items;
+        items = scope.NumericGroups.Count + scope.KeyedGroups.Count > 0 ? select.Translate(list) : items;
+        items = Array.ConvertAll(items, item =>
+            scope.KeyedGroups.Contains(item.Value.Sql) ? item with { Value = Groups.Refer(item.Value, null) } : item);
         clauses.Append(WriteCondition("HAVING", "having")).Append(WriteCondition("QUALIFY", "qualify"));
         clauses.Append(FromTranslator.WriteSample("USING SAMPLE", node["sample"]));
 
@@ -29,6 +31,11 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
         if (FindModifier("DISTINCT_MODIFIER") is { } modifier)
         {
             string[] keys = [.. modifier.Items("distinct_on_targets").Select(target => FindKey(target, items).Sql)];
+            if (keys.Length == 0 && items.Any(item => item.Value.Type.HasJson))
+            {
+                keys = [.. items.Select((_, index) => KeyAt(index + 1, items).Sql)];
+            }
+
             distinct = keys.Length == 0 ? "DISTINCT " : $"DISTINCT ON ({SqlText.List(keys)}) ";
             items = keys.Length == 0
                 ? [.. items.Select(item => item with { Value = Comparisons.Normalize(item.Value) })]
@@ -89,7 +96,8 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
     }
 
     private static Term KeyAt(int position, ScopeColumn[] items) =>
-        items.ElementAtOrDefault(position - 1)?.Value is { Kind: Kind.Numeric or Kind.Interval, Literal: null } value
+        items.ElementAtOrDefault(position - 1)?.Value is { Literal: null } value
+        && (value.Kind is Kind.Numeric or Kind.Interval || value.Type.HasJson)
             ? Comparisons.ToKey(value)
             : Term.Of(position);
 
@@ -129,15 +137,23 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
             Term? value = position is null
                 ? translation.Expressions.Translate(key, scope)
                 : items.ElementAtOrDefault(position.Value - 1)?.Value;
-            keys.Add(position is null || value is { Kind: Kind.Numeric }
-                ? WriteAsExpression(Comparisons.Normalize(value!)).Sql
-                : $"{position}");
-            values.AddRange(value is { Kind: Kind.Numeric, Literal: null } ? [value] : []);
+            keys.Add(value switch
+            {
+                { Type.HasJson: true } => Comparisons.ToKey(value).Sql,
+                null or { Kind: not Kind.Numeric } when position is not null => $"{position}",
+                _ => WriteAsExpression(Comparisons.Normalize(value!)).Sql,
+            });
+            values.Add(value ?? Term.Null);
         }
 
-        scope.NumericGroups.UnionWith(values.Select(value => value.Sql));
-        string[] sets =
-            [.. node.Items("group_sets").Select(set => SqlText.List(set.AsArray().Select(index => keys[(int)index!])))];
+        scope.NumericGroups.UnionWith(
+            values.Where(value => value is { Kind: Kind.Numeric, Literal: null }).Select(value => value.Sql));
+        scope.KeyedGroups.UnionWith(values.Where(value => value.Type.HasJson).Select(value => value.Sql));
+        int[][] members = [.. node.Items("group_sets").Select(set => set.AsArray().GetValues<int>().ToArray())];
+        string[] grouped = [.. values.Select(value => Groups.Identify(value, scope))];
+        HashSet<string> always = [.. grouped.Where((_, index) => members.All(set => set.Contains(index)))];
+        string[] dependents = [.. Groups.ListDependents(node, scope, always).Select(value => value.Sql).Except(grouped)];
+        string[] sets = [.. members.Select(set => SqlText.List([.. set.Select(index => keys[index]), .. dependents]))];
         return sets switch
         {
             [] => "",

@@ -81,6 +81,7 @@ internal static partial class Signatures
         justify_hours(interval) interval = @justify_hours;  justify_days(interval) interval = @justify_days
         justify_interval(interval) interval = @justify_interval
         to_char(local, text) text = @to_char;  to_char(timestamp, text) text = @to_char
+        to_date(text, text) date = @to_date
         isfinite(date) bool;  isfinite(timestamp) bool;  isfinite(timestamptz) bool
         now() timestamptz;  statement_timestamp() timestamptz = now();  to_timestamp(float8) timestamptz
         make_date(int4, int4, int4) date = make_date({0} + ({0} < 0)::INTEGER, {1}, {2} * ({0} <> 0)::INTEGER)

@@ -34,6 +34,11 @@ internal sealed record SqlType(Kind Kind, string Sql)
 
     public bool IsDated => Kind is Kind.Date or Kind.Timestamp or Kind.TimestampTz;
 
+    public bool IsJson => Kind is Kind.Json or Kind.Jsonb;
+
+    /// <summary>It is json, jsonb or an array of them.</summary>
+    public bool HasJson => (Element ?? this).IsJson;
+
     public bool IsForeign => Kind is Kind.Unknown or Kind.Other;
 
     /// <summary>DuckDB holds the value in an integer type.</summary>
@@ -60,6 +65,7 @@ internal sealed record SqlType(Kind Kind, string Sql)
         Kind.Float4 => new(kind, "FLOAT"),
         Kind.Float8 => new(kind, "DOUBLE"),
         Kind.Untyped or Kind.Numeric or Kind.Text or Kind.Char => new(kind, "VARCHAR"),
+        Kind.Jsonb => new(kind, "JSON"),
         Kind.Bytea => new(kind, "BLOB"),
         Kind.TimestampTz => new(kind, "TIMESTAMP WITH TIME ZONE"),
         Kind.Date or Kind.Timestamp or Kind.Time or Kind.Interval or Kind.Uuid or Kind.Json =>

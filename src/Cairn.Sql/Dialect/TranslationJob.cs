@@ -10,6 +10,12 @@ internal sealed record TranslationJob(string Source, SqlDialect Dialect)
     /// <summary>The parameters have no values. Each one gets a plain cast, from which DuckDB infers its type.</summary>
     public bool IsDescribing { get; init; }
 
+    /// <summary>The traits of tables and views, by their qualified names in lower case.</summary>
+    public Dictionary<string, SourceTraits> Traits { get; init; } = [];
+
+    /// <summary>The rows go to a client of the port, who gets JSON with its exact text.</summary>
+    public bool IsForClient { get; init; }
+
     public bool HasBackslashInParameters { get; init; }
 
     /// <summary>The rows go into a view or a file, so every column needs one of DuckDB's own types.</summary>

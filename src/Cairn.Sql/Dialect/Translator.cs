@@ -31,8 +31,11 @@ internal static class Translator
             Relation rows = translation.Queries.Translate(statement["node"]!, new Scope(null), needsNames: true);
             Relation result = rows.Select([.. rows.Columns.Select(column => ToResult(column.Value, translation))]);
             walk.CheckPrinted(engine.Parse(result.Sql));
-            IEnumerable<TranslatedColumn> columns =
-                result.Columns.Select(column => new TranslatedColumn(column.Label, column.Value.Kind == Kind.Numeric));
+            IEnumerable<TranslatedColumn> columns = result.Columns.Zip(rows.Columns, (column, original) =>
+                new TranslatedColumn(column.Label, column.Value.Kind == Kind.Numeric)
+                {
+                    JsonType = JsonCasts.FindName(original.Value.Type),
+                });
             return new TranslatedQuery(result.Sql, [.. translation.Warnings], [.. columns]);
         }
         catch (ForeignSyntaxException foreign)
@@ -50,6 +53,11 @@ internal static class Translator
         {
             translation.Warnings.Add(ResultColumn.RoundingWarning);
             return translation.Casts.Convert(value, SqlType.Parse(ResultColumn.StoredDecimal));
+        }
+
+        if (value.Type.HasJson && translation.Job.IsForClient)
+        {
+            return translation.Casts.Convert(value, value.Type.IsJson ? Kind.Text : SqlType.ArrayOf(Kind.Text));
         }
 
         if (!translation.IsStrict || value.IsParameter)

@@ -130,7 +130,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     {
         using ReturnedRows? returned = job.Returning is null ? null : new(job, _folder.NewCachePath());
         ChangeResult result = await FetchAndRunAsync(
-            job.Query,
+            job.Query with { IsWritten = true },
             _options.QueryTimeout * ChangeTimeouts,
             (worker, bound, stop) =>
                 new FileWriter(worker, _cache, _store, job.Target) { Returned = returned }.ChangeAsync(job with { Query = bound }, stop),
@@ -256,6 +256,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             return await _readers.RunAsync(limit, Stopwatch.GetElapsedTime(began), async (worker, stop) =>
             {
                 await worker.Optimizers.ApplyAsync(fetched, stop);
+                worker.Views.Translations.SetTables(fetched, files);
                 await worker.Views.DefineAsync(fetched, files, stop);
                 QueryJob exact = await MakeExactAsync(worker, files, fetched, stop);
                 return await work(worker, await BindNumbersAsync(worker, exact, stop), stop);

@@ -12,7 +12,14 @@ internal static class FunctionRules
     public const string OwnPrefix = "cairn_own_";
 
     /// <summary>All other table functions read files, settings or the catalog, or run SQL from a text.</summary>
-    public static readonly string[] TableFunctions = ["range", "generate_series", "unnest", "json_each", "json_tree"];
+    public static readonly string[] TableFunctions =
+    [
+        "range", "generate_series", "unnest", "json_each", "json_tree",
+
+        // DuckDB lacks these, and the PostgreSQL port translates them.
+        "json_array_elements", "json_array_elements_text", "jsonb_array_elements", "jsonb_array_elements_text",
+        "json_each_text", "jsonb_each", "jsonb_each_text",
+    ];
 
     private static readonly HashSet<string> Refused = new(StringComparer.OrdinalIgnoreCase)
     {

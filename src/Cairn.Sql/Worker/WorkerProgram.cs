@@ -60,6 +60,7 @@ public static class WorkerProgram
             CREATE SCHEMA {OwnSchema}; CREATE SCHEMA "{TableName.DefaultNamespace}"; USE memory."{TableName.DefaultNamespace}";
             CREATE MACRO current_database() AS '{TableName.CatalogName}'; CREATE MACRO current_catalog() AS '{TableName.CatalogName}';
             {ArrayBounds}
+            CREATE TYPE jsonb AS JSON;
             ATTACH ':memory:' AS {SqlText.Name(TableReference.TargetCatalog)};
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
             SET allowed_configs = ['{OptimizerSetting}'];

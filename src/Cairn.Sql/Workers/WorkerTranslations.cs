@@ -1,9 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using Cairn.Sql.Dialect;
+using Cairn.Sql.Files;
 using Cairn.Sql.Worker;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.Sql.Workers;
 
@@ -17,8 +19,20 @@ internal sealed class WorkerTranslations(WorkerProcess worker)
 
     private readonly LruCache<TranslatedQuery> _known = new(CacheBytes);
     private readonly List<object> _sources = [];
+    private readonly Dictionary<string, SourceTraits> _traits = [];
 
     public void ClearSources() => _sources.Clear();
+
+    /// <summary>Notes the declared types and the primary keys of the next statement's tables.</summary>
+    public void SetTables(QueryJob job, FileLease files)
+    {
+        _traits.Clear();
+        foreach ((TableReference table, TableScan scan) in job.Statement.Tables.Zip(job.Scans))
+        {
+            IReadOnlyList<Column> key = scan.HasUniqueIds ? KeyColumns.Of(scan.Columns) : [];
+            AddTraits(table.View, SourceTraits.Of(files.ColumnsOf(scan), key));
+        }
+    }
 
     /// <summary>Notes a view that the worker has defined for the next statement.</summary>
     /// <param name="view">Its name.</param>
@@ -30,11 +44,16 @@ internal sealed class WorkerTranslations(WorkerProcess worker)
     {
         if (view.Original is not { Dialect.IsPostgres: true } original)
         {
+            AddTraits(view.View, SourceTraits.Of(view.Columns, []));
             return view.Sql;
         }
 
         TranslationJob job = new(original.Sql, original.Dialect) { IsStored = true };
-        return (await TranslateAsync(job, cancellationToken)).Sql ?? view.Sql;
+        TranslatedQuery translated = await TranslateAsync(job, cancellationToken);
+        IEnumerable<int> jsonb = translated.Columns.Index()
+            .Where(pair => pair.Item.JsonType is "jsonb" or "_jsonb").Select(pair => pair.Index);
+        AddTraits(view.View, new SourceTraits([], [.. jsonb]));
+        return translated.Sql ?? view.Sql;
     }
 
     /// <summary>Returns the job with its statement in DuckDB's dialect, and reports the warnings.</summary>
@@ -49,6 +68,7 @@ internal sealed class WorkerTranslations(WorkerProcess worker)
         TranslationJob request = new(statement.Source ?? statement.Sql, statement.Dialect)
         {
             IsDescribing = job.Parameters.Count == 0,
+            IsForClient = !job.IsWritten,
             IsStored = job.Format == ResultFormat.Parquet,
             HasBackslashInParameters = job.Parameters.Any(value =>
                 value.ValueKind == JsonValueKind.String && value.GetString()!.Contains('\\')),
@@ -64,9 +84,12 @@ internal sealed class WorkerTranslations(WorkerProcess worker)
             : job with { Statement = statement with { Sql = translated.Sql, Translated = translated.Columns } };
     }
 
+    private void AddTraits(string view, SourceTraits traits) =>
+        _traits[SqlText.QualifiedName(view).ToLowerInvariant()] = traits;
+
     private async Task<TranslatedQuery> TranslateAsync(TranslationJob job, CancellationToken cancellationToken)
     {
-        string request = JsonText.EncodeText(job);
+        string request = JsonText.EncodeText(job with { Traits = _traits });
         string key = request + JsonText.EncodeText(_sources);
         if (_known.Find(key) is { } known)
         {

@@ -37,7 +37,8 @@ internal sealed class ColumnDialect(QueryRequest request, bool isExact)
     /// <summary>Returns the column that CREATE TABLE AS creates for a column of its query.</summary>
     public Column Read(ResultColumn column)
     {
-        DeclaredType type = DeclaredType.Find(SqlTypes.NarrowResult(column.ToStored(request.Warn).Type), isFloatDouble: false)
+        string stored = SqlTypes.NarrowResult(column.ToStored(request.Warn).Type);
+        DeclaredType type = DeclaredType.Find(column.JsonType ?? stored, isFloatDouble: false)
             ?? throw TableException.NotSupported(
                 $"The column {column.Name} has the type {column.Type}, which a table cannot store. Cast it to "
                 + $"{DeclaredType.Supported}.");

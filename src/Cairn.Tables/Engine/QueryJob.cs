@@ -7,6 +7,9 @@ namespace Cairn.Tables.Engine;
 /// <param name="Parameters">Values for $1, $2 and so on.</param>
 public sealed record QueryJob(Statement Statement, IReadOnlyList<TableScan> Scans, IReadOnlyList<JsonElement> Parameters)
 {
+    /// <summary>The rows go into a table or an object, and not to the client.</summary>
+    public bool IsWritten { get; init; }
+
     /// <summary>The objects that the statement and its views read.</summary>
     public IReadOnlyList<ObjectScan> Objects { get; init; } = [];
 

@@ -24,6 +24,12 @@ public sealed record ResultColumn(string Name, string Type)
     [JsonIgnore]
     public string? Label { get; init; }
 
+    /// <summary>
+    /// The name in pg_type of json, jsonb or an array of them, if the values are sent as strings to keep their text.
+    /// </summary>
+    [JsonIgnore]
+    public string? JsonType { get; init; }
+
     /// <summary>Returns the column with a type that a table or a view can have.</summary>
     public ResultColumn ToStored(Action<string> warn)
     {

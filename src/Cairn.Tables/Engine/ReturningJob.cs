@@ -17,7 +17,7 @@ public sealed record ReturningJob(QueryJob Query, string View, ReturningSink? Si
     {
         IEnumerable<string> cells = columns.Select((column, index) =>
             $"{(rows is null ? "NULL" : $"source.c{index}")}::{SqlText.TypeOf(column)} AS {SqlText.Name(column.Name)}");
-        NamedQuery view = new(View, $"SELECT {SqlText.List(cells)} {rows ?? "WHERE false"}");
+        NamedQuery view = new(View, $"SELECT {SqlText.List(cells)} {rows ?? "WHERE false"}") { Columns = columns };
         return Query with { Statement = Query.Statement with { Views = [view] } };
     }
 }

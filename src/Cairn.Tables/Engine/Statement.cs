@@ -67,7 +67,13 @@ public sealed partial record Statement(
         [
             .. columns.Zip(Translated, (column, translated) => column with
             {
-                Type = translated.IsNumeric ? ResultColumn.AnyDecimal : column.Type,
+                Type = translated switch
+                {
+                    { IsNumeric: true } => ResultColumn.AnyDecimal,
+                    { JsonType: { } json } => json[0] == '_' ? "JSON[]" : "JSON",
+                    _ => column.Type,
+                },
+                JsonType = Dialect.HasPostgresSemantics ? translated.JsonType : translated.JsonType?.TrimEnd('b'),
                 Label = Dialect.HasPostgresSemantics ? translated.Label : null,
             }),
         ];

@@ -3,4 +3,8 @@ namespace Cairn.Tables.Engine;
 /// <summary>A result column of a statement that was translated from PostgreSQL's dialect.</summary>
 /// <param name="Label">Its name without the suffix that makes it unique.</param>
 /// <param name="IsNumeric">It is a numeric of any scale, which DuckDB holds as text.</param>
-public sealed record TranslatedColumn(string Label, bool IsNumeric);
+public sealed record TranslatedColumn(string Label, bool IsNumeric)
+{
+    /// <inheritdoc cref="ResultColumn.JsonType"/>
+    public string? JsonType { get; init; }
+}

@@ -14,6 +14,9 @@ public sealed record ColumnRules
     /// <summary>One of the constants above, if the declared type is not the stored one.</summary>
     public string? Type { get; init; }
 
+    /// <summary>True for a JSON column that was declared as JSONB, and null otherwise.</summary>
+    public bool? IsJsonb { get; init; }
+
     /// <summary>The limit of VARCHAR(n) or CHAR(n), in characters.</summary>
     public int? MaxLength { get; init; }
 

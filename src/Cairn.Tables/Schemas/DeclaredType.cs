@@ -80,10 +80,7 @@ internal sealed partial record DeclaredType(string Stored, ColumnRules Rules)
         ("serial" or "serial4", _, _) => new("int", new() { LastSerial = 0 }),
         ("bigserial" or "serial8", _, _) => new("long", new() { LastSerial = 0 }),
         ("json", _, _) => new("string", new() { Type = ColumnRules.Json }),
-        ("jsonb", _, _) => new("string", new() { Type = ColumnRules.Json })
-        {
-            Warning = "JSONB is stored like JSON: values keep their text, and are compared as text.",
-        },
+        ("jsonb", _, _) => new("string", new() { Type = ColumnRules.Json, IsJsonb = true }),
         _ => Plain(SqlTypes.Find(name)),
     };
 

@@ -24,7 +24,7 @@ internal sealed class ExportRunner(TableCore core, QueryPlanner planner)
         using QueryOutput output = await TableCore.PlanAsync(async () =>
         {
             QueryJob job = await planner.PlanAsync(request with { Sql = export.Query }, cancellationToken);
-            job = job with { Format = export.Format, MaxBytes = MaxObjectBytes };
+            job = job with { Format = export.Format, MaxBytes = MaxObjectBytes, IsWritten = true };
             return await core.Parts.Engine.QueryAsync(job, cancellationToken);
         });
         if (output.IsCut || output.Content.Length > MaxObjectBytes)

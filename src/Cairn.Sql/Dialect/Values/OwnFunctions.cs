@@ -34,7 +34,7 @@ internal static class OwnFunctions
         }
 
         Func<string[], object?> strict = FindConversion(name) ?? FindForNumerics(name) ?? FindForTimes(name)
-            ?? FindForTexts(name) ?? throw new ArgumentOutOfRangeException(nameof(name));
+            ?? FindForTexts(name) ?? JsonFunctions.Find(name) ?? throw new ArgumentOutOfRangeException(nameof(name));
         return values => Array.IndexOf(values, null) >= 0 ? null : strict(values!)?.ToString();
     }
 
@@ -141,6 +141,7 @@ internal static class OwnFunctions
             "justify_days" => Justify(hours: false, days: true),
             "justify_interval" => Justify(hours: true, days: true),
             "to_char" => values => TimeTemplate.Format(values[0], values[1]),
+            "to_date" => values => new DateReader(values[0]).Read(values[1]),
             "plain_unit" => values => DemandPlainUnit(values[0], refused: values[1]),
             _ => null,
         };

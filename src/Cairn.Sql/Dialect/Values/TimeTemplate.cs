@@ -95,5 +95,5 @@ internal static partial class TimeTemplate
         (?<suffix>TH|th|SP)?
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
-    private static partial Regex Field();
+    public static partial Regex Field();
 }

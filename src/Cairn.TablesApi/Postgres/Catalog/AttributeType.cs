@@ -12,5 +12,7 @@ internal sealed record AttributeType(PostgresType Type, int Modifier)
 
     public static AttributeType Of(RelationColumn column) => column is { Type: "VARCHAR", Rules.MaxLength: { } length }
         ? new(PostgresType.Find(VarcharOid)!, length + sizeof(int))
-        : new(PostgresType.Of(column.Type), PostgresType.ModifierOf(column.Type));
+        : new(
+            PostgresType.Of(column.Rules.IsJsonb == true ? "jsonb" : column.Type),
+            PostgresType.ModifierOf(column.Type));
 }

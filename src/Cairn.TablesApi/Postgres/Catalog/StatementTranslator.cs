@@ -312,7 +312,7 @@ internal sealed partial class StatementTranslator
             SqlNode following = At(nodes, index + 2).Text == "::" ? At(nodes, index + 3) : SqlNode.None;
             if (SystemFunctions.FindCast(type.Name, wantsOid || following.Name == "oid") is not { } template)
             {
-                operand = Charge($"{operand}::{type.Word switch { "name" => "VARCHAR", "jsonb" => "JSON", _ => type.Text }}");
+                operand = Charge($"{operand}::{(type.Word == "name" ? "VARCHAR" : type.Text)}");
                 continue;
             }
 

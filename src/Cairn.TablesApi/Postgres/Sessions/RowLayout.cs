@@ -16,10 +16,11 @@ internal sealed class RowLayout(IReadOnlyList<ResultColumn> columns, FormatCodes
     /// <summary>A cell can itself be as deep as the default limit of 64.</summary>
     private static readonly JsonDocumentOptions Reading = new() { MaxDepth = 128 };
 
-    private readonly PostgresType[] _types = [.. columns.Select(column => PostgresType.Of(column.Type))];
+    private readonly PostgresType[] _types =
+        [.. columns.Select(column => PostgresType.Of(column.JsonType ?? column.Type))];
     private readonly bool[] _isBinary = formats.Expand(columns.Count);
-    private readonly TextValues[] _texts =
-        [.. columns.Zip(formats.Expand(columns.Count), (column, isBinary) => new TextValues(column.Type, isBinary ? null : offsetAt))];
+    private readonly TextValues[] _texts = [.. columns.Zip(formats.Expand(columns.Count), (column, isBinary) =>
+        new TextValues(column.JsonType ?? column.Type, isBinary ? null : offsetAt))];
 
     /// <summary>A hash of the types and names. A generated name that contains a parameter is left out, because its cast can vary.</summary>
     public int Shape => columns.Zip(_types).Aggregate(
@@ -72,7 +73,7 @@ internal sealed class RowLayout(IReadOnlyList<ResultColumn> columns, FormatCodes
 
     private string? Format(int index, JsonElement cell, ReadOnlySpan<byte> line)
     {
-        if (_types[index].Name != "json")
+        if (_types[index].Name != "json" || columns[index].JsonType is not null)
         {
             return _texts[index].Format(cell);
         }

@@ -70,6 +70,7 @@ internal sealed record Parameter(string Sql, JsonElement Value)
         {
             "int2" or "int4" or "int8" or "oid" when value is not null =>
                 Create(Convert(type.EngineName, name), long.Parse(value, InvariantCulture)),
+            "jsonb" or "_jsonb" => Create(Convert(type.SqlName, name), value),
             "numeric" => Create(Convert(ChooseDecimal([value]), name), value),
             "_numeric" => Create(Convert($"{ChooseDecimal(text is null ? [] : ArrayText.Parse(text))}[]", name), value),
             _ => Create(Convert(type.EngineName, name), value),

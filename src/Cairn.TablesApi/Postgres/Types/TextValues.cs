@@ -38,18 +38,18 @@ internal sealed class TextValues(string engineType, Func<long, int>? offsetAt)
 
         if (Type.Element is not { } element)
         {
-            return Type.Name == "bytea" ? FormatBytes(cell.GetBytesFromBase64()) : Format(Type, TextOf(Type, cell));
+            return Type.Name == "bytea" ? FormatBytes(cell.GetBytesFromBase64()) : Format(Type, TextOf(cell));
         }
 
         // A list of numbers such as NaN is not valid JSON, so it arrives as a string.
         IEnumerable<string?> items = cell.ValueKind == JsonValueKind.String
             ? ArrayText.Parse($"{{{cell.GetString()![1..^1]}}}")
-            : cell.EnumerateArray().Select(item => item.ValueKind == JsonValueKind.Null ? null : TextOf(element, item));
+            : cell.EnumerateArray().Select(item => item.ValueKind == JsonValueKind.Null ? null : TextOf(item));
         return ArrayText.Format(items.Select(item => item is null ? null : FormatElement(element, item)));
     }
 
-    private static string TextOf(PostgresType type, JsonElement cell) =>
-        cell.ValueKind == JsonValueKind.String && type.EngineName != "JSON" ? cell.GetString()! : cell.GetRawText();
+    private string TextOf(JsonElement cell) =>
+        cell.ValueKind == JsonValueKind.String && engineType != "JSON[]" ? cell.GetString()! : cell.GetRawText();
 
     /// <summary>DuckDB writes a byte that is not printable as \x and two digits.</summary>
     private static string FormatEscapedBytes(string text)

@@ -12,6 +12,7 @@ internal static class SqlStates
         [SqlCondition.DataException] = "22000",
         [SqlCondition.StringTooLong] = "22001",
         [SqlCondition.NumericOutOfRange] = "22003",
+        [SqlCondition.NullValueNotAllowed] = "22004",
         [SqlCondition.InvalidDatetimeFormat] = "22007",
         [SqlCondition.DatetimeOverflow] = "22008",
         [SqlCondition.InvalidTimeZoneOffset] = "22009",
