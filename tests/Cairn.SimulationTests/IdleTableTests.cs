@@ -77,7 +77,9 @@ public sealed class IdleTableTests
         await _world.DelayAsync(TimeSpan.FromHours(7));
 
         IReadOnlyList<BackupDescription> backups = await node.RunAsync(tables => tables.Backups.ListAsync(30, default));
-        Assert.Equal([24, 21, 0], backups.Select(backup => (int)(backup.Time - SimTime.Epoch).TotalHours));
+
+        // The last change is the compaction of the first day's two files.
+        Assert.Equal([25, 24, 21, 0], backups.Select(backup => (int)(backup.Time - SimTime.Epoch).TotalHours));
     });
 
     [Fact]

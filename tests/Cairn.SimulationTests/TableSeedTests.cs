@@ -13,6 +13,10 @@ public sealed class TableSeedTests
         Sweep.Pass(16, seed => TablesRun.Run(new World(seed), TableMutation.None));
 
     [Theory]
+    [MemberData(nameof(TableRebuildTests.Scripts), MemberType = typeof(TableRebuildTests))]
+    public void A_rebuild_neither_loses_nor_doubles_a_row(string script) => TableRebuildTests.Run(script, seeds: 400);
+
+    [Theory]
     [InlineData(nameof(TableMutation.BlindCommit))]
     [InlineData(nameof(TableMutation.EarlyRoot))]
     [InlineData(nameof(TableMutation.EarlyAnswer))]

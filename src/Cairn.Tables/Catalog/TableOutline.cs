@@ -28,6 +28,9 @@ internal sealed class TableOutline
     /// <summary>For each lane, the number of the last object that is in the files.</summary>
     public required IReadOnlyDictionary<string, long> Folded { get; init; }
 
+    /// <summary>Whether the table has the property <see cref="TableProperties.Fence"/>.</summary>
+    public bool IsFenced { get; init; }
+
     public required int SchemaId { get; init; }
 
     public required RowShape Shape { get; init; }

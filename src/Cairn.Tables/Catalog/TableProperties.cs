@@ -16,6 +16,9 @@ internal static class TableProperties
     /// <summary>For each lane, the last number that is in the files.</summary>
     public const string Folded = "cairn.log.folded";
 
+    /// <summary>A writer of the log must remove this property before it acknowledges rows.</summary>
+    public const string Fence = "cairn.log.fence";
+
     /// <summary>If "true", Cairn maintains the table of another engine. Engines may set only this one of Cairn's properties.</summary>
     public const string Maintenance = "cairn.maintenance";
 

@@ -171,8 +171,9 @@ internal sealed class TableCore
 
         async Task<MetadataEdit?> ChangeAsync(TableState newest)
         {
-            // CREATE TABLE AS fills its table in the dropped state.
+            // CREATE TABLE AS fills its table in the dropped state. A renamed table may already have been copied.
             if (newest.Dropped != planned.Dropped
+                || newest.Name != planned.Name
                 || SerialCounters.MayRepeat(planned, files, newest)
                 || await RowConflicts.FindAsync(this, planned, planned, files, newest, cancellationToken) is not null)
             {

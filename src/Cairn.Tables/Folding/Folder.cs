@@ -42,9 +42,19 @@ internal sealed class Folder(TableCore core)
         TableState state = view.State;
         for (int round = 0; view.Unfolded.Any(entry => entry.Number > state.Folded.GetValueOrDefault(entry.Lane)); round++)
         {
-            state = round == Rounds
-                ? throw new TableException(TableError.Busy, $"Too many concurrent changes to the table {name}. Try again.")
-                : await FoldAsync(state.Id, "request", cancellationToken) ?? throw TableNames.NotFound(name);
+            if (round == Rounds)
+            {
+                throw new TableException(
+                    TableError.Busy, $"Too many concurrent changes to the table {name}. Try again.");
+            }
+
+            if (await FoldAsync(state.Id, "request", cancellationToken) is not { } folded || !folded.IsCalled(name))
+            {
+                // The caller must not write to a table that has lost the name during the flush.
+                return await FoldAllAsync(name, cancellationToken);
+            }
+
+            state = folded;
         }
 
         return state;
@@ -74,7 +84,8 @@ internal sealed class Folder(TableCore core)
             SnapshotFiles older = state.Settings.HasUniqueIds ? await core.ReadFilesAsync(state, cancellationToken) : SnapshotFiles.None;
             IReadOnlyList<DataFile> files = await WriteAsync(state, rows, older.Scans, cancellationToken); // (3)
             LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
-            if (await core.CommitFilesAsync(state, FileChange.Of(files), Begin, cancellationToken) is not { } folded) // (4)
+            FileChange change = FileChange.Of(files) with { IsFlush = true };
+            if (await core.CommitFilesAsync(state, change, Begin, cancellationToken) is not { } folded) // (4)
             {
                 return view.State;
             }

@@ -6,6 +6,9 @@ namespace Cairn.Tables.Iceberg;
 /// <param name="Removed">Data files. Their delete files go with them.</param>
 internal sealed record FileChange(string Operation, IReadOnlyList<DataFile> Added, IReadOnlyList<ScanFile> Removed)
 {
+    /// <summary>The added rows come from the log.</summary>
+    public bool IsFlush { get; init; }
+
     /// <summary>Adds rows, deletes rows, or both, as the files say.</summary>
     public static FileChange Of(IReadOnlyList<DataFile> added) => new(
         !added.Any(file => file.IsDeletes) ? "append" : added.All(file => file.IsDeletes) ? "delete" : "overwrite", added, []);

@@ -88,6 +88,11 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
         Count("total", "total", all);
         Count("added", "added", change.Added);
         Count("deleted", "removed", byRemoval[true]);
+        if (change.IsFlush)
+        {
+            summary[Snapshot.FlushField] = "true";
+        }
+
         return summary;
     }
 

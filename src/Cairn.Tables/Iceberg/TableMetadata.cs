@@ -155,6 +155,7 @@ internal sealed class TableMetadata
             Total("total-records") - Total("total-position-deletes"))
         {
             ParentId = Number(snapshot, "parent-snapshot-id"),
+            IsFlush = Summary(Snapshot.FlushField) == "true",
         };
     }
 

@@ -4,13 +4,16 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Maintenance;
 
-/// <summary>Chooses files to rewrite as one: many small files of a partition, or a file of which many rows are deleted.</summary>
+/// <summary>Chooses files to rewrite as one: small files of a partition, or a file of which many rows are deleted.</summary>
 internal static class CompactionPlan
 {
     private const long SmallBytes = 64 << 20;
     private const long TargetBytes = 256 << 20;
     private const int LeastFiles = 8;
     private const int MostFiles = 500;
+
+    // Rewriting a file of this size costs less than opening it in a few queries.
+    private const long TinyBytes = 128 << 10;
 
     // Deleting one row in a hundred doubles the processor time of a scan.
     private const int RowsPerDelete = 100;
@@ -31,17 +34,29 @@ internal static class CompactionPlan
         newest.Columns.ExceptBy(planned.Columns.Select(column => column.Id), column => column.Id)
             .Any(column => column.Id <= planned.LastColumnId);
 
-    public static IEnumerable<IReadOnlyList<ScanFile>> Choose(IReadOnlyList<ScanFile> files, int today, TableEnvironment parts)
+    /// <param name="files">The files of a table.</param>
+    /// <param name="today">The first day that is still expected to receive rows.</param>
+    /// <param name="parts">Scales the groups to the memory.</param>
+    /// <param name="mergesAll">Whether any two small files of a partition are merged, whatever that costs.</param>
+    public static IEnumerable<IReadOnlyList<ScanFile>> Choose(
+        IReadOnlyList<ScanFile> files, int today, TableEnvironment parts, bool mergesAll)
     {
         (long smallBytes, long targetBytes) = (parts.ScaleJob(SmallBytes), parts.ScaleJob(TargetBytes));
         HashSet<ScanFile> merged = [];
         // While a day is open, only files of about the same size are merged, so that no row is rewritten more than a few times.
         foreach (IEnumerable<ScanFile> similar in files.Where(scan => scan.File.SizeBytes < smallBytes).GroupBy(scan =>
-            (scan.File.Partition, scan.File.Day < today ? 0 : (int)Math.Log(Math.Max(1, scan.File.SizeBytes >> 17), LeastFiles))))
+            (scan.File.Partition, mergesAll || scan.File.Day < today ? 0 : SizeClassOf(scan))))
         {
+            IEnumerable<ScanFile> chosen = similar;
+            if (!mergesAll && similar.Count() < LeastFiles)
+            {
+                chosen = similar.First().File.Day < today ? LeaveOutDominant([.. similar]) : [];
+            }
+
             long size = 0;
-            ScanFile[] group = [.. similar.Take(MostFiles).TakeWhile(scan => (size += scan.File.SizeBytes) <= targetBytes)];
-            if (similar.Count() >= LeastFiles)
+            ScanFile[] group =
+                [.. chosen.Take(MostFiles).TakeWhile(scan => (size += scan.File.SizeBytes) <= targetBytes)];
+            if (group.Length > 1)
             {
                 merged.UnionWith(group);
                 yield return group;
@@ -55,5 +70,22 @@ internal static class CompactionPlan
                 yield return [scan];
             }
         }
+    }
+
+    private static int SizeClassOf(ScanFile scan) =>
+        (int)Math.Log(Math.Max(1, scan.File.SizeBytes / TinyBytes), LeastFiles);
+
+    /// <summary>
+    /// Leaves out a file that would grow by less than half. Each late row would otherwise rewrite its whole day.
+    /// </summary>
+    private static List<ScanFile> LeaveOutDominant(List<ScanFile> files)
+    {
+        while (files.MaxBy(scan => scan.File.SizeBytes) is { File.SizeBytes: > TinyBytes and var largest } dominant
+            && files.Sum(scan => scan.File.SizeBytes) - largest < largest / 2)
+        {
+            files.Remove(dominant);
+        }
+
+        return files;
     }
 }

@@ -54,7 +54,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     }
 
     /// <returns>The number of files that were replaced.</returns>
-    public async Task<int> CompactAsync(TableState state, CancellationToken cancellationToken)
+    public async Task<int> CompactAsync(TableState state, bool isRequested, CancellationToken cancellationToken)
     {
         if (CompactionPlan.FindObstacle(state) is { } obstacle)
         {
@@ -71,7 +71,9 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
         MetadataEdit? Begin(TableState newest) =>
             newest.IsMaintained && !CompactionPlan.HasRestoredColumn(state.Metadata, newest.Metadata) ? core.Roots.Edit(newest) : null;
         ExceptionDispatchInfo? skipped = null;
-        foreach (IReadOnlyList<ScanFile> group in CompactionPlan.Choose(files.Scans, TimeText.ToDay(core.Time.GetUtcNow()), core.Parts)
+        int today = TimeText.ToDay(core.Time.GetUtcNow());
+        foreach (IReadOnlyList<ScanFile> group in CompactionPlan
+            .Choose(files.Scans, today, core.Parts, mergesAll: isRequested && state.IsManaged)
             .TakeWhile(_ => room > 0))
         {
             room -= group.Sum(scan => scan.File.SizeBytes);
@@ -112,7 +114,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
 
         if (CompactionPlan.FindObstacle(state) is null)
         {
-            await CompactAsync(state, cancellationToken);
+            await CompactAsync(state, isRequested: false, cancellationToken);
         }
     }
 

@@ -95,6 +95,11 @@ public sealed class TableChanges
 
         Task<long> RunWithAsync(ChangePlanner planner) => ChangeAsync(change.Table, turn, async state =>
         {
+            if (change is Command.Delete { Condition: null })
+            {
+                _core.Drafts?.Copied.DemandUnchanged(new TableView(state, []));
+            }
+
             ChangeJob job = await planner.PlanAsync(change, new TableView(state, []), request, cancellationToken);
             return await _core.Parts.Engine.ChangeAsync(job, cancellationToken);
         }, cancellationToken);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -49,6 +50,9 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
 
     /// <summary>The payloads are only checked, as parts of rows, so they may lack NOT NULL columns.</summary>
     public bool IsPartial { get; init; }
+
+    /// <summary>Returns whether the rows are still meant for the table in a later state.</summary>
+    public bool Fits([NotNullWhen(true)] TableOutline? later) => later?.IsCalled(table.Name) == true;
 
     /// <summary>Adds a row, or nothing if it is refused.</summary>
     /// <returns>The row's id, and a sentence if one of its values goes to the column _rest.</returns>

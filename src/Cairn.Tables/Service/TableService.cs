@@ -124,10 +124,13 @@ public sealed class TableService : IAsyncDisposable
     public Task FoldAsync(string table, CancellationToken cancellationToken) =>
         _folder.FoldAllAsync(TableName.Parse(table), cancellationToken);
 
-    /// <summary>Immediately compacts the files that maintenance would compact next.</summary>
+    /// <summary>Compacts immediately. In Cairn's own tables, it merges all small files of each day.</summary>
     /// <returns>The number of files that were replaced.</returns>
     public Task<int> CompactAsync(string table, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
-        await _maintenance.CompactAsync(await _core.Names.ReadAsync(TableName.Parse(table), cancellationToken), cancellationToken));
+        await _maintenance.CompactAsync(
+            await _core.Names.ReadAsync(TableName.Parse(table), cancellationToken),
+            isRequested: true,
+            cancellationToken));
 
     /// <summary>Stops the background jobs. Rows that are still in the log stay there, and any node can flush them.</summary>
     public async ValueTask DisposeAsync()

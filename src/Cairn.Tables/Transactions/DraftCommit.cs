@@ -34,6 +34,11 @@ internal sealed class DraftCommit(TableCore core, Folder folder, CopiedTables co
             return [[created], [changed]];
         }
 
+        if (changed.Dropped is not null)
+        {
+            copied.AddReplaced(changed.Id);
+        }
+
         const string Feature = "an atomic replacement of a table";
         if (await core.Parts.AllowPostgresTablesAsync(Feature, cancellationToken) is { } obstacle)
         {
@@ -71,6 +76,12 @@ internal sealed class DraftCommit(TableCore core, Folder folder, CopiedTables co
             await FlushAsync(planned.Name, cancellationToken);
         }
 
+        bool guardsCopy = !draft.IsCalled(planned.Name) && copied.Contains(draft.Id);
+        if (guardsCopy)
+        {
+            await LogFence.RaiseAsync(core.Roots, draft.Id, cancellationToken);
+        }
+
         await TableCore.PlanAsync(() => core.Roots.CommitAsync(draft.Id, MergeAsync, cancellationToken)); // (2)
         if (!draft.IsCalled(planned.Name))
         {
@@ -101,14 +112,24 @@ internal sealed class DraftCommit(TableCore core, Folder folder, CopiedTables co
                 edit.SetProperty(StagedProperties.Successor, JsonText.EncodeText(record));
             }
 
-            if (draft.Dropped is not null)
+            if (guardsCopy)
             {
-                // Writers of the log do not wait for this commit, so the check comes as late as possible.
-                await copied.DemandUnchangedAsync(newest, cancellationToken);
+                await DemandCompleteCopyAsync(newest, cancellationToken);
+                LogFence.Remove(edit);
             }
 
             return edit;
         }
+    }
+
+    private async Task DemandCompleteCopyAsync(TableState newest, CancellationToken cancellationToken)
+    {
+        if (!newest.Outline.IsFenced || await core.Log.FindAsync(newest.Id, cancellationToken) is not { } now)
+        {
+            throw DraftMerge.Conflict(newest.Name, "rows were written to it during the commit");
+        }
+
+        copied.DemandUnchanged(now);
     }
 
     private async Task<MetadataEdit> FillAsync(TableState draft, TableState staged, CancellationToken cancellationToken)

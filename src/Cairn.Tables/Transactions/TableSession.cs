@@ -60,6 +60,10 @@ public sealed class TableSession : IAsyncDisposable
     /// <summary>Whether a commit would change what other sessions see.</summary>
     public bool HasPendingChanges => _drafts.Pending.Any();
 
+    /// <summary>The names of the tables that have such changes.</summary>
+    public IEnumerable<TableName> PendingTables =>
+        _drafts.Pending.Select(table => (table.Draft!.Base ?? table).Name).Distinct();
+
     /// <summary>Whether the transaction has changed or pinned any table.</summary>
     public bool HoldsTables => _drafts.Tables.Except(_committed).Any();
 
@@ -239,12 +243,13 @@ public sealed class TableSession : IAsyncDisposable
     }
 
     /// <summary>
-    /// Runs a statement that commits by itself. Only temporary and pinned tables need the drafts for that.
+    /// Runs a statement that commits by itself. Only temporary, pinned and copied tables need the drafts for that.
     /// </summary>
     private async Task<StatementResult> RunAloneAsync(QueryRequest request, CancellationToken cancellationToken)
     {
         QueryRequest qualified = await Queries.QualifyAsync(request, cancellationToken);
         bool needsDrafts = PinsTables
+            || (!_drafts.Copied.IsEmpty && RemovesAllRows(StatementParser.Parse(qualified.Sql)))
             || qualified.Sql.Contains(TableName.TemporaryNamespace, StringComparison.OrdinalIgnoreCase);
         try
         {
@@ -259,8 +264,15 @@ public sealed class TableSession : IAsyncDisposable
         }
 
         await _drafts.Turn.ReleaseAsync();
+
+        // From now on, the transaction cannot tell its own commits from those of other writers.
+        _drafts.Copied.Clear();
         return await RunDirectlyAsync(qualified, cancellationToken);
     }
+
+    private static bool RemovesAllRows(Command? command) => command is CompoundCommand compound
+        ? compound.Parts.Any(RemovesAllRows)
+        : command is Command.DropTable or Command.RenameTable or Command.Delete { Condition: null };
 
     /// <summary>Drops the temporary tables among the names of a DROP, because only the drafts have them.</summary>
     /// <returns>The rest of the statement.</returns>
@@ -363,7 +375,6 @@ public sealed class TableSession : IAsyncDisposable
         }
 
         _permissions.Clear();
-        _drafts.Copied.Clear();
         _heldSince = HoldsTables ? _heldSince : null;
         await _drafts.Turn.ReleaseAsync();
     }
@@ -390,6 +401,7 @@ public sealed class TableSession : IAsyncDisposable
             {
                 Commits++;
                 Array.ForEach(step, _drafts.Files.HandOver);
+                Array.ForEach(step, table => _drafts.Copied.Forget(table.Id));
                 _drafts.Tables = _drafts.Tables.RemoveRange(step);
             }
         }

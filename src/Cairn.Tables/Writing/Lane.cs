@@ -33,8 +33,9 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
     private bool _isWriting;
     private (int Count, TaskCompletionSource? HasCome) _expected;
 
-    /// <summary>Completes when the rows are durable.</summary>
-    /// <returns>The table as it was at some moment during the call; null if it has no root.</returns>
+    /// <returns>
+    /// The table just before the write. If the batch fits it, the rows are durable; if not, none is written.
+    /// </returns>
     public Task<TableOutline?> AppendAsync(RowBatch batch)
     {
         TaskCompletionSource<TableOutline?> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -121,7 +122,12 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
         {
             // The root tells what the names of columns mean now, and whether another node has dropped the table.
             TableOutline? seen = await core.Roots.ReadOutlineAsync(tableId, CancellationToken.None);
-            await PutAsync(batches, seen?.SchemaId);
+            if (seen is not null && Array.FindAll(batches, batch => batch.Fits(seen)) is [_, ..] fitting)
+            {
+                await PutAsync(fitting, seen.SchemaId);
+                await LogFence.PassAsync(core.Roots, seen, CancellationToken.None);
+            }
+
             return seen;
         }
         finally
@@ -130,7 +136,7 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
         }
     }
 
-    private async Task PutAsync(RowBatch[] batches, int? schema)
+    private async Task PutAsync(RowBatch[] batches, int schema)
     {
         LogEntry entry = _last is { } last
             ? last with { Number = last.Number + 1 }

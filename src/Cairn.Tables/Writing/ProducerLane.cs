@@ -12,7 +12,7 @@ internal static partial class ProducerLane
 {
     private const long MaxSequence = 999_999_999_999;
 
-    /// <returns>The table as it was during the call, and whether the batch had been written before.</returns>
+    /// <returns>The table just before the write, and whether the batch had been written before.</returns>
     public static async Task<(TableOutline? State, bool IsRepeat)> AppendAsync(
         TableCore core, string tableId, ProducerBatch producer, RowBatch batch, CancellationToken cancellationToken)
     {
@@ -28,7 +28,7 @@ internal static partial class ProducerLane
             || await core.Store.CopyToAsync((entry with { Number = entry.Number - 1 }).Key, 0, 1, Stream.Null, cancellationToken);
         TableOutline? state = await core.Roots.ReadOutlineAsync(tableId, cancellationToken);
         long folded = state?.Folded.GetValueOrDefault(entry.Lane) ?? 0;
-        if (state is not { Dropped: null } || entry.Number <= folded)
+        if (!batch.Fits(state) || entry.Number <= folded)
         {
             return (state, true);
         }
@@ -48,7 +48,10 @@ internal static partial class ProducerLane
 
         long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);
         LogObject item = LogObject.Encode(entry.Key, [batch], written, state.SchemaId);
-        return (state, await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken) is null);
+        string? etag =
+            await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken);
+        await LogFence.PassAsync(core.Roots, state, cancellationToken);
+        return (state, etag is null);
     }
 
     [GeneratedRegex(@"^[A-Za-z0-9_-]{1,64}\z")]

@@ -151,11 +151,11 @@ public sealed class TableLoads
     {
         if (files.Count > 0 && await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is null)
         {
-            throw new TableException(
-                TableError.Conflict, $"The table {planned.Name} was changed during the load. No rows were loaded; try again.");
+            throw Changed(planned.Name);
         }
 
-        MetadataEdit? Begin(TableState newest) => Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;
+        MetadataEdit? Begin(TableState newest) =>
+            newest.Name == planned.Name && Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;
     }
 
     private async Task<TableState> PrepareAsync(
@@ -169,8 +169,17 @@ public sealed class TableLoads
             && columns.Count > newest.Metadata.Columns.Count
                 ? _core.Roots.Edit(newest).SetColumns(columns)
                 : null;
-        return await _core.Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
+        state = await _core.Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
+        if (!state.IsCalled(name))
+        {
+            throw Changed(name);
+        }
+
+        return state;
     }
+
+    private static TableException Changed(TableName name) =>
+        new(TableError.Conflict, $"The table {name} was changed during the load. No rows were loaded; try again.");
 
     /// <summary>Returns the files in which the next piece replaces rows: those of the table, and those of the earlier pieces.</summary>
     private async Task<ScanFile[]> ReadReplacedAsync(TableState planned, List<DataFile> files, CancellationToken cancellationToken)

@@ -16,6 +16,9 @@ public sealed class TableWrites
     private const int OpenLanes = 10_000;
     private const int LaneBytes = 1024;
 
+    // The first attempt may use an outdated table, and a migration changes a table several times in a row.
+    private const int MaxAttempts = 5;
+
     // A worker needs this much to flush a column. Rows of a wider table would stay in the log, and queries of it would fail.
     private const int WriterBytesPerColumn = 512 << 10;
 
@@ -59,11 +62,22 @@ public sealed class TableWrites
         try
         {
             // A batch that is larger than the queue is accepted when it is alone.
-            return Interlocked.Add(ref _waitingBytes, size) > Math.Max(size, _core.Parts.Memory.ScaleCache(WaitingBytes))
-                ? throw new TableException(TableError.Busy, "Too many rows are waiting to be written. Try again in a moment.")
-                : await TryWriteAsync(name, rows, producer, cancellationToken)
-                    ?? await TryWriteAsync(name, rows, producer, cancellationToken)
-                    ?? throw new TableException(TableError.Conflict, $"The table {name} was dropped during the write. Try again.");
+            if (Interlocked.Add(ref _waitingBytes, size) > Math.Max(size, _core.Parts.Memory.ScaleCache(WaitingBytes)))
+            {
+                throw new TableException(
+                    TableError.Busy, "Too many rows are waiting to be written. Try again in a moment.");
+            }
+
+            for (int attempt = 0; attempt < MaxAttempts; attempt++)
+            {
+                if (await TryWriteAsync(name, rows, producer, cancellationToken) is { } receipt)
+                {
+                    return receipt;
+                }
+            }
+
+            throw new TableException(
+                TableError.Conflict, $"The table {name} kept changing. No row was written; try again.");
         }
         finally
         {
@@ -71,7 +85,7 @@ public sealed class TableWrites
         }
     }
 
-    /// <returns>Null: the table has been dropped.</returns>
+    /// <returns>Null if no row was written, because the table has changed.</returns>
     private async Task<WriteReceipt?> TryWriteAsync(
         TableName name, IReadOnlyList<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
     {
@@ -103,21 +117,24 @@ public sealed class TableWrites
         (TableOutline? seen, bool isRepeat) = producer is null
             ? (await LaneOf(table.Id).AppendAsync(batch), false)
             : await ProducerLane.AppendAsync(_core, table.Id, producer, batch, cancellationToken);
-        if (seen?.IsCalled(name) != true)
+        if (batch.Fits(seen))
         {
-            _tables.Remove(name.Key);
+            return receipt with { IsRepeat = isRepeat };
         }
 
-        // Without a root the table was purged, or the catalog is lost. In the second case a restore brings these rows back.
-        return seen is null && (await _core.Store.ListAsync(StoreKeys.FolderOf(table.Id), "", cancellationToken)).Objects.Count > 0
-            ? throw new TableException(
+        _tables.Remove(name.Key);
+
+        // Without a root the table was purged, or the catalog is lost.
+        if (seen is null
+            && (await _core.Store.ListAsync(StoreKeys.FolderOf(table.Id), "", cancellationToken)).Objects.Count > 0)
+        {
+            throw new TableException(
                 TableError.Unavailable,
-                $"The root of the table {name} is missing. The root is the object that points to the table's current metadata. Restore it "
-                + "with POST /api/v1/metadata/restore.")
-            : seen is not { Dropped: null } ? null
-            : seen.Name == name ? receipt with { IsRepeat = isRepeat }
-            : throw new TableException(
-                TableError.Unavailable, $"The table {name} was just renamed. The rows were written to it under its new name, {seen.Name}.");
+                $"The root of the table {name} is missing. The root is the object that points to the table's current "
+                + "metadata. Restore it with POST /api/v1/metadata/restore.");
+        }
+
+        return null;
     }
 
     private WriteReceipt Fill(RowBatch batch, IReadOnlyList<RowInput> rows)

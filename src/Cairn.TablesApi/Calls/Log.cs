@@ -24,4 +24,8 @@ internal static partial class Log
 
     [LoggerMessage(7007, LogLevel.Error, "A request for tables ({Operation}) failed")]
     public static partial void RequestFailed(ILogger logger, Exception failure, string? operation);
+
+    [LoggerMessage(7020, LogLevel.Warning, "The PostgreSQL connection {ProcessId} of {User} ended without COMMIT, so "
+        + "its changes to {Tables} were rolled back. To keep changes, the client must commit or use autocommit.")]
+    public static partial void EndedUncommitted(ILogger logger, int processId, string user, string tables);
 }

@@ -180,6 +180,19 @@ public sealed class TransactionTests(S3Server server)
         await RebuildAsync(() => Task.CompletedTask);
         Assert.Equal([4L], await db.ReadAsync("SELECT count(*) FROM t"));
 
+        await db.RunAsync("BEGIN; DROP TABLE t; CREATE TABLE t (n int)");
+        await WriteRowAsync(node, 6);
+        await db.RunAsync("COMMIT").FailsWithAsync("40001");
+
+        // TRUNCATE flushes the row in the log, which the copy already has.
+        await db.RunAsync("BEGIN; CREATE TEMP TABLE kept AS FROM t; TRUNCATE t; INSERT INTO t FROM kept; COMMIT");
+
+        // A table that is rotated without a copy keeps the row under its new name.
+        await db.RunAsync("BEGIN; ALTER TABLE t RENAME TO rotated; CREATE TABLE t (n int)");
+        await WriteRowAsync(node, 7);
+        await db.RunAsync("COMMIT");
+        Assert.Equal([6L], await db.ReadAsync("SELECT count(*) FROM rotated"));
+
         // As in PostgreSQL, a query alone does not protect a table from the transaction's own DROP.
         await db.RunAsync("BEGIN; FROM t");
         await WriteRowAsync(node, 5);

@@ -4,6 +4,7 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Service;
+using Cairn.Tables.Transactions;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;
@@ -146,6 +147,22 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
             new() { BackupFile = backup, Overwrites = true, Patterns = ["merged"] }, default);
         Assert.Equal("1,[\"x\"] 2,[\"x\"]", await _session.ReadAsync("SELECT * FROM merged"));
         await _session.RefuseAsync("INSERT INTO merged VALUES (1)", SqlCondition.UniqueViolation);
+    }
+
+    [Fact]
+    public async Task A_key_that_a_restore_brings_back_conflicts_with_an_open_transaction()
+    {
+        await _session.RunAsync("CREATE TABLE revived (k int PRIMARY KEY)", "INSERT INTO revived VALUES (1), (2)");
+        string backup = (await tables.Service.Backups.BackUpAsync(default)).Name;
+        await _session.RunAsync("DELETE FROM revived WHERE k = 1");
+        await using TableSession open = tables.Service.OpenSession();
+        QueryRequest insert = new("INSERT INTO revived VALUES (1)", TableAccess.Full);
+        (await open.ExecuteAsync(insert, default)).Dispose();
+        await tables.Service.Restores.RestoreAsync(
+            new() { BackupFile = backup, Overwrites = true, Patterns = ["revived"] }, default);
+        TableException refused = await Assert.ThrowsAsync<TableException>(() => open.CommitAsync(insert, default));
+        Assert.Equal(SqlCondition.SerializationFailure, refused.Condition);
+        Assert.Equal("1 2", await _session.ReadAsync("SELECT k FROM revived ORDER BY k"));
     }
 
     [Theory]

@@ -1,61 +1,58 @@
 using System.Collections.Immutable;
-using Cairn.Tables.Catalog;
-using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 
 namespace Cairn.Tables.Core.Drafts;
 
 /// <summary>Remembers the tables whose rows a transaction may have copied, as it first read them.</summary>
 /// <remarks>
-/// Purpose: a transaction that copies a table and then drops it would lose the rows that others have written meanwhile.
-/// A flush of rows that were already read also counts as a change, because its snapshot looks like that of an INSERT.
+/// Purpose: a transaction that copies a table and then drops, renames or empties it would lose the rows that others
+/// have written meanwhile. If it drops and replaces a table, its client may hold the copy.
 /// Concurrency: one statement may read several tables concurrently.
 /// </remarks>
 internal sealed class CopiedTables(TableCore shared)
 {
-    private ImmutableDictionary<string, Position> _first = ImmutableDictionary<string, Position>.Empty;
+    private ImmutableDictionary<string, RowPosition> _read = ImmutableDictionary<string, RowPosition>.Empty;
+    private ImmutableDictionary<string, RowPosition> _unnamed = ImmutableDictionary<string, RowPosition>.Empty;
 
-    public void Add(TableView view) =>
-        ImmutableInterlocked.TryAdd(ref _first, view.State.Id, new(view.State.Metadata.Current?.Id, EndsOf(view)));
+    public bool IsEmpty => _read.IsEmpty;
 
-    public void Clear() => _first = _first.Clear();
+    public bool Contains(string id) => _read.ContainsKey(id);
 
-    /// <summary>Call this within the commit that drops the table, so that no other commit can come between.</summary>
+    public void Add(TableView view) => ImmutableInterlocked.TryAdd(ref _read, view.State.Id, new(view));
+
+    /// <summary>Notes the rows that a table has when the transaction takes its name away.</summary>
+    public async Task NoteUnnamedAsync(string id, CancellationToken cancellationToken)
+    {
+        if (await shared.Log.FindAsync(id, cancellationToken) is { } view)
+        {
+            _unnamed = _unnamed.SetItem(id, new(view));
+        }
+    }
+
+    /// <summary>Treats a table as if it had been copied when it lost its name.</summary>
+    public void AddReplaced(string id)
+    {
+        if (_unnamed.TryGetValue(id, out RowPosition? position))
+        {
+            ImmutableInterlocked.TryAdd(ref _read, id, position);
+        }
+    }
+
+    /// <summary>Call this after the transaction's own commit, which would look like that of another writer.</summary>
+    public void Forget(string id) => _read = _read.Remove(id);
+
+    public void Clear()
+    {
+        _read = _read.Clear();
+        _unnamed = _unnamed.Clear();
+    }
+
     /// <exception cref="TableException">Conflict.</exception>
-    public async Task DemandUnchangedAsync(TableState table, CancellationToken cancellationToken)
+    public void DemandUnchanged(TableView now)
     {
-        if (!_first.TryGetValue(table.Id, out Position? read)
-            || await shared.Log.FindAsync(table.Id, cancellationToken) is not { } now)
+        if (_read.TryGetValue(now.State.Id, out RowPosition? read) && !read.HasSameRows(now))
         {
-            return;
-        }
-
-        if (!EndsOf(now).IsSubsetOf(read.LaneEnds) || !IsOnlyCompactedSince(read.SnapshotId, now.State.Metadata))
-        {
-            throw DraftMerge.Conflict(table.Name, "rows were written between its copy and its drop");
+            throw DraftMerge.Conflict(now.State.Name, "rows were written to it after it was copied or dropped");
         }
     }
-
-    private static HashSet<string> EndsOf(TableView view) =>
-        [.. view.Unfolded.GroupBy(entry => entry.Lane).Select(lane => lane.Last().Identity)];
-
-    private static bool IsOnlyCompactedSince(long? snapshotId, TableMetadata table)
-    {
-        long? id = table.Current?.Id;
-
-        // The count ends the loop even if an engine has stored a cycle of parents.
-        for (int count = 0; count < table.Snapshots.Count && id != snapshotId; count++)
-        {
-            if (id is null || table.FindSnapshot(id.Value) is not { Operation: "replace" } compaction)
-            {
-                return false;
-            }
-
-            id = compaction.ParentId;
-        }
-
-        return id == snapshotId;
-    }
-
-    private sealed record Position(long? SnapshotId, HashSet<string> LaneEnds);
 }

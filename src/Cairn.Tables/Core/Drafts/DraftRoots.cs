@@ -23,7 +23,18 @@ internal sealed class DraftRoots(TableEnvironment parts, TableRoots shared, Tabl
             throw DraftMerge.Conflict(state.Name, "it was dropped or replaced");
         }
 
-        return await change(state) is { } edit ? drafts.Change(state, edit, []) : null;
+        if (await change(state) is not { } edit)
+        {
+            return null;
+        }
+
+        TableState changed = drafts.Change(state, edit, []);
+        if (changed.Draft!.Base is { } planned && state.IsCalled(planned.Name) && !changed.IsCalled(planned.Name))
+        {
+            await drafts.Copied.NoteUnnamedAsync(id, cancellationToken);
+        }
+
+        return changed;
     }
 
     public override async Task<TableState?> TryCommitAsync(

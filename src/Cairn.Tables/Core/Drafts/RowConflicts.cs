@@ -53,7 +53,9 @@ internal static class RowConflicts
             return "the same rows were updated or deleted";
         }
 
-        ScanFile[] added = [.. merged.Where(scan => !before.ContainsKey(scan.File.Path))];
+        // A restore adds rows by taking their delete files away.
+        ScanFile[] added = [.. merged.Where(scan =>
+            !before.TryGetValue(scan.File.Path, out ScanFile? earlier) || HasLostDeletes(earlier, scan))];
         bool haveBothAdded = added.DistinctBy(scan => own.Contains(scan.File.Path)).Count() == 2;
         if (haveBothAdded && written.Settings.HasUniqueIds)
         {
@@ -71,6 +73,9 @@ internal static class RowConflicts
 
     private static IEnumerable<string> PathsOf(IEnumerable<DataFile> files) => files.Select(file => file.Path);
 
+    private static bool HasLostDeletes(ScanFile earlier, ScanFile later) =>
+        PathsOf(earlier.Deletes).Except(PathsOf(later.Deletes)).Any();
+
     /// <summary>The deletes are disjoint if each of their positions removes one more row.</summary>
     private static async Task<bool> AreDeletesDisjointAsync(
         TableCore core, TableState table, ScanFile[] contested, Dictionary<string, ScanFile> before,
@@ -80,7 +85,7 @@ internal static class RowConflicts
         // take delete files away.
         bool isCountable = contested.All(scan =>
             scan.Deletes.All(file => file.IsPositionDeletes && file.ReferencedPath is not null)
-            && !PathsOf(before[scan.File.Path].Deletes).Except(PathsOf(scan.Deletes)).Any());
+            && !HasLostDeletes(before[scan.File.Path], scan));
         long expected = contested.Sum(scan => scan.File.Rows - scan.Deletes.Sum(file => file.Rows));
         return isCountable
             && await CountAsync(core, table, SqlText.Table(table.Name), [], contested, cancellationToken) == expected;

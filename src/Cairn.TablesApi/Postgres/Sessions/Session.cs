@@ -47,6 +47,11 @@ internal sealed class Session(MessageChannel channel, SessionState state, Client
         finally
         {
             Runner.Dispose();
+            if (state.Transaction.Tables.HasPendingChanges)
+            {
+                string tables = string.Join(" and ", state.Transaction.Tables.PendingTables);
+                Log.EndedUncommitted(calls.Logger, state.ProcessId, client.User, tables);
+            }
         }
     }
 

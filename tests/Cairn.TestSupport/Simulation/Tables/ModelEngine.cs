@@ -15,8 +15,15 @@ namespace Cairn.TestSupport.Simulation.Tables;
 /// <summary>Stands in for DuckDB. Its files are JSON lines, and a statement selects all rows of table t, or those with the id $1.</summary>
 internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEngine
 {
-    public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken) =>
-        Task.FromResult(new Statement(sql, [new TableReference("t", "default.t", null, null, [])], null, IsRepeatable: true));
+    /// <summary>Chooses another table than t for the text of a statement.</summary>
+    public Func<string, string> ChooseTable { get; init; } = static _ => "t";
+
+    public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken)
+    {
+        string table = ChooseTable(sql);
+        TableReference reference = new(table, $"default.{table}", null, null, []);
+        return Task.FromResult(new Statement(sql, [reference], null, IsRepeatable: true));
+    }
 
     public async Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken)
     {

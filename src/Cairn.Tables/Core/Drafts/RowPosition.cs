@@ -1,0 +1,45 @@
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
+
+namespace Cairn.Tables.Core.Drafts;
+
+/// <summary>Identifies the rows that a table has at one moment, regardless of which files hold them.</summary>
+internal sealed class RowPosition(TableView view)
+{
+    private readonly long? _snapshotId = view.State.Metadata.Current?.Id;
+    private readonly Dictionary<string, long> _laneEnds = ListLaneEnds(view);
+
+    /// <summary>Returns whether the table has only been flushed and compacted since this position.</summary>
+    public bool HasSameRows(TableView now) =>
+        !ListLaneEnds(now).Except(_laneEnds).Any() && AreRowsOnlyMoved(now.State.Metadata);
+
+    private static Dictionary<string, long> ListLaneEnds(TableView view)
+    {
+        Dictionary<string, long> ends = new(view.State.Folded);
+        foreach (LogEntry entry in view.Unfolded)
+        {
+            ends[entry.Lane] = entry.Number;
+        }
+
+        return ends;
+    }
+
+    private bool AreRowsOnlyMoved(TableMetadata table)
+    {
+        long? id = table.Current?.Id;
+
+        // The count ends the loop even if an engine has stored a cycle of parents.
+        for (int count = 0; count < table.Snapshots.Count && id != _snapshotId; count++)
+        {
+            Snapshot? snapshot = id is null ? null : table.FindSnapshot(id.Value);
+            if (snapshot is not ({ Operation: "replace" } or { IsFlush: true }))
+            {
+                return false;
+            }
+
+            id = snapshot.ParentId;
+        }
+
+        return id == _snapshotId;
+    }
+}
