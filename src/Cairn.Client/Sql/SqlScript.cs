@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Cairn.Primitives.Codecs;
 
 namespace Cairn.Client.Sql;
@@ -11,7 +10,7 @@ public static class SqlScript
     {
         List<string> ended = [];
         int? start = null;
-        foreach (Match token in SqlTokens.Split(text))
+        foreach (SqlToken token in SqlTokens.Split(text))
         {
             if (token.Value == ";")
             {

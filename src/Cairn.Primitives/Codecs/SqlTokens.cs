@@ -2,10 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace Cairn.Primitives.Codecs;
 
-/// <summary>Splits SQL into words, texts, names and operators, by the rules of DuckDB.</summary>
-/// <remarks>Purpose: to find where statements and their clauses end. Whether one is safe is for DuckDB's own parser to say.</remarks>
+/// <summary>The lexer of SQL, which splits a text into words, strings, names and operators.</summary>
+/// <remarks>
+/// Invariants: strings, names and comments end where they end for DuckDB. Operators end where they end for PostgreSQL,
+/// except that ? and the # of #1 stand alone, because they are operands in DuckDB's syntax.
+/// Only DuckDB's own parser decides whether a statement is safe.
+/// </remarks>
 public static partial class SqlTokens
 {
+    public const string OperatorCharacters = "-+*/<>=~!@#%^&|`";
+
     // DuckDB takes every character outside ASCII for a letter, except these, which it replaces with spaces.
     private const string Spaces = @"\u00A0\u2000-\u200F\u202F\u205F\u2060\u3000\uFEFF";
     private const string Word = $@"[\w$\u0080-\uFFFF-[{Spaces}]]";
@@ -16,31 +22,38 @@ public static partial class SqlTokens
     private const string LineBreak = @"(?>(?:[\ \t\f]|--[^\n\r]*)*)[\n\r](?>(?:[\ \t\f\n\r]|--[^\n\r]*)*)";
 
     /// <summary>Leaves out spaces and comments.</summary>
-    public static IEnumerable<Match> Split(string sql) => Token().Matches(sql).Where(token => !token.Groups["comment"].Success);
-
-    /// <summary>The token is a text, a name or a comment without an end, and has all the rest.</summary>
-    public static bool IsOpen(Match token) => token.Groups["open"].Success;
-
-    /// <summary>Removes the semicolons at the end, with the comments among and behind them.</summary>
-    public static string TrimEnd(string sql)
+    public static IEnumerable<SqlToken> Split(string sql)
     {
-        int? end = null;
-        foreach (Match token in sql.Contains(';') ? Split(sql) : [])
+        for (Match match = Token().Match(sql); match.Success; match = match.NextMatch())
         {
-            end = token.ValueSpan is ";" ? end ?? token.Index : null;
-        }
+            // Only the last token can be open, and looking up a group is slow.
+            bool isOpen = match.Index + match.Length == sql.Length && match.Groups["open"].Success;
+            if (!isOpen && match.ValueSpan is ['-', '-', ..] or ['/', '*', ..])
+            {
+                continue;
+            }
 
-        return sql[..(end ?? sql.Length)];
+            // An operator of only the standard's characters cannot end in a sign, so a=-1 compares with -1.
+            string text = match.Value;
+            int length = !isOpen && text.AsSpan().TrimStart("-+*/<>=").IsEmpty
+                ? Math.Max(1, text.AsSpan().TrimEnd("+-").Length)
+                : text.Length;
+            yield return new SqlToken(text[..length], match.Index, isOpen);
+            for (; length < text.Length; length++)
+            {
+                yield return new SqlToken(text.Substring(length, 1), match.Index + length);
+            }
+        }
     }
 
     [GeneratedRegex(
         $$"""
-        (?<comment>--[^\n\r]*|/\*(?>(?:/\*(?<inner>)|\*/(?<-inner>)|(?!\*/).)*)\*/)
+        (?:--[^\n\r]*|/\*(?>(?:/\*(?<inner>)|\*/(?<-inner>)|(?!\*/).)*)\*/)
         | [eE]{{Escaped}}(?:{{LineBreak}}{{Escaped}})* | (?<open>[eE]'.*)
         | [xXbB]?'(?>(?:[^']|'')*)' | "(?>(?:[^"]|"")*)"
         | \$(?<tag>{{Tag}})\$.*?\$\k<tag>\$ | (?<open>(?:/\*|['"]|\${{Tag}}\$).*)
         | (?>[0-9][0-9_]*\.?|\.[0-9])[0-9_]*(?:[eE][-+]?[0-9]+)?(?:(?!\$){{Word}}+)? | {{Word}}+
-        | (?>(?!--|/\*)[-+*/<>=~!@\#%^&|:])+ | [^\s{{Spaces}}]
+        | :[:=] | (?>(?!--|/\*|\#[0-9])[-+*/<>=~!@\#%^&|`])+ | [^\s{{Spaces}}]
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline)]
     private static partial Regex Token();

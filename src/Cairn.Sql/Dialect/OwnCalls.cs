@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Cairn.Primitives.Codecs;
 using Cairn.Sql.Dialect.Values;
 using Cairn.Sql.Safety;
@@ -51,21 +50,21 @@ internal static class OwnCalls
             return condition;
         }
 
-        Stack<(Match? Before, int Names)> open = [];
+        Stack<(SqlToken Before, int Names)> open = [];
         List<int> ends = [];
-        Match? previous = null;
+        SqlToken previous = default;
         int names = 0;
-        foreach (Match token in SqlTokens.Split(condition))
+        foreach (SqlToken token in SqlTokens.Split(condition))
         {
-            names += token.ValueSpan[0] == '"' ? 1 : 0;
-            if (token.ValueSpan is "(")
+            names += token.Value[0] == '"' ? 1 : 0;
+            if (token.Value is "(")
             {
                 open.Push((previous, names));
             }
-            else if (token.ValueSpan is ")" && open.Pop() is var call && names > call.Names
-                && call.Before?.Value is TextFunction or DoubleFunction or IntegerFunction)
+            else if (token.Value is ")" && open.Pop() is var call && names > call.Names
+                && call.Before.Value is TextFunction or DoubleFunction or IntegerFunction)
             {
-                ends.Add(call.Before.Index + call.Before.Length);
+                ends.Add(call.Before.End);
             }
 
             previous = token;

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Cairn.Primitives.Codecs;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Sql.Dialect;
 
@@ -15,11 +14,14 @@ internal sealed class SourceText
 
     public SourceText(string sql)
     {
-        Text = Ascii.IsValid(sql) ? sql : NormalizeSpaces(sql);
+        Syntax = sql;
+        Text = Ascii.IsValid(sql) ? sql : NormalizeSpaces();
         _tokens = new(Split);
         _quoted = new(() =>
             [.. _tokens.Value.Words.Where(word => word[0] == '"').Select(word => word[1..^1].Replace("\"\"", "\""))]);
     }
+
+    public ParsedSql Syntax { get; }
 
     /// <summary>The text to parse. The locations in its tree count its bytes.</summary>
     public string Text { get; }
@@ -57,7 +59,7 @@ internal sealed class SourceText
             return cast["child"] is { } literal && literal.Text("class") == "CONSTANT" ? FindTypeBefore(literal) : null;
         }
 
-        if (this[start].EndsWith("::", StringComparison.Ordinal))
+        if (this[start] == "::")
         {
             return start + 1;
         }
@@ -75,12 +77,12 @@ internal sealed class SourceText
     }
 
     /// <summary>DuckDB replaces Unicode spaces before it parses, which would shift the locations.</summary>
-    private static string NormalizeSpaces(string sql)
+    private string NormalizeSpaces()
     {
-        char[] text = [.. sql.Select(letter => char.IsAscii(letter) ? letter : ' ')];
-        foreach (Match token in SqlTokens.Split(sql))
+        char[] text = [.. Syntax.Text.Select(letter => char.IsAscii(letter) ? letter : ' ')];
+        foreach (SqlNode token in Syntax.Tokens)
         {
-            token.ValueSpan.CopyTo(text.AsSpan(token.Index));
+            token.Text.CopyTo(text.AsSpan(token.Start));
         }
 
         return new string(text);
@@ -109,11 +111,11 @@ internal sealed class SourceText
         List<int> offsets = [];
         int counted = 0;
         int bytes = 0;
-        foreach (Match token in SqlTokens.Split(Text))
+        foreach (SqlNode token in Syntax.Tokens)
         {
-            bytes += Encoding.UTF8.GetByteCount(Text.AsSpan(counted..token.Index));
-            counted = token.Index;
-            words.Add(token.ValueSpan[0] is '"' or '\'' ? token.Value : token.Value.ToLowerInvariant());
+            bytes += Encoding.UTF8.GetByteCount(Text.AsSpan(counted..token.Start));
+            counted = token.Start;
+            words.Add(token.Text[0] is '"' or '\'' ? token.Text : token.Word);
             offsets.Add(bytes);
         }
 

@@ -266,6 +266,10 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         {
             throw translated;
         }
+        catch (TableException failure) when (failure.Position is not null && job.Statement.Edits is { } edits)
+        {
+            throw edits.Relocate(failure);
+        }
     });
 
     /// <returns>The job with only those files and rows that were fetched.</returns>

@@ -1,15 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Cairn.Primitives.Codecs;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Sql.Safety;
 
 /// <summary>Has DuckDB's own parser read a statement, and checks the tree. Words in the text decide nothing.</summary>
-internal static partial class Inspection
+internal static class Inspection
 {
     private const int MaxDepth = 1_000;
 
@@ -17,9 +16,10 @@ internal static partial class Inspection
     /// <param name="ask">Runs a query of ours and returns the text of its first column, row by row.</param>
     /// <param name="cancellationToken">Stops the worker.</param>
     public static async Task<Statement> RunAsync(
-        string text, Func<string, CancellationToken, Task<IReadOnlyList<string>>> ask, CancellationToken cancellationToken)
+        ParsedSql text, Func<string, CancellationToken, Task<IReadOnlyList<string>>> ask,
+        CancellationToken cancellationToken)
     {
-        if (text.Contains('\0'))
+        if (text.Text.Contains('\0'))
         {
             throw TableException.Invalid(
                 SqlCondition.InvalidCharacter,
@@ -27,22 +27,25 @@ internal static partial class Inspection
         }
 
         // Spaces take the place of EXPLAIN, so that positions in messages stay right. The worker puts the rest in brackets.
-        int explain = Explain().Match(text).Length;
-        string sql = new string(' ', explain) + SqlTokens.TrimEnd(text[explain..]);
-        JsonNode tree = await ParseAsync(sql);
+        int explain = text.Nodes is [{ Word: "explain" } verb, _, ..] ? verb.End : 0;
+        text = (explain > 0 ? new ParsedSql(new string(' ', explain) + text.Text[explain..]) : text).TrimEnd();
+        SqlEdits edits = new();
+        (ParsedSql sql, JsonNode tree) = await ParseLikePostgresAsync(text, edits, ParseAsync);
         SyntaxWalk walk = new(tree["statements"]![0]!);
-        string? source = walk.HasChangedTree ? sql : null;
+        string? source = walk.HasChangedTree ? sql.Text : null;
         if (walk.HasChangedTree)
         {
             KeepDoubles(tree);
             sql = (await ask(
                 $"SELECT json_deserialize_sql({SqlText.Text(tree.ToJsonString(new() { MaxDepth = MaxDepth }))})", cancellationToken))[0];
-            walk.CheckPrinted((await ParseAsync(sql))["statements"]![0]!);
+            walk.CheckPrinted((await ParseAsync(sql.Text))["statements"]![0]!);
         }
 
         return new Statement(sql, walk.Tables, walk.Columns, walk.IsRepeatable && explain == 0)
         {
             Source = source,
+            Edits = edits.Count > 0 ? edits : null,
+            HasSizedType = text.Tokens.Index().Any(pair => IsSized(pair.Item, SqlNode.At(text.Tokens, pair.Index + 1))),
             IsExplain = explain > 0,
             Objects = walk.Objects,
             IsSorted = walk.IsSorted,
@@ -52,6 +55,39 @@ internal static partial class Inspection
         async Task<JsonNode> ParseAsync(string query) =>
             Parse((await ask($"SELECT json_serialize_sql({SqlText.Text(query)})::VARCHAR", cancellationToken))[0], query);
     }
+
+    /// <returns>The text that DuckDB has parsed, and its tree.</returns>
+    private static async Task<(ParsedSql Sql, JsonNode Tree)> ParseLikePostgresAsync(
+        ParsedSql text, SqlEdits edits, Func<string, Task<JsonNode>> parse)
+    {
+        OperatorBrackets.Add(text, edits);
+        try
+        {
+            return await ParseEditedAsync();
+        }
+        catch (TableException failure) when (failure.Condition == SqlCondition.SyntaxError)
+        {
+            KeywordNames.Mark(text, edits);
+            return await ParseEditedAsync();
+        }
+
+        async Task<(ParsedSql, JsonNode)> ParseEditedAsync()
+        {
+            ParsedSql edited = edits.ApplyTo(text);
+            try
+            {
+                return (edited, await parse(edited.Text));
+            }
+            catch (TableException failure) when (failure.Position is not null)
+            {
+                throw edits.Relocate(failure);
+            }
+        }
+    }
+
+    /// <summary>DuckDB's tree omits the sizes of these types.</summary>
+    private static bool IsSized(SqlNode type, SqlNode next) => (type.Word.Trim('"'), next.Text)
+        is ("char" or "nchar" or "character" or "bpchar", _) or ("varchar" or "timestamp" or "timestamptz", "(");
 
     /// <summary>DuckDB writes the constant 1e3 as 1000.0, which it would then read as a decimal.</summary>
     private static void KeepDoubles(JsonNode? node)
@@ -108,7 +144,4 @@ internal static partial class Inspection
                 + "DELETE, MERGE, TRUNCATE, CREATE, ALTER or DROP. Only a query can begin with WITH, "
                 + "and a PIVOT must list its values with IN.");
     }
-
-    [GeneratedRegex(@"^\s*explain\s", RegexOptions.IgnoreCase)]
-    private static partial Regex Explain();
 }

@@ -1,12 +1,9 @@
-using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using Cairn.Primitives.Codecs;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Syntax;
-using static System.Globalization.CultureInfo;
 
 namespace Cairn.Sql.Values;
 
@@ -33,9 +30,9 @@ internal static class ExactNumbers
             return job;
         }
 
-        string sql = StatementParser.NumberParameters(job.Statement.Sql, allowsBothForms: true);
-        Match[] tokens = [.. SqlTokens.Split(sql)];
-        List<(Match Token, int Place, bool IsCast)> uses = ListUses(tokens, job.Parameters);
+        ParsedSql sql = StatementParser.NumberParameters(job.Statement.Syntax, allowsBothForms: true);
+        List<SqlNode> tokens = sql.Tokens;
+        List<(SqlNode Token, int Place, bool IsCast)> uses = ListUses(tokens, job.Parameters);
         HashSet<int> cast = [.. uses.Where(use => use.IsCast).Select(use => use.Place)];
         JsonElement[] values = [.. job.Parameters.Select((value, place) => cast.Contains(place) ? ToText(value) : value)];
         if (uses.All(use => use.IsCast))
@@ -47,9 +44,8 @@ internal static class ExactNumbers
         JsonElement sample = JsonElement.Parse("0.0");
         QueryShape shape = await describe(job with { Parameters = [.. job.Parameters.Select(value => NeedsType(value) ? sample : value)] });
         bool prefersDecimals = NamesDecimal(job) && !Multiplies(tokens);
-        StringBuilder typed = new();
-        int copied = 0;
-        foreach ((Match token, int place, _) in uses.Where(use => !use.IsCast))
+        SqlEdits edits = new();
+        foreach ((SqlNode token, int place, _) in uses.Where(use => !use.IsCast))
         {
             ExactNumber number = ExactNumber.Parse(job.Parameters[place].GetRawText())!.Value;
             string? inferred = cast.Contains(place) ? null : shape.ParameterTypes.ElementAtOrDefault(place);
@@ -57,15 +53,15 @@ internal static class ExactNumbers
             {
                 string type = ChooseType(number, inferred, prefersDecimals)
                     ?? throw TableException.Invalid(
-                        SqlCondition.NumericOutOfRange, $"The number in {token} is outside the range of DOUBLE. Pass it as a string.");
+                        SqlCondition.NumericOutOfRange,
+                        $"The number in {token.Text} is outside the range of DOUBLE. Pass it as a string.");
                 values[place] = ToText(job.Parameters[place]);
-                typed.Append(sql, copied, token.Index - copied).Append(InvariantCulture, $"CAST({token} AS {type})");
-                copied = token.Index + token.Length;
+                edits.Replace(token, $"CAST({token.Text} AS {type})");
             }
         }
 
-        sql = KeepNames(typed.Append(sql.AsSpan(copied)).ToString(), shape.Columns);
-        return job with { Statement = job.Statement with { Sql = sql }, Parameters = values };
+        string typed = KeepNames(edits.ApplyTo(sql).Text, shape.Columns);
+        return job with { Statement = job.Statement with { Sql = typed }, Parameters = values };
     }
 
     private static bool NeedsType(JsonElement value) => value.ValueKind == JsonValueKind.Number && !value.TryGetInt64(out _);
@@ -81,13 +77,13 @@ internal static class ExactNumbers
         ? $"SELECT * FROM ({sql}\n) AS result({SqlText.List(columns.Select(column => SqlText.Name(column.Name)))})"
         : sql;
 
-    private static List<(Match Token, int Place, bool IsCast)> ListUses(Match[] tokens, IReadOnlyList<JsonElement> parameters)
+    private static List<(SqlNode Token, int Place, bool IsCast)> ListUses(
+        List<SqlNode> tokens, IReadOnlyList<JsonElement> parameters)
     {
-        List<(Match, int, bool)> uses = [];
-        foreach ((int index, Match token) in tokens.Index())
+        List<(SqlNode, int, bool)> uses = [];
+        foreach ((int index, SqlNode token) in tokens.Index())
         {
-            if (token.Value is ['$', .. var digits] && int.TryParse(digits, InvariantCulture, out int number)
-                && NeedsType(parameters.ElementAtOrDefault(number - 1)))
+            if (token.ParameterNumber is { } number && NeedsType(parameters.ElementAtOrDefault(number - 1)))
             {
                 uses.Add((token, number - 1, IsCast(tokens, index)));
             }
@@ -99,21 +95,23 @@ internal static class ExactNumbers
     /// <summary>Whether the statement names a decimal type or column. Any column of an object could be one.</summary>
     private static bool NamesDecimal(QueryJob job)
     {
-        HashSet<string> words = job.Statement.Views.Select(view => view.Sql).Append(job.Statement.Sql).SelectMany(SqlTokens.Split)
-            .Select(token => token.Value.Trim('"'))
+        HashSet<string> words = job.Statement.Views.Select(view => new ParsedSql(view.Sql))
+            .Append(job.Statement.Syntax)
+            .SelectMany(sql => sql.Tokens)
+            .Select(token => token.Text.Trim('"'))
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
         return job.Objects.Count > 0 || words.Overlaps(["decimal", "numeric"]) || job.Scans.SelectMany(scan => scan.Columns)
             .Any(column => words.Contains(column.Name) && ColumnTypes.FindDecimal(column.Type) is not null);
     }
 
     /// <summary>A product of decimals can overflow where a product of doubles does not.</summary>
-    private static bool Multiplies(Match[] tokens) => tokens.Zip(tokens.Skip(1))
-        .Any(pair => pair.Second.Value is ['*', ..] && pair.First.Value.ToLowerInvariant() is not ("select" or "(" or "," or "."));
+    private static bool Multiplies(List<SqlNode> tokens) => tokens.Zip(tokens.Skip(1))
+        .Any(pair => pair.Second.Text is ['*', ..] && pair.First.Word is not ("select" or "(" or "," or "."));
 
     /// <summary>Recognizes $1::type and CAST($1 AS type), the latter also with parentheses around the parameter.</summary>
-    private static bool IsCast(Match[] tokens, int index)
+    private static bool IsCast(List<SqlNode> tokens, int index)
     {
-        string? At(int offset) => tokens.ElementAtOrDefault(index + offset)?.Value.ToLowerInvariant();
+        string At(int offset) => SqlNode.At(tokens, index + offset).Word;
         int distance = 1;
         while (At(-distance) == "(" && At(distance) == ")")
         {

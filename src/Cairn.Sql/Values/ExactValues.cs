@@ -6,6 +6,7 @@ using Cairn.Sql.Worker;
 using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Sql.Values;
@@ -47,7 +48,7 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         }
 
         EditCheck check = new(job.Statement.Sql, worker.ReadTextAsync);
-        StatementText text = await RepairAsync(job.Statement.Sql, job.Parameters, check);
+        StatementText text = await RepairAsync(job.Statement.Syntax, job.Parameters, check);
         QueryJob repaired = job with { Statement = job.Statement with { Views = views } };
         if (_hasOtherViews || !views.SequenceEqual(job.Statement.Views))
         {
@@ -95,7 +96,7 @@ internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJo
         }
     }
 
-    private async Task<StatementText> RepairAsync(string sql, IReadOnlyList<JsonElement> parameters, EditCheck check)
+    private async Task<StatementText> RepairAsync(ParsedSql sql, IReadOnlyList<JsonElement> parameters, EditCheck check)
     {
         StatementText text = new(sql, parameters);
         KeepLongNumbers(text);

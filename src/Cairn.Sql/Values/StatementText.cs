@@ -1,9 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using Cairn.Primitives.Codecs;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Syntax;
 using static System.Globalization.CultureInfo;
 
@@ -24,24 +23,18 @@ internal sealed class StatementText
     // In a replacement, this stands for the replaced token. No checked statement contains it.
     private const string OwnToken = "\0";
 
-    private readonly string _sql;
-    private readonly Match[] _tokens;
-    private readonly string[] _texts;
-    private readonly string[] _words;
+    private readonly ParsedSql _sql;
     private readonly IReadOnlyList<JsonElement> _parameters;
     private readonly Dictionary<int, Constant?> _values = [];
     private readonly Dictionary<int, string> _replacements = [];
 
-    public StatementText(string sql, IReadOnlyList<JsonElement> parameters)
+    public StatementText(ParsedSql sql, IReadOnlyList<JsonElement> parameters)
     {
         _sql = StatementParser.NumberParameters(sql, allowsBothForms: true);
-        _tokens = [.. SqlTokens.Split(_sql)];
-        _texts = [.. _tokens.Select(token => token.Value)];
-        _words = [.. _texts.Select(token => token.ToLowerInvariant())];
         _parameters = parameters;
     }
 
-    public int Count => _tokens.Length;
+    public int Count => _sql.Tokens.Count;
 
     public bool IsChanged => _replacements.Count > 0;
 
@@ -49,20 +42,19 @@ internal sealed class StatementText
     public bool IsBound => Enumerable.Range(0, Count).All(index => !(FindPlace(index) >= _parameters.Count));
 
     /// <summary>The token, or an empty text outside the statement.</summary>
-    public string this[int index] => index >= 0 && index < Count ? _texts[index] : "";
+    public string this[int index] => At(index).Text;
 
     /// <summary>Returns a replacement that keeps the token, and converts its text to the type.</summary>
     public static string CastToken(string type) => $"CAST(CAST({OwnToken} AS VARCHAR) AS {type})";
 
     /// <summary>Returns the token in lowercase.</summary>
-    public string Word(int index) => index >= 0 && index < Count ? _words[index] : "";
+    public string Word(int index) => At(index).Word;
 
-    public bool IsName(int index) => this[index] is [var first, ..] and not [.., '\'']
-        && (first is '"' or '_' || char.IsAsciiLetter(first) || !char.IsAscii(first));
+    public bool IsName(int index) => At(index).IsName;
 
-    /// <summary>Returns the operator without the sign that the tokenizer joins to it, or null if the token is no comparison.</summary>
+    /// <summary>Returns null if the token is no comparison.</summary>
     public string? FindComparison(int index) =>
-        this[index].TrimEnd('+', '-') is ("=" or "==" or "<>" or "!=" or "<" or "<=" or ">" or ">=") and var comparison ? comparison : null;
+        this[index] is "=" or "==" or "<>" or "!=" or "<" or "<=" or ">" or ">=" ? this[index] : null;
 
     /// <summary>Whether the token is the operand of :: or of CAST, with or without parentheses around it.</summary>
     /// <param name="index">The token.</param>
@@ -87,13 +79,12 @@ internal sealed class StatementText
             return FindValue(place);
         }
 
-        return this[index] switch
+        SqlNode token = At(index);
+        return token.Word switch
         {
-            ['\'', .. var text, '\''] => new(text.Replace("''", "'"), IsText: true),
-            ['e' or 'E', '\'', .. var text, '\''] when !text.Contains('\\') => new(text.Replace("''", "'"), IsText: true),
-            ['$', _, ..] dollars when dollars.IndexOf('$', 1) + 1 is > 0 and var tag && dollars.Length >= 2 * tag =>
-                new(dollars[tag..^tag], IsText: true),
-            [>= '0' and <= '9', ..] or ['.', _, ..] => new(this[index].Replace("_", ""), IsText: false),
+            ['\'' or '$', ..] when token.IsString => new(token.Value, IsText: true),
+            ['e', '\'', ..] when !token.Text.Contains('\\') => new(token.Value, IsText: true),
+            _ when token.IsNumber => new(token.Text.Replace("_", ""), IsText: false),
             _ => null,
         };
     }
@@ -155,6 +146,8 @@ internal sealed class StatementText
         return (sql, renumbers ? [.. used.Values] : _parameters);
     }
 
+    private SqlNode At(int index) => SqlNode.At(_sql.Tokens, index);
+
     /// <summary>Reads each parameter once, because a statement can use a long one many times.</summary>
     private Constant? FindValue(int place)
     {
@@ -190,11 +183,11 @@ internal sealed class StatementText
         int copied = 0;
         for (int index = 0; index < Count; index++)
         {
-            string gap = _sql[copied.._tokens[index].Index];
+            string gap = At(index).Space;
             sql.Append(gap).Append(token(index, gap));
-            copied = _tokens[index].Index + _tokens[index].Length;
+            copied = At(index).Start + this[index].Length;
         }
 
-        return sql.Append(_sql.AsSpan(copied)).ToString();
+        return sql.Append(_sql.Text.AsSpan(copied)).ToString();
     }
 }

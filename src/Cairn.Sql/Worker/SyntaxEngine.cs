@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Cairn.Sql.Dialect;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 using DuckDB.NET.Data;
 
 namespace Cairn.Sql.Worker;
@@ -26,6 +27,7 @@ internal sealed class SyntaxEngine(DuckDBConnection connection) : ISyntaxEngine
                 $"Cairn cannot translate this statement. Simplify it. {tree["error_message"]}");
         }
 
+        MarkOperators(select.AsSpan().ContainsAny('#', '?') ? statement : null);
         return statement;
     }
 
@@ -48,6 +50,20 @@ internal sealed class SyntaxEngine(DuckDBConnection connection) : ISyntaxEngine
                 .ErrorKind is not ("FATAL" or "INTERNAL" or "Out of Memory" or "IO"))
         {
             return null;
+        }
+    }
+
+    /// <summary>Restores the operators that <see cref="PostgresSpellings"/> has written as calls.</summary>
+    private static void MarkOperators(JsonNode? node)
+    {
+        if (node is JsonObject call && PostgresSpellings.IsOperator($"{call["function_name"]}"))
+        {
+            call["is_operator"] = call["children"] is JsonArray { Count: 2 };
+        }
+
+        foreach (JsonNode? child in (node as JsonObject)?.Select(pair => pair.Value) ?? node as JsonArray ?? [])
+        {
+            MarkOperators(child);
         }
     }
 

@@ -1,15 +1,23 @@
-using System.Text.RegularExpressions;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Engine;
 
 /// <summary>A SELECT that is safe to run.</summary>
-/// <param name="Sql">The text to run.</param>
+/// <param name="Syntax">The text to run.</param>
 /// <param name="Tables">Each table once for each moment at which it is read.</param>
 /// <param name="Columns">Every name that could mean a column, in lower case. Null: any column may be read.</param>
 /// <param name="IsRepeatable">The same rows give the same answer: it asks for neither the time nor chance.</param>
-public sealed partial record Statement(
-    string Sql, IReadOnlyList<TableReference> Tables, IReadOnlyList<string>? Columns, bool IsRepeatable)
+public sealed record Statement(
+    ParsedSql Syntax, IReadOnlyList<TableReference> Tables, IReadOnlyList<string>? Columns, bool IsRepeatable)
 {
+    public string Sql { get => Syntax.Text; init => Syntax = value; }
+
+    /// <summary>What was changed in the caller's text so that DuckDB parses it as PostgreSQL does.</summary>
+    public SqlEdits? Edits { get; init; }
+
+    /// <summary>It names a type whose casts can cut or round a constant in PostgreSQL, but not in DuckDB.</summary>
+    public bool HasSizedType { get; init; }
+
     /// <summary>The caller wants the plan, and not the rows.</summary>
     public bool IsExplain { get; init; }
 
@@ -43,12 +51,11 @@ public sealed partial record Statement(
             return this;
         }
 
-        bool changesConstants = SizedType().IsMatch(Source ?? Sql);
         bool isLocal = TimeZones.FindOffset(dialect.TimeZone) != TimeSpan.Zero;
         IReadOnlyList<ColumnCondition> Adapt(IReadOnlyList<ColumnCondition> conditions) =>
             [.. conditions.Select(condition => condition with { IsLocalTime = isLocal })];
         bool IsCertain(ColumnCondition condition) =>
-            !changesConstants || condition is { CastKind: null, Kind: not "time" };
+            !HasSizedType || condition is { CastKind: null, Kind: not "time" };
         return this with
         {
             Dialect = dialect,
@@ -77,9 +84,4 @@ public sealed partial record Statement(
                 Label = Dialect.HasPostgresSemantics ? translated.Label : null,
             }),
         ];
-
-    /// <summary>Finds the types whose casts can cut or round a constant in PostgreSQL, but not in DuckDB.</summary>
-    [GeneratedRegex(
-        @"\b(n?char|character|bpchar)\b|\b(varchar|timestamp|timestamptz)\s*[(/-]", RegexOptions.IgnoreCase)]
-    private static partial Regex SizedType();
 }

@@ -1,14 +1,14 @@
-using System.Text.RegularExpressions;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Names;
 
 /// <summary>A name in the text of a statement.</summary>
 /// <param name="Parts">The tokens between its periods.</param>
 /// <param name="Use">What it stands for.</param>
-internal sealed record NameMention(IReadOnlyList<Match> Parts, NameUse Use)
+internal sealed record NameMention(IReadOnlyList<SqlNode> Parts, NameUse Use)
 {
     /// <summary>The parts without their quotes, in lower case.</summary>
-    public string[] Names { get; } = [.. Parts.Select(part => Unquote(part.Value))];
+    public string[] Names { get; } = [.. Parts.Select(part => Unquote(part.Text))];
 
     public static string Unquote(string token) =>
         (token is ['"' or '\'', .. var inner, _] ? inner : token).ToLowerInvariant();

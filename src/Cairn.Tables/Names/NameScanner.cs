@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
-using System.Text.RegularExpressions;
-using Cairn.Primitives.Codecs;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Names;
 
@@ -23,7 +22,7 @@ internal sealed class NameScanner
     private static readonly HashSet<string> Prefixes =
         ["table", "describe", "summarize", "show", "pivot", "pivot_wider", "pivot_longer", "unpivot"];
 
-    private readonly Match[] _tokens;
+    private readonly List<SqlNode> _tokens;
     private readonly string[] _words;
     private readonly List<NameMention> _mentions = [];
     private readonly Stack<Level> _outer = [];
@@ -33,14 +32,14 @@ internal sealed class NameScanner
     /// <summary>The AS of a CREATE, or the USING of a DELETE or a MERGE, until it has been read.</summary>
     private string? _awaited;
 
-    private NameScanner(string sql)
+    private NameScanner(ParsedSql sql)
     {
-        _tokens = [.. SqlTokens.Split(sql)];
-        _words = [.. _tokens.Select(token => token.Value.ToLowerInvariant())];
+        _tokens = sql.Tokens;
+        _words = [.. _tokens.Select(token => token.Word)];
     }
 
     /// <returns>The names in the order of the text. The names of WITH clauses are left out.</returns>
-    public static List<NameMention> Scan(string sql)
+    public static List<NameMention> Scan(ParsedSql sql)
     {
         NameScanner scanner = new(sql);
         if (scanner.ReadHead())
@@ -54,9 +53,7 @@ internal sealed class NameScanner
         return scanner._mentions;
     }
 
-    private static bool IsName(string word) =>
-        word is ['"', _, .., '"']
-            || (word is [var first, ..] && (first == '_' || char.IsLetter(first)) && word[^1] != '\'');
+    private bool IsAtName(int ahead = 0) => SqlNode.At(_tokens, _next + ahead).IsName;
 
     private string Peek(int ahead = 0) => _words.ElementAtOrDefault(_next + ahead) ?? "";
 
@@ -144,21 +141,21 @@ internal sealed class NameScanner
 
     private void ReadTarget(NameUse use)
     {
-        if (IsName(Peek(1)) && Peek(1) is not ("set" or "where"))
+        if (IsAtName(1) && Peek(1) is not ("set" or "where"))
         {
             TryRead("only");
         }
 
-        if (IsName(Peek()))
+        if (IsAtName())
         {
             _mentions.Add(new NameMention(ReadParts(), use));
         }
     }
 
-    private List<Match> ReadParts()
+    private List<SqlNode> ReadParts()
     {
-        List<Match> parts = [_tokens[_next++]];
-        for (; Peek() == "." && (IsName(Peek(1)) || Peek(1) == "*"); _next += 2)
+        List<SqlNode> parts = [_tokens[_next++]];
+        for (; Peek() == "." && (IsAtName(1) || Peek(1) == "*"); _next += 2)
         {
             parts.Add(_tokens[_next + 1]);
         }
@@ -188,13 +185,13 @@ internal sealed class NameScanner
         else if (word == "as")
         {
             // A keyword that follows AS is an ordinary name.
-            _next += IsName(Peek(1)) ? 1 : 0;
+            _next += IsAtName(1) ? 1 : 0;
         }
         else if (TryReadKeyword(word, expectsTable))
         {
             return;
         }
-        else if (IsName(word) || (expectsTable && word is ['\'', .., '\'']))
+        else if (IsAtName() || (expectsTable && word is ['\'', .., '\'']))
         {
             ReadName(expectsTable);
             return;
@@ -266,6 +263,7 @@ internal sealed class NameScanner
         int start = _next;
         bool isRecursive = isFirst ? TryRead("recursive") : _level.IsRecursive;
         string name = Peek();
+        bool hasName = IsAtName();
         _next++;
         SkipColumnList();
         if (TryRead("using", "key"))
@@ -273,7 +271,7 @@ internal sealed class NameScanner
             SkipColumnList();
         }
 
-        if (!IsName(name)
+        if (!hasName
             || !(TryRead("as", "(") || TryRead("as", "materialized", "(") || TryRead("as", "not", "materialized", "(")))
         {
             _next = start;
@@ -294,7 +292,7 @@ internal sealed class NameScanner
     {
         if (TryRead("("))
         {
-            while (IsName(Peek()) || Peek() == ",")
+            while (IsAtName() || Peek() == ",")
             {
                 _next++;
             }

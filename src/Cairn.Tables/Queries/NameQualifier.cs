@@ -1,9 +1,8 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Names;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Queries;
 
@@ -26,40 +25,34 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request)
 
     public async Task<QueryRequest> QualifyAsync(CancellationToken cancellationToken)
     {
-        string sql = request.Sql;
-        if (request.SearchPath is not { } path
-            || (path.IsDefault && !sql.Contains(TableName.CatalogName, StringComparison.OrdinalIgnoreCase)))
+        ParsedSql sql = request.Syntax;
+        if (request.SearchPath is not { } path || (path.IsDefault && !sql.Mentions(TableName.CatalogName)))
         {
             return request;
         }
 
         List<NameMention> mentions = NameScanner.Scan(sql);
         HashSet<string> tables = [.. mentions.Where(name => name.Use != NameUse.Column).Select(name => name.Names[^1])];
-        StringBuilder qualified = new();
-        int copied = 0;
+        SqlEdits edits = new();
         foreach (NameMention mention in mentions)
         {
-            Match first = mention.Parts[0];
-            qualified.Append(sql, copied, first.Index - copied);
-            copied = first.Index;
+            SqlNode first = mention.Parts[0];
             switch (mention.Use, mention.Names)
             {
                 case (not NameUse.Column, [TableName.CatalogName, _, _]):
                 case (NameUse.Column, [TableName.CatalogName, _, var owner, ..]) when tables.Contains(owner):
-                    qualified.Append(' ');
-                    copied = mention.Parts[1].Index;
+                    edits.Replace(first.Start, mention.Parts[1].Start, " ");
                     break;
                 case (_, [var table]) when !path.IsDefault && TableName.IsValidName(table):
                     string space = mention.Use == NameUse.Created
                         ? await ChooseForNewAsync(table, cancellationToken)
                         : await FindAsync(path, table, cancellationToken);
-                    qualified.Append(SqlText.Name(space)).Append('.').Append(first.Value.Replace('\'', '"'));
-                    copied += first.Length;
+                    edits.Replace(first, $"{SqlText.Name(space)}.{first.Text.Replace('\'', '"')}");
                     break;
             }
         }
 
-        return request with { Sql = qualified.Append(sql.AsSpan(copied)).ToString() };
+        return request with { Syntax = edits.ApplyTo(sql) };
     }
 
     /// <summary>Lists the namespaces of the path that exist and that the caller may see.</summary>

@@ -220,7 +220,13 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
 
         // A view keeps its original columns when a table that it reads with * gains more.
         string columns = SqlText.List(view.Columns.Select(column => $"body.{SqlText.Name(column.Name)}"));
-        string Select(string sql) => $"SELECT {columns} FROM (\n{sql}\n) AS body";
+
+        // A column without an alias is named after its expression, whose operators an older release grouped otherwise.
+        string names = body is { Edits: not null, Columns: not null }
+            && view.Columns.Any(column => column.Name.Contains(" ->"))
+            ? $"({SqlText.List(view.Columns.Select(column => SqlText.Name(column.Name)))})"
+            : "";
+        string Select(string sql) => $"SELECT {columns} FROM (\n{sql}\n) AS body{names}";
         _views.Add(new NamedQuery(reference.View, Select(body.Sql))
         {
             Original = view.Meaning.IsPostgres ? new DialectText(Select(body.Source ?? body.Sql), view.Meaning) : null,

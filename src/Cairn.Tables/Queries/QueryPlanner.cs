@@ -3,6 +3,7 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
@@ -16,20 +17,26 @@ internal sealed class QueryPlanner(TableCore core)
 
     private readonly LruCache<Statement> _statements = core.Statements;
 
-    public async Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken)
+    public async Task<Statement> InspectAsync(ParsedSql sql, CancellationToken cancellationToken)
     {
-        if (sql.Length > MaxGeneratedLength)
+        if (sql.Text.Length > MaxGeneratedLength)
         {
             throw TableException.LimitExceeded(
                 "The statement has too many values or clauses. Split it into several statements.");
         }
 
-        return _statements.Find(sql) ?? _statements.Put(sql, await core.Parts.Engine.InspectAsync(sql, cancellationToken), 4L * sql.Length);
+        if (_statements.Find(sql.Text) is { } known)
+        {
+            return known;
+        }
+
+        Statement statement = await core.Parts.Engine.InspectAsync(sql.Text, cancellationToken);
+        return _statements.Put(sql.Text, statement, sql.SizeBytes);
     }
 
     public async Task<ResolvedQuery> ResolveAsync(QueryRequest query, CancellationToken cancellationToken)
     {
-        Statement statement = await InspectAsync(query.Sql, cancellationToken);
+        Statement statement = await InspectAsync(query.Syntax, cancellationToken);
         ResolvedQuery resolved = await new NameResolver(core, this, query).ResolveAsync(statement, cancellationToken);
         AddedColumns.WarnOfStar(resolved, statement, query);
         return resolved;

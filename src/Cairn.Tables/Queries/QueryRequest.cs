@@ -2,12 +2,15 @@ using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Names;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Queries;
 
-public record QueryRequest(string Sql, TableAccess Access)
+public record QueryRequest(ParsedSql Syntax, TableAccess Access)
 {
+    public string Sql { get => Syntax.Text; init => Syntax = value; }
+
     /// <summary>Rows in a page, 1 to 10,000.</summary>
     public int Limit { get; init; } = 100;
 

@@ -15,7 +15,7 @@ internal sealed class ReturningPages(CommandRunner commands, ResultPages pages)
         ReturningSink sink = new(StoreAsync) { MaxRows = TableLimits.PagedRows };
         await commands.RunAsync(
             change, request with { Returning = sink, MaxBytes = pages.MaxBytes }, cancellationToken);
-        string kind = StatementParser.KindOf(request.Sql);
+        string kind = StatementParser.KindOf(request.Syntax);
         return new QueryPage(first!.Columns, first.Rows, first.Next) { Kind = kind, Tables = scope.Tables };
 
         async Task StoreAsync(QueryOutput output, CancellationToken stop)

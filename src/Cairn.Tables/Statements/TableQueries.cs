@@ -38,14 +38,14 @@ public sealed class TableQueries
             return await _pages.ReadAsync(request.Cursor, request.Limit, request.Access, cancellationToken);
         }
 
-        if (StatementParser.Parse(request.Sql) is { } command)
+        if (StatementParser.Parse(request.Syntax) is { } command)
         {
             if (command is Command.Change { Returning: not null } returning)
             {
                 return await new ReturningPages(_commands, _pages).RunAsync(returning, request, cancellationToken);
             }
 
-            string kind = StatementParser.KindOf(request.Sql);
+            string kind = StatementParser.KindOf(request.Syntax);
             QueryPage outcome = await _commands.RunAsync(command, request, cancellationToken) is { } count
                 ? new([new ResultColumn("count", "BIGINT")], [JsonText.Encode(new { Count = count })], null)
                 : new([new ResultColumn("result", "VARCHAR")], [JsonText.Encode(new { Result = kind.ToUpperInvariant() })], null);
@@ -69,7 +69,7 @@ public sealed class TableQueries
     /// <summary>Applies the request's search path to the table names in its text.</summary>
     public Task<QueryRequest> QualifyAsync(QueryRequest request, CancellationToken cancellationToken)
     {
-        if (TemporaryDefinition.Parse(request.Sql) is { } temporary)
+        if (TemporaryDefinition.Parse(request.Syntax) is { } temporary)
         {
             request = request with { Sql = temporary.Sql };
         }
@@ -82,14 +82,14 @@ public sealed class TableQueries
         new NameQualifier(_core, request).ListPathAsync(cancellationToken);
 
     private async Task<StatementResult> RunAsync(QueryRequest request, CancellationToken cancellationToken) =>
-        StatementParser.Parse(request.Sql) is { } command
-            ? new(StatementParser.KindOf(request.Sql), await _commands.RunAsync(command, request, cancellationToken), null)
+        StatementParser.Parse(request.Syntax) is { } command
+            ? new(StatementParser.KindOf(request.Syntax), await _commands.RunAsync(command, request, cancellationToken), null)
             : new(StatementParser.QueryKind, null, await ExportAsync(request, ResultFormat.JsonLines, cancellationToken));
 
     /// <summary>Runs a query and returns all its rows.</summary>
     public async Task<QueryOutput> ExportAsync(QueryRequest request, ResultFormat format, CancellationToken cancellationToken)
     {
-        if (StatementParser.Parse(request.Sql) is not null)
+        if (StatementParser.Parse(request.Syntax) is not null)
         {
             throw TableException.Invalid("Only a query has rows to export. Omit the format for this statement.");
         }
@@ -113,7 +113,7 @@ public sealed class TableQueries
             request with { Warn = static _ => { } },
             async job => job is null ? new QueryShape([], []) : await _core.Parts.Engine.DescribeAsync(job, cancellationToken),
             cancellationToken);
-        string kind = StatementParser.KindOf(request.Sql);
+        string kind = StatementParser.KindOf(request.Syntax);
         IReadOnlyList<ResultColumn> columns = shape.Columns;
         if (kind != StatementParser.QueryKind)
         {
@@ -126,7 +126,7 @@ public sealed class TableQueries
     /// <summary>Authorizes an INSERT and finds its columns, without looking at its rows.</summary>
     public async Task<InsertTarget> DescribeTargetAsync(QueryRequest request, CancellationToken cancellationToken)
     {
-        var insert = (Command.Insert)StatementParser.Parse((await QualifyAsync(request, cancellationToken)).Sql)!;
+        var insert = (Command.Insert)StatementParser.Parse((await QualifyAsync(request, cancellationToken)).Syntax)!;
         return await TableCore.PlanAsync(() => CommandRunner.WithSafeErrorsAsync(
             insert, request.Access, () => _commands.DescribeTargetAsync(insert, request, cancellationToken)));
     }
@@ -157,7 +157,7 @@ public sealed class TableQueries
 
     /// <summary>Plans a statement without changing anything. The plan is null for a statement that runs no query.</summary>
     private Task<T> WithPlanAsync<T>(QueryRequest request, Func<QueryJob?, Task<T>> use, CancellationToken cancellationToken) =>
-        TableCore.PlanAsync(async () => StatementParser.Parse(request.Sql) is { } command
+        TableCore.PlanAsync(async () => StatementParser.Parse(request.Syntax) is { } command
             ? await CommandRunner.WithSafeErrorsAsync(command, request.Access, async () =>
                 await use(await _commands.PreviewAsync(command, request, cancellationToken)))
             : await use(await _planner.PlanAsync(await TranslateAsync(request, cancellationToken), cancellationToken)));
@@ -165,7 +165,7 @@ public sealed class TableQueries
     /// <summary>Replaces SHOW and DESCRIBE with their queries.</summary>
     private async Task<QueryRequest> TranslateAsync(QueryRequest request, CancellationToken cancellationToken)
     {
-        if (ShowStatement.Parse(request.Sql) is not { } show)
+        if (ShowStatement.Parse(request.Syntax) is not { } show)
         {
             return request;
         }

@@ -1,6 +1,6 @@
-using Cairn.Primitives.Codecs;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Syntax;
 
@@ -10,15 +10,15 @@ namespace Cairn.Tables.Syntax;
 internal sealed record ShowStatement(string Query, TableName? Subject = null)
 {
     /// <summary>Returns null for other statements, including a DESCRIBE of a query, which DuckDB handles.</summary>
-    public static ShowStatement? Parse(string sql)
+    public static ShowStatement? Parse(ParsedSql sql)
     {
-        string? verb = SqlTokens.Split(sql).FirstOrDefault()?.Value.ToLowerInvariant();
+        string verb = SqlNode.At(sql.Nodes, 0).Word;
         if (verb is not ("show" or "describe" or "desc"))
         {
             return null;
         }
 
-        SqlReader reader = new(SqlTokens.TrimEnd(sql))
+        SqlReader reader = new(sql.TrimEnd())
         {
             Usage = "SHOW {TABLES | VIEWS} [FROM namespace], SHOW SCHEMAS, SHOW COLUMNS FROM table, or DESCRIBE table",
         };

@@ -1,6 +1,5 @@
-using System.Text.RegularExpressions;
-using Cairn.Primitives.Codecs;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Syntax;
 
@@ -9,67 +8,48 @@ namespace Cairn.Tables.Syntax;
 /// Purpose: DuckDB provides a syntax tree only for a SELECT, so Cairn has to find the clauses of other statements itself. This class
 /// does not interpret expressions. They are copied into a SELECT, which DuckDB parses and the engine checks like any other.
 /// </remarks>
-internal sealed class SqlReader
+public sealed class SqlReader
 {
     private const int MaxQuotedLength = 40;
 
     private readonly string _sql;
-    private readonly List<(int Start, int End)> _words = [];
+    private readonly List<SqlNode> _nodes;
     private int _next;
 
-    public SqlReader(string sql)
+    public SqlReader(ParsedSql sql)
+        : this(sql.Text, sql.Nodes)
+    {
+        if (sql.Tokens.Exists(token => token.Text == ";"))
+        {
+            throw TableException.Invalid(SqlCondition.SyntaxError, "Send one statement at a time.");
+        }
+
+        sql.DemandBalanced();
+    }
+
+    private SqlReader(string sql, List<SqlNode> nodes)
     {
         _sql = sql;
-        int depth = 0, start = 0;
-        foreach (Match token in SqlTokens.Split(sql))
-        {
-            start = depth == 0 ? token.Index : start;
-            depth += token.ValueSpan switch
-            {
-                "(" or "[" or "{" => 1,
-                ")" or "]" or "}" => -1,
-                ";" => throw TableException.Invalid(
-                    SqlCondition.SyntaxError,
-                    "Send one statement at a time."),
-                _ => 0,
-            };
-            if (depth < 0 || SqlTokens.IsOpen(token))
-            {
-                throw Unbalanced();
-            }
-
-            if (depth == 0)
-            {
-                _words.Add((start, token.Index + token.Length));
-            }
-        }
-
-        if (depth > 0)
-        {
-            throw Unbalanced();
-        }
+        _nodes = nodes;
     }
 
     /// <summary>The supported form of the statement, which syntax errors quote.</summary>
     public string Usage { get; set; } = "";
 
-    public bool IsAtEnd => _next == _words.Count;
+    public SqlNode Next => At(0);
 
-    public bool IsAtGroup => Peek() is ['(', .., ')'];
+    public bool IsAtEnd => _next == _nodes.Count;
 
-    public bool IsAtName =>
-        Peek() is [var first, ..] word && (first == '"' || ((first == '_' || char.IsLetter(first)) && word[^1] != '\''));
+    public bool IsAtGroup => Next.Text == "(";
+
+    public bool IsAtName => Next.IsName;
 
     /// <summary>Returns an empty string outside the statement.</summary>
-    public string Peek(int ahead = 0)
-    {
-        (int start, int end) = _words.ElementAtOrDefault(_next + ahead);
-        return _sql[start..end];
-    }
+    public string Peek(int ahead = 0) => _sql[At(ahead).Start..At(ahead).End];
 
     /// <summary>Checks for any of the phrases. A phrase consists of keywords that are separated by spaces.</summary>
     public bool IsAt(params string[] phrases) => phrases.Any(phrase =>
-        phrase.Split(' ').Index().All(word => Peek(word.Index).Equals(word.Item, StringComparison.OrdinalIgnoreCase)));
+        phrase.Split(' ').Index().All(word => At(word.Index).Text.Equals(word.Item, StringComparison.OrdinalIgnoreCase)));
 
     public bool TryRead(string phrase)
     {
@@ -78,32 +58,36 @@ internal sealed class SqlReader
         return isFound;
     }
 
-    public void Expect(string phrase)
+    public void Expect(string phrase) => Demand(TryRead(phrase));
+
+    public void ExpectEnd() => Demand(IsAtEnd);
+
+    /// <summary>Reports a syntax error at the next word unless the condition holds.</summary>
+    public void Demand(bool isValid)
     {
-        if (phrase == "=" && Peek() is ['=', _, ..])
-        {
-            // In "a=-1", the sign is part of the same token.
-            _words[_next] = (_words[_next].Start + 1, _words[_next].End);
-        }
-        else if (!TryRead(phrase))
+        if (!isValid)
         {
             throw Unexpected();
         }
     }
 
-    public void ExpectEnd()
+    public SqlNode Read()
     {
-        if (!IsAtEnd)
-        {
-            throw Unexpected();
-        }
+        Demand(!IsAtEnd);
+        return _nodes[_next++];
     }
 
     public string ReadWord()
     {
-        string word = IsAtEnd ? throw Unexpected() : Peek();
-        _next++;
-        return word;
+        SqlNode node = Read();
+        return _sql[node.Start..node.End];
+    }
+
+    /// <summary>Reads an identifier. As in PostgreSQL, it keeps its case only if it has quotes.</summary>
+    public string ReadFoldedName()
+    {
+        Demand(Next.Name.Length > 0);
+        return Read().Name;
     }
 
     /// <summary>Reads an identifier and removes its quotes.</summary>
@@ -127,7 +111,7 @@ internal sealed class SqlReader
         int first = _next;
         for (int openCases = 0; !IsAtEnd; _next++)
         {
-            if (Peek(-1) == "." || Peek(-1).Equals("as", StringComparison.OrdinalIgnoreCase))
+            if (At(-1).Word is "." or "as")
             {
                 // In these places, a keyword is an ordinary name.
                 continue;
@@ -141,7 +125,7 @@ internal sealed class SqlReader
             openCases += (IsAt("case") ? 1 : 0) - (IsAt("end") ? 1 : 0);
         }
 
-        return _next > first ? _sql[_words[first].Start.._words[_next - 1].End] : throw Unexpected();
+        return _next > first ? _sql[_nodes[first].Start.._nodes[_next - 1].End] : throw Unexpected();
     }
 
     /// <summary>Reads one or more items that are separated by commas.</summary>
@@ -159,10 +143,17 @@ internal sealed class SqlReader
     /// <summary>Reads a list in parentheses.</summary>
     public List<T> ReadGroup<T>(Func<SqlReader, T> readItem)
     {
-        SqlReader inner = IsAtGroup ? Open(ReadWord()[1..^1]) : throw Unexpected();
+        SqlReader inner = OpenGroup();
         List<T> items = inner.ReadList(readItem);
         inner.ExpectEnd();
         return items;
+    }
+
+    /// <summary>Returns a reader for the inside of the parentheses that follow, and moves past them.</summary>
+    public SqlReader OpenGroup()
+    {
+        Demand(IsAtGroup);
+        return new SqlReader(_sql, Read().Children) { Usage = Usage };
     }
 
     /// <summary>Returns a reader for a part of the same statement.</summary>
@@ -178,7 +169,5 @@ internal sealed class SqlReader
             $"{problem} Use {Usage}.");
     }
 
-    private static TableException Unbalanced() => TableException.Invalid(
-        SqlCondition.SyntaxError,
-        "The statement has an unmatched bracket, quote or comment.");
+    private SqlNode At(int ahead) => SqlNode.At(_nodes, _next + ahead);
 }

@@ -1,7 +1,5 @@
 using System.Globalization;
-using System.Text;
-using System.Text.RegularExpressions;
-using Cairn.Primitives.Codecs;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Syntax;
 
@@ -14,7 +12,7 @@ public static class StatementParser
     /// Returns a name from a fixed set, such as "insert" or "create table", without validating the statement. A text of the kind
     /// <see cref="QueryKind"/> cannot change anything.
     /// </summary>
-    public static string KindOf(string sql) => SqlTokens.Split(sql).Take(4).Select(word => word.Value.ToLowerInvariant()).ToArray() switch
+    public static string KindOf(ParsedSql sql) => sql.Nodes.Take(4).Select(node => node.Word).ToArray() switch
     {
         [("insert" or "update" or "delete" or "merge" or "copy") and var verb, ..] => verb,
         ["create", "or", "replace", "view"] => "create view",
@@ -25,9 +23,9 @@ public static class StatementParser
     };
 
     /// <summary>Returns null for a query.</summary>
-    internal static Command? Parse(string sql)
+    internal static Command? Parse(ParsedSql sql)
     {
-        if (string.IsNullOrWhiteSpace(sql) || sql.Length > TableLimits.StatementLength)
+        if (string.IsNullOrWhiteSpace(sql.Text) || sql.Text.Length > TableLimits.StatementLength)
         {
             throw TableException.LimitExceeded(
                 $"A statement must have 1 to {TableLimits.StatementLength} characters. Example: SELECT * FROM events.");
@@ -38,7 +36,7 @@ public static class StatementParser
             return null;
         }
 
-        SqlReader reader = new(NumberParameters(SqlTokens.TrimEnd(sql)));
+        SqlReader reader = new(NumberParameters(sql.TrimEnd()));
         Command command = reader.ReadWord().ToLowerInvariant() switch
         {
             "insert" => ChangeParser.ReadInsert(reader),
@@ -56,32 +54,34 @@ public static class StatementParser
     }
 
     /// <summary>Replaces each ? with $1, $2 and so on, because the generated SELECT reorders and repeats expressions.</summary>
-    public static string NumberParameters(string sql, bool allowsBothForms = false)
+    public static ParsedSql NumberParameters(ParsedSql sql, bool allowsBothForms = false)
     {
-        StringBuilder numbered = new();
-        (int copied, int highest, bool hasNumbers, bool hasMarks) = (0, 0, false, false);
-        foreach (Match token in sql.Contains('?') ? SqlTokens.Split(sql) : [])
+        SqlEdits edits = new();
+        int highest = 0;
+        bool hasNumbers = false;
+        bool hasMarks = false;
+        foreach (SqlNode token in sql.Tokens.Exists(token => token.Text == "?") ? sql.Tokens : [])
         {
-            if (sql.AsSpan(token.Index) is ['?' or '$', >= '0' and <= '9', ..])
+            if (sql.Text.AsSpan(token.Start) is ['?' or '$', .. var rest] && rest is [>= '0' and <= '9', ..])
             {
                 hasNumbers = true;
-                string digits = string.Concat(sql[(token.Index + 1)..Math.Min(sql.Length, token.Index + 10)].TakeWhile(char.IsAsciiDigit));
+                string digits = string.Concat(rest[..Math.Min(rest.Length, 9)].ToString().TakeWhile(char.IsAsciiDigit));
                 highest = Math.Max(highest, int.Parse(digits, CultureInfo.InvariantCulture));
-                numbered.Append(sql, copied, token.Index - copied).Append(" $");
-                copied = token.Index + 1;
+                edits.Replace(token.Start, token.Start + 1, " $");
             }
-            else if (token.ValueSpan is "?")
+            else if (token.Text == "?")
             {
                 hasMarks = true;
-                numbered.Append(sql, copied, token.Index - copied).Append(" $").Append(++highest).Append(' ');
-                copied = token.Index + 1;
+                edits.Replace(token, $" ${++highest} ");
             }
         }
 
-        return hasNumbers && hasMarks && !allowsBothForms
-            ? throw TableException.Invalid(
-                SqlCondition.SyntaxError,
-                "Use either ? or numbered parameters such as $1, but not both.")
-            : numbered.Append(sql.AsSpan(copied)).ToString();
+        if (hasNumbers && hasMarks && !allowsBothForms)
+        {
+            throw TableException.Invalid(
+                SqlCondition.SyntaxError, "Use either ? or numbered parameters such as $1, but not both.");
+        }
+
+        return edits.ApplyTo(sql);
     }
 }

@@ -1,5 +1,5 @@
-using Cairn.Primitives.Codecs;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Syntax;
 
@@ -9,16 +9,16 @@ namespace Cairn.Tables.Syntax;
 internal sealed record TemporaryDefinition(string Sql, OnCommit OnCommit)
 {
     /// <summary>Returns null for any other statement.</summary>
-    public static TemporaryDefinition? Parse(string sql)
+    public static TemporaryDefinition? Parse(ParsedSql sql)
     {
-        string[] words = [.. SqlTokens.Split(sql).Take(3).Select(word => word.Value.ToLowerInvariant())];
+        string[] words = [.. sql.Nodes.Take(3).Select(node => node.Word)];
         if (words is not (["create", "temp" or "temporary", _]
             or ["create", "global" or "local", "temp" or "temporary"]))
         {
             return null;
         }
 
-        SqlReader reader = new(SqlTokens.TrimEnd(sql))
+        SqlReader reader = new(sql.TrimEnd())
         {
             Usage = "CREATE TEMPORARY TABLE name [(column type, ...)] "
                 + "[ON COMMIT {PRESERVE ROWS | DELETE ROWS | DROP}] [AS query]",

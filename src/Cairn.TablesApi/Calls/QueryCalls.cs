@@ -95,7 +95,7 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
         }
         finally
         {
-            metrics.CountQuery(StatementParser.KindOf(request.Sql), table: null, isCached, Stopwatch.GetElapsedTime(start));
+            metrics.CountQuery(StatementParser.KindOf(request.Syntax), table: null, isCached, Stopwatch.GetElapsedTime(start));
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Tables;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Syntax;
 using Cairn.TablesApi.Postgres.Copy;
 using Cairn.TablesApi.Postgres.Sessions;
@@ -69,7 +70,7 @@ public sealed class CopyFormatTests
         Encoding.UTF8.GetBytes(sql),
         bytes =>
         {
-            foreach (string text in PreparedStatement.Split(Encoding.UTF8.GetString(bytes)))
+            foreach (ParsedSql text in PreparedStatement.Split(Encoding.UTF8.GetString(bytes)))
             {
                 _ = new PreparedStatement(text, []).Kind == "copy" ? StatementParser.Parse(text) : null;
             }

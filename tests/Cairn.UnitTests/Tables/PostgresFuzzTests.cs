@@ -2,6 +2,7 @@ using System.Text;
 using Cairn.Hosting;
 using Cairn.Primitives.Memory;
 using Cairn.Tables;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Service;
 using Cairn.Tables.Syntax;
 using Cairn.TablesApi.Postgres.Inserts;
@@ -58,14 +59,14 @@ public sealed class PostgresFuzzTests
             PortMemory memory = new(MemoryBudget.CreateAmple(TimeProvider.System), 1, 1);
             using SessionState session =
                 new(channel, new SessionSettings(channel, [], false), memory, 1, Tables.OpenSession());
-            foreach (string text in PreparedStatement.Split(Encoding.UTF8.GetString(bytes)).Where(text => text.Length > 0))
+            foreach (ParsedSql text in PreparedStatement.Split(Encoding.UTF8.GetString(bytes)).Where(text => text.Nodes.Count > 0))
             {
                 PreparedStatement statement = new(text, []);
                 _ = statement.Kind is null
                     ? SessionCommands.RunAsync(statement.Sql, session, _ => Task.CompletedTask,
                         () => Task.CompletedTask)
                         .GetAwaiter().GetResult()
-                    : statement.TranslateUnbound().Sql;
+                    : statement.TranslateUnbound().Syntax.Text;
                 _ = session.Settings.StatementTimeout;
                 _ = PlainInsert.Parse(text);
                 _ = TemporaryDefinition.Parse(text);

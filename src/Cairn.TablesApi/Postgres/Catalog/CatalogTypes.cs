@@ -1,4 +1,5 @@
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.TablesApi.Postgres.Catalog;
 
@@ -10,14 +11,14 @@ internal static class CatalogTypes
     /// </summary>
     public static bool IsVector(string column) => column is "indkey" or "indoption" or "indclass" or "indcollation";
 
-    public static IReadOnlyList<ResultColumn> Refine(string sql, IReadOnlyList<ResultColumn> columns)
+    public static IReadOnlyList<ResultColumn> Refine(ParsedSql sql, IReadOnlyList<ResultColumn> columns)
     {
         if (!columns.Any(column => column.Type is "SMALLINT[]" or "VARCHAR[]" || IsOid(column)))
         {
             return columns;
         }
 
-        List<SqlNode> nodes = Qualifiers.Remove(SqlNode.Parse(sql));
+        List<SqlNode> nodes = Qualifiers.Remove(sql.Nodes);
         if (!StatementTranslator.IsCatalogQuery(nodes))
         {
             return columns;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cairn.Tables.Parsing;
 using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;

@@ -1,3 +1,5 @@
+using Cairn.Tables.Parsing;
+
 namespace Cairn.TablesApi.Postgres.Catalog;
 
 /// <summary>Removes the qualifiers with which tools protect their catalog queries from the search path.</summary>

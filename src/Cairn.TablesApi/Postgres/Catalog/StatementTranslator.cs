@@ -2,11 +2,13 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Queries;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
+using static Cairn.Tables.Parsing.SqlNode;
 
 namespace Cairn.TablesApi.Postgres.Catalog;
 
@@ -41,22 +43,23 @@ internal sealed partial class StatementTranslator
     private int _generatedLength;
     private int _assignmentCount;
 
-    public StatementTranslator(string sql, IReadOnlyList<Parameter> parameters)
+    public StatementTranslator(ParsedSql sql, IReadOnlyList<Parameter> parameters)
     {
         _parameters = parameters;
-        List<SqlNode> nodes = Qualifiers.Remove(SqlNode.Parse(sql));
+        List<SqlNode> nodes = Qualifiers.Remove(sql.Nodes);
         _isCatalogQuery = IsCatalogQuery(nodes);
         _isUserKeyword = _isCatalogQuery
             || (nodes is [{ Word: "select" }, ..] && !SqlNode.Flatten(nodes).Any(node => node.Word == "from"));
         Assignments = ConstantArguments.ReadAssignments(nodes, parameters);
-        Sql = Translate(nodes);
+        string translated = Translate(nodes);
+        Syntax = translated == sql.Text ? sql : translated;
     }
 
     public static IReadOnlySet<string> Clauses { get; } = new HashSet<string>(
         ["select", "from", "where", "group", "having", "order", "limit", "offset", "union", "except", "intersect",
             "window", "set"]);
 
-    public string Sql { get; }
+    public ParsedSql Syntax { get; }
 
     /// <summary>The relations whose rows must follow the client's parameters, in this order.</summary>
     public IReadOnlyList<SystemRelation> Relations => _relations;
@@ -82,13 +85,11 @@ internal sealed partial class StatementTranslator
 
     public QueryRequest NewRequest(SessionState session, Caller caller)
     {
-        QueryRequest request = session.NewRequest(Sql, caller);
+        QueryRequest request = session.NewRequest(Syntax, caller);
         return _isCatalogQuery
             ? request with { Dialect = request.Dialect with { HasPostgresSemantics = true } }
             : request;
     }
-
-    private static SqlNode At(List<SqlNode> nodes, int index) => nodes.ElementAtOrDefault(index) ?? SqlNode.None;
 
     private static bool IsConstant(SqlNode node) => node.IsString || node.ParameterNumber is not null;
 

@@ -1,8 +1,6 @@
-using System.Text;
 using Cairn.Tables;
-using Cairn.TablesApi.Postgres.Catalog;
-using Cairn.TablesApi.Postgres.Sessions;
-using Cairn.TablesApi.Postgres.Wire;
+using Cairn.Tables.Parsing;
+using Cairn.Tables.Syntax;
 
 namespace Cairn.TablesApi.Postgres.Copy;
 
@@ -15,31 +13,32 @@ internal static class CopyParser
     /// <summary>
     /// Returns null for any other statement, and for a COPY to an object, which every interface can run.
     /// </summary>
-    public static CopyCommand? Parse(List<SqlNode> nodes)
+    public static CopyCommand? Parse(ParsedSql sql)
     {
-        if (nodes is not [{ Word: "copy" }, ..])
+        if (sql.Nodes is not [{ Word: "copy" }, ..])
         {
             return null;
         }
 
-        PortCommandReader reader = new(nodes[1..], Usage);
+        SqlReader reader = new(sql) { Usage = Usage };
+        reader.Expect("copy");
         Dictionary<string, CopyOption> options = [];
         if (reader.TryRead("binary"))
         {
             options["format"] = new() { Text = "binary" };
         }
 
-        string? query = reader.Peek().Text == "(" ? reader.Open().ReadRest() : null;
+        string? query = reader.Next.Text == "(" ? reader.OpenGroup().ReadUntil() : null;
         string table = query is null ? ReadTable(reader) : "";
-        string? columns = query is null && reader.Peek().Text == "(" ? ReadColumns(reader) : null;
+        string? columns = query is null && reader.Next.Text == "(" ? ReadColumns(reader) : null;
         bool isInput = query is null && reader.TryRead("from");
         reader.Demand(isInput || reader.TryRead("to"));
-        if (!isInput && reader.Peek().Text.StartsWith("'s3://", StringComparison.Ordinal))
+        if (!isInput && reader.Next.Text.StartsWith("'s3://", StringComparison.Ordinal))
         {
             return null;
         }
 
-        if (reader.Peek() is { Word: "program" } or { IsString: true } or { Text: ['$', .., '$'] })
+        if (reader.Next is { Word: "program" } or { IsString: true })
         {
             throw TableException.NotSupported("COPY cannot use files or programs of the server. Use STDIN, STDOUT, "
                 + @"psql's \copy or TO 's3://bucket/key'. To read an object, use INSERT with a query.");
@@ -57,23 +56,23 @@ internal static class CopyParser
         return new CopyCommand.ToClient(new(options, isInput)) { Query = query };
     }
 
-    private static string ReadTable(PortCommandReader reader)
+    private static string ReadTable(SqlReader reader)
     {
         List<string> parts = [];
         do
         {
-            parts.Add(reader.Peek().Text);
-            reader.ReadName();
+            parts.Add(reader.Next.Text);
+            reader.ReadFoldedName();
         }
         while (reader.TryRead("."));
         return string.Join('.', parts);
     }
 
-    private static string ReadColumns(PortCommandReader reader)
+    private static string ReadColumns(SqlReader reader)
     {
-        string text = string.Concat(reader.Peek().Children);
-        PortCommandReader list = reader.Open();
-        List<string> names = list.ReadNames();
+        string text = string.Concat(reader.Next.Children);
+        SqlReader list = reader.OpenGroup();
+        List<string> names = list.ReadList(item => item.ReadFoldedName());
         list.ExpectEnd();
         if (names.Distinct().Count() < names.Count)
         {
@@ -84,27 +83,27 @@ internal static class CopyParser
         return text;
     }
 
-    private static void ReadOptions(PortCommandReader reader, Dictionary<string, CopyOption> options)
+    private static void ReadOptions(SqlReader reader, Dictionary<string, CopyOption> options)
     {
-        if (reader.TryRead("using", "delimiters") || reader.TryRead("delimiters"))
+        if (reader.TryRead("using delimiters") || reader.TryRead("delimiters"))
         {
             options["delimiter"] = ReadString(reader);
         }
 
         reader.TryRead("with");
-        if (reader.Peek().Text == "(")
+        if (reader.Next.Text == "(")
         {
-            PortCommandReader list = reader.Open();
+            SqlReader list = reader.OpenGroup();
             do
             {
-                Add(options, (list.ReadName(), ReadArgument(list)));
+                Add(options, (list.ReadFoldedName(), ReadArgument(list)));
             }
             while (list.TryRead(","));
             list.ExpectEnd();
         }
         else
         {
-            while (!reader.IsAtEnd && reader.Peek().Word != "where")
+            while (!reader.IsAtEnd && reader.Next.Word != "where")
             {
                 Add(options, ReadKeywordOption(reader));
             }
@@ -126,9 +125,9 @@ internal static class CopyParser
         }
     }
 
-    private static CopyOption ReadArgument(PortCommandReader reader)
+    private static CopyOption ReadArgument(SqlReader reader)
     {
-        switch (reader.Peek())
+        switch (reader.Next)
         {
             case { Text: "" or "," }:
                 return new();
@@ -136,17 +135,17 @@ internal static class CopyParser
                 return ReadColumnOption(reader);
             case { Text: "(" }:
                 // asyncpg writes the names as strings.
-                PortCommandReader list = reader.Open();
+                SqlReader list = reader.OpenGroup();
                 List<string> names = [];
                 do
                 {
-                    names.Add(list.Peek().IsName ? list.ReadName() : ReadString(list).Text!);
+                    names.Add(list.Next.IsName ? list.ReadFoldedName() : ReadString(list).Text!);
                 }
                 while (list.TryRead(","));
                 list.ExpectEnd();
                 return new() { Columns = names };
             case { IsName: true }:
-                return new() { Text = reader.ReadName() };
+                return new() { Text = reader.ReadFoldedName() };
             case { Text: [>= '0' and <= '9', ..] }:
                 return new() { Text = reader.Read().Text };
             default:
@@ -154,24 +153,24 @@ internal static class CopyParser
         }
     }
 
-    private static (string Name, CopyOption Argument) ReadKeywordOption(PortCommandReader reader)
+    private static (string Name, CopyOption Argument) ReadKeywordOption(SqlReader reader)
     {
-        if (reader.TryRead("force", "quote"))
+        if (reader.TryRead("force quote"))
         {
             return (CopyOptions.ForceQuote, ReadColumnOption(reader));
         }
 
-        if (reader.TryRead("force", "not", "null"))
+        if (reader.TryRead("force not null"))
         {
             return (CopyOptions.ForceNotNull, ReadColumnOption(reader));
         }
 
-        if (reader.TryRead("force", "null"))
+        if (reader.TryRead("force null"))
         {
             return (CopyOptions.ForceNull, ReadColumnOption(reader));
         }
 
-        string word = reader.Peek().Word;
+        string word = reader.Next.Word;
         reader.Demand(word is "binary" or "csv" or "header" or "freeze" or "delimiter" or "null" or "quote" or "escape"
             or "encoding");
         reader.Read();
@@ -187,36 +186,12 @@ internal static class CopyParser
         }
     }
 
-    private static CopyOption ReadColumnOption(PortCommandReader reader) =>
-        new() { Columns = reader.TryRead("*") ? [] : reader.ReadNames() };
+    private static CopyOption ReadColumnOption(SqlReader reader) =>
+        new() { Columns = reader.TryRead("*") ? [] : reader.ReadList(item => item.ReadFoldedName()) };
 
-    private static CopyOption ReadString(PortCommandReader reader)
+    private static CopyOption ReadString(SqlReader reader)
     {
-        string token = reader.Peek().Text;
-        int tagLength = token is ['$', _, ..] ? token.IndexOf('$', 1) + 1 : 0;
-        string? text = token switch
-        {
-            ['\'', .. var inner, '\''] => inner.Replace("''", "'"),
-            ['e' or 'E', '\'', .. var inner, '\''] => Unescape(inner),
-            _ when tagLength > 0 && token.Length >= 2 * tagLength => token[tagLength..^tagLength],
-            _ => null,
-        };
-        reader.Demand(text is not null);
-        reader.Read();
-        return new() { Text = text };
-    }
-
-    /// <summary>A string such as E'\t' has the escapes of the text format, except for three.</summary>
-    private static string Unescape(string inner)
-    {
-        if (inner.Replace(@"\\", "") is var rest
-            && (rest.Contains(@"\v") || rest.Contains(@"\u", StringComparison.OrdinalIgnoreCase)))
-        {
-            throw TableException.NotSupported(
-                @"The options of COPY support neither \v nor \u. Write the character itself.");
-        }
-
-        byte[] bytes = Encoding.UTF8.GetBytes(inner.Replace("''", "'"));
-        return new FieldReader(bytes.AsMemory(0, TextDecoder.Unescape(bytes))).RestAsText();
+        reader.Demand(reader.Next is { IsString: true, Word: not ['b' or 'x', ..] });
+        return new() { Text = reader.Read().Value };
     }
 }

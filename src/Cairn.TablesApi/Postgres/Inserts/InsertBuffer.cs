@@ -165,7 +165,7 @@ internal sealed class InsertBuffer(TableCalls calls, SessionState session) : IDi
 
         if (_parsed.Sql != portal.Statement.Sql)
         {
-            _parsed = (portal.Statement.Sql, PlainInsert.Parse(portal.Statement.Sql));
+            _parsed = (portal.Statement.Sql, PlainInsert.Parse(portal.Statement.Syntax));
         }
 
         return _parsed.Insert;

@@ -1,4 +1,4 @@
-using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.TablesApi.Postgres.Inserts;
 
@@ -10,9 +10,9 @@ namespace Cairn.TablesApi.Postgres.Inserts;
 internal sealed record PlainInsert(string Head, IReadOnlyList<PlainCell[]> Rows)
 {
     /// <summary>Returns null for any other statement.</summary>
-    public static PlainInsert? Parse(string sql)
+    public static PlainInsert? Parse(ParsedSql sql)
     {
-        List<SqlNode> nodes = SqlNode.Parse(sql);
+        List<SqlNode> nodes = sql.Nodes;
         int values = nodes.FindIndex(node => node.Word == "values");
         if (nodes is not [{ Word: "insert" }, { Word: "into" }, ..] || values < 0)
         {

@@ -1,4 +1,4 @@
-using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
 

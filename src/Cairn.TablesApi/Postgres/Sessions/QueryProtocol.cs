@@ -1,3 +1,4 @@
+using Cairn.Tables.Parsing;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Copy;
 using Cairn.TablesApi.Postgres.Cursors;
@@ -22,8 +23,8 @@ internal sealed class QueryProtocol(
         message.End();
         session.Statements.Remove("");
         session.Portals.Remove("");
-        List<string> texts = PreparedStatement.Split(sql);
-        foreach ((int index, string text) in texts.Index())
+        List<ParsedSql> texts = PreparedStatement.Split(sql);
+        foreach ((int index, ParsedSql text) in texts.Index())
         {
             PreparedStatement statement = new(text, []);
             using Portal portal =
@@ -60,6 +61,7 @@ internal sealed class QueryProtocol(
             typed.InferTypes((await runner.DescribeAsync(typed, cancellationToken)).ParameterTypes);
         }
 
+        statement.Shrink(isNamed: name.Length > 0);
         session.Statements.Add(name, statement, (sizeof(char) * name.Length) + statement.SizeBytes);
         channel.Send(BackendMessage.ParseComplete);
     }

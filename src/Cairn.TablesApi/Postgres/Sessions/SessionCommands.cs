@@ -1,4 +1,4 @@
-using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.Tables.Parsing;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
@@ -17,9 +17,9 @@ internal static class SessionCommands
     /// <param name="commit">Commits the transaction.</param>
     /// <returns>The command tag.</returns>
     public static async Task<string> RunAsync(
-        string sql, SessionState session, Func<bool, Task> flush, Func<Task> commit)
+        ParsedSql sql, SessionState session, Func<bool, Task> flush, Func<Task> commit)
     {
-        List<SqlNode> nodes = SqlNode.Parse(sql);
+        List<SqlNode> nodes = sql.Nodes;
         string[] words = WordsOf(nodes);
         TransactionState transaction = session.Transaction;
         if (words is [not "set", "work" or "transaction", ..])

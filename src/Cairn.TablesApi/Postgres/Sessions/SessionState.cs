@@ -1,3 +1,4 @@
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Transactions;
 using Cairn.TablesApi.Access;
@@ -32,7 +33,7 @@ internal sealed class SessionState(
         new("portal", MaxPortals, memory.Retained, SqlState.UnknownPortal, SqlState.DuplicatePortal);
 
     /// <summary>Returns a request with this session's settings. It sends each distinct warning to the client once.</summary>
-    public QueryRequest NewRequest(string sql, Caller caller)
+    public QueryRequest NewRequest(ParsedSql sql, Caller caller)
     {
         Transaction.ApplySettings();
         HashSet<string> sent = [];

@@ -51,7 +51,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         {
             Caller caller = await AdmitAsync(cancellationToken);
             StatementDescription description = await calls.Queries.DescribeAsync(newRequest(caller), cancellationToken);
-            return description with { Columns = CatalogTypes.Refine(statement.Sql, description.Columns) };
+            return description with { Columns = CatalogTypes.Refine(statement.Syntax, description.Columns) };
         }
         catch (Exception failure)
         {
@@ -66,7 +66,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         try
         {
             RowLayout layout = new(
-                CatalogTypes.Refine(portal.Statement.Sql, result.Output!.Columns),
+                CatalogTypes.Refine(portal.Statement.Syntax, result.Output!.Columns),
                 portal.Formats,
                 TextValues.FindOffsets(session.Settings.Dialect.TimeZone));
             return new ResultRows(result.Output.Content, layout, session.Memory, session.Memory.ReserveFile(result.Output));
@@ -85,7 +85,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         {
             await client.AdmitAsync(cancellationToken);
             return await SessionCommands.RunAsync(
-                portal.Statement.Sql,
+                portal.Statement.Syntax,
                 session,
                 isRollback => FlushAsync(isRollback, cancellationToken),
                 () => CommitAsync(cancellationToken));
@@ -156,7 +156,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
                 && !session.Transaction.Tables.HoldsTables && await session.IsLastAsync(portal, cancellationToken);
             IReadOnlyList<Parameter> parameters = await DecodeByteaAsync(portal, caller, cancellationToken);
             StatementTranslator translated =
-                new(portal.Statement.Sql, portal.Statement.IsQuery ? [.. parameters.Select(item => item.HideNull())] : parameters);
+                new(portal.Statement.Syntax, portal.Statement.IsQuery ? [.. parameters.Select(item => item.HideNull())] : parameters);
             List<JsonElement> values = [.. parameters.Select(parameter => parameter.Value)];
             using MemoryLease? memory = translated.Relations.All(relation => relation.IsIndependent)
                 ? null
@@ -180,12 +180,14 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
             if (portal.Statement.IsQuery)
             {
                 request = await calls.Queries.QualifyAsync(request, timeout.Token) with { SearchPath = null };
-                portal.Request = request with { Parameters = [] };
+
+                // A portal can stay open, so it keeps the text without the parsed form.
+                portal.Request = request with { Sql = request.Sql, Parameters = [] };
             }
 
             StatementResult result = await calls.Queries.ExecuteAsync(request, timeout.Token);
             session.Settings.Apply(translated.Assignments);
-            _inserts.BeginSeries(portal, translated.Sql);
+            _inserts.BeginSeries(portal, translated.Syntax.Text);
             return result;
         }
         catch (Exception failure)

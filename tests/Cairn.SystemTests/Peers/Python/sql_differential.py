@@ -24,6 +24,7 @@ import psycopg
 from servers import Workspace
 from sql_comparison import NOT_SUPPORTED, Connection, Outcome, Parameter, run
 from sql_grammar import CHANGES, EXPRESSIONS, FAMILIES, QUERIES, TYPES, WORDS, ZONES
+from sql_precedence import PrecedenceComparison
 from sql_servers import start_node, start_postgres
 
 ROW_COUNT = 20
@@ -222,24 +223,32 @@ class Comparison:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--cases", type=int, default=20_000)
+    parser.add_argument("--sequences", type=int, default=20_000, help="the number of cases of sql_precedence.py")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--servers", nargs=2, metavar=("CAIRN_URL", "POSTGRES_URL"), help="use these instead of starting both")
     options = parser.parse_args()
     with ExitStack() as stack:
         urls = options.servers
+        rest_url = None
         if urls is None:
             workspace = Workspace(Path(stack.enter_context(tempfile.TemporaryDirectory())))
-            urls = [stack.enter_context(start_node(workspace)).postgres_url, stack.enter_context(start_postgres(workspace))]
+            node = stack.enter_context(start_node(workspace))
+            rest_url = node.rest_url
+            urls = [node.postgres_url, stack.enter_context(start_postgres(workspace))]
         cairn, postgres = (stack.enter_context(psycopg.connect(url, autocommit=True)) for url in urls)
         cairn.execute("SET cairn.postgres_semantics = on")
         comparison = Comparison(cairn, postgres, options.seed)
         comparison.run(options.cases)
+        precedence = PrecedenceComparison(cairn, postgres, rest_url, options.seed)
+        precedence.run(options.sequences)
 
     for message, count in comparison.refusals.most_common():
         print(f"{count:6} {message}")
     counts = comparison.counts
     print(f"Seed {options.seed}, {counts.total()} cases: {', '.join(f'{count} {name}' for name, count in sorted(counts.items()))}")
-    return int(counts["different"] > 0 or counts["not supported"] > MAX_UNSUPPORTED_SHARE * counts.total())
+    print(f"Sequences of operators: {dict(precedence.counts)}")
+    parts = (counts, precedence.counts)
+    return int(any(part["different"] or part["not supported"] > MAX_UNSUPPORTED_SHARE * part.total() for part in parts))
 
 
 if __name__ == "__main__":
