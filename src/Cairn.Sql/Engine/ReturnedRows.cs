@@ -16,11 +16,15 @@ internal sealed class ReturnedRows(ChangeJob job, string path) : IDisposable
     /// <param name="cancellationToken">Stops the worker.</param>
     public async Task SaveAsync(WorkerProcess worker, string rows, CancellationToken cancellationToken)
     {
-        string cells = SqlText.List(job.Columns.Select((column, index) => $"{SqlText.Name(column.Name)} AS c{index}"));
+        (string Name, string Type)[] columns =
+        [
+            .. job.Columns.Select(column => (SqlText.Name(column.Name), SqlText.Type(column.Type))),
+            .. job.Returning!.Carried.Select((column, index) => (CarriedColumn.NameAt(index), column.StoredType)),
+        ];
+        string cells = SqlText.List(columns.Select((column, index) => $"{column.Name}::{column.Type} AS c{index}"));
         WorkerRequest request = new(WorkerAction.WriteParquet, $"SELECT {cells} FROM {rows}")
         {
-            Columns =
-                [.. job.Columns.Select((column, index) => new ResultColumn($"c{index}", SqlText.Type(column.Type)))],
+            Columns = [.. columns.Select((column, index) => new ResultColumn($"c{index}", column.Type))],
             ParquetOptions = "COMPRESSION snappy",
         };
         await worker.CallAsync(request, cancellationToken);

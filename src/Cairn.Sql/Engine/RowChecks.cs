@@ -14,17 +14,7 @@ internal static class RowChecks
     /// <summary>Wraps the job's query in a SELECT that fails on the first invalid value.</summary>
     public static string Select(ChangeJob job)
     {
-        List<string> cells = [.. job.Columns.Select(column => Check(column, job))];
-        if (job.Kind != ChangeKind.Insert)
-        {
-            cells.AddRange(ScanSql.File, ScanSql.Position);
-        }
-
-        if (job.Kind == ChangeKind.Merge)
-        {
-            cells.Add(ChangeJob.KeptColumn);
-        }
-
+        string[] cells = [.. job.Columns.Select(column => Check(column, job)), .. job.OtherColumns];
         return $"SELECT {SqlText.List(cells)} FROM (\n{job.Query.Statement.Sql}\n)";
     }
 

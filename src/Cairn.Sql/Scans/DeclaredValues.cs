@@ -31,14 +31,8 @@ internal static class DeclaredValues
             return select;
         }
 
-        string[] others = job.Kind switch
-        {
-            ChangeKind.Insert => [],
-            ChangeKind.Merge => [ScanSql.File, ScanSql.Position, ChangeJob.KeptColumn],
-            _ => [ScanSql.File, ScanSql.Position],
-        };
         IEnumerable<string> cells = job.Columns.Select(column => $"{Enforce(column)} AS {SqlText.Name(column.Name)}");
-        return $"SELECT {SqlText.List(cells.Concat(others))} FROM ({select})";
+        return $"SELECT {SqlText.List(cells.Concat(job.OtherColumns))} FROM ({select})";
     }
 
     private static string Enforce(Column column)

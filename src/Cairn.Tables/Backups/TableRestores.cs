@@ -199,7 +199,7 @@ public sealed class TableRestores
             .Select(number => TableName.Of(state.Name.Namespace, $"{stem}_restored{(number == 1 ? "" : number)}"))
             .Prepend(state.Name))
         {
-            if (await _core.Names.NameAsync(state.Id, name, renamedFrom: null, cancellationToken))
+            if (await _core.Names.NameAsync(state.Id, name, cancellationToken))
             {
                 return name;
             }

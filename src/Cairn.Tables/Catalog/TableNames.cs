@@ -30,6 +30,9 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
     public async Task<TableException> ExplainMissingAsync(TableName name, CancellationToken cancellationToken) =>
         await IsViewAsync(name, cancellationToken)
             ? new(TableError.NotFound, $"{name} is a view, not a table. Use it in a query, or remove it with DROP VIEW.")
+            {
+                Condition = SqlCondition.WrongObjectType,
+            }
             : NotFound(name);
 
     public virtual async Task<TableState?> FindAsync(TableName name, CancellationToken cancellationToken)
@@ -110,18 +113,30 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
 
     /// <summary>Gives a table a name: a new one, or its own again after a drop or the loss of the catalog.</summary>
     /// <returns>False if a view or another table has that name.</returns>
-    /// <remarks>A rename passes the name that its caller was authorized for, and fails if the table has moved since.</remarks>
-    public Task<bool> NameAsync(string id, TableName name, TableName? renamedFrom, CancellationToken cancellationToken) =>
-        NameIfAsync(id, name, state =>
+    public Task<bool> NameAsync(string id, TableName name, CancellationToken cancellationToken) =>
+        NameIfAsync(id, name, readers: null, state =>
         {
-            if (state.IsPurged || (renamedFrom is not null && !state.IsCalled(renamedFrom)))
+            if (state.IsPurged)
             {
-                throw NotFound(renamedFrom ?? state.Name);
+                throw NotFound(state.Name);
+            }
+        }, cancellationToken);
+
+    /// <summary>Renames a table, and sets <see cref="TableProperties.FormerReaders"/> in the same commit.</summary>
+    /// <remarks>It fails if the table no longer has the name that the caller was authorized for.</remarks>
+    public Task<bool> RenameAsync(
+        TableState table, TableName name, string? readers, CancellationToken cancellationToken) =>
+        NameIfAsync(table.Id, name, readers, state =>
+        {
+            if (!state.IsCalled(table.Name))
+            {
+                throw NotFound(table.Name);
             }
         }, cancellationToken);
 
     /// <summary>Gives a table a name, unless the check throws. The check sees the state on which the commit is based.</summary>
-    public async Task<bool> NameIfAsync(string id, TableName name, Action<TableState> check, CancellationToken cancellationToken)
+    public async Task<bool> NameIfAsync(
+        string id, TableName name, string? readers, Action<TableState> check, CancellationToken cancellationToken)
     {
         await AllowNamespaceAsync(name.Namespace, cancellationToken);
         TableName? former = null;
@@ -141,7 +156,8 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
             isFree = (await ClaimAsync(name, state, cancellationToken))?.Id == id;
             return !isFree || state.IsCalled(name)
                 ? null
-                : roots.Edit(state).SetProperty(TableProperties.Name, name.ToString()).SetProperty(TableProperties.Dropped, null);
+                : roots.Edit(state).SetProperty(TableProperties.Name, name.ToString())
+                    .SetProperty(TableProperties.Dropped, null).SetProperty(TableProperties.FormerReaders, readers);
         }
     }
 

@@ -39,11 +39,34 @@ internal sealed class TableNamespaces(TableEnvironment parts, TableNames names)
     {
         if (await parts.Store.ReadAsync(KeyOf(name), cancellationToken) is { } stored)
         {
-            return (JsonText.Decode<Dictionary<string, string>>(stored.Content, $"The namespace {name}"), stored.ETag);
+            return (Decode(stored, name), stored.ETag);
         }
 
         bool exists = TableName.CheckNamespace(name) == TableName.DefaultNamespace || await HasMembersAsync(name, cancellationToken);
         return exists ? ([], null) : null;
+    }
+
+    /// <summary>Returns the comments of those namespaces that have one.</summary>
+    public async Task<Dictionary<string, string>> ReadCommentsAsync(
+        IReadOnlyList<string> spaces, CancellationToken cancellationToken)
+    {
+        List<string?> comments = await StoreCalls.MapAsync(spaces, FindCommentAsync);
+        return spaces.Zip(comments).Where(pair => pair.Second is not null)
+            .ToDictionary(pair => pair.First, pair => pair.Second!);
+
+        async Task<string?> FindCommentAsync(string name)
+        {
+            try
+            {
+                StoredObject? stored = await parts.Store.ReadAsync(StoreKeys.Namespaces + name, cancellationToken);
+                return stored is null ? null : Decode(stored, name).GetValueOrDefault(Comments.Property);
+            }
+            catch (TableException failure) when (failure.Error == TableError.Damaged)
+            {
+                // One damaged namespace must not hide the rest of the catalog.
+                return null;
+            }
+        }
     }
 
     /// <returns>False if the namespace already exists.</returns>
@@ -74,6 +97,9 @@ internal sealed class TableNamespaces(TableEnvironment parts, TableNames names)
         await parts.Store.DeleteAsync(KeyOf(name), cancellationToken);
         return true;
     }
+
+    private static Dictionary<string, string> Decode(StoredObject stored, string name) =>
+        JsonText.Decode<Dictionary<string, string>>(stored.Content, $"The namespace {name}");
 
     private static IEnumerable<string> WithAncestors(string name) => name.Length == 0 ? [] : WithAncestors(ParentOf(name)).Append(name);
 

@@ -22,6 +22,9 @@ internal static class TableProperties
     /// <summary>If "true", Cairn maintains the table of another engine. Engines may set only this one of Cairn's properties.</summary>
     public const string Maintenance = "cairn.maintenance";
 
+    /// <summary>The definitions of the views that depended on this table or view when it was renamed.</summary>
+    public const string FormerReaders = "cairn.former-readers";
+
     public const string Dropped = "cairn.dropped-ms";
 
     /// <summary>The files of the dropped table are being deleted, so it cannot be restored.</summary>

@@ -39,6 +39,20 @@ internal sealed class ViewEdit(JsonObject root, DateTimeOffset now)
     public static SqlDialect FindDialect(JsonNode version) =>
         ViewDialect.Decode((string?)version["summary"]?[ViewDialect.Property]);
 
+    /// <summary>Changes only one property of a view's metadata. Null removes it.</summary>
+    public static byte[] SetProperty(byte[] metadata, string name, string? value)
+    {
+        JsonNode? view = JsonNode.Parse(metadata);
+        JsonObject? properties = view?["properties"]?.AsObject();
+        properties?.Remove(name);
+        if (value is not null)
+        {
+            properties?.Add(name, value);
+        }
+
+        return JsonText.Encode(view);
+    }
+
     public void SetLocation(string location) => root["location"] = location;
 
     public int AddSchema(JsonObject schema) => Add("schemas", "schema-id", schema, firstId: 0);

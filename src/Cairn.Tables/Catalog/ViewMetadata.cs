@@ -25,6 +25,12 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
     /// <summary>The dialect and the time zone of the session that created the view.</summary>
     public SqlDialect Meaning { get; init; } = SqlDialect.Native;
 
+    /// <summary>Identifies a stored definition. A rename keeps it, and a new query changes it.</summary>
+    public string DefinitionId { get; private init; } = "";
+
+    /// <summary>The properties of a stored view.</summary>
+    public IReadOnlyDictionary<string, string> Properties { get; private init; } = new Dictionary<string, string>();
+
     public static bool IsOwnDialect(string? dialect) =>
         OwnDialect.Equals(dialect, StringComparison.OrdinalIgnoreCase) || dialect == ViewDialect.Postgres;
 
@@ -51,6 +57,8 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
                 Property<ColumnDeclaration>(ColumnsProperty),
                 [.. Property<string>(ReadsProperty).Select(TableName.Parse)])
             {
+                DefinitionId = $"{root.GetProperty("view-uuid")}/{current}",
+                Properties = root.GetProperty("properties").Deserialize<Dictionary<string, string>>()!,
                 Dialect = query.GetProperty("dialect").ToString(),
                 Meaning = ViewEdit.FindDialect(JsonObject.Create(version)!),
                 Objects = root.GetProperty("properties").TryGetProperty(ObjectsProperty, out _)

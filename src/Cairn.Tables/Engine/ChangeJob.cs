@@ -31,6 +31,14 @@ public sealed record ChangeJob(QueryJob Query, FileTarget Target, ChangeKind Kin
     /// <summary>If this is set, the query of a delete also selects all columns of the table.</summary>
     public ReturningJob? Returning { get; init; }
 
+    /// <summary>The columns that the query selects besides those of the table, as SQL names them.</summary>
+    public IEnumerable<string> OtherColumns => Kind switch
+    {
+        ChangeKind.Insert => [],
+        ChangeKind.Merge => [FileColumn, PositionColumn, KeptColumn],
+        _ => [FileColumn, PositionColumn, .. Returning?.Carried.Select((_, at) => CarriedColumn.NameAt(at)) ?? []],
+    };
+
     /// <summary>The rules for the ids of inserted rows. Null if all of those ids are generated.</summary>
     public TableSettings? IdRules { get; init; }
 

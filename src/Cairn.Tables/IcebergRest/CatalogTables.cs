@@ -151,7 +151,7 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         TableState table = await core.Names.ReadAsync(from, cancellationToken);
         await namespaces.ReadAsync(to.Namespace, cancellationToken);
         await namespaces.AllowNameAsync(to.Table, cancellationToken);
-        return await core.Names.NameAsync(table.Id, to, renamedFrom: from, cancellationToken) ? CatalogAnswer.Empty : throw Exists(to);
+        return await core.Names.RenameAsync(table, to, readers: null, cancellationToken) ? CatalogAnswer.Empty : throw Exists(to);
     }
 
     private static TableException Exists(TableName name) => new(TableError.Exists, $"The table {name} already exists.");

@@ -65,7 +65,7 @@ internal sealed class CatalogViews(TableCore core, QueryPlanner planner, Catalog
         StoredObject file = await ReadAsync(from, cancellationToken);
         await namespaces.ReadAsync(to.Namespace, cancellationToken);
         await namespaces.AllowNameAsync(to.Table, cancellationToken);
-        await ViewRename.RunAsync(core, from, file, to, cancellationToken);
+        await ViewRename.RunAsync(core, from, file, to, readers: null, cancellationToken);
         return CatalogAnswer.Empty;
     }
 

@@ -82,7 +82,7 @@ internal sealed class TableRegistration(TableCore core, TableAccess access)
     {
         DemandDropped(await core.Roots.ReadAsync(id, cancellationToken) ?? throw Refuse());
         TableMetadata wanted = new(await ReadAsync(key, cancellationToken));
-        return await core.Names.NameIfAsync(id, name, state =>
+        return await core.Names.NameIfAsync(id, name, readers: null, state =>
         {
             DemandDropped(state);
             if (state.IsPurged)

@@ -70,11 +70,15 @@ internal sealed class NameScanner
     {
         TryRead("explain");
         string verb = Peek();
-        if (TryRead("insert", "into") || TryRead("update") || TryRead("delete", "from") || TryRead("merge", "into"))
+        if (TryReadChange())
         {
-            _awaited = verb is "delete" or "merge" ? "using" : null;
-            ReadTarget(NameUse.Existing);
             return true;
+        }
+
+        if (TryRead("comment", "on"))
+        {
+            ReadCommented();
+            return false;
         }
 
         if (TryRead("create"))
@@ -105,6 +109,32 @@ internal sealed class NameScanner
         _level.ExpectsTable = TryRead("desc");
         return verb != "show"
             || Peek(1) is not ("tables" or "views" or "schemas" or "namespaces" or "databases" or "all");
+    }
+
+    private bool TryReadChange()
+    {
+        string verb = Peek();
+        if (!(TryRead("insert", "into") || TryRead("update") || TryRead("delete", "from") || TryRead("merge", "into")))
+        {
+            return false;
+        }
+
+        _level.IsInWith = false;
+        _awaited = verb is "delete" or "merge" ? "using" : null;
+        ReadTarget(NameUse.Existing);
+        return true;
+    }
+
+    private void ReadCommented()
+    {
+        if (TryRead("table") || TryRead("view"))
+        {
+            ReadTarget(NameUse.Existing);
+        }
+        else if (TryRead("column") && IsAtName() && ReadParts() is [_, _, ..] parts)
+        {
+            _mentions.Add(new NameMention(parts[..^1], NameUse.Existing));
+        }
     }
 
     private bool ReadCreate()
@@ -187,7 +217,7 @@ internal sealed class NameScanner
             // A keyword that follows AS is an ordinary name.
             _next += IsAtName(1) ? 1 : 0;
         }
-        else if (TryReadKeyword(word, expectsTable))
+        else if ((_level.IsInWith && Peek(-1) == ")" && TryReadChange()) || TryReadKeyword(word, expectsTable))
         {
             return;
         }

@@ -41,6 +41,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
     }
 
     private static long SizeOf(Relation relation) => ItemBytes + (relation.ViewSql?.Length ?? 0)
+        + (relation.Comment?.Length ?? 0) + relation.Columns.Sum(column => column.Comment?.Length ?? 0)
         + relation.Columns.Sum(column => (long)ItemBytes + column.Name.Length + column.Type.Length);
 
     public static RelationColumn Describe(Column column)
@@ -84,7 +85,14 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         }
 
         IReadOnlyList<Column> columns = await core.Log.ReadColumnsAsync(table, cancellationToken);
-        return new Relation(name, [.. columns.Select(Describe)], null) { PrimaryKey = table.State.Outline.PrimaryKey };
+        IReadOnlyDictionary<string, string> properties = table.State.Metadata.Properties;
+        IEnumerable<RelationColumn> described = columns.Select(column =>
+            Describe(column) with { Comment = properties.GetValueOrDefault(Comments.PropertyOf(column)) });
+        return new Relation(name, [.. described], null)
+        {
+            PrimaryKey = table.State.Outline.PrimaryKey,
+            Comment = properties.GetValueOrDefault(Comments.Property),
+        };
     }
 
     private async Task<Relation?> FindViewAsync(TableName name, CancellationToken cancellationToken)
@@ -95,9 +103,13 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
             return null;
         }
 
-        return new Relation(
-            name, [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false))], view.Sql)
+        RelationColumn[] columns = [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false)
         {
+            Comment = view.Properties.GetValueOrDefault(Comments.PropertyOf(column)),
+        })];
+        return new Relation(name, columns, view.Sql)
+        {
+            Comment = view.Properties.GetValueOrDefault(Comments.Property),
             Reads = view.Reads,
         };
     }

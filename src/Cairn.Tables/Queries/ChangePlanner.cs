@@ -25,9 +25,9 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
             Command.Insert insert =>
                 ChangeQuery.Of(
                     table.Prepare(insert), table, await ListSelectedAsync(insert, request, cancellationToken)),
-            Command.Update update => ChangeQuery.Of(update, table),
+            Command.Update update => ChangeQuery.Of(update, table, returning?.Carried ?? []),
             Command.Merge merge => ChangeQuery.Of(merge, table),
-            _ => ChangeQuery.Of((Command.Delete)change, table),
+            _ => ChangeQuery.Of((Command.Delete)change, table, returning?.Carried ?? []),
         };
         MergePruning? pruning = PrunesMerges && query.Merge is not null
             ? await MergePruning.FindAsync(core, planner, query.Merge, (target, table), request, cancellationToken)
@@ -75,6 +75,13 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
         if (insert.Query is null)
         {
             return null;
+        }
+
+        if (insert.With is not null)
+        {
+            string select = $"{insert.With} SELECT * FROM ({insert.Query}) AS {ChangeQuery.Source}";
+            return [.. (await PartialQuery.DescribeAsync(planner, select, request, cancellationToken))
+                .Select(column => column.Name)];
         }
 
         QueryShape shape = await planner.DescribeAsync(request with { Sql = insert.Query }, cancellationToken);

@@ -29,14 +29,28 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
     /// <summary>The SELECT has no timestamp column, because all rows get the current time.</summary>
     public bool OmitsTimestamp { get; private init; }
 
-    public static ChangeQuery Of(Command.Delete delete, TargetTable table) =>
-        new(ChangeKind.Delete, $"SELECT {(delete.Returning is null ? Places : "*")} FROM {table.From}{Where(delete.Condition)}");
-
-    public static ChangeQuery Of(Command.Update update, TargetTable table)
+    public static ChangeQuery Of(Command.Delete delete, TargetTable table, IReadOnlyList<CarriedColumn> carried)
     {
-        IEnumerable<string> values = table.MatchUpdated(update.Columns)
-            .Zip(update.Values, (column, value) => $"{table.Cast(column, value)} AS {SqlText.Name(column.Name)}");
-        return new(ChangeKind.Update, $"SELECT * REPLACE ({SqlText.List(values)}) FROM {table.From}{Where(update.Condition)}");
+        if (delete.RestartsSerials && table.Columns.Any(column => column.Rules.LastSerial > 0))
+        {
+            throw Refusals.Of(
+                "TRUNCATE ... RESTART IDENTITY of a table with a SERIAL column", "Drop the table and create it again.");
+        }
+
+        string select = delete.Sources is null
+            ? $"SELECT {(delete.Returning is null ? Places : "*")} FROM {table.From}"
+            : SelectJoined(delete, table, [], carried);
+        return new(ChangeKind.Delete, With(delete) + select + Where(delete.Condition));
+    }
+
+    public static ChangeQuery Of(Command.Update update, TargetTable table, IReadOnlyList<CarriedColumn> carried)
+    {
+        Dictionary<Column, string> cells = table.MatchUpdated(update.Columns).Zip(update.Values).ToDictionary(
+            pair => pair.First, pair => $"{table.Cast(pair.First, pair.Second)} AS {SqlText.Name(pair.First.Name)}");
+        string select = update.Sources is null
+            ? $"SELECT * REPLACE ({SqlText.List(cells.Values)}) FROM {table.From}"
+            : SelectJoined(update, table, cells, carried);
+        return new(ChangeKind.Update, With(update) + select + Where(update.Condition));
     }
 
     /// <param name="insert">The statement.</param>
@@ -56,7 +70,9 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
             .Where(column => !omitsTimestamp || column != FixedColumns.Timestamp)
             .Select(column => $"{table.Cast(column, values.GetValueOrDefault(column))} AS {SqlText.Name(column.Name)}");
         string rows = $"SELECT {SqlText.List(cells)} FROM ({insert.Query ?? ListValues(insert.Rows!, given, table)}) AS {alias}";
-        ChangeQuery query = insert.OnConflict is null ? new(ChangeKind.Insert, rows) : Of(ToMerge(insert, rows, table), table);
+        ChangeQuery query = insert.OnConflict is null
+            ? new(ChangeKind.Insert, With(insert) + rows)
+            : Of(ToMerge(insert, rows, table) with { With = insert.With }, table);
         return query with { AddsRows = true, SuppliesIds = HasId(given), OmitsTimestamp = omitsTimestamp };
     }
 
@@ -83,7 +99,7 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
             string guard = clauses.Key == MergeMatch.Matched ? matchGuard : "";
             return $"SELECT CASE {guard} {string.Join(' ', cases)} END AS {Row}, {from} ON ({merge.Condition})";
         });
-        string sql = $"WITH {Source} AS MATERIALIZED ({merge.Source}) SELECT unnest({Row}), {Places} "
+        string sql = $"{WithSource(merge)} SELECT unnest({Row}), {Places} "
             + $"FROM ({string.Join(" UNION ALL ", branches)}) WHERE {Row}.{ChangeJob.KeptColumn} IS NOT NULL";
         MergeClause[] inserts = [.. merge.Clauses.Where(clause => clause.Action == ChangeKind.Insert)];
         return new(ChangeKind.Merge, sql)
@@ -92,6 +108,33 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
             AddsRows = inserts.Length > 0,
             SuppliesIds = inserts.Any(clause => HasId(table.MatchInserted(clause.Columns, clause.Values.Count))),
         };
+    }
+
+    /// <summary>Returns a WITH clause that defines <see cref="Source"/> after the statement's own names.</summary>
+    public static string WithSource(Command.Merge merge) =>
+        $"{(merge.With is null ? "WITH" : $"{merge.With},")} {Source} AS MATERIALIZED ({merge.Source})";
+
+    private static string With(Command.Change change) => change.With is null ? "" : $"{change.With} ";
+
+    /// <summary>As in PostgreSQL, a row that matches several source rows is changed once, by any one of them.</summary>
+    private static string SelectJoined(
+        Command.Change change, TargetTable table, Dictionary<Column, string> assigned,
+        IReadOnlyList<CarriedColumn> carried)
+    {
+        // A source in another namespace can have the table's name.
+        string own = change.Alias ?? SqlText.Table(change.Table);
+        string places = $"{own}.{ChangeJob.FileColumn}, {own}.{ChangeJob.PositionColumn}";
+        IReadOnlyList<Column> columns = change is Command.Delete { Returning: null } ? [] : table.Columns;
+        string[] cells =
+        [
+            .. columns.Select(column => assigned.GetValueOrDefault(column) ?? $"{own}.{SqlText.Name(column.Name)}"),
+            .. carried.Select((item, index) =>
+                $"{SqlText.Name(item.Source)}.{SqlText.Name(item.Column.Name)} AS {CarriedColumn.NameAt(index)}"),
+            places,
+        ];
+
+        // The table comes last, because DuckDB lets a subquery refer to the tables before it, and PostgreSQL does not.
+        return $"SELECT DISTINCT ON ({places}) {SqlText.List(cells)} FROM {change.Sources}, {table.From}";
     }
 
     /// <summary>Returns a struct with the new values of a row and KeptColumn, which is null if the clause does nothing.</summary>
@@ -121,7 +164,7 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
         if (!table.Settings.HasUniqueIds)
         {
             throw TableException.Invalid(
-                SqlCondition.InvalidColumnReference,
+                insert.ConflictColumns is null ? SqlCondition.NotSupported : SqlCondition.InvalidColumnReference,
                 $"ON CONFLICT needs a primary key, and the table {insert.Table} has none. Use MERGE instead.");
         }
 

@@ -51,7 +51,7 @@ internal sealed record MergePruning(IReadOnlyList<string> Keys, IReadOnlySet<int
         // (1) The engine rejects gaps in the numbers of parameters, so this query mentions them all.
         string parameters = SqlText.List(request.Parameters.Select((_, index) => $"${index + 1}::VARCHAR"));
         Statement search = await planner.InspectAsync(
-            $"WITH {ChangeQuery.Source} AS MATERIALIZED ({merge.Source}) "
+            $"{ChangeQuery.WithSource(merge)} "
             + $"SELECT coalesce(list(DISTINCT {ChangeJob.FileColumn}), []) AS files, len([{parameters}]) AS unused "
             + $"FROM {target.Table.From} SEMI JOIN {ChangeQuery.Source} AS {SqlText.Name(merge.SourceAlias)} ON ({merge.Condition})",
             cancellationToken);

@@ -10,4 +10,6 @@ public sealed record Relation(TableName Name, IReadOnlyList<RelationColumn> Colu
 
     /// <summary>The tables and views that the query of a view names.</summary>
     public IReadOnlyList<TableName> Reads { get; init; } = [];
+
+    public string? Comment { get; init; }
 }

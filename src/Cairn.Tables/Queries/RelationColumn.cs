@@ -6,4 +6,6 @@ namespace Cairn.Tables.Queries;
 public sealed record RelationColumn(string Name, string Type, bool IsRequired)
 {
     public ColumnRules Rules { get; init; } = ColumnRules.None;
+
+    public string? Comment { get; init; }
 }

@@ -10,7 +10,8 @@ namespace Cairn.Tables.Queries;
 
 /// <summary>Turns a RETURNING clause into a query of the changed rows.</summary>
 /// <remarks>
-/// Invariant: that query is inspected like any other, and must name no source besides the changed rows.
+/// Invariant: that query is inspected like any other, and must name no source besides the changed rows and the
+/// columns that they carry.
 /// </remarks>
 internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
 {
@@ -24,15 +25,21 @@ internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
         }
 
         request.Access.Demand(TableAction.Read, change.Table);
-        Statement statement = await planner.InspectAsync($"SELECT {list} FROM {table.From}", cancellationToken);
+        List<CarriedColumn> carried = await CarriedColumns.FindAsync(planner, change, request, cancellationToken);
+        CarriedColumn[] sources = [.. carried.DistinctBy(column => column.View)];
+        string joins = string.Concat(sources.Select(source =>
+            $" POSITIONAL JOIN {SqlText.QualifiedName(source.View)} AS {SqlText.Name(source.Source)}"));
+        Statement statement = await planner.InspectAsync($"SELECT {list} FROM {table.From}{joins}", cancellationToken);
         statement = statement.In(request.Dialect);
         string view = TableReference.TargetOf(change.Table).View;
-        if (statement is not { Tables: [var only], Objects: [], Inventories: [] } || only.View != view
+        HashSet<string> views = [view, .. sources.Select(source => source.View)];
+        if (statement is not { Objects: [], Inventories: [] }
+            || !views.SetEquals(statement.Tables.Select(read => read.View))
             || SqlTokens.Split(list).Any(token => token.Value is ['$', >= '0' and <= '9', ..]))
         {
             throw TableException.NotSupported(
-                "RETURNING can use only the columns of the changed rows, and neither parameters nor other tables. Use "
-                + "a separate query.");
+                "RETURNING can use only the columns of the changed rows and of their sources, and neither parameters "
+                + "nor other tables. Use a separate query.");
         }
 
         QueryJob query = new(statement with { Tables = [] }, [], [])
@@ -41,7 +48,7 @@ internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
             MaxBytes = request.MaxBytes,
             Warn = request.Warn,
         };
-        return new ReturningJob(query, view, request.Returning);
+        return new ReturningJob(query, view, request.Returning) { Carried = carried };
     }
 
     /// <summary>

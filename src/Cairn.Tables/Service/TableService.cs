@@ -150,8 +150,8 @@ public sealed class TableService : IAsyncDisposable
     {
         QueryPlanner planner = new(core);
         TableChanges changes = new(core, planner, folder, _ids);
-        return new TableQueries(
-            core, planner, new CommandRunner(core, planner, changes, new(core, folder), new(core, folder)));
+        CommandRunner commands = new(core, planner, changes, new(core, folder), new(core, folder), new(core, folder));
+        return new TableQueries(core, planner, commands);
     }
 
     private async Task MaintainAsync(CancellationToken cancellationToken)

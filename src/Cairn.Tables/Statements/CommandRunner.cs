@@ -11,7 +11,8 @@ namespace Cairn.Tables.Statements;
 
 /// <summary>Authorizes and runs the statements that change rows or definitions. Each takes effect with one write to the store.</summary>
 internal sealed class CommandRunner(
-    TableCore core, QueryPlanner planner, TableChanges changes, TableDefinitions definitions, HistoryCommands history)
+    TableCore core, QueryPlanner planner, TableChanges changes, TableDefinitions definitions, HistoryCommands history,
+    CommentRunner comments)
 {
     /// <returns>The number of rows that were written or deleted, if the statement changes rows.</returns>
     public Task<long?> RunAsync(Command command, QueryRequest request, CancellationToken cancellationToken) =>
@@ -89,6 +90,12 @@ internal sealed class CommandRunner(
         {
             throw HiddenColumns.Refuse(change.Table);
         }
+        catch (TableException failure) when (command is Command.Change
+            && failure is { Error: TableError.NotFound, Condition: SqlCondition.WrongObjectType })
+        {
+            // PostgreSQL can change the rows of a simple view.
+            throw new TableException(failure.Error, failure.Message, failure) { Condition = SqlCondition.NotSupported };
+        }
         catch (TableException failure) when (failure.Position is not null)
         {
             throw new TableException(failure.Error, failure.Message, failure);
@@ -125,7 +132,8 @@ internal sealed class CommandRunner(
             Command.CreateView { Replaces: false } create => [(TableAction.Create, create.Name)],
             Command.CreateView create => [(TableAction.Create, create.Name), (TableAction.Alter, create.Name)],
             Command.DropView drop => [(TableAction.Drop, drop.Name)],
-            Command.CreateSchema or Command.DropSchema => [],
+            CommentCommand.OnRelation comment => [(TableAction.Alter, comment.Name)],
+            Command.CreateSchema or Command.DropSchema or CommentCommand.OnSchema => [],
             ObjectExport => [],
             _ => throw new ArgumentOutOfRangeException(nameof(command)),
         };
@@ -141,6 +149,10 @@ internal sealed class CommandRunner(
         else if (command is Command.DropSchema dropped)
         {
             access.DemandOnNamespace(TableAction.Drop, dropped.Name);
+        }
+        else if (command is CommentCommand.OnSchema commented)
+        {
+            access.DemandOnNamespace(TableAction.Alter, commented.Name);
         }
     }
 
@@ -181,7 +193,8 @@ internal sealed class CommandRunner(
     {
         Command.AlterHistory alter => history.RunAsync(alter, cancellationToken),
         Command.AlterSettings alter => ConfigureAsync(alter, cancellationToken),
-        Command.RenameTable rename => RenameAsync(rename, request, cancellationToken),
+        Command.RenameTable rename => new RenameRunner(core, request).RunAsync(rename, cancellationToken),
+        CommentCommand comment => comments.RunAsync(comment, cancellationToken),
         Command.DropTable drop => DropAsync(drop, cancellationToken),
         Command.CreateView create => new ViewCreation(core, planner).RunAsync(create, request, cancellationToken),
         Command.DropView drop => DropAsync(drop, cancellationToken),
@@ -194,30 +207,6 @@ internal sealed class CommandRunner(
         TableDescription table = await definitions.DescribeAsync(alter.Name.ToString(), cancellationToken);
         SettingRules.CheckSortColumns(alter.Apply(new TableSettings()), table.Columns.Select(column => column.Name));
         await definitions.ConfigureAsync(table.Name, alter.Apply, cancellationToken);
-    }
-
-    private async Task RenameAsync(
-        Command.RenameTable rename, QueryRequest request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (await ViewRename.TryRunAsync(core, rename.Name, rename.NewName.RequirePlain(), cancellationToken))
-            {
-                return;
-            }
-        }
-        catch (TableException failure) when (failure.Error is TableError.Conflict or TableError.Busy)
-        {
-            // The view may already have been written under its new name.
-            request.OnDefined(rename);
-            throw;
-        }
-
-        TableState table = await core.Names.ReadAsync(rename.Name, cancellationToken);
-        if (!await core.Names.NameAsync(table.Id, rename.NewName.RequirePlain(), renamedFrom: rename.Name, cancellationToken))
-        {
-            throw TableNames.Taken(rename.NewName);
-        }
     }
 
     private async Task DropAsync(Command.DropTable drop, CancellationToken cancellationToken)

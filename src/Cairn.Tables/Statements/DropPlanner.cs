@@ -25,10 +25,15 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
         Command.DropSchema[] schemas = [.. byFound[true].OfType<Command.DropSchema>()];
         Command[] named = [.. byFound[true].Except(schemas)];
         List<Entry> cascaded = await ListMembersAsync(schemas, list.Cascades, cancellationToken);
-        if (list.Cascades && byFound[true].Any())
+        if ((list.Cascades || list.Restricts) && byFound[true].Any())
         {
             HashSet<TableName> dropped = [.. named.Select(NameOf), .. cascaded.Select(entry => entry.Name)];
             cascaded.InsertRange(0, await FindDependentsAsync(dropped, cancellationToken));
+        }
+
+        if (list.Restricts && cascaded.Count > 0)
+        {
+            throw NotEmpty("Other views depend on what the statement would drop. Drop them first, or use CASCADE.");
         }
 
         if (cascaded.Count > MaxCascadedDrops)
@@ -94,8 +99,8 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
     {
         try
         {
-            return await FindViewAsync(name, cancellationToken)
-                ?? (await core.Names.IsTakenAsync(name, cancellationToken) ? new Entry(name, IsView: false, []) : null);
+            bool isView = await core.Names.IsViewAsync(name, cancellationToken);
+            return isView || await core.Names.IsTakenAsync(name, cancellationToken) ? new Entry(name, isView) : null;
         }
         catch (TableException failure) when (failure.Error == TableError.Damaged && !access.May(TableAction.Read, name))
         {
@@ -105,35 +110,17 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
         }
     }
 
-    private async Task<Entry?> FindViewAsync(TableName name, CancellationToken cancellationToken)
-    {
-        try
-        {
-            ViewMetadata? view = await core.Names.FindViewAsync(name, cancellationToken);
-            return view is null ? null : new Entry(name, IsView: true, view.Reads);
-        }
-        catch (TableException failure) when (failure.Error == TableError.Damaged)
-        {
-            // Nobody can query this view, so it depends on nothing, and it must not block other users' statements.
-            return new Entry(name, IsView: true, []);
-        }
-    }
-
     /// <summary>Returns the other views that read any of the names, directly or not, the most distant first.</summary>
     private async Task<List<Entry>> FindDependentsAsync(HashSet<TableName> dropped, CancellationToken cancellationToken)
     {
-        IEnumerable<TableName> others = (await core.Names.ListNamesAsync(null, cancellationToken)).Except(dropped);
-        List<Entry?> views = await StoreCalls.MapAsync(others, name => FindViewAsync(name, cancellationToken));
-        ILookup<TableName, Entry> readers = views.OfType<Entry>()
-            .SelectMany(view => view.Reads, (view, source) => (View: view, Source: source))
-            .ToLookup(pair => pair.Source, pair => pair.View);
+        ViewDependencies views = await ViewDependencies.ReadAsync(core, cancellationToken);
         List<Entry> dependents = [];
         for (Queue<TableName> pending = new(dropped); pending.TryDequeue(out TableName? source);)
         {
-            foreach (Entry reader in readers[source].Where(view => dropped.Add(view.Name)))
+            foreach (TableName reader in (await views.ListReadersAsync(source, cancellationToken)).Where(dropped.Add))
             {
-                dependents.Add(reader);
-                pending.Enqueue(reader.Name);
+                dependents.Add(new Entry(reader, IsView: true));
+                pending.Enqueue(reader);
             }
         }
 
@@ -178,5 +165,5 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
         }
     }
 
-    private sealed record Entry(TableName Name, bool IsView, IReadOnlyList<TableName> Reads);
+    private sealed record Entry(TableName Name, bool IsView);
 }

@@ -47,7 +47,7 @@ internal sealed class TableCreation(TableCore core, QueryPlanner planner)
         {
             Command.Insert insert = new(name, [.. declared.Select(column => column.Name)]) { Query = create.Query };
             long count = await FillAsync(staged, insert, request, cancellationToken); // (2)
-            return await core.Names.NameAsync(id, name, renamedFrom: null, cancellationToken) ? count : Skip(create); // (3)
+            return await core.Names.NameAsync(id, name, cancellationToken) ? count : Skip(create); // (3)
         }
         finally
         {

@@ -137,7 +137,10 @@ public sealed class TableQueries
         List<string> spaces = await _core.Namespaces.ListAsync(access, cancellationToken);
 
         // A namespace may have been dropped between the two listings.
-        return new([.. spaces.Union(relations.Select(relation => relation.Name.Namespace)).Order(StringComparer.Ordinal)], relations);
+        return new([.. spaces.Union(relations.Select(relation => relation.Name.Namespace)).Order(StringComparer.Ordinal)], relations)
+        {
+            Comments = await _core.Namespaces.ReadCommentsAsync(spaces, cancellationToken),
+        };
     }
 
     private static QueryPage ToPage(ResultPiece piece, bool isCached) =>

@@ -29,10 +29,38 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
             throw TableException.Invalid(obstacle);
         }
 
-        byte[] metadata = view.Encode(core.Names.BeginView());
+        ViewEdit edit = core.Names.BeginView();
+        if (create.Replaces)
+        {
+            await KeepCommentsAsync(name, view, edit, request.Access, cancellationToken);
+        }
+
+        byte[] metadata = view.Encode(edit);
         if (!await core.Names.PutViewAsync(name, metadata, create.Replaces, cancellationToken) && !create.IfNotExists)
         {
             throw TableNames.Taken(name);
+        }
+    }
+
+    /// <summary>The replacement must not reveal comments that were hidden from its author.</summary>
+    private async Task KeepCommentsAsync(
+        TableName name, ViewMetadata view, ViewEdit edit, TableAccess access, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await core.Names.FindViewAsync(name, cancellationToken) is { } old
+                && await new ViewVisibility(core, access).MaySeeAsync(old, cancellationToken))
+            {
+                IEnumerable<string> kept = view.Columns.Select(Comments.PropertyOf).Append(Comments.Property);
+                foreach (string property in kept.Where(old.Properties.ContainsKey))
+                {
+                    edit.Properties[property] = old.Properties[property];
+                }
+            }
+        }
+        catch (TableException failure) when (failure.Error is TableError.Damaged or TableError.Invalid)
+        {
+            // Replacing a view that cannot be read is the way to repair it.
         }
     }
 
@@ -63,7 +91,7 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
         if (names.Count != view.Columns.Count || names.Except([""], StringComparer.OrdinalIgnoreCase).Count() < names.Count)
         {
             throw TableException.Invalid(
-                SqlCondition.InvalidObjectDefinition,
+                names.Count < view.Columns.Count ? SqlCondition.NotSupported : SqlCondition.InvalidObjectDefinition,
                 $"The column list must have {view.Columns.Count} different names, one for each selected column.");
         }
 

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Storage;
@@ -16,31 +15,20 @@ internal static class ViewRename
 {
     private const string MarkProperty = "cairn.rename-id";
 
-    /// <returns>False if the old name does not belong to a view.</returns>
-    public static async Task<bool> TryRunAsync(
-        TableCore core, TableName from, TableName to, CancellationToken cancellationToken)
-    {
-        if (await core.Names.FindViewFileAsync(from, cancellationToken) is not { } file)
-        {
-            return false;
-        }
-
-        await RunAsync(core, from, file, to, cancellationToken);
-        return true;
-    }
-
+    /// <summary>The view gets the readers as its <see cref="TableProperties.FormerReaders"/>.</summary>
     public static async Task RunAsync(
-        TableCore core, TableName from, StoredObject file, TableName to, CancellationToken cancellationToken)
+        TableCore core, TableName from, StoredObject file, TableName to, string? readers,
+        CancellationToken cancellationToken)
     {
         // This refuses a damaged view, and a view in a newer format.
         ViewMetadata.Decode(file.Content, from);
         string mark = core.Parts.NewId();
-        byte[] moved = Mark(file.Content, mark);
+        byte[] moved = Mark(file.Content, mark, readers);
         bool isWritten;
         if (await core.Names.FindViewFileAsync(to, cancellationToken) is { } present) // (1)
         {
             isWritten = from != to
-                && IsSameView(present.Content, moved, mark)
+                && IsSameView(present.Content, moved, mark, readers)
                 && await core.Names.TryReplaceViewAsync(to, present, moved, cancellationToken);
         }
         else
@@ -61,11 +49,11 @@ internal static class ViewRename
         }
     }
 
-    private static bool IsSameView(byte[] present, byte[] moved, string mark)
+    private static bool IsSameView(byte[] present, byte[] moved, string mark, string? readers)
     {
         try
         {
-            return Mark(present, mark).AsSpan().SequenceEqual(moved);
+            return Mark(present, mark, readers).AsSpan().SequenceEqual(moved);
         }
         catch (Exception failure) when (JsonText.IsMalformed(failure))
         {
@@ -74,10 +62,6 @@ internal static class ViewRename
         }
     }
 
-    private static byte[] Mark(byte[] metadata, string mark)
-    {
-        JsonNode? root = JsonNode.Parse(metadata);
-        root?["properties"]?[MarkProperty] = mark;
-        return JsonText.Encode(root);
-    }
+    private static byte[] Mark(byte[] metadata, string mark, string? readers) => ViewEdit.SetProperty(
+        ViewEdit.SetProperty(metadata, MarkProperty, mark), TableProperties.FormerReaders, readers);
 }

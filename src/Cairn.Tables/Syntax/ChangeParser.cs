@@ -7,11 +7,31 @@ namespace Cairn.Tables.Syntax;
 internal static class ChangeParser
 {
     private const string Returning = "returning";
+    private const string KeyRemedy = "List only the columns of the primary key.";
 
     // The SELECT of a MERGE repeats the alias for every column in every clause.
     private const int MaxAliasLength = 128;
 
-    public static Command ReadInsert(SqlReader reader)
+    /// <summary>The caller has found that a change follows the clause.</summary>
+    public static Command.Change ReadWith(SqlReader reader)
+    {
+        List<string> words = ["WITH"];
+        while (words[^1] is not ['(', ..] || !reader.IsAt("insert", "update", "delete", "merge"))
+        {
+            words.Add(reader.ReadWord());
+        }
+
+        Command.Change change = reader.ReadWord().ToLowerInvariant() switch
+        {
+            "insert" => ReadInsert(reader),
+            "update" => ReadUpdate(reader),
+            "delete" => ReadDelete(reader),
+            _ => ReadMerge(reader),
+        };
+        return change with { With = string.Join(' ', words) };
+    }
+
+    public static Command.Change ReadInsert(SqlReader reader)
     {
         reader.Usage = "INSERT INTO table [(column, ...)] {VALUES (value, ...), ... | query | DEFAULT VALUES} "
             + "[ON CONFLICT [(key)] {DO NOTHING | DO UPDATE SET column = value, ... [WHERE condition]}] "
@@ -20,7 +40,8 @@ internal static class ChangeParser
         TableName table = reader.ReadTableName();
         string? alias = reader.IsAt("as") ? ReadAlias(reader) : null;
         bool hasColumns = reader.IsAtGroup && !IsAtQuery(reader.Open(reader.Peek()[1..^1]));
-        Command.Insert insert = new(table, hasColumns ? reader.ReadGroup(item => item.ReadColumnName()) : null) { Alias = alias };
+        Command.Insert insert = new(table, hasColumns ? reader.ReadGroup(ReadAssigned) : null) { Alias = alias };
+        RefuseOverriding(reader);
         if (!hasColumns && reader.TryRead("default values"))
         {
             insert = insert with { Columns = [], Rows = [["default"]] };
@@ -28,6 +49,9 @@ internal static class ChangeParser
         else if (reader.TryRead("values"))
         {
             insert = insert with { Rows = reader.ReadList(ReadValues) };
+            reader.Refuse(
+                "INSERT ... VALUES ...", "Put the whole query in parentheses.",
+                "union", "except", "intersect", "order by", "limit", "offset", "fetch");
         }
         else
         {
@@ -36,51 +60,75 @@ internal static class ChangeParser
 
         if (reader.TryRead("on conflict"))
         {
-            List<string>? key = reader.IsAtGroup ? reader.ReadGroup(item => item.ReadColumnName()) : null;
+            List<string>? key = reader.IsAtGroup ? reader.ReadGroup(ReadConflictColumn) : null;
+            reader.Refuse("ON CONFLICT ...", KeyRemedy, "on constraint", "where");
             insert = insert with { ConflictColumns = key, OnConflict = ReadOnConflict(reader) };
         }
 
         return insert with { Returning = ReadReturning(reader) };
     }
 
-    public static Command ReadUpdate(SqlReader reader)
+    public static Command.Change ReadUpdate(SqlReader reader)
     {
-        reader.Usage = "UPDATE table SET column = value, ... [WHERE condition] [RETURNING value, ...]";
-        TableName table = reader.ReadTableName();
+        reader.Usage = "UPDATE table SET column = value, ... [FROM tables] [WHERE condition] [RETURNING value, ...]";
+        TableName table = ReadTarget(reader);
         string? alias = ReadAlias(reader, "set");
         (string[] columns, string[] values) = ReadAssignments(reader);
-        return new Command.Update(
-            table, columns, values, ReadWhere(reader)) { Alias = alias, Returning = ReadReturning(reader) };
+        string? sources = SourceParser.ReadList(reader, "from");
+        Command.Update update = new(table, columns, values, ReadWhere(reader));
+        return update with { Alias = alias, Sources = sources, Returning = ReadReturning(reader) };
     }
 
-    public static Command ReadDelete(SqlReader reader)
+    public static Command.Change ReadDelete(SqlReader reader)
     {
-        reader.Usage = "DELETE FROM table [WHERE condition] [RETURNING value, ...]";
+        reader.Usage = "DELETE FROM table [USING tables] [WHERE condition] [RETURNING value, ...]";
         reader.Expect("from");
-        TableName table = reader.ReadTableName();
+        TableName table = ReadTarget(reader);
         string? alias = ReadAlias(reader, "where", "using", Returning);
-        return new Command.Delete(table, ReadWhere(reader)) { Alias = alias, Returning = ReadReturning(reader) };
+        string? sources = SourceParser.ReadList(reader, "using");
+        Command.Delete delete = new(table, ReadWhere(reader));
+        return delete with { Alias = alias, Sources = sources, Returning = ReadReturning(reader) };
     }
 
     public static Command ReadTruncate(SqlReader reader)
     {
         reader.Usage = "TRUNCATE [TABLE] table [{RESTART | CONTINUE} IDENTITY] [CASCADE | RESTRICT]";
         reader.TryRead("table");
-        TableName table = reader.ReadTableName();
+        if (reader.ReadList(ReadTarget) is not [var table])
+        {
+            throw Refusals.Of("TRUNCATE of several tables", "Use one statement for each.");
+        }
 
-        // These options concern sequences and foreign keys, which no table has.
-        _ = reader.TryRead("restart identity") || reader.TryRead("continue identity");
-        CompoundParser.ReadCascade(reader);
-        return new Command.Delete(table, null);
+        bool restarts = !reader.TryRead("continue identity") && reader.TryRead("restart identity");
+
+        // These options concern foreign keys, which no table has.
+        _ = reader.TryRead("cascade") || reader.TryRead("restrict");
+        return new Command.Delete(table, null) { RestartsSerials = restarts };
     }
 
-    public static Command ReadMerge(SqlReader reader)
+    /// <summary>Reads a table's name. ONLY and * make no difference, because no table inherits from another.</summary>
+    public static TableName ReadTarget(SqlReader reader)
+    {
+        // Unlike in PostgreSQL, a table can be called "only".
+        bool isName = reader.Peek(1).ToLowerInvariant()
+            is "" or "." or "as" or "set" or "where" or "using" or Returning or "add" or "alter" or "drop" or "rename";
+        if (!isName && reader.TryRead("only") && reader.IsAtGroup)
+        {
+            throw Refusals.Of("ONLY with parentheses", "Write only the name of the table.");
+        }
+
+        TableName table = reader.ReadTableName();
+        reader.TryRead("*");
+        return table;
+    }
+
+    public static Command.Change ReadMerge(SqlReader reader)
     {
         reader.Usage = "MERGE INTO table USING {table | 's3://...' alias | (query) alias} ON condition, followed by clauses of the form "
             + "WHEN [NOT] MATCHED [BY SOURCE] [AND condition] THEN "
             + "{UPDATE SET column = value, ... | DELETE | INSERT [(column, ...)] VALUES (value, ...) | DO NOTHING}";
         reader.Expect("into");
-        TableName table = reader.ReadTableName();
+        TableName table = ReadTarget(reader);
         string? alias = ReadAlias(reader, "using");
         reader.Expect("using");
         string source = reader.ReadUntil("on"), sourceAlias = ReadSourceAlias(reader.Open(source));
@@ -90,6 +138,7 @@ internal static class ChangeParser
         do
         {
             clauses.Add(ReadClause(reader));
+            reader.Refuse("MERGE ...", "Use INSERT with ON CONFLICT, or a separate query.", Returning);
         }
         while (!reader.IsAtEnd);
 
@@ -123,7 +172,9 @@ internal static class ChangeParser
         if (match == MergeMatch.NotMatchedByTarget)
         {
             reader.Expect("insert");
-            List<string>? listed = reader.IsAtGroup ? reader.ReadGroup(item => item.ReadColumnName()) : null;
+            List<string>? listed = reader.IsAtGroup ? reader.ReadGroup(ReadAssigned) : null;
+            RefuseOverriding(reader);
+            reader.Refuse("MERGE ... INSERT", "Use INSERT (column) VALUES (DEFAULT).", "default values");
             reader.Expect("values");
             return clause with { Action = ChangeKind.Insert, Columns = listed, Values = ReadValues(reader) };
         }
@@ -150,33 +201,43 @@ internal static class ChangeParser
         return new MergeClause(MergeMatch.Matched, ReadWhere(reader), ChangeKind.Update) { Columns = columns, Values = values };
     }
 
-    /// <summary>Reads a table, an address, a table function or a subquery, and returns the name that its rows have.</summary>
     private static string ReadSourceAlias(SqlReader source)
     {
-        string? name = null;
-        if (source.Peek() is ['\'', ..])
-        {
-            source.ReadWord();
-        }
-        else if (!source.IsAtGroup)
-        {
-            name = source.ReadName();
-            name = source.TryRead(".") ? source.ReadName() : name;
-        }
-
-        SkipGroup();
-        name = source.TryRead("as") || source.IsAtName ? source.ReadName() : name;
-        SkipGroup();
+        string? name = SourceParser.ReadAlias(source);
+        source.Refuse(
+            "MERGE ... USING ...", "Use a subquery as the source.",
+            "join", "inner join", "left", "right", "full", "cross join", "natural", "tablesample");
         source.ExpectEnd();
-        return name ?? throw source.Unexpected();
+        return name ?? throw Refusals.Of("A source of MERGE without an alias", "Add AS and a name.");
+    }
 
-        void SkipGroup()
+    private static void RefuseOverriding(SqlReader reader) => reader.Refuse(
+        "INSERT ...", "Omit it, and list only the columns whose values you supply.",
+        "overriding system value", "overriding user value");
+
+    private static string ReadConflictColumn(SqlReader reader)
+    {
+        if (reader.IsAtGroup || reader.Peek(1) is not ("" or ","))
         {
-            if (source.IsAtGroup)
-            {
-                source.ReadWord();
-            }
+            throw Refusals.Of("ON CONFLICT with an expression, a collation or an operator class", KeyRemedy);
         }
+
+        return reader.ReadColumnName();
+    }
+
+    private static string ReadAssigned(SqlReader reader)
+    {
+        if (reader.IsAtGroup)
+        {
+            throw Refusals.Of("SET with a list of columns in parentheses", "Write column = value for each.");
+        }
+
+        if (reader.Peek(1) is ['[', ..])
+        {
+            throw Refusals.Of("An assignment to a subscript", "Assign the whole value.");
+        }
+
+        return reader.ReadColumnName();
     }
 
     private static (string[] Columns, string[] Values) ReadAssignments(SqlReader reader)
@@ -184,16 +245,20 @@ internal static class ChangeParser
         reader.Expect("set");
         List<(string Column, string Value)> assignments = reader.ReadList(item =>
         {
-            string column = item.ReadColumnName();
+            string column = ReadAssigned(item);
             item.Expect("=");
-            return (column, item.ReadUntil(",", "where", "when", Returning));
+            return (column, item.ReadUntil(",", "from", "where", "when", Returning));
         });
         return ([.. assignments.Select(pair => pair.Column)], [.. assignments.Select(pair => pair.Value)]);
     }
 
     private static List<string> ReadValues(SqlReader reader) => reader.ReadGroup(item => item.ReadUntil(","));
 
-    private static string? ReadWhere(SqlReader reader) => reader.TryRead("where") ? reader.ReadUntil(Returning) : null;
+    private static string? ReadWhere(SqlReader reader)
+    {
+        reader.Refuse("", "Select the row by its key.", "where current of");
+        return reader.TryRead("where") ? reader.ReadUntil(Returning) : null;
+    }
 
     private static string? ReadReturning(SqlReader reader) => reader.TryRead(Returning) ? reader.ReadUntil() : null;
 

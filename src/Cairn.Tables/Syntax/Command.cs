@@ -12,6 +12,12 @@ internal abstract record Command
         /// <summary>The alias as it was written, including any quotes.</summary>
         public string? Alias { get; init; }
 
+        /// <summary>The clause that precedes the statement, including the word WITH, if any.</summary>
+        public string? With { get; init; }
+
+        /// <summary>The tables and joins after the FROM of an UPDATE or the USING of a DELETE, if any.</summary>
+        public string? Sources { get; init; }
+
         /// <summary>The list of values after RETURNING, if any.</summary>
         public string? Returning { get; init; }
     }
@@ -34,7 +40,11 @@ internal abstract record Command
     public sealed record Update(TableName Table, IReadOnlyList<string> Columns, IReadOnlyList<string> Values, string? Condition)
         : Change(Table);
 
-    public sealed record Delete(TableName Table, string? Condition) : Change(Table);
+    public sealed record Delete(TableName Table, string? Condition) : Change(Table)
+    {
+        /// <summary>The statement is a TRUNCATE with RESTART IDENTITY.</summary>
+        public bool RestartsSerials { get; init; }
+    }
 
     /// <summary>Source is a query, to whose rows the expressions refer as SourceAlias.</summary>
     public sealed record Merge(TableName Table, string Source, string SourceAlias, string Condition, IReadOnlyList<MergeClause> Clauses)

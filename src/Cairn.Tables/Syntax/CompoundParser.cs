@@ -13,6 +13,7 @@ internal static class CompoundParser
     /// <param name="readChange">Reads what follows the name.</param>
     public static Command ReadAlter(SqlReader reader, Func<SqlReader, TableName, Command> readChange)
     {
+        reader.Refuse("ALTER", "Move each table with ALTER TABLE ... SET SCHEMA.", "schema", "table all in tablespace");
         bool isOfView = reader.TryRead("view");
         if (isOfView)
         {
@@ -24,13 +25,17 @@ internal static class CompoundParser
         }
 
         bool ifExists = reader.TryRead("if exists");
-        TableName name = reader.ReadTableName();
+        TableName name = ChangeParser.ReadTarget(reader);
         if (isOfView && !reader.IsAt("rename to", "set schema"))
         {
+            reader.Refuse(
+                "ALTER VIEW ...", "Use CREATE OR REPLACE VIEW.",
+                "alter column", "alter", "owner to", "rename column", "rename", "reset", "set");
             throw reader.Unexpected();
         }
 
         Command alter = readChange(reader, name);
+        UnsupportedClauses.RefuseActionEnding(reader);
         if (isOfView)
         {
             alter = new CompoundCommand.AlterView((Command.RenameTable)alter);
@@ -49,10 +54,10 @@ internal static class CompoundParser
                 $"A DROP can have at most {MaxNames} names. Split it into several statements.");
         }
 
-        bool cascades = ReadCascade(reader);
-        return drops is [var only] && !cascades ? only : new CompoundCommand.DropList(drops, cascades);
+        bool restricts = reader.TryRead("restrict");
+        bool cascades = !restricts && reader.TryRead("cascade");
+        return drops is [var only] && !cascades && !restricts
+            ? only
+            : new CompoundCommand.DropList(drops, cascades) { Restricts = restricts };
     }
-
-    /// <summary>Reads CASCADE or RESTRICT, if one of them follows.</summary>
-    public static bool ReadCascade(SqlReader reader) => !reader.TryRead("restrict") && reader.TryRead("cascade");
 }

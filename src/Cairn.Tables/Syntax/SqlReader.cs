@@ -111,9 +111,9 @@ public sealed class SqlReader
         int first = _next;
         for (int openCases = 0; !IsAtEnd; _next++)
         {
-            if (At(-1).Word is "." or "as")
+            if (At(-1).Word is "." or "as" || (At(-1).Word == "distinct" && IsAt("from")))
             {
-                // In these places, a keyword is an ordinary name.
+                // In these places, a keyword is an ordinary name or a part of an operator.
                 continue;
             }
 

@@ -14,13 +14,29 @@ public static class StatementParser
     /// </summary>
     public static string KindOf(ParsedSql sql) => sql.Nodes.Take(4).Select(node => node.Word).ToArray() switch
     {
-        [("insert" or "update" or "delete" or "merge" or "copy") and var verb, ..] => verb,
+        [("insert" or "update" or "delete" or "merge" or "copy" or "comment") and var verb, ..] => verb,
+        ["with", ..] => FindChange(sql.Nodes) ?? QueryKind,
         ["create", "or", "replace", "view"] => "create view",
         ["create", "index", ..] => "create index",
         [("create" or "alter" or "drop") and var verb, ("view" or "schema") and var noun, ..] => $"{verb} {noun}",
         [("create" or "alter" or "drop" or "truncate") and var verb, ..] => $"{verb} table",
         _ => QueryKind,
     };
+
+    /// <summary>Returns the verb of a change of rows, also after WITH, or null for any other statement.</summary>
+    internal static string? FindChange(List<SqlNode> nodes)
+    {
+        SqlNode verb = SqlNode.At(nodes, 0);
+        if (verb.Word == "with")
+        {
+            // Within the clause, only these words can follow a pair of parentheses.
+            verb = nodes.Skip(1)
+                .Where((node, before) => nodes[before].Text == "(" && node.Word is not ("," or "as" or "using"))
+                .FirstOrDefault(SqlNode.None);
+        }
+
+        return verb.Word is "insert" or "update" or "delete" or "merge" ? verb.Word : null;
+    }
 
     /// <summary>Returns null for a query.</summary>
     internal static Command? Parse(ParsedSql sql)
@@ -31,6 +47,7 @@ public static class StatementParser
                 $"A statement must have 1 to {TableLimits.StatementLength} characters. Example: SELECT * FROM events.");
         }
 
+        UnsupportedStatements.Check(sql);
         if (KindOf(sql) == QueryKind)
         {
             return null;
@@ -44,6 +61,8 @@ public static class StatementParser
             "delete" => ChangeParser.ReadDelete(reader),
             "truncate" => ChangeParser.ReadTruncate(reader),
             "merge" => ChangeParser.ReadMerge(reader),
+            "with" => ChangeParser.ReadWith(reader),
+            "comment" => CommentParser.Read(reader),
             "copy" => ExportParser.Read(reader),
             "create" => DefinitionParser.ReadCreate(reader),
             "alter" => DefinitionParser.ReadAlter(reader),

@@ -23,7 +23,8 @@ internal sealed record TemporaryDefinition(string Sql, OnCommit OnCommit)
             Usage = "CREATE TEMPORARY TABLE name [(column type, ...)] "
                 + "[ON COMMIT {PRESERVE ROWS | DELETE ROWS | DROP}] [AS query]",
         };
-        reader.ReadUntil("table", "view");
+        reader.ReadUntil("table", "view", "recursive", "sequence");
+        reader.Refuse("CREATE TEMPORARY", "Use a temporary table.", "view", "recursive view", "sequence");
         reader.Expect("table");
         string condition = reader.TryRead("if not exists") ? "IF NOT EXISTS " : "";
         string name = ReadName(reader);

@@ -30,7 +30,7 @@ public sealed class ChangeTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("update guarded set n = 'text'")]
     [InlineData("update guarded set nothing = 1")]
     [InlineData("delete from guarded where true) union all (select 1")]
-    [InlineData("delete from guarded using guarded g")]
+    [InlineData("delete from guarded using guarded g union all select 0, 0 from guarded h")]
     [InlineData("delete from guarded wher n = 2")]
     [InlineData("delete from guarded; select 1")]
     [InlineData("delete from guarded where id in (from read_text('input.json'))")]

@@ -110,6 +110,10 @@ public sealed class TableFuzzTests
     [InlineData("create table if not exists t (id int, n decimal(9, 2) not null, primary key (id)) with (sort_by = 'n')")]
     [InlineData("create or replace view \"v\" (a) as select 1")]
     [InlineData("alter table t add column a int, rename b to c, alter d set data type bigint")]
+    [InlineData("with recursive c (a) as (select 1), d as materialized (from c) delete from only t using d")]
+    [InlineData("update t set a = b is distinct from c from lateral (from u) x (a) join v using (a), f(1) where true")]
+    [InlineData("comment on column a.t.\"n\" is e'a\\n'")]
+    [InlineData("explain (select 1)")]
     [InlineData("show columns from a.\"t\";")]
     public void A_damaged_statement_is_invalid_or_is_parsed_as_its_kind(string sql) => Mutations.Run(
         Encoding.UTF8.GetBytes(sql),
@@ -117,6 +121,11 @@ public sealed class TableFuzzTests
         {
             string text = Encoding.UTF8.GetString(bytes);
             Assert.Equal(StatementParser.KindOf(text) == StatementParser.QueryKind, StatementParser.Parse(text) is null);
+            if (StatementParser.Parse(text) is Command.Change { Sources: { } sources })
+            {
+                Assert.NotEmpty(SourceParser.ListAliases(sources, out _));
+            }
+
             Assert.StartsWith("SELECT ", ShowStatement.Parse(text)?.Query ?? "SELECT ");
         },
         Is(TableError.Invalid),

@@ -33,6 +33,7 @@ internal sealed class CatalogSnapshot
     public CatalogSnapshot(CatalogListing listing, IReadOnlyList<string> path)
     {
         Path = path;
+        NamespaceComments = listing.Comments;
         Namespaces = listing.Namespaces.Union(listing.Relations.Select(relation => relation.Name.Namespace))
             .Union([TableName.DefaultNamespace, .. path])
             .ToDictionary(name => name, name => AssignOid($"{name}."));
@@ -55,6 +56,8 @@ internal sealed class CatalogSnapshot
     public IReadOnlyList<string> Path { get; }
 
     public IReadOnlyDictionary<string, int> Namespaces { get; }
+
+    public IReadOnlyDictionary<string, string> NamespaceComments { get; }
 
     public IReadOnlyList<(int Oid, Relation Relation)> Relations { get; }
 

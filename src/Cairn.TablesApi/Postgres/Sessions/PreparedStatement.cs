@@ -31,6 +31,7 @@ internal sealed class PreparedStatement
 
     private PreparedStatement(ParsedSql sql, IReadOnlyList<int> declaredOids, PreparedStatement? outer)
     {
+        UnsupportedStatements.Check(sql);
         List<SqlNode> nodes = sql.Nodes;
         (string text, declaredOids) = DriverTypeQueries.Find(nodes) ?? (sql.Text, [.. declaredOids]);
         Command = outer is null ? CursorParser.Parse(sql) ?? (PortCommand?)CopyParser.Parse(sql) : null;

@@ -102,7 +102,7 @@ internal static class SessionCommands
                 // Connection pools send these. A session never has such objects.
                 return words[0].ToUpperInvariant();
             default:
-                throw Unsupported(words[0]);
+                throw Unsupported(words);
         }
     }
 
@@ -117,7 +117,7 @@ internal static class SessionCommands
                 SetModes(modes, "default_", session);
                 break;
             default:
-                throw Unsupported("set");
+                throw Unsupported(["set", .. words]);
         }
     }
 
@@ -133,6 +133,9 @@ internal static class SessionCommands
                 ["isolation", "level", "read", "committed" or "uncommitted", ..]
                     or ["isolation", "level", "repeatable", "read", ..]
                     => (4, "transaction_isolation", $"{modes[2]} {modes[3]}"),
+                ["isolation", "level", "serializable", ..] => throw new SqlStateException(
+                    SqlState.NotSupported, "ISOLATION LEVEL SERIALIZABLE is not supported. Use REPEATABLE READ."),
+                ["snapshot", ..] => throw Unsupported(["set", "transaction", "snapshot"]),
                 ["not", "deferrable", ..] => (2, null, null),
                 ["," or "deferrable", ..] => (1, null, null),
                 _ => throw new SqlStateException(
@@ -158,6 +161,10 @@ internal static class SessionCommands
             : node.Word),
     ];
 
-    private static SqlStateException Unsupported(string command) =>
-        new(SqlState.NotSupported, $"Cairn does not support this form of {command.ToUpperInvariant()}.");
+    private static SqlStateException Unsupported(string[] words)
+    {
+        // The longest such statement without a name is COMMIT AND NO CHAIN.
+        string start = string.Join(' ', words.Take(4)).ToUpperInvariant();
+        return new(SqlState.NotSupported, $"{start} is not supported. Omit the statement or its options.");
+    }
 }

@@ -178,9 +178,11 @@ internal sealed class SessionSettings
     /// </summary>
     private static bool IsOfTransaction(string name) => name is "transaction_isolation" or "transaction_read_only";
 
+    /// <summary>A name without a period may be one of PostgreSQL's many other parameters.</summary>
     private static SettingRule FindRule(string name) => SettingRule.Find(name)
         ?? throw new SqlStateException(
-            SqlState.UndefinedObject, $"Cairn has no parameter {name}. SHOW ALL lists the parameters.");
+            name.Contains('.') ? SqlState.UndefinedObject : SqlState.NotSupported,
+            $"Cairn has no parameter {name}. SHOW ALL lists the parameters.");
 
     private void Store(SettingRule rule, string value, bool isLocal)
     {
