@@ -40,6 +40,9 @@ public sealed record ImportOptions
     /// <summary>The same for the columns that the table has.</summary>
     internal IReadOnlyDictionary<string, string> TableTypes { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The table has only its declared columns, so no name of a column has a special meaning.</summary>
+    internal bool IsExact { get; private init; }
+
     /// <param name="find">Gives the text of an option, or null.</param>
     public static ImportOptions Parse(Func<string, string?> find)
     {
@@ -73,6 +76,18 @@ public sealed record ImportOptions
         };
     }
 
+    internal ImportOptions ForExactTable()
+    {
+        if (IdColumn is not ("id" or "none") || TimestampColumn is not ("timestamp" or "none"))
+        {
+            throw TableException.Invalid("The options id_column and timestamp_column do not apply to an exact table. "
+                + "Give the file's columns the names of the table's columns.");
+        }
+
+        // No cleaned name is empty.
+        return this with { IsExact = true, IdColumn = "", TimestampColumn = "" };
+    }
+
     /// <summary>Refuses a file that lacks a column which the user has named.</summary>
     internal void RequireColumns(IReadOnlyCollection<string> present)
     {
@@ -83,7 +98,8 @@ public sealed record ImportOptions
     }
 
     internal string? FindMissingColumn(IEnumerable<string> present) =>
-        new[] { IdColumn, TimestampColumn }.Except(["id", "timestamp", "none"]).Concat(Types.Keys).Except(present).FirstOrDefault();
+        new[] { IdColumn, TimestampColumn }.Except(["id", "timestamp", "none", ""])
+            .Concat(Types.Keys).Except(present).FirstOrDefault();
 
     internal string? FindType(string column) => Types.GetValueOrDefault(column) ?? TableTypes.GetValueOrDefault(column);
 

@@ -34,7 +34,9 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
         string table, FileStream file, Stream? rest, ImportOptions options, CancellationToken cancellationToken)
     {
         List<string> notes = [];
-        KeyValuePair<string, string>[] known = await ReadTypesAsync(table, cancellationToken);
+        TableDescription? target = await FindAsync(table, cancellationToken);
+        KeyValuePair<string, string>[] known = ListTypes(target);
+        options = target is { IsExact: true } ? options.ForExactTable() : options;
         options = options with { TableTypes = known.ToDictionary() };
         LoadReceipt receipt;
         if (await FindParquetAsync(file, cancellationToken) is { } parquet)
@@ -49,7 +51,8 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
             receipt = await LoadRowsAsync(table, rows, cancellationToken);
         }
 
-        string[] added = [.. (await ReadTypesAsync(table, cancellationToken)).Except(known).Select(type => $"{type.Key} {type.Value}")];
+        string[] added = [.. ListTypes(await FindAsync(table, cancellationToken))
+            .Except(known).Select(type => $"{type.Key} {type.Value}")];
         notes.InsertRange(0, added.Length > 0 ? [$"New columns: {string.Join(", ", added)}."] : []);
         return Report(receipt, notes);
     }
@@ -132,9 +135,12 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
     private Task<LoadReceipt> LoadRowsAsync(string table, ImportedRows imported, CancellationToken cancellationToken) =>
         imported.PassToAsync(rows => tables.Loads.LoadAsync(table, imported.Columns, rows, cancellationToken), cancellationToken);
 
-    private async Task<KeyValuePair<string, string>[]> ReadTypesAsync(string table, CancellationToken cancellationToken) =>
-        [.. ((await FindAsync(table, cancellationToken))?.Columns ?? [])
-            .Where(column => !FixedColumns.IsReserved(column.Name) && ColumnTypes.Find(column.Type) is not null)
+    /// <summary>For an exact table, times of day and lists are read as text, which the table converts.</summary>
+    private static KeyValuePair<string, string>[] ListTypes(TableDescription? table) =>
+        [.. (table?.Columns ?? [])
+            .Where(column =>
+                table!.IsExact || (!FixedColumns.IsReserved(column.Name) && ColumnTypes.Find(column.Type) is not null))
+            .Select(column => ColumnTypes.Find(column.Type) is null ? column with { Type = "string" } : column)
             .OrderBy(column => ColumnName.Clean(column.Name) != column.Name)
             .Select(column => KeyValuePair.Create(ColumnName.Clean(column.Name), column.Type)).DistinctBy(pair => pair.Key)];
 

@@ -60,7 +60,10 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
             TableTypes = Declared.DistinctBy(column => column.Name)
                 .ToDictionary(column => column.Name, column => column.Type),
         };
-        return JsonRows.Read(lines.Content, typed, notes, mayBeWrapped: false) with { Columns = Declared };
+        Func<string, bool> isText =
+            file.Columns.Where(column => column.Type == "VARCHAR").Select(column => column.Name).ToHashSet().Contains;
+        ImportedRows read = JsonRows.Read(lines.Content, typed, notes, mayBeWrapped: false);
+        return new(Declared, read.Rows.Select(item => (item.Line, item.Row with { IsText = isText })));
     }
 
     /// <summary>Lists, structures and whatever else has no counterpart become text.</summary>

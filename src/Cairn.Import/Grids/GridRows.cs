@@ -44,7 +44,9 @@ internal static class GridRows
         ColumnSurvey[] columns = [.. layout.Columns.Select(column =>
         {
             string cleaned = ColumnName.Clean(column.Title);
-            string name = own.Remove(cleaned) && taken.Add(cleaned) ? cleaned : ColumnName.Claim(cleaned, taken);
+            string name = (options.IsExact || own.Remove(cleaned)) && taken.Add(cleaned)
+                ? cleaned
+                : ColumnName.Claim(cleaned, taken);
             notes.AddRange(name == cleaned ? [] : [$"The column {Problem.Show(column.Title)} was renamed to {name}: "
                 + "the original name is already in use."]);
             string? type = name == options.IdColumn ? "string" : name == options.TimestampColumn ? "timestamptz" : null;
@@ -62,7 +64,7 @@ internal static class GridRows
         using Utf8JsonWriter json = new(payload, JsonText.Writing);
         foreach (GridRow row in layout.ReadRows())
         {
-            RowInput input = default;
+            RowInput input = new() { IsText = static _ => true };
             payload.ResetWrittenCount();
             json.Reset();
             json.WriteStartObject();
@@ -82,8 +84,9 @@ internal static class GridRows
                     json.WritePropertyName(column.Name);
                     json.WriteRawValue(value, skipInputValidation: true);
                 }
-                else if (value is not null)
+                else if (value is not null || options.IsExact)
                 {
+                    // As in COPY, an empty cell is null, and only a missing column gets its default.
                     json.WriteString(column.Name, value);
                 }
             }

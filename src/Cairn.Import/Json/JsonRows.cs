@@ -92,8 +92,15 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
     private async IAsyncEnumerable<(long Line, RowInput Row)> ReadRowsAsync(
         JsonObjects objects, bool mayBeWrapped, long linesBefore, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        if (options is { IsExact: true, TimeZone: not null })
+        {
+            throw TableException.Invalid("For an exact table, the option time_zone applies only to CSV and Excel. "
+                + "Omit it, and give each time an offset.");
+        }
+
         (long Line, ReadOnlyMemory<byte> Json)? next = await objects.ReadAsync(cancellationToken);
-        if (mayBeWrapped && objects.IsTopLevel && next is var (line, whole) && FindList(whole.Span) is var (name, place))
+        if (mayBeWrapped && objects.IsTopLevel && next is var (line, whole) && FindList(whole.Span) is var (name, place)
+            && !(options.IsExact && options.TableTypes.ContainsKey(ColumnName.Clean(name))))
         {
             byte[] first = whole.ToArray();
             next = await objects.ReadAsync(cancellationToken);
@@ -175,7 +182,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
             string name = Clean(member.DecodeKey(json));
             last = (member.KeyIn(json).ToArray(), name == options.IdColumn ? Role.Id
                 : name == options.TimestampColumn ? Role.Timestamp
-                : name == "payload" ? Role.Payload
+                : name == "payload" && !(options.IsExact && options.TableTypes.ContainsKey(name)) ? Role.Payload
                 : Role.Column);
         }
 

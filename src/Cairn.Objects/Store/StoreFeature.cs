@@ -43,4 +43,7 @@ public enum StoreFeature
 
     /// <summary>Storage classes and KMS key IDs that are labels, and lifecycle transitions.</summary>
     Labels = PostgresTables,
+
+    /// <summary>The defaults, the log and the retention of exact tables.</summary>
+    FullExactTables = ProtocolRange.WithRecovery,
 }

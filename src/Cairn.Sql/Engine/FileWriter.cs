@@ -58,10 +58,12 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             : await WriteScanAsync(job.Rows, files, isReadAgain: replaced.Files.Count > 0, cancellationToken);
         if (replaced.Files.Count > 0)
         {
+            string key = SqlText.Key(replaced.Columns);
             await MakeTableAsync(
                 Hits,
                 $"SELECT {ScanSql.File}, {ScanSql.Position} "
-                + $"FROM ({ScanSql.Select(replaced, ids, null, hasPositions: true)}) WHERE id IN (SELECT id FROM {written})",
+                + $"FROM ({ScanSql.Select(replaced, ids, null, hasPositions: true)}) "
+                + $"SEMI JOIN (SELECT {key} FROM {written}) USING ({key})",
                 cancellationToken);
             await WriteDeletesAsync(replaced.Files, cancellationToken);
         }

@@ -114,7 +114,8 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     {
         TableScan replaced = job.Rows with { Files = job.Replaced, Log = [], HasUniqueIds = false };
         using FileLease files = await _cache.LeaseAsync([job.Rows], null, cancellationToken);
-        using FileLease ids = await _cache.LeaseAsync([replaced], [FixedColumns.Id.Name], cancellationToken);
+        string[] key = [.. KeyColumns.Of(replaced.Columns).Select(column => ColumnName.Fold(column.Name))];
+        using FileLease ids = await _cache.LeaseAsync([replaced], key, cancellationToken);
         IReadOnlyList<DataFile> written = await _writers.RunAsync(
             WriteTimeout,
             (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).WriteAsync(job, files, replaced, ids, stop),

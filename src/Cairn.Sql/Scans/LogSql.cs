@@ -61,9 +61,14 @@ internal static class LogSql
 
     private static string Select(string path, TableScan scan, string[] numbers)
     {
+        IEnumerable<Column> written = scan.Log is [{ HasFieldIds: true }, ..]
+            ? scan.Columns.Select(column => column with { Name = $"{column.Id}" })
+            : scan.Columns;
+        IEnumerable<string> names = scan.Columns.Select(column => SqlText.Name(column.Name)).Concat(numbers);
         (string Name, string Read, string Value)[] columns =
-            [.. scan.Columns.Select(Convert), .. numbers.Select(name => (name, "BIGINT", name))];
-        return $"SELECT {SqlText.List(columns.Select(column => $"{column.Value} AS {column.Name}"))} FROM read_json({SqlText.Text(path)}, "
+            [.. written.Select(Convert), .. numbers.Select(name => (name, "BIGINT", name))];
+        return $"SELECT {SqlText.List(columns.Zip(names, (column, name) => $"{column.Value} AS {name}"))} "
+            + $"FROM read_json({SqlText.Text(path)}, "
             + "format = 'newline_delimited', records = true, auto_detect = false, hive_partitioning = false, "
             + $"columns = {{{SqlText.List(columns.Select(column => $"{column.Name}: '{column.Read}'"))}}})";
     }

@@ -38,15 +38,16 @@ internal static class ScanSql
                 + $"{(rows.Item.Span is null ? run : -++run)} {FindConstants(rows.Item, columns, files)} {rows.Item.EqualityFields.Count} "
                 + SqlText.List(rows.Item.OnlyColumns ?? []))
             .Select(group => $"SELECT {shown} FROM {PaddedGroup([.. group], columns, files, hasPositions)}")];
+        string key = scan.HasUniqueIds ? SqlText.Key(scan.Columns) : "";
         if (log is not null && scan.HasUniqueIds && parts.Count > 0)
         {
-            parts = [$"SELECT * FROM ({string.Join(" UNION ALL ", parts)}) ANTI JOIN (SELECT id FROM {log}) USING (id)"];
+            parts = [$"SELECT * FROM ({string.Join(" UNION ALL ", parts)}) ANTI JOIN (SELECT {key} FROM {log}) USING ({key})"];
         }
 
         if (log is not null)
         {
             parts.Add($"SELECT {names} FROM {log}" + (scan.HasUniqueIds
-                ? $" QUALIFY row_number() OVER (PARTITION BY id ORDER BY {LogSql.Written} DESC, {LogSql.Line} DESC) = 1"
+                ? $" QUALIFY row_number() OVER (PARTITION BY {key} ORDER BY {LogSql.Written} DESC, {LogSql.Line} DESC) = 1"
                 : ""));
         }
 

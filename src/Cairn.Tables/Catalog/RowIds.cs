@@ -6,7 +6,7 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Catalog;
 
-/// <summary>Checks the ids that rows come with, and makes the others. All ids that it makes sort by time.</summary>
+/// <summary>Checks the ids that rows come with, and makes the others. The ids of Take sort by time.</summary>
 internal sealed class RowIds(TableEnvironment parts)
 {
     private const int SequenceBits = 12;
@@ -31,6 +31,16 @@ internal sealed class RowIds(TableEnvironment parts)
         {
             return $"The ID pattern must be a valid regular expression without backreferences: {failure.Message}";
         }
+    }
+
+    /// <summary>Returns a UUID of version 4, which reveals no time.</summary>
+    public Guid NewRandom()
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        parts.Entropy.Fill(bytes);
+        bytes[6] = (byte)((bytes[6] & 0x0F) | 0x40);
+        bytes[8] = (byte)((bytes[8] & 0x3F) | 0x80);
+        return new Guid(bytes, bigEndian: true);
     }
 
     /// <exception cref="TableException">Invalid.</exception>

@@ -40,16 +40,6 @@ internal static class SettingRules
         }
     }
 
-    public static void CheckRetention(TableSettings settings, IEnumerable<Column> columns)
-    {
-        if (settings.RetentionDays != 0 && !FixedColumns.AreIn(columns))
-        {
-            throw TableException.NotSupported(
-                "retention_days needs the built-in column timestamp, which an exact table does not have. Use DELETE "
-                + "to remove old rows.");
-        }
-    }
-
     /// <summary>The setting holds cleaned names, which may differ from those of the columns.</summary>
     public static string[] FindSortColumns(TableSettings settings, IReadOnlyList<Column> columns) =>
     [

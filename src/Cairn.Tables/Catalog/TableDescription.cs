@@ -16,4 +16,8 @@ public sealed record TableDescription(
     DateTimeOffset Created,
     TableStatistics Statistics,
     IReadOnlyList<SnapshotDescription> Snapshots,
-    string MetadataLocation);
+    string MetadataLocation)
+{
+    /// <summary>The table has only its declared columns.</summary>
+    public bool IsExact { get; init; }
+}

@@ -43,6 +43,9 @@ internal sealed class TableOutline
     /// <summary>The table was created with PostgreSQL's semantics, and has only its declared columns.</summary>
     public bool IsExact => IsManaged && !Shape.HasFixedColumns;
 
+    public bool HasIds =>
+        !IsExact || Shape.IdColumn is { Type: "string" or "int" or "long" or "uuid", Rules.Type: not ColumnRules.Json };
+
     /// <summary>An estimate of its memory.</summary>
     public long SizeBytes => BaseBytes + ((long)ItemBytes * (ColumnCount + Folded.Count));
 
@@ -52,18 +55,16 @@ internal sealed class TableOutline
         ? this
         : throw TableException.Invalid($"The table {Name} is read-only in Cairn. Change it with the engine that created it.");
 
-    /// <summary>
-    /// The row API and imports give every row an id and a timestamp, for which an exact table has no columns.
-    /// </summary>
-    public TableOutline RequireRowApi()
+    /// <summary>Returns the name of the column by which the row API addresses a row.</summary>
+    public string RequireIdColumn()
     {
-        if (IsExact)
+        if (!HasIds)
         {
             throw TableException.NotSupported(
-                $"The table {Name} was created with cairn.postgres_semantics, so the row API and imports "
-                + "cannot use it. Use SQL instead, such as COPY or INSERT ... SELECT from an object.");
+                $"The rows of the table {Name} have no ID, which needs a primary key of one text, integer or UUID "
+                + "column. Send all values in the payload, and use SQL to read, update and delete rows.");
         }
 
-        return this;
+        return Shape.IdColumn?.Name ?? FixedColumns.Id.Name;
     }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Cairn.Tables.Catalog;
 
 /// <summary>What a user sets for one table.</summary>
@@ -11,6 +13,13 @@ public sealed record TableSettings
 
     /// <summary>Days after which rows are dropped, by their timestamp; 0 keeps them.</summary>
     public int RetentionDays { get; init; }
+
+    /// <summary>The column by which the rows of an exact table expire. Only its field ID is stored.</summary>
+    [JsonIgnore]
+    public string? RetentionColumn { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? RetentionFieldId { get; init; }
 
     public bool IsBackupEnabled { get; init; } = true;
 

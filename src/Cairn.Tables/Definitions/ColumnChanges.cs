@@ -56,7 +56,8 @@ internal sealed class ColumnChanges
                 + "double, and a higher precision or length are supported. Add a new column and fill it with UPDATE.");
         }
 
-        ColumnRules rules = next with { KeyPosition = old.KeyPosition, LastSerial = old.LastSerial };
+        ColumnRules rules =
+            next with { KeyPosition = old.KeyPosition, LastSerial = old.LastSerial, Default = old.Default };
         return column with { Type = type.Stored, Rules = rules };
     }
 
@@ -87,6 +88,8 @@ internal sealed class ColumnChanges
             "make_optional" => (index, column with { IsRequired = false }),
             "rename" => (index, column with { Name = ChooseName(change.NewName, change.KeepsName) }),
             "move" => (change.After is null ? 0 : Find(change.After) + 1, column),
+            "set_default" when change.Default is { } text =>
+                (index, column with { Rules = column.Rules with { Default = new(text) } }),
             "widen" => (index, Widen(column, TypeOf(change))),
             _ => throw TableException.Invalid(
                 $"The action '{change.Action}' is unknown. Use add, drop, rename, widen, move or make_optional."),

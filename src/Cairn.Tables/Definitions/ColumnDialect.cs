@@ -8,7 +8,7 @@ namespace Cairn.Tables.Definitions;
 /// <summary>Decides what the column names and types of one CREATE TABLE or ALTER TABLE mean.</summary>
 /// <param name="request">The caller's dialect, and the receiver of warnings.</param>
 /// <param name="isExact">
-/// Whether the table is exact. Other tables accept rows through the API, which checks only stored types.
+/// Whether the table is exact. For other tables, the row API checks only the stored types.
 /// </param>
 internal sealed class ColumnDialect(QueryRequest request, bool isExact)
 {
@@ -31,6 +31,7 @@ internal sealed class ColumnDialect(QueryRequest request, bool isExact)
         }
 
         ColumnRules rules = definition.IsIdentity ? type.Rules with { LastSerial = 0 } : type.Rules;
+        rules = rules with { Default = ReadDefault(definition.Default) is { } text ? new(text) : null };
         return new Column(0, ReadName(definition.Name), type.Stored, definition.IsRequired) { Rules = Restrict(rules) };
     }
 
@@ -54,8 +55,19 @@ internal sealed class ColumnDialect(QueryRequest request, bool isExact)
             Column = change.Action == "add" ? ReadName(change.Column) : change.Column,
             NewName = change.NewName is null ? null : ReadName(change.NewName),
             SqlType = type is null ? null : type with { Rules = Restrict(type.Rules) },
+            Default = ReadDefault(change.Default),
             KeepsName = true,
         };
+    }
+
+    private string? ReadDefault(string? expression)
+    {
+        if (expression is not null && !isExact)
+        {
+            throw TableException.NotSupported($"A column default needs an exact table. {ExactTables.Remedy}");
+        }
+
+        return expression;
     }
 
     private string ReadName(string written)

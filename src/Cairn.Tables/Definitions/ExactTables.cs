@@ -6,8 +6,7 @@ namespace Cairn.Tables.Definitions;
 
 /// <summary>Defines exact tables, which have only the columns that CREATE TABLE declares.</summary>
 /// <remarks>
-/// Invariants: such a table is unpartitioned, has no log, and never uses the field IDs of id and timestamp. The code
-/// for those two
+/// Invariants: such a table is unpartitioned, and never uses the field IDs of id and timestamp. The code for those two
 /// columns therefore never applies to a declared column of the same name.
 /// </remarks>
 internal static class ExactTables
@@ -50,9 +49,13 @@ internal static class ExactTables
     /// <summary>Refuses a commit of another engine after which Cairn could not write to the table.</summary>
     public static void CheckCommit(TableMetadata before, TableMetadata after)
     {
-        Dictionary<int, string> types = before.Columns.ToDictionary(column => column.Id, column => column.Type);
+        // Rows in the log already have the types of their columns, so a type can only become wider.
+        ILookup<int, string> types =
+            before.Schemas.Values.SelectMany(columns => columns).ToLookup(column => column.Id, column => column.Type);
         bool CanBeWritten(Column column) => column.Id > FixedColumns.Timestamp.Id
-            && (ColumnTypes.Find(column.Type) is not null || column.Type == types.GetValueOrDefault(column.Id));
+            && (before.Columns.Any(own => own.Id == column.Id && own.Type == column.Type)
+                || (ColumnTypes.Find(column.Type) is not null
+                    && types[column.Id].All(type => ColumnTypes.CanWiden(type, column.Type))));
 
         HashSet<Column> required = [.. before.Columns.Where(column => column.IsRequired)];
         if (after.Specs.Count != 1 || after.Specs.GetValueOrDefault(0) is not { Fields: [] }
@@ -61,7 +64,8 @@ internal static class ExactTables
         {
             throw TableException.Invalid(
                 "Cairn writes to this table, so the table must keep its NOT NULL columns and stay "
-                + "unpartitioned. All other columns must be optional and use types that Cairn can write.");
+                + "unpartitioned. All other columns must be optional and use types that Cairn can write, and a type "
+                + "can only be widened.");
         }
 
         foreach (Column column in after.Columns)

@@ -25,6 +25,7 @@ public sealed class TableDefinitions
         string name, TableSettings settings, IReadOnlyList<ColumnDeclaration> columns, bool ifNotExists,
         CancellationToken cancellationToken)
     {
+        settings = RetentionColumns.Bind(settings, [FixedColumns.Timestamp]);
         (_, bool isNew) = await _core.EnsureTableAsync(TableName.Parse(name), settings, columns, cancellationToken);
         return isNew || ifNotExists
             ? isNew
@@ -64,16 +65,20 @@ public sealed class TableDefinitions
         TableView view = await _core.Log.ReadAsync(TableName.Parse(name), cancellationToken);
         List<LogObject> log = await _core.Log.LoadAsync(view.Unfolded, cancellationToken);
         TableMetadata metadata = view.State.Metadata;
+        Column? expiresBy = RetentionColumns.Find(view.State.Settings, metadata.Columns);
         return new TableDescription(
             view.State.Name.ToString(),
-            view.State.Settings,
+            view.State.Settings with { RetentionColumn = expiresBy?.Name },
             [.. SchemaPlan.Extend(metadata, log).Select(column => new ColumnDeclaration(column.Name, column.Type))],
             view.State.Created,
             Count(metadata, await _core.ReadFilesAsync(view.State, cancellationToken), log),
             [.. metadata.Snapshots.Select(snapshot => new SnapshotDescription(
                 snapshot.Id, DateTimeOffset.FromUnixTimeMilliseconds(snapshot.TimeMs), snapshot.Operation,
                 snapshot.Rows))],
-            _core.Roots.AddressOf(view.State.Root.Metadata));
+            _core.Roots.AddressOf(view.State.Root.Metadata))
+        {
+            IsExact = view.State.Outline.IsExact,
+        };
     });
 
     /// <summary>Drops a table. Without cascade its files stay as long as backups do, and a restore brings it back.</summary>
@@ -86,15 +91,15 @@ public sealed class TableDefinitions
 
     /// <summary>Changes columns, all or nothing. No file is rewritten.</summary>
     public Task AlterAsync(string name, IReadOnlyList<SchemaChange> changes, CancellationToken cancellationToken) =>
-        AlterAsync(TableName.Parse(name), _ => changes, cancellationToken);
+        AlterAsync(TableName.Parse(name), _ => changes, new("", TableAccess.Full), cancellationToken);
 
     /// <summary>Changes the settings. The change is pure and may be called again.</summary>
     public async Task ConfigureAsync(string name, Func<TableSettings, TableSettings> change, CancellationToken cancellationToken)
     {
         TableState table = await _core.Names.ReadAsync(TableName.Parse(name), cancellationToken);
-        await _core.Roots.EditAsync(table.RequireManaged().Id, Configure, cancellationToken);
+        await _core.Roots.CommitAsync(table.RequireManaged().Id, ChangeAsync, cancellationToken);
 
-        MetadataEdit Configure(TableState state)
+        async Task<MetadataEdit?> ChangeAsync(TableState state)
         {
             TableSettings next = change(state.Settings);
             if (next.HasUniqueIds != state.Settings.HasUniqueIds)
@@ -104,7 +109,8 @@ public sealed class TableDefinitions
                     + "rows into it.");
             }
 
-            SettingRules.CheckRetention(next, state.Metadata.Columns);
+            next = RetentionColumns.Bind(next, state.Metadata.Columns);
+            await RetentionColumns.RequireVersionAsync(_core, next, cancellationToken);
             return _core.Roots.Edit(state).SetProperty(TableProperties.Settings, SettingRules.Encode(next));
         }
     }
@@ -113,6 +119,7 @@ public sealed class TableDefinitions
         AlterAsync(
             alter.Name,
             table => [.. alter.Changes.Select(new ColumnDialect(request, table.Outline.IsExact).Read)],
+            request,
             cancellationToken);
 
     internal async Task IgnoreAsync(
@@ -129,6 +136,7 @@ public sealed class TableDefinitions
         long? Bound(IReadOnlyDictionary<int, byte[]> bounds) => FileFilter.ReadWhole(bounds.GetValueOrDefault(timeId ?? -1));
         static DateTimeOffset? Time(long? microseconds) => microseconds is { } known ? TimeText.FromMicroseconds(known) : null;
 
+        LogHeader[] timed = [.. log.Where(item => !item.HasFieldIds).Select(item => item.Header)];
         long logRows = log.Sum(item => (long)item.Header.Rows);
         return new TableStatistics
         {
@@ -137,22 +145,28 @@ public sealed class TableDefinitions
             LogRows = logRows,
             Files = files.Scans.Count,
             SizeBytes = files.Live.Sum(entry => entry.File.SizeBytes),
-            OldestRow = Time(files.Scans.Select(scan => Bound(scan.File.LowerBounds)).Append(log.Min(i => (long?)i.Header.Oldest)).Min()),
-            NewestRow = Time(files.Scans.Select(scan => Bound(scan.File.UpperBounds)).Append(log.Max(i => (long?)i.Header.Newest)).Max()),
+            OldestRow = Time(files.Scans.Select(scan => Bound(scan.File.LowerBounds)).Append(timed.Min(i => (long?)i.Oldest)).Min()),
+            NewestRow = Time(files.Scans.Select(scan => Bound(scan.File.UpperBounds)).Append(timed.Max(i => (long?)i.Newest)).Max()),
             LastWrite = Time(log.Max(item => (long?)item.Header.Written) ?? metadata.Current?.TimeMs * 1000),
         };
     }
 
     private async Task AlterAsync(
-        TableName name, Func<TableState, IReadOnlyList<SchemaChange>> read, CancellationToken cancellationToken)
+        TableName name, Func<TableState, IReadOnlyList<SchemaChange>> read, QueryRequest request,
+        CancellationToken cancellationToken)
     {
         // Rows in the log may bring columns that the changes name, and would bring back one that is dropped.
         TableState table = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
         IReadOnlyList<SchemaChange> changes = read(table);
-        await TableDesign.RequireVersionAsync(_core, ColumnChanges.Apply(table.Metadata, changes), cancellationToken);
-        await _core.Roots.EditAsync(
-            table.Id,
-            state => _core.Roots.Edit(state).SetColumns(ColumnChanges.Apply(state.Metadata, changes)),
-            cancellationToken);
+        List<Column> planned = ColumnChanges.Apply(table.Metadata, changes);
+        DefaultValues defaults = new(_core, request);
+        await defaults.EvaluateAsync(planned, cancellationToken);
+        await TableDesign.RequireVersionAsync(_core, planned, cancellationToken);
+        await _core.Roots.EditAsync(table.Id, state =>
+        {
+            List<Column> columns = ColumnChanges.Apply(state.Metadata, changes).ConvertAll(defaults.Complete);
+            RetentionColumns.DemandKept(state, columns);
+            return _core.Roots.Edit(state).SetColumns(columns);
+        }, cancellationToken);
     }
 }

@@ -24,7 +24,12 @@ internal sealed class TableDesign(TableCore core, Command.CreateTable create, Qu
         TableSettings settings = create.Settings with { HasUniqueIds = key.Count > 0 };
         if (request.Dialect.HasPostgresSemantics)
         {
-            MetadataEdit exact = Begin(id, ExactTables.Define(declared, key), settings);
+            List<Column> own = ExactTables.Define(declared, key);
+            settings = RetentionColumns.Bind(settings, own);
+            DefaultValues defaults = new(core, request);
+            await defaults.EvaluateAsync(own, cancellationToken);
+            MetadataEdit exact = Begin(id, own.ConvertAll(defaults.Complete), settings);
+            await RetentionColumns.RequireVersionAsync(core, settings, cancellationToken);
             await core.Parts.RequirePostgresTablesAsync(
                 "a table without the columns id and timestamp", cancellationToken);
             return exact;
@@ -37,6 +42,7 @@ internal sealed class TableDesign(TableCore core, Command.CreateTable create, Qu
         }
 
         List<Column> columns = SchemaPlan.Define(declared);
+        settings = RetentionColumns.Bind(settings, columns);
         string builtIn = string.Join(' ', declared.Select(column => column.Name).Where(FixedColumns.IsReserved));
         MetadataEdit edit = Begin(id, columns, settings).SetProperty(TableProperties.Declared, builtIn);
         bool hasConstraints = columns.Except([FixedColumns.Id, FixedColumns.Timestamp])
@@ -69,7 +75,6 @@ internal sealed class TableDesign(TableCore core, Command.CreateTable create, Qu
     private MetadataEdit Begin(string id, List<Column> columns, TableSettings settings)
     {
         SettingRules.CheckSortColumns(settings, columns.Select(column => column.Name));
-        SettingRules.CheckRetention(settings, columns);
         return core.BeginTable(id, columns, SettingRules.Encode(settings));
     }
 }

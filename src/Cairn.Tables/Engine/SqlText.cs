@@ -21,6 +21,10 @@ public static class SqlText
 
     public static string List(IEnumerable<string> items) => string.Join(", ", items);
 
+    /// <summary>Lists the names of the columns that identify a row.</summary>
+    public static string Key(IEnumerable<Column> columns) =>
+        List(KeyColumns.Of(columns).Select(column => Name(column.Name)));
+
     /// <summary>The type that a column has in statements, which may differ from the type in its files.</summary>
     public static string TypeOf(Column column) => column.Rules.Type == ColumnRules.Json ? "JSON" : Type(column.Type);
 

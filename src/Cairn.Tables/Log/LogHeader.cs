@@ -3,7 +3,7 @@ using Cairn.Tables.Schemas;
 namespace Cairn.Tables.Log;
 
 /// <summary>The first line of a log object. Times are microseconds since 1970.</summary>
-/// <param name="Format">1.</param>
+/// <param name="Format">1, or 2 for an exact table.</param>
 /// <param name="Rows">The number of lines that follow.</param>
 /// <param name="SizeBytes">Their size.</param>
 /// <param name="Written">When the node wrote the object. It orders the rows of different lanes.</param>
@@ -16,4 +16,7 @@ internal sealed record LogHeader(
     int? Schema = null)
 {
     public const int CurrentFormat = 1;
+
+    /// <summary>The keys of a row are field IDs, its values are converted, and Kinds is empty.</summary>
+    public const int ExactFormat = 2;
 }

@@ -28,6 +28,9 @@ public sealed class LogObject
     /// <summary>True if it is known that the rows are sorted by their timestamps.</summary>
     public bool IsInTimeOrder { get; private init; }
 
+    /// <summary>The keys of its rows are the field IDs of their columns, and not the names.</summary>
+    public bool HasFieldIds => Header.Format == LogHeader.ExactFormat;
+
     internal LogHeader Header { get; }
 
     internal byte[] Content => _content ?? throw new InvalidOperationException("These rows are not meant to be written to the store.");
@@ -80,7 +83,7 @@ public sealed class LogObject
     {
         (ReadOnlyMemory<byte> first, ReadOnlyMemory<byte> lines) = GzipLines.Unpack(content, Name(key));
         LogHeader header = JsonText.Decode<LogHeader>(first.Span, Name(key));
-        return header.Format != LogHeader.CurrentFormat
+        return header.Format is not (LogHeader.CurrentFormat or LogHeader.ExactFormat)
             ? throw new TableException(TableError.Damaged, $"A newer version of Cairn wrote {key}. Upgrade this node.")
             : header.SizeBytes == lines.Length ? new LogObject(key, header, content) : throw GzipLines.Damaged(Name(key));
     }
@@ -91,6 +94,12 @@ public sealed class LogObject
         if (Header.Schema is not { } schema || schema == table.SchemaId)
         {
             return this;
+        }
+
+        if (HasFieldIds)
+        {
+            // Such rows were written during the restore. They count as earlier, so the restore has undone them.
+            return IsNarrowedByRestore(schema, table) ? new(Identity, Header with { Rows = 0 }, null) : this;
         }
 
         if (_renamed is not { } known || known.Item1 != table.SchemaId)
@@ -125,6 +134,16 @@ public sealed class LogObject
         return known.Item2;
     }
 
+    /// <summary>Only a restore makes a column narrower or NOT NULL, and it flushes the log first.</summary>
+    private static bool IsNarrowedByRestore(int schema, TableMetadata table)
+    {
+        Dictionary<int, Column> written = table.Schemas[schema].ToDictionary(column => column.Id);
+        return table.Columns.Any(column => written.TryGetValue(column.Id, out Column? then)
+            ? (column.IsRequired && !then.IsRequired)
+                || (column.Type != then.Type && ColumnTypes.CanWiden(column.Type, then.Type))
+            : column.IsRequired);
+    }
+
     private static LogHeader Describe(IReadOnlyList<RowBatch> batches, long written, int? schema)
     {
         Dictionary<string, ValueKinds> kinds = [];
@@ -134,7 +153,8 @@ public sealed class LogObject
         }
 
         return new LogHeader(
-            LogHeader.CurrentFormat, batches.Sum(batch => batch.Rows), batches.Sum(batch => batch.Lines.Length), written,
+            batches[0].IsExact ? LogHeader.ExactFormat : LogHeader.CurrentFormat,
+            batches.Sum(batch => batch.Rows), batches.Sum(batch => batch.Lines.Length), written,
             batches.Min(batch => batch.Oldest), batches.Max(batch => batch.Newest), kinds, schema);
     }
 

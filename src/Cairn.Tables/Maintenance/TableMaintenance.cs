@@ -19,6 +19,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     private const long BytesPerRound = 2L << 30;
 
     private readonly OrphanSweep _orphans = new(core);
+    private readonly Retention _retention = new(core);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -106,7 +107,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     private async Task KeepAsync(TableState state, IReadOnlySet<string> backupTags, CancellationToken cancellationToken)
     {
         await core.Roots.EditAsync(state.Id, newest => Expire(newest, backupTags), cancellationToken);
-        state = await RetainAsync(state, cancellationToken) ?? state;
+        state = await _retention.RunAsync(state, BytesPerRound, cancellationToken);
         if (state.CollectsGarbage && await _orphans.RunIfDueAsync(state, cancellationToken) is > 0 and var deleted)
         {
             core.Events.OnNoted($"Deleted {deleted} files that the table {state.Name} no longer needs.");
@@ -116,26 +117,6 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
         {
             await CompactAsync(state, isRequested: false, cancellationToken);
         }
-    }
-
-    /// <summary>Drops the days that lie wholly before the time of retention.</summary>
-    private async Task<TableState?> RetainAsync(TableState state, CancellationToken cancellationToken)
-    {
-        int days = state.Settings.RetentionDays, firstDay = TimeText.ToDay(core.Time.GetExpiryTime()) - days;
-        ScanFile[] old = days == 0
-            ? []
-            : [.. (await core.ReadFilesAsync(state, cancellationToken)).Scans.Where(scan => scan.File.Day < firstDay)];
-        TableState? retained = old.Length == 0 ? null : await core.CommitFilesAsync(
-            state,
-            new FileChange("delete", [], old),
-            newest => newest.Settings.RetentionDays == days ? core.Roots.Edit(newest) : null,
-            cancellationToken);
-        if (retained is not null)
-        {
-            core.Events.OnNoted($"Dropped {old.Length} files of the table {state.Name} that are older than {days} days.");
-        }
-
-        return retained;
     }
 
     /// <summary>Removes the tags of backups that are gone, and the branches, tags and snapshots that are too old.</summary>

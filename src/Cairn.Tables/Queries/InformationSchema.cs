@@ -72,7 +72,8 @@ internal static class InformationSchema
             (int Precision, int Scale)? digits = ColumnTypes.FindDecimal(column.Type.ToLowerInvariant());
             yield return
             [
-                .. NameOf(table), column.Name, index + 1, null, column.IsRequired ? "NO" : "YES", column.Type,
+                .. NameOf(table), column.Name, index + 1, column.Rules.Default?.Text,
+                column.IsRequired ? "NO" : "YES", column.Type,
                 column.Rules.MaxLength, digits?.Precision, digits?.Scale,
                 table.PrimaryKey.Contains(column.Name) ? "PRI" : null,
             ];

@@ -1,13 +1,13 @@
 using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Core.Turns;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
+using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Syntax;
 
@@ -44,14 +44,24 @@ public sealed class TableChanges
     {
         string id = string.IsNullOrEmpty(row.Id) ? throw TableException.Invalid("Specify the ID of the row to update.") : row.Id;
         TableName name = TableName.Parse(table);
+        if (await _core.Names.FindOutlineAsync(name, cancellationToken) is { IsExact: true } exact)
+        {
+            await UpdateExactAsync(exact, row, isPartial, cancellationToken);
+            return;
+        }
+
         await using WriterTurn turn = await _core.Turns.TakeAsync(name, cancellationToken);
         await ChangeAsync(name, turn, async state =>
         {
+            if (state.Outline.IsExact)
+            {
+                throw new TableException(TableError.Conflict, $"The table {name} was just replaced. Try again.");
+            }
+
             // A payload is checked before it is merged.
-            new RowBatch(state.Outline.RequireRowApi(), _ids) { IsPartial = isPartial }
-                .Add(row, _core.Time.GetUtcNow());
+            new RowBatch(state.Outline, _ids) { IsPartial = isPartial }.Add(row, _core.Time.GetUtcNow());
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
-                ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this ID. Write a new row instead.");
+                ?? throw NoRow(name);
             RowBatch batch = new(state.Outline, _ids);
             batch.Add(RowMerge.Apply(old, row, isPartial), _core.Time.GetUtcNow());
             LogObject[] rows = [LogObject.Hold(_core.Parts.NewId(), batch, state.Metadata.SchemaId)];
@@ -72,9 +82,11 @@ public sealed class TableChanges
 
         // An id that does not fit the column is compared as text, because a cast could fail, or round "1.4" to the id 1.
         TableName name = TableName.Parse(table);
-        TableOutline? outline = (await _core.Names.FindOutlineAsync(name, cancellationToken))?.RequireRowApi();
+        TableOutline? outline = await _core.Names.FindOutlineAsync(name, cancellationToken);
+        string column = SqlText.Name(outline?.RequireIdColumn() ?? FixedColumns.Id.Name);
         bool isKey = ids is [var id] && outline?.Shape.FitsId(id) == true;
-        string condition = isKey ? "id = $1" : "id::VARCHAR IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
+        string condition =
+            isKey ? $"{column} = $1" : $"{column}::VARCHAR IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
         JsonElement value = JsonSerializer.SerializeToElement(isKey ? ids[0] : JsonText.EncodeText(ids));
         return await RunAsync(new Command.Delete(name, condition), new("", TableAccess.Full) { Parameters = [value] }, cancellationToken);
     }
@@ -105,12 +117,36 @@ public sealed class TableChanges
         }, cancellationToken);
     }
 
+    private static TableException NoRow(TableName table) =>
+        new(TableError.NotFound, $"The table {table} has no row with this ID. Write a new row instead.");
+
+    /// <summary>An UPDATE keeps the other values exactly, even those that JSON cannot express.</summary>
+    private async Task UpdateExactAsync(
+        TableOutline table, RowInput row, bool isPartial, CancellationToken cancellationToken)
+    {
+        string id = table.RequireIdColumn();
+        ExactRow given = new RowBatch(table, _ids) { IsPartial = isPartial }.ReadExact(row);
+        Column[] set = [.. table.Shape.Columns.Where(column => !isPartial || given.Find(column) is not null)];
+
+        // Assigning to the key would make the statement read all keys of the table.
+        set = set.Length == 1 ? set : Array.FindAll(set, column => column.Name != id);
+        Command.Update update = new(
+            table.Name,
+            [.. set.Select(column => column.Name)],
+            [.. set.Select(column => given.Find(column) is { } value ? ValueSql.Of(value, column.Type) : "DEFAULT")],
+            $"{SqlText.Name(id)} = {SqlText.Text(given.Id)}");
+        if (await RunAsync(update, new("", TableAccess.Full), cancellationToken) == 0)
+        {
+            throw NoRow(table.Name);
+        }
+    }
+
     /// <summary>Appends cannot conflict, unless they generate the values of a SERIAL column.</summary>
     private async Task<WriterTurn?> TakeTurnAsync(
         Command.Change change, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (change is Command.Insert { OnConflict: null }
-            && !SerialCounters.AreIn(await _core.Names.ReadAsync(change.Table, cancellationToken)))
+            && !(await _core.Names.ReadAsync(change.Table, cancellationToken)).Outline.Shape.HasSerials)
         {
             return null;
         }
@@ -152,13 +188,15 @@ public sealed class TableChanges
 
     private async Task<ReadOnlyMemory<byte>?> FindAsync(TableView view, string id, CancellationToken cancellationToken)
     {
-        if (!view.State.Outline.RequireRowApi().Shape.FitsId(id))
+        string column = SqlText.Name(view.State.Outline.RequireIdColumn());
+        if (!view.State.Outline.Shape.FitsId(id))
         {
             return null;
         }
 
+        string order = view.State.Outline.IsExact ? "" : "ORDER BY \"timestamp\" DESC ";
         Statement statement = await _planner.InspectAsync(
-            $"SELECT * FROM {SqlText.Table(view.State.Name)} WHERE id = $1 ORDER BY \"timestamp\" DESC LIMIT 1", cancellationToken);
+            $"SELECT * FROM {SqlText.Table(view.State.Name)} WHERE {column} = $1 {order}LIMIT 1", cancellationToken);
         ResolvedQuery query = new(statement, [view], [view.State.Name]);
         QueryJob job = await _planner.PlanAsync(query, [JsonSerializer.SerializeToElement(id)], cancellationToken);
         using QueryOutput output = await _core.Parts.Engine.QueryAsync(job, cancellationToken);

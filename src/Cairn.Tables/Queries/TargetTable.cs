@@ -137,7 +137,7 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
 
         if (column.Id != FixedColumns.Id.Id)
         {
-            return column == FixedColumns.Timestamp ? "now()" : "NULL";
+            return column == FixedColumns.Timestamp ? "now()" : ValueSql.OfDefault(column);
         }
 
         return IdSql.FindGenerator(Settings, column.Type)

@@ -34,10 +34,7 @@ internal sealed class PayloadKey(byte[] raw, string name, Column? column)
         }
 
         return ListConversion.Convert(value, column.Type) is null
-            ? $"The value of {column.Name} is not a valid {Describe(column)}"
+            ? $"The value of {column.Name} is not a valid {StoredValues.Describe(column)}"
             : null;
     }
-
-    private static string Describe(Column column) =>
-        ColumnTypes.FindElement(column.Type) is { } element ? $"list of {element}" : column.Type;
 }

@@ -34,6 +34,11 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
 
     public bool HasUniqueIds => table.Settings.HasUniqueIds;
 
+    public bool IsExact => table.IsExact;
+
+    /// <summary>Supplies the values of SERIAL columns. A table with such a column needs it.</summary>
+    public SerialNumbers? Serials { get; init; }
+
     public int Rows { get; private set; }
 
     /// <summary>How many of the rows' columns the table does not have yet.</summary>
@@ -52,13 +57,19 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     public bool IsPartial { get; init; }
 
     /// <summary>Returns whether the rows are still meant for the table in a later state.</summary>
-    public bool Fits([NotNullWhen(true)] TableOutline? later) => later?.IsCalled(table.Name) == true;
+    public bool Fits([NotNullWhen(true)] TableOutline? later) =>
+        later?.IsCalled(table.Name) == true && (!IsExact || later.Shape.Signature == table.Shape.Signature);
 
     /// <summary>Adds a row, or nothing if it is refused.</summary>
     /// <returns>The row's id, and a sentence if one of its values goes to the column _rest.</returns>
     /// <exception cref="TableException">Invalid: the row is refused.</exception>
     public (string Id, string? Misfit) Add(RowInput row, DateTimeOffset now)
     {
+        if (IsExact)
+        {
+            return (AddExact(ReadExact(row), now), null);
+        }
+
         CheckSize(row.Payload.Length);
         string id = ids.Take(row.Id, table.Settings, now);
         if (!table.Shape.FitsId(id))
@@ -85,6 +96,26 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
         IsInTimeOrder &= time >= Newest;
         (Rows, Oldest, Newest) = (Rows + 1, Math.Min(Oldest, time), Math.Max(Newest, time));
         return (id, misfit is null ? null : $"{misfit}, so it is stored in the column {FixedColumns.Rest}.");
+    }
+
+    /// <summary>Checks a row for an exact table, without adding it.</summary>
+    public ExactRow ReadExact(RowInput row)
+    {
+        CheckSize(row.Payload.Length);
+        try
+        {
+            ExactRow exact = new(table, row, ReadMembers(row));
+            if (!IsPartial)
+            {
+                exact.DemandComplete();
+            }
+
+            return exact;
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException)
+        {
+            throw NoJson(failure);
+        }
     }
 
     private static void CheckSize(int sizeBytes)
@@ -149,6 +180,20 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     private static TableException NoObject() =>
         TableException.Invalid("The payload must be a JSON object in UTF-8, such as {\"temperature\": 21.5}.");
 
+    private static TableException NoJson(Exception failure) =>
+        TableException.Invalid($"The payload is not valid JSON: {failure.Message}");
+
+    private string AddExact(ExactRow row, DateTimeOffset now)
+    {
+        string line = row.Complete(ids, Serials, now);
+        CheckSize(Encoding.UTF8.GetByteCount(line));
+        Encoding.UTF8.GetBytes(line, _lines);
+        Rows++;
+        Oldest = TimeText.ToMicroseconds(now);
+        Newest = Oldest;
+        return row.Id;
+    }
+
     /// <summary>Writes a line behind the others. It does not count before the buffer is advanced.</summary>
     private (int Length, string? Misfit) WriteLine(RowInput row, string id, long time)
     {
@@ -158,7 +203,7 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
         string idText = id.AsSpan().ContainsAnyExcept(PlainIdCharacters) ? JsonEncodedText.Encode(id).Value : id;
         try
         {
-            JsonMembers members = !Utf8.IsValid(payload) ? throw NoObject() : row.Members ?? ReadMembers(payload);
+            JsonMembers members = ReadMembers(row);
             Span<byte> line = _lines.GetSpan(FrameBytes + idText.Length + ReadKeys(payload, members) + (2 * payload.Length));
             int length = Put("{\"id\":\""u8, line);
             length += Encoding.ASCII.GetBytes(idText, line[length..]);
@@ -193,8 +238,18 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
-            throw TableException.Invalid($"The payload is not valid JSON: {failure.Message}");
+            throw NoJson(failure);
         }
+    }
+
+    private JsonMembers ReadMembers(RowInput row)
+    {
+        if (!Utf8.IsValid(row.Payload.Span))
+        {
+            throw NoObject();
+        }
+
+        return row.Members ?? ReadMembers(row.Payload.Span);
     }
 
     private JsonMembers ReadMembers(ReadOnlySpan<byte> payload)

@@ -7,4 +7,7 @@ public readonly record struct RowInput(string? Id, DateTimeOffset? Timestamp, Re
 {
     /// <summary>The members of the payload that count, if the caller has read them already; null for all.</summary>
     public JsonMembers? Members { get; init; }
+
+    /// <summary>Says whether a key comes from a file's text column, which can hold the text of JSON values.</summary>
+    public Func<string, bool>? IsText { get; init; }
 }

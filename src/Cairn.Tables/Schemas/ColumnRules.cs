@@ -26,6 +26,8 @@ public sealed record ColumnRules
     /// <summary>The column's place in the primary key, counted from 1.</summary>
     public int? KeyPosition { get; init; }
 
+    public ColumnDefault? Default { get; init; }
+
     /// <summary>For a SERIAL column, the greatest value that it has ever held, or 0.</summary>
     public long? LastSerial { get; init; }
 }

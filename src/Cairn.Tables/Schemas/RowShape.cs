@@ -20,12 +20,22 @@ public sealed class RowShape
         Lookup = new ColumnLookup(_columns.Keys);
         HasFixedColumns = FixedColumns.AreIn(columns);
         KeyNames = [.. KeyColumns.Of(columns).Select(column => column.Name)];
-        IdType = Find(FixedColumns.Id.Name)?.Type;
+        Columns = columns;
+        IdColumn = columns.Where(column => column.Rules.KeyPosition is not null).ToArray() switch
+        {
+            [] => Find(FixedColumns.Id.Name),
+            [var key] => key,
+            _ => null,
+        };
         Required = [.. columns.Where(column => column.IsRequired && !FixedColumns.IsReserved(column.Name))];
-        Signature = Convert.ToHexString(SHA256.HashData(JsonText.Encode(columns)), 0, 16);
+        HasSerials = columns.Any(column => column.Rules.LastSerial is not null);
+        IEnumerable<Column> stable = HasSerials
+            ? columns.Select(column => column with { Rules = column.Rules with { LastSerial = null } })
+            : columns;
+        Signature = Convert.ToHexString(SHA256.HashData(JsonText.Encode(stable)), 0, 16);
     }
 
-    /// <summary>Equal for equal columns.</summary>
+    /// <summary>Equal for equal columns with equal rules, whatever their counters are.</summary>
     public string Signature { get; }
 
     internal ColumnLookup Lookup { get; }
@@ -34,7 +44,14 @@ public sealed class RowShape
 
     internal IReadOnlyList<string> KeyNames { get; }
 
-    internal string? IdType { get; }
+    internal IReadOnlyList<Column> Columns { get; }
+
+    internal bool HasSerials { get; }
+
+    /// <summary>The only column of the primary key, or the column id in a table without a declared key.</summary>
+    internal Column? IdColumn { get; }
+
+    internal string? IdType => IdColumn?.Type;
 
     /// <summary>The NOT NULL columns, for which every payload needs a value.</summary>
     internal Column[] Required { get; }

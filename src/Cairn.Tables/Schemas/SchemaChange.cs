@@ -13,6 +13,9 @@ public sealed record SchemaChange(
     /// <summary>The meaning of Type, if the change comes from SQL.</summary>
     internal DeclaredType? SqlType { get; init; }
 
+    /// <summary>The expression for the action set_default, which only SQL has.</summary>
+    internal string? Default { get; init; }
+
     /// <summary>A new name is used as it is, and not cleaned like the key of a payload.</summary>
     internal bool KeepsName { get; init; }
 }

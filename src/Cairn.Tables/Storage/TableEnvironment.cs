@@ -41,6 +41,10 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>The same check for the tables and views that need wire version 22.</summary>
     public Func<string, CancellationToken, ValueTask<string?>> AllowPostgresTablesAsync { get; init; } = static (_, _) => default;
 
+    /// <summary>The same check for the defaults, the log and the retention of exact tables.</summary>
+    public Func<string, CancellationToken, ValueTask<string?>> AllowFullExactTablesAsync { get; init; } =
+        static (_, _) => default;
+
     /// <summary>Reserves memory for a large body or result, and waits briefly for it.</summary>
     /// <exception cref="TableException">Unavailable: other requests have it.</exception>
     public async ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
@@ -48,24 +52,26 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
             TableError.Unavailable, "The node has too little free memory for this request. Nothing was changed; try again in a moment.");
 
     /// <exception cref="TableException">Invalid: a node does not know the feature yet.</exception>
-    internal async Task RequireFullCatalogAsync(string feature, CancellationToken cancellationToken)
-    {
-        if (await AllowFullCatalogAsync(feature, cancellationToken) is { } obstacle)
-        {
-            throw TableException.Invalid(SqlCondition.NotInPrerequisiteState, obstacle);
-        }
-    }
+    internal Task RequireFullCatalogAsync(string feature, CancellationToken cancellationToken) =>
+        RequireAsync(AllowFullCatalogAsync(feature, cancellationToken));
 
-    /// <exception cref="TableException">Invalid: a node does not know the feature yet.</exception>
-    internal async Task RequirePostgresTablesAsync(string feature, CancellationToken cancellationToken)
-    {
-        if (await AllowPostgresTablesAsync(feature, cancellationToken) is { } obstacle)
-        {
-            throw TableException.Invalid(SqlCondition.NotInPrerequisiteState, obstacle);
-        }
-    }
+    /// <inheritdoc cref="RequireFullCatalogAsync"/>
+    internal Task RequirePostgresTablesAsync(string feature, CancellationToken cancellationToken) =>
+        RequireAsync(AllowPostgresTablesAsync(feature, cancellationToken));
+
+    /// <inheritdoc cref="RequireFullCatalogAsync"/>
+    internal Task RequireFullExactTablesAsync(string feature, CancellationToken cancellationToken) =>
+        RequireAsync(AllowFullExactTablesAsync(feature, cancellationToken));
 
     /// <summary>The size of a job whose rows pass through both the heap and a worker.</summary>
     /// <param name="full">Its bytes or cells when memory is plentiful.</param>
     internal long ScaleJob(long full) => Math.Min(Memory.ScaleCache(full), (long)(full * ((double)WriterBytes / TableLimits.WriterBytes)));
+
+    private static async Task RequireAsync(ValueTask<string?> check)
+    {
+        if (await check is { } obstacle)
+        {
+            throw TableException.Invalid(SqlCondition.NotInPrerequisiteState, obstacle);
+        }
+    }
 }

@@ -39,7 +39,8 @@ internal static class DefinitionParser
     public static Command ReadAlter(SqlReader reader)
     {
         reader.Usage = "ALTER TABLE [IF EXISTS] table {ADD COLUMN name type | DROP COLUMN name | RENAME COLUMN name TO name | "
-            + "ALTER COLUMN name {TYPE type | DROP NOT NULL} | RENAME TO name | SET SCHEMA name | SET (option = value, ...) | "
+            + "ALTER COLUMN name {TYPE type | DROP NOT NULL | SET DEFAULT value | DROP DEFAULT} | "
+            + "RENAME TO name | SET SCHEMA name | SET (option = value, ...) | "
             + "CREATE {BRANCH | TAG} name [AS OF VERSION id] | DROP {BRANCH | TAG} name | {ENABLE | DISABLE} MAINTENANCE}";
         return CompoundParser.ReadAlter(reader, ReadTableChange);
     }
@@ -108,7 +109,8 @@ internal static class DefinitionParser
 
     private static Command.CreateTable ReadCreateTable(SqlReader reader)
     {
-        reader.Usage = "CREATE TABLE [IF NOT EXISTS] name (column type [NOT NULL] [PRIMARY KEY], ...) [WITH (option = value, ...)], "
+        reader.Usage = "CREATE TABLE [IF NOT EXISTS] name (column type [NOT NULL] [DEFAULT value] [PRIMARY KEY], ...) "
+            + "[WITH (option = value, ...)], "
             + "or CREATE TABLE [IF NOT EXISTS] name [WITH (option = value, ...)] AS query";
         bool ifNotExists = reader.TryRead("if not exists");
         TableName name = reader.ReadTableName();
@@ -141,6 +143,8 @@ internal static class DefinitionParser
         {
             "retention_days" when int.TryParse(value, CultureInfo.InvariantCulture, out int days) =>
                 settings => settings with { RetentionDays = days },
+            "retention_column" when value is ['\'', .. var column, '\''] =>
+                settings => settings with { RetentionColumn = column.Replace("''", "'", StringComparison.Ordinal) },
             "unique_id" when bool.TryParse(value, out bool isUnique) => settings => settings with { HasUniqueIds = isUnique },
             "reject_misfits" when bool.TryParse(value, out bool rejects) => settings => settings with { RejectsMisfits = rejects },
             "sort_by" when value is ['\'', .. var list, '\''] => settings => settings with
@@ -148,7 +152,8 @@ internal static class DefinitionParser
                 SortBy = list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
             },
             _ => throw TableException.Invalid($"The option {name} is unknown or has an invalid value. The options have these forms: "
-                + "retention_days = 30, sort_by = 'city, name', unique_id = true, reject_misfits = true."),
+                + "retention_days = 30, retention_column = 'created', sort_by = 'city, name', unique_id = true, "
+                + "reject_misfits = true."),
         };
     }
 }

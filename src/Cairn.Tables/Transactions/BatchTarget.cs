@@ -100,6 +100,11 @@ public sealed class BatchTarget : IDisposable
         List<Column> columns = [.. target.MatchInserted(insert.Columns, values.Count)];
         int[] key = [.. target.Key.Select(column => columns.IndexOf(column))];
 
+        if (target.Key.Except(columns).Any(column => column.Rules.Default is { Function: not ColumnDefault.Uuid }))
+        {
+            return null;
+        }
+
         // A key with a generated column is always new.
         key = key.Contains(-1) ? [] : key;
         bool hasIdRules = columns.Any(column => column.Id == FixedColumns.Id.Id)

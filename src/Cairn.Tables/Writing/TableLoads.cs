@@ -2,6 +2,7 @@ using System.Buffers;
 using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
@@ -43,7 +44,9 @@ public sealed class TableLoads
         List<DataFile> files = [];
         ArrayBufferWriter<byte> filling = new();
         Queue<(Task<IReadOnlyList<DataFile>> Files, ArrayBufferWriter<byte> Buffer)> writing = [];
-        LoadReceipt receipt = await ReadPiecesAsync(rows, () => new RowBatch(state.Outline, _ids, filling), PassOnAsync, cancellationToken);
+        SerialNumbers serials = new(planned.Metadata.Columns);
+        LoadReceipt receipt = await ReadPiecesAsync(
+            rows, () => new(state.Outline, _ids, filling) { Serials = serials }, PassOnAsync, cancellationToken);
         while (writing.TryDequeue(out var last))
         {
             files.AddRange(await last.Files);
@@ -77,6 +80,11 @@ public sealed class TableLoads
         string table, IReadOnlyList<ColumnDeclaration> columns, ParquetUpload file, CancellationToken cancellationToken)
     {
         TableState state = await PrepareAsync(TableName.Parse(table), columns, cancellationToken);
+        if (state.Outline.IsExact)
+        {
+            return null;
+        }
+
         TableScan shape = new(state.Id, state.Metadata.Columns, [], [], state.Settings.HasUniqueIds);
         DateTimeOffset now = _core.Time.GetUtcNow();
         List<DataFile> files = [];
@@ -154,16 +162,23 @@ public sealed class TableLoads
             throw Changed(planned.Name);
         }
 
-        MetadataEdit? Begin(TableState newest) =>
-            newest.Name == planned.Name && Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;
+        MetadataEdit? Begin(TableState newest) => newest.Name == planned.Name
+            && Folder.KeepsIdsUnique(planned, newest) && !SerialCounters.MayRepeat(planned, files, newest)
+                ? _core.Roots.Edit(newest)
+                : null;
     }
 
     private async Task<TableState> PrepareAsync(
         TableName name, IReadOnlyList<ColumnDeclaration> declared, CancellationToken cancellationToken)
     {
-        (await _core.EnsureTableAsync(name, new TableSettings(), declared, cancellationToken)).State.Outline.RequireRowApi();
+        await _core.EnsureTableAsync(name, new TableSettings(), declared, cancellationToken);
         // Rows in the log are older than the load, and have the first say about the types of their columns.
         TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
+        if (state.Outline.IsExact)
+        {
+            return state;
+        }
+
         MetadataEdit? Declare(TableState newest) =>
             SchemaPlan.Declare((state = newest).Metadata.Columns, newest.Metadata.LastColumnId, declared) is var columns
             && columns.Count > newest.Metadata.Columns.Count

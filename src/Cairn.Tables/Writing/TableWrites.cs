@@ -36,6 +36,7 @@ public sealed class TableWrites
 
     // It does not shrink with the memory: each lane that is opened again adds an entry to the metadata of its table.
     private readonly LruCache<Lane> _lanes = new(OpenLanes * LaneBytes);
+    private readonly LruCache<SerialQueue> _serials = new(OpenLanes * LaneBytes);
     private readonly LruCache<Tuple<long, Task<TableOutline>>> _tables;
     private long _waitingBytes;
 
@@ -91,14 +92,12 @@ public sealed class TableWrites
     {
         TableOutline table = (await OpenAsync(name).WaitAsync(cancellationToken)).RequireManaged();
         table = _core.Roots.FindCached(table.Id) ?? table;
-        if (!table.IsCalled(name))
+        if (!table.IsCalled(name) || await TryFillAsync(table, rows, cancellationToken) is not var (batch, receipt))
         {
             _tables.Remove(name.Key);
             return null;
         }
 
-        RowBatch batch = new(table.RequireRowApi(), _ids);
-        WriteReceipt receipt = Fill(batch, rows);
         if (batch.Rows == 0 || (producer is not null && receipt.Refused.Count > 0))
         {
             return producer is null
@@ -137,8 +136,36 @@ public sealed class TableWrites
         return null;
     }
 
-    private WriteReceipt Fill(RowBatch batch, IReadOnlyList<RowInput> rows)
+    /// <returns>Null if the table has changed.</returns>
+    private async ValueTask<(RowBatch, WriteReceipt)?> TryFillAsync(
+        TableOutline table, IReadOnlyList<RowInput> rows, CancellationToken cancellationToken)
     {
+        if (!table.IsExact)
+        {
+            return Fill(table, rows, null);
+        }
+
+        await _core.Parts.RequireFullExactTablesAsync("rows that the API writes to an exact table", cancellationToken);
+        (RowBatch Batch, WriteReceipt Receipt)? filled = null;
+        if (!table.Shape.HasSerials)
+        {
+            filled = Fill(table, rows, null);
+        }
+        else if (!await _serials.GetOrAdd(table.Id, () => new(_core), LaneBytes)
+            .TryNumberAsync(table, numbers => filled = Fill(table, rows, numbers)))
+        {
+            return null;
+        }
+
+        // Another node may just have added the column for which a row was refused.
+        bool isCurrent = filled!.Value.Receipt.Refused.Count == 0
+            || filled.Value.Batch.Fits(await _core.Roots.ReadOutlineAsync(table.Id, cancellationToken));
+        return isCurrent ? filled : null;
+    }
+
+    private (RowBatch, WriteReceipt) Fill(TableOutline table, IReadOnlyList<RowInput> rows, SerialNumbers? serials)
+    {
+        RowBatch batch = new(table, _ids) { Serials = serials };
         DateTimeOffset now = _core.Time.GetUtcNow();
         string?[] ids = new string?[rows.Count];
         List<RowProblem> refused = [], misfits = [];
@@ -158,7 +185,7 @@ public sealed class TableWrites
             }
         }
 
-        return new WriteReceipt(ids, refused, misfits);
+        return (batch, new WriteReceipt(ids, refused, misfits));
     }
 
     /// <summary>Writers that come together share one look at the table, and make it once.</summary>

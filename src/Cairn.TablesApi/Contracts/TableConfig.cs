@@ -9,6 +9,7 @@ internal sealed record TableConfig
     public int? BufferSize { get; set; }
     public int? FlushIntervalSeconds { get; set; }
     public int? RetentionDays { get; set; }
+    public string? RetentionColumn { get; set; }
     public bool? BackupEnabled { get; set; }
     public IReadOnlyDictionary<string, string>? Properties { get; set; }
     public string? IdStrategy { get; set; }
@@ -24,6 +25,7 @@ internal sealed record TableConfig
         BufferSize = settings.BufferSize,
         FlushIntervalSeconds = settings.FlushIntervalSeconds,
         RetentionDays = settings.RetentionDays,
+        RetentionColumn = settings.RetentionColumn,
         BackupEnabled = settings.IsBackupEnabled,
         Properties = settings.Properties,
         IdStrategy = settings.IdStrategy,
@@ -41,6 +43,7 @@ internal sealed record TableConfig
         BufferSize = BufferSize ?? settings.BufferSize,
         FlushIntervalSeconds = FlushIntervalSeconds ?? settings.FlushIntervalSeconds,
         RetentionDays = RetentionDays ?? settings.RetentionDays,
+        RetentionColumn = RetentionColumn,
         IsBackupEnabled = BackupEnabled ?? settings.IsBackupEnabled,
         Properties = Properties?.Values.Contains(null) == true
             ? throw TableException.Invalid("The values in properties must be strings, not null.")

@@ -83,6 +83,8 @@ public sealed class TableHost : IAsyncDisposable
             AllowSqlDefinitionsAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.SqlDefinitions, subject, token),
             AllowFullCatalogAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.FullCatalog, subject, token),
             AllowPostgresTablesAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.PostgresTables, subject, token),
+            AllowFullExactTablesAsync =
+                (subject, token) => RequireAsync(parts.Store, StoreFeature.FullExactTables, subject, token),
         });
         service.Events.Folded += metrics.CountFold;
         service.Events.Noted += sentence => Log.Noted(logger, sentence);

@@ -68,7 +68,7 @@ public sealed class ColumnTypeTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("numeric[]")]
     [InlineData("int[][]")]
     [InlineData("serial")]
-    [InlineData("int DEFAULT 1")]
+    [InlineData("int DEFAULT random()")]
     [InlineData("int UNIQUE")]
     public async Task A_type_that_cannot_be_stored_is_refused_before_anything_changes(string type)
     {

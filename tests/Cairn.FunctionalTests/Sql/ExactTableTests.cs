@@ -2,7 +2,6 @@ using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Queries;
-using Cairn.Tables.Rows;
 using Cairn.Tables.Service;
 using Cairn.Tables.Transactions;
 using Xunit;
@@ -103,30 +102,6 @@ public sealed class ExactTableTests(SqlTables tables) : IClassFixture<SqlTables>
             Enumerable.Range(0, 3).Select(_ => _session.ReadAsync("INSERT INTO people (name) SELECT 'e'")));
         Assert.Equal("5 6 7", await _session.ReadAsync("SELECT id FROM people WHERE name = 'e' ORDER BY id"));
         Assert.Equal(",8", await _session.ReadAsync("INSERT INTO people DEFAULT VALUES RETURNING *"));
-    }
-
-    [Fact]
-    public async Task What_needs_the_built_in_columns_is_refused_and_changes_nothing()
-    {
-        await _session.RunAsync("CREATE TABLE closed (id text PRIMARY KEY)", "INSERT INTO closed VALUES ('a')");
-        RowInput row = new("a", null, """{"n":1}"""u8.ToArray());
-        Func<Task>[] calls =
-        [
-            () => tables.Service.Writes.WriteAsync("closed", [row], null, default),
-            () => tables.Service.Loads.LoadAsync(
-                "closed", [new("n", "int")], new[] { row }.ToAsyncEnumerable(), default),
-            () => tables.Service.Changes.UpdateAsync("closed", row, isPartial: true, default),
-            () => tables.Service.Changes.FindAsync("closed", "a", default),
-            () => tables.Service.Changes.DeleteAsync("closed", ["a"], default),
-            () => tables.RunAsync("ALTER TABLE closed SET (retention_days = 1)"),
-            () => _session.RunAsync("CREATE TABLE expiring (n int) WITH (retention_days = 1)"),
-        ];
-        foreach (Func<Task> call in calls)
-        {
-            Assert.Equal(SqlCondition.NotSupported, (await Assert.ThrowsAsync<TableException>(call)).Condition);
-        }
-
-        Assert.Equal("{'id':'a'}", await tables.AskAsync("FROM closed"));
     }
 
     [Fact]

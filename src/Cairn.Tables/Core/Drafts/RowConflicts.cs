@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
@@ -62,7 +61,7 @@ internal static class RowConflicts
             IReadOnlyList<string> key = written.Outline.PrimaryKey;
             string repeated = $"(SELECT 1 FROM {SqlText.Table(written.Name)} "
                 + $"GROUP BY {SqlText.List(key.Select(SqlText.Name))} HAVING count(*) > 1)";
-            if (await CountAsync(core, written, repeated, key, added, cancellationToken) > 0)
+            if (await RowCount.ReadAsync(core, written, repeated, key, added, cancellationToken) > 0)
             {
                 return "a row with the same key was added";
             }
@@ -87,22 +86,7 @@ internal static class RowConflicts
             scan.Deletes.All(file => file.IsPositionDeletes && file.ReferencedPath is not null)
             && !HasLostDeletes(before[scan.File.Path], scan));
         long expected = contested.Sum(scan => scan.File.Rows - scan.Deletes.Sum(file => file.Rows));
-        return isCountable
-            && await CountAsync(core, table, SqlText.Table(table.Name), [], contested, cancellationToken) == expected;
-    }
-
-    private static async Task<long> CountAsync(
-        TableCore core, TableState table, string rows, IEnumerable<string> columns, ScanFile[] files,
-        CancellationToken cancellationToken)
-    {
-        Statement statement = new(
-            $"SELECT count(*) AS total FROM {rows}",
-            [TableReference.Of(table.Name)],
-            [.. columns.Select(name => name.ToLowerInvariant())],
-            IsRepeatable: false);
-        QueryJob job = new(statement, [new TableScan(table.Id, table.Metadata.Columns, files, [], false)], []);
-        using QueryOutput output = await core.Parts.Engine.QueryAsync(job, cancellationToken);
-        using JsonDocument row = await JsonDocument.ParseAsync(output.Content, cancellationToken: cancellationToken);
-        return row.RootElement.GetProperty("total").GetInt64();
+        return isCountable && expected
+            == await RowCount.ReadAsync(core, table, SqlText.Table(table.Name), [], contested, cancellationToken);
     }
 }

@@ -8,9 +8,6 @@ namespace Cairn.Tables.Core.Drafts;
 /// <remarks>Purpose: two open transactions that append to a table must not generate the same key.</remarks>
 internal static class SerialCounters
 {
-    public static bool AreIn(TableState table) =>
-        table.Metadata.Columns.Any(column => column.Rules.LastSerial is not null);
-
     public static bool AreEqual(TableMetadata first, TableMetadata second) =>
         ListIn(first).SequenceEqual(ListIn(second));
 
@@ -44,11 +41,13 @@ internal static class SerialCounters
     }
 
     /// <summary>Sets each counter of an edit to the greatest value that it has in any of the states.</summary>
-    public static void KeepGreatest(MetadataEdit edit, params TableMetadata[] states)
+    public static void KeepGreatest(MetadataEdit edit, params TableMetadata[] states) =>
+        Raise(edit, states.SelectMany(ListIn));
+
+    public static MetadataEdit Raise(MetadataEdit edit, IEnumerable<(int Id, long Last)> counters)
     {
-        (int Id, long Last)[] counters = [.. states.SelectMany(ListIn)];
         string? rules = (string?)edit["properties"]![ColumnRulesCodec.Property];
-        edit.SetProperty(ColumnRulesCodec.Property, Change(rules, (id, own) =>
+        return edit.SetProperty(ColumnRulesCodec.Property, Change(rules, (id, own) =>
             counters.Where(counter => counter.Id == id).Select(counter => counter.Last).Append(own).Max()));
     }
 

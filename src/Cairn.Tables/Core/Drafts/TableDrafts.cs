@@ -129,12 +129,7 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
 
         if (PinsTables)
         {
-            // The statement would generate the same values again. The commit finds duplicates only of a whole key.
-            if (planned.Outline.PrimaryKey.Count == 1)
-            {
-                return true;
-            }
-
+            // The statement would generate the same values again, and the other rows may not be visible yet.
             Turn.Lost = changed.Draft.Base.Name;
             throw DraftMerge.Conflict(planned.Name, "the same SERIAL values were generated");
         }

@@ -22,9 +22,9 @@ internal static class StandardViews
     [
         new($"{Prefix}columns", $"""
             {Table} column_name:text ordinal_position:int is_nullable:text data_type:text udt_name:text
-            character_maximum_length:int is_identity:text numeric_precision:int numeric_scale:int
+            character_maximum_length:int is_identity:text column_default:text numeric_precision:int numeric_scale:int
             numeric_precision_radix:int datetime_precision:int udt_catalog='{Database}' udt_schema='pg_catalog'
-            is_generated='NEVER' column_default:text character_octet_length:int character_set_catalog:text
+            is_generated='NEVER' character_octet_length:int character_set_catalog:text
             character_set_schema:text character_set_name:text collation_catalog:text collation_schema:text
             collation_name:text domain_catalog:text domain_schema:text domain_name:text interval_type:text
             identity_generation:text identity_start:text identity_increment:text generation_expression:text
@@ -101,7 +101,7 @@ internal static class StandardViews
             [
                 .. NameOf(table), column.Name, index + 1, column.IsRequired ? "NO" : "YES",
                 type.Element is null ? type.SqlName : "ARRAY", type.Name, column.Rules.MaxLength,
-                column.Rules.LastSerial is null ? "NO" : "YES", .. sizes,
+                column.Rules.LastSerial is null ? "NO" : "YES", column.Rules.Default?.Text, .. sizes,
             ];
         }
     }

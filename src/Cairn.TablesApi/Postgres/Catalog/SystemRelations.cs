@@ -31,11 +31,12 @@ internal static class SystemRelations
             ListClasses),
         new("pg_attribute", """
             attrelid attname:text attnum:int2 atttypid attlen:int2 atttypmod:int attnotnull:bool attidentity:text
-            atthasdef=false attisdropped=false attgenerated='' attcollation=0 attstorage='p' attcompression=''
+            atthasdef:bool attisdropped=false attgenerated='' attcollation=0 attstorage='p' attcompression=''
             attstattarget=-1 attndims=0 attislocal=true attinhcount=0 attacl:text[] attoptions:text[]
             attfdwoptions:text[] atthasmissing=false
             """,
             ListAttributes),
+        new("pg_attrdef", "adrelid adnum adbin:text oid=0", ListDefaults),
         new("pg_constraint", """
             oid conname:text connamespace conrelid conindid conkey:int2[] contype='p' condeferrable=false condeferred=false
             convalidated=true contypid=0 conparentid=0 confrelid=0 conislocal=true coninhcount=0 connoinherit=true confupdtype:text
@@ -127,7 +128,6 @@ internal static class SystemRelations
     /// <summary>These describe kinds of objects that Cairn does not have.</summary>
     private static readonly SystemRelation[] Empty =
     [
-        new("pg_attrdef", "oid adrelid adnum adbin:text"),
         new("pg_auth_members", "roleid member grantor admin_option:bool"),
         new("pg_available_extensions", "name:text default_version:text installed_version:text comment:text"),
         new("pg_collation", "oid collname:text collnamespace"),
@@ -189,7 +189,14 @@ internal static class SystemRelations
         select Row(
             owner.Oid, column.Item.Name, column.Index + 1, declared.Type.Oid, declared.Type.SizeBytes,
             declared.Modifier,
-            column.Item.IsRequired, column.Item.Rules.LastSerial is null ? "" : "d");
+            column.Item.IsRequired, column.Item.Rules.LastSerial is null ? "" : "d",
+            column.Item.Rules.Default is not null);
+
+    private static IEnumerable<object?[]> ListDefaults(CatalogSnapshot catalog) =>
+        from table in catalog.Relations
+        from column in table.Relation.Columns.Index()
+        where column.Item.Rules.Default is not null
+        select Row(table.Oid, column.Index + 1, column.Item.Rules.Default!.Text);
 
     private static IEnumerable<object?[]> ListDependencies(CatalogSnapshot catalog) =>
     [
