@@ -206,6 +206,13 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         }
     }
 
+    private static async Task<QueryJob> PrepareAsync(
+        WorkerProcess worker, FileLease files, QueryJob job, CancellationToken stop)
+    {
+        await worker.Views.DefineAsync(job, files, stop);
+        return await BindNumbersAsync(worker, await MakeExactAsync(worker, files, job, stop), stop);
+    }
+
     /// <summary>A translation has exact literals already, but the views that it reads may have DuckDB's dialect.</summary>
     private static async Task<QueryJob> MakeExactAsync(
         WorkerProcess worker, FileLease files, QueryJob job, CancellationToken stop)
@@ -258,9 +265,16 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             {
                 await worker.Optimizers.ApplyAsync(fetched, stop);
                 worker.Views.Translations.SetTables(fetched, files);
-                await worker.Views.DefineAsync(fetched, files, stop);
-                QueryJob exact = await MakeExactAsync(worker, files, fetched, stop);
-                return await work(worker, await BindNumbersAsync(worker, exact, stop), stop);
+                QueryJob bound = await PrepareAsync(worker, files, fetched, stop);
+                try
+                {
+                    return await work(worker, bound, stop);
+                }
+                catch (TableException failure) when (DeletedRows.MayHaveCaused(failure, fetched))
+                {
+                    bound = await PrepareAsync(worker, files, fetched with { RemovesDeletedRowsFirst = true }, stop);
+                    return await work(worker, bound, stop);
+                }
             }, cancellationToken);
         }
         catch (Exception failure) when (job.Objects.Count > 0 && ObjectErrors.Translate(failure, job.Objects, files) is { } translated)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.Sql.Planning;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Parsing;
@@ -31,6 +32,13 @@ internal static class Inspection
         text = (explain > 0 ? new ParsedSql(new string(' ', explain) + text.Text[explain..]) : text).TrimEnd();
         SqlEdits edits = new();
         (ParsedSql sql, JsonNode tree) = await ParseLikePostgresAsync(text, edits, ParseAsync);
+        QueryTraits traits = TraitReader.Read(tree);
+        if (traits.HasFlag(QueryTraits.RowSubquery))
+        {
+            (sql, tree) = await RowSubqueries.RewriteAsync(sql, tree, ParseAsync);
+            traits = TraitReader.Read(tree);
+        }
+
         SyntaxWalk walk = new(tree["statements"]![0]!);
         string? source = walk.HasChangedTree ? sql.Text : null;
         if (walk.HasChangedTree)
@@ -46,6 +54,7 @@ internal static class Inspection
             Source = source,
             Edits = edits.Count > 0 ? edits : null,
             HasSizedType = text.Tokens.Index().Any(pair => IsSized(pair.Item, SqlNode.At(text.Tokens, pair.Index + 1))),
+            Traits = traits,
             IsExplain = explain > 0,
             Objects = walk.Objects,
             IsSorted = walk.IsSorted,

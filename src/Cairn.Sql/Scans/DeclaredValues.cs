@@ -16,7 +16,8 @@ internal static class DeclaredValues
         string[] casts =
         [
             .. columns.Where(column => column.Rules.Type is ColumnRules.Json or ColumnRules.SmallInteger)
-                .Select(column => $"{SqlText.Name(column.Name)}::{column.Rules.Type} AS {SqlText.Name(column.Name)}"),
+                .Select(column =>
+                    $"{Show(SqlText.Name(column.Name), column.Rules.Type!)} AS {SqlText.Name(column.Name)}"),
         ];
         return casts.Length == 0 ? select : $"SELECT * REPLACE ({SqlText.List(casts)}) FROM ({select})";
     }
@@ -34,6 +35,10 @@ internal static class DeclaredValues
         IEnumerable<string> cells = job.Columns.Select(column => $"{Enforce(column)} AS {SqlText.Name(column.Name)}");
         return $"SELECT {SqlText.List(cells.Concat(job.OtherColumns))} FROM ({select})";
     }
+
+    /// <summary>ORDER BY with LIMIT loses rows above a plain cast between integer types.</summary>
+    private static string Show(string value, string type) =>
+        type == ColumnRules.SmallInteger ? $"{ParquetScan.Hide(value)}::{type}" : $"{value}::{type}";
 
     private static string Enforce(Column column)
     {

@@ -23,5 +23,5 @@ internal sealed class ParquetScan(IReadOnlyList<CachedFile> files)
 
     /// <summary>Keeps DuckDB from applying statistics or filters to the original column of a value.</summary>
     /// <remarks>With one argument, greatest returns that argument, but the optimizer cannot see through it.</remarks>
-    private static string Hide(string value) => $"greatest({value})";
+    public static string Hide(string value) => $"greatest({value})";
 }

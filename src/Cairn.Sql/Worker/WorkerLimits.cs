@@ -34,7 +34,8 @@ internal sealed record WorkerLimits(long ProcessBytes, long StatementBytes, long
     /// <param name="wantedBytes">The most memory that a statement may get.</param>
     /// <param name="shareBytes">The memory of all workers together.</param>
     /// <param name="maxWorkers">How many workers run at once if memory is plentiful.</param>
-    public static WorkerLimits Plan(long wantedBytes, long shareBytes, int maxWorkers)
+    /// <param name="processors">The number of processors; null for those of this machine.</param>
+    public static WorkerLimits Plan(long wantedBytes, long shareBytes, int maxWorkers, int? processors = null)
     {
         // DuckDB does not count all of its memory, so a process needs at least a quarter more than its statement.
         long needed = BaseBytes + (wantedBytes / 4 * 5), ample = AmpleBaseBytes + (wantedBytes / 2 * 3);
@@ -42,14 +43,15 @@ internal sealed record WorkerLimits(long ProcessBytes, long StatementBytes, long
         if (needed <= Math.Max(part, shareBytes / 2))
         {
             long process = Math.Clamp(shareBytes / maxWorkers, needed, ample);
-            int threads = process == ample ? Environment.ProcessorCount : CountThreads(wantedBytes);
-            return new(process, wantedBytes, wantedBytes * SpillPerMemory, threads);
+            return new(process, wantedBytes, wantedBytes * SpillPerMemory, CountThreads(wantedBytes, processors));
         }
 
         // Nothing here depends on what was wanted, so queries and flushes can use the same processes.
         long statement = Math.Max(0, part - BaseBytes) / 5 * 4;
-        return new(part, statement, Math.Max(MinLoweredSpillBytes, statement * SpillPerMemory), CountThreads(statement));
+        long spill = Math.Max(MinLoweredSpillBytes, statement * SpillPerMemory);
+        return new(part, statement, spill, CountThreads(statement, processors));
     }
 
-    private static int CountThreads(long statementBytes) => (int)Math.Clamp(statementBytes / BytesPerThread, 1, Environment.ProcessorCount);
+    private static int CountThreads(long statementBytes, int? processors) =>
+        (int)Math.Clamp(statementBytes / BytesPerThread, 1, processors ?? Environment.ProcessorCount);
 }

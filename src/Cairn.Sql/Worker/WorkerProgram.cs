@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Text;
+using Cairn.Sql.Planning;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
@@ -63,7 +64,7 @@ public static class WorkerProgram
             CREATE TYPE jsonb AS JSON;
             ATTACH ':memory:' AS {SqlText.Name(TableReference.TargetCatalog)};
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
-            SET allowed_configs = ['{OptimizerSetting}'];
+            SET {OptimizerSetting} = '{OptimizerRules.AlwaysDisabled}'; SET allowed_configs = ['{OptimizerSetting}'];
             SET enable_external_access = false; SET lock_configuration = true
             """)) is { ErrorKind: not null } failed)
         {

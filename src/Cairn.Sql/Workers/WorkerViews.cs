@@ -43,6 +43,8 @@ internal sealed class WorkerViews(WorkerProcess worker)
         foreach ((TableReference table, TableScan scan) in tables.Zip(job.Scans))
         {
             string select = ScanSql.Select(scan, files, await LoadLogAsync(scan, cancellationToken), hasPositions: table.IsTarget);
+            bool removesFirst = job.RemovesDeletedRowsFirst && DeletedRows.MayBeIn(scan);
+            select = removesFirst ? DeletedRows.RemoveFirst(select) : select;
             await DefineAsync(table.View, DeclaredValues.Show(select, files.ColumnsOf(scan)), cancellationToken);
             Translations.AddSource(table.View, files.ColumnsOf(scan)
                 .Select(column => new[] { column.Name, column.Type, column.Rules.Type }));

@@ -13,6 +13,8 @@ public sealed record NamedQuery(string View, string Sql)
     /// <summary>The columns of a table, if the query returns exactly those.</summary>
     public IReadOnlyList<Column> Columns { get; init; } = [];
 
+    public QueryTraits Traits { get; init; }
+
     /// <summary>The same query as its author wrote it. The engine translates it if it has PostgreSQL's dialect.</summary>
     public DialectText? Original { get; init; }
 }

@@ -16,6 +16,9 @@ public sealed record QueryJob(Statement Statement, IReadOnlyList<TableScan> Scan
     /// <summary>Receives the warnings about the data that the statement reads.</summary>
     public Action<string> Warn { get; init; } = static _ => { };
 
+    /// <summary>The engine evaluates no condition until it has removed the deleted rows, which is slower.</summary>
+    public bool RemovesDeletedRowsFirst { get; init; }
+
     public ResultFormat Format { get; init; }
 
     /// <summary>For JSON lines: the result is cut here.</summary>

@@ -27,6 +27,9 @@ public sealed record Statement(
     /// <summary>It has an ORDER BY somewhere.</summary>
     public bool IsSorted { get; init; }
 
+    /// <summary>The traits of the text itself, without those of its views.</summary>
+    public QueryTraits Traits { get; init; }
+
     /// <summary>The places where the text itself reads objects.</summary>
     public IReadOnlyList<ObjectReference> Objects { get; init; } = [];
 

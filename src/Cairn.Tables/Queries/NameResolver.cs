@@ -229,6 +229,7 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
         string Select(string sql) => $"SELECT {columns} FROM (\n{sql}\n) AS body{names}";
         _views.Add(new NamedQuery(reference.View, Select(body.Sql))
         {
+            Traits = body.Traits,
             Original = view.Meaning.IsPostgres ? new DialectText(Select(body.Source ?? body.Sql), view.Meaning) : null,
         });
     }

@@ -18,7 +18,12 @@ public sealed class WorkerLimitsTests
         Assert.Equal(query, WorkerLimits.Plan(2L << 30, shareMiB << 20, maxWorkers: 4));
     }
 
-    [Fact]
-    public void With_plenty_of_memory_a_statement_gets_what_is_set_and_all_processors() => Assert.Equal(
-        new WorkerLimits(2L << 30, 1L << 30, 8L << 30, Environment.ProcessorCount), WorkerLimits.Plan(1L << 30, 64L << 30, maxWorkers: 10));
+    [Theory]
+    [InlineData(2, 2)]
+    [InlineData(64, 10)]
+    public void With_plenty_of_memory_a_statement_gets_what_is_set_and_the_threads_that_fit(int processors, int threads)
+    {
+        WorkerLimits limits = WorkerLimits.Plan(1L << 30, 64L << 30, maxWorkers: 10, processors);
+        Assert.Equal(new WorkerLimits(2L << 30, 1L << 30, 8L << 30, threads), limits);
+    }
 }

@@ -1,0 +1,100 @@
+using System.Text.Json.Nodes;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Planning;
+
+/// <summary>Finds the <see cref="QueryTraits"/> of a statement in one pass over its syntax tree.</summary>
+/// <remarks>Invariant: the tree has no types, so a doubtful construct counts. A false alarm only costs time.</remarks>
+internal sealed class TraitReader
+{
+    private readonly List<JsonObject> _windows = [];
+    private QueryTraits _traits;
+
+    public static QueryTraits Read(JsonNode statement)
+    {
+        TraitReader reader = new();
+        reader.Visit(statement, default);
+        return reader._windows.Count == 0 ? reader._traits : reader._traits | WindowCheck.Run(reader._windows);
+    }
+
+    private static QueryTraits Classify(JsonObject item, string type, Place place, int operands)
+    {
+        bool isNested = place.Queries > 1;
+        QueryTraits choice = isNested ? QueryTraits.NestedRowChoice : QueryTraits.RowChoice;
+        return type switch
+        {
+            "ORDER_MODIFIER" when item["orders"] is JsonArray { Count: > 0 } => QueryTraits.Sort,
+            "LIMIT_MODIFIER" or "LIMIT_PERCENT_MODIFIER" => choice,
+            "DISTINCT_MODIFIER" when item["distinct_on_targets"] is JsonArray { Count: > 0 } => choice,
+            "SELECT_NODE" when item["group_sets"] is JsonArray { Count: > 1 } => choice,
+            "SET_OPERATION_NODE" or "RECURSIVE_CTE_NODE" => QueryTraits.SetOperation,
+            "JOIN" when item.Field("join_type") is not ("INNER" or "SEMI" or "ANTI") => QueryTraits.OuterJoin,
+            "SUBQUERY" when item.Field("subquery_type") == "SCALAR" => QueryTraits.OuterJoin,
+            "SUBQUERY" when item.IsRowSubquery() => QueryTraits.RowSubquery,
+            "OPERATOR_CAST" when operands > 0 && IsInteger(item["cast_type"]) => QueryTraits.IntegerCast,
+            "FUNCTION" => ClassifyCall(item, place),
+            "COMPARE_EQUAL" or "COMPARE_NOT_DISTINCT_FROM" when !place.IsNegated => QueryTraits.None,
+            _ when isNested && operands > 1 && IsComparison(type) => QueryTraits.NestedInequality,
+            _ => QueryTraits.None,
+        };
+    }
+
+    private static QueryTraits ClassifyCall(JsonObject call, Place place) => call.Field("function_name") switch
+    {
+        "unnest" or "unlist" or "generate_subscripts" when place is { Queries: > 1, HasSeveralColumns: true } =>
+            QueryTraits.NestedUnnest,
+        "date_trunc" or "datetrunc" when place.IsCompared => QueryTraits.ComparedTruncation,
+        "cast_to_type" => QueryTraits.IntegerCast,
+        "regexp_matches" or "regexp_full_match" or "regexp_like" or "~*" or "!~*"
+            when call["children"] is JsonArray and [_, { } pattern, ..] && MayHaveInnerAnchor(pattern) =>
+            QueryTraits.InnerAnchor,
+        _ => QueryTraits.None,
+    };
+
+    private static bool MayHaveInnerAnchor(JsonNode pattern) => pattern.Field("class") != "CONSTANT"
+        || pattern["value"].Field("value").TrimStart('^').TrimEnd('$').Replace("[^", "").AsSpan().ContainsAny('^', '$');
+
+    private static bool IsComparison(string type) => type.StartsWith("COMPARE_", StringComparison.Ordinal);
+
+    private static bool IsInteger(JsonNode? type) =>
+        type.Field("id") is "INTEGER" or "UINTEGER" or [.., 'I', 'N', 'T'];
+
+    /// <returns>For a list, the number of its items that read a column. For another node, 1 if it reads any.</returns>
+    private int Visit(JsonNode? node, Place place)
+    {
+        if (node is not JsonObject item)
+        {
+            return node is JsonArray items ? items.Sum(child => Visit(child, place)) : 0;
+        }
+
+        string type = item.Field("type");
+        bool isQuery = type.EndsWith("_NODE", StringComparison.Ordinal);
+        if (isQuery)
+        {
+            place = new Place(place.Queries + 1, item["select_list"] is JsonArray { Count: > 1 }, false, false);
+        }
+
+        if (type.StartsWith("WINDOW_", StringComparison.Ordinal))
+        {
+            _windows.Add(item);
+        }
+
+        Place inside = place with
+        {
+            IsCompared = place.IsCompared || IsComparison(type) || item.Field("function_name") == "nullif",
+            IsNegated = place.IsNegated || type == "OPERATOR_NOT",
+        };
+        int operands = 0;
+        foreach ((_, JsonNode? child) in item)
+        {
+            operands += Visit(child, inside);
+        }
+
+        _traits |= Classify(item, type, place, operands);
+        _traits |= item["sample"] is null ? QueryTraits.None : QueryTraits.NestedRowChoice;
+        return operands > 0 || type is "COLUMN_REF" or "POSITIONAL_REFERENCE" or "STAR" ? 1 : 0;
+    }
+
+    /// <summary>What encloses a node: the number of queries, and the facts about the innermost one.</summary>
+    private readonly record struct Place(int Queries, bool HasSeveralColumns, bool IsCompared, bool IsNegated);
+}

@@ -1,0 +1,55 @@
+using System.Text.Json.Nodes;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Planning;
+
+/// <summary>Refuses the windows of a statement that DuckDB gets wrong even without its optimizer.</summary>
+/// <remarks>
+/// Purpose: DuckDB takes PARTITION BY a, a and PARTITION BY a, b for the same partitions, because they have equally
+/// many keys and each key of the first is in the second.
+/// </remarks>
+internal static class WindowCheck
+{
+    /// <returns>The trait of windows that would be confused if an optimizer made two keys equal.</returns>
+    public static QueryTraits Run(List<JsonObject> windows)
+    {
+        if (windows.Exists(window => window.Field("distinct") == "true"
+            && window["arg_orders"] is JsonArray { Count: > 0 } && window["orders"] is JsonArray { Count: > 0 }))
+        {
+            throw TableException.NotSupported(
+                "An aggregate with DISTINCT and ORDER BY is not supported over a sorted window. Use list_sort.");
+        }
+
+        JsonArray[] similar =
+        [
+            .. windows.Select(window => window["partitions"]!.AsArray())
+                .GroupBy(keys => keys.Count)
+                .Where(lists => lists.Key > 1 && lists.DistinctBy(Identify).Count() > 1)
+                .SelectMany(lists => lists),
+        ];
+        if (similar.Any(HasRepeatedKey))
+        {
+            throw TableException.NotSupported("PARTITION BY has the same key twice. Remove one of them.");
+        }
+
+        return similar.Length > 0 ? QueryTraits.SimilarPartitions : QueryTraits.None;
+    }
+
+    /// <summary>A column may be written once with its table, and once without.</summary>
+    private static bool HasRepeatedKey(JsonArray keys)
+    {
+        HashSet<string> names = [.. keys.Select(key => Identify(key!["column_names"] ?? key))];
+        return names.Count < keys.Count || keys.Any(key =>
+            key!["column_names"] is JsonArray and [_, .., var column] && names.Contains($"[{Identify(column)}]"));
+    }
+
+    /// <summary>Returns the same text for expressions that differ only in their position and in upper case.</summary>
+    private static string Identify(JsonNode? node) => node switch
+    {
+        JsonObject item =>
+            string.Join(' ', item.Where(pair => pair.Key != "query_location").Select(pair => Identify(pair.Value))),
+        JsonArray items => $"[{string.Join(',', items.Select(Identify))}]",
+        _ => $"{node}".ToLowerInvariant(),
+    };
+}

@@ -1,0 +1,46 @@
+namespace Cairn.Tables.Engine;
+
+/// <summary>The constructs of a query that some optimizer of the engine can get wrong.</summary>
+[Flags]
+public enum QueryTraits
+{
+    None = 0,
+
+    /// <summary>An ORDER BY.</summary>
+    Sort = 1,
+
+    /// <summary>
+    /// The outermost query has LIMIT, OFFSET, DISTINCT ON or grouping sets. A filter on its input then has another
+    /// effect than the same filter on its result.
+    /// </summary>
+    RowChoice = 2,
+
+    /// <summary>A subquery has such a clause, or any part of the query takes a sample.</summary>
+    NestedRowChoice = 4,
+
+    SetOperation = 8,
+
+    /// <summary>An outer join, or a scalar subquery, which the engine turns into one.</summary>
+    OuterJoin = 16,
+
+    /// <summary>A cast of a column to an integer type.</summary>
+    IntegerCast = 32,
+
+    /// <summary>A subquery compares two columns with an operator other than equality.</summary>
+    NestedInequality = 64,
+
+    /// <summary>A subquery selects unnest beside other columns.</summary>
+    NestedUnnest = 128,
+
+    /// <summary>A comparison of the result of date_trunc.</summary>
+    ComparedTruncation = 256,
+
+    /// <summary>A regular expression that may have ^ or $ in its middle.</summary>
+    InnerAnchor = 512,
+
+    /// <summary>A comparison of a row with the rows of a subquery, as in (a, b) NOT IN (SELECT ...).</summary>
+    RowSubquery = 1024,
+
+    /// <summary>Two windows are partitioned by different lists with the same number of keys, at least two.</summary>
+    SimilarPartitions = 2048,
+}

@@ -1,0 +1,123 @@
+using Cairn.Tables;
+using DuckDB.NET.Data;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Sql;
+
+/// <summary>Statements that DuckDB gets wrong by itself.</summary>
+public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
+{
+    private const string Pairs = "(VALUES (1, 1), (2, 2), (3, NULL), (7, 1)) n(a, b)";
+    private const string Known = "(SELECT * FROM (VALUES (2, 2), (7, NULL)) o(a, b))";
+
+    private readonly PostgresDialect _postgres = new(tables);
+
+    [Fact]
+    public void The_rules_were_checked_against_this_version_of_DuckDB()
+    {
+        using DuckDBConnection connection = new("DataSource=:memory:;threads=1");
+        connection.Open();
+        Assert.True(connection.ServerVersion == "v1.5.6", "Follow docs/design/optimizer.md, then change this version.");
+    }
+
+    [Theory]
+    [InlineData("1,1 2,1", "SELECT rank() OVER (PARTITION BY l.a, r.a ORDER BY b) AS x, "
+        + "rank() OVER (PARTITION BY l.a, b ORDER BY b) AS y "
+        + "FROM (VALUES (1, 1), (1, 2)) l(a, b) JOIN (VALUES (1)) r(a) ON l.a = r.a ORDER BY 1")]
+    [InlineData("True", "SELECT max(s) = sum(i) FROM (SELECT i, sum(i) OVER (PARTITION BY i % 1) AS s "
+        + "FROM generate_series(1, 1000) g(i) WHERE random() < 0.5) w")]
+    [InlineData("6", "SELECT count(*) FROM generate_series(1, 3) p(k) LEFT JOIN (SELECT k, unnest(ARRAY[1, 2]) "
+        + "FROM (SELECT DISTINCT k FROM generate_series(1, 3) g(k)) d) u ON u.k = p.k")]
+    [InlineData("11 11", "SELECT s FROM (VALUES (1, 10, ARRAY[5, 6])) t(a, b, l), "
+        + "LATERAL (SELECT unnest(l) AS x, a + b AS s) u")]
+    [InlineData("3", $"SELECT count(*) FROM {Pairs} "
+        + "WHERE EXISTS (SELECT 1 FROM (VALUES (0, 0), (1, 1)) o(a, b) WHERE o.a <> n.a AND o.b <= n.b)")]
+    [InlineData("1", "SELECT count(*) FROM (VALUES (TIMESTAMP '2025-01-01'), (NULL)) v(t) "
+        + "WHERE date_trunc('month', t) <> TIMESTAMP '2025-01-02'")]
+    [InlineData("1 3", $"SELECT a FROM {Pairs} WHERE 'é' <> '' AND (a, b) NOT IN {Known} ORDER BY a")]
+    [InlineData("1 3", $"SELECT a FROM {Pairs} WHERE NOT (ROW(a, /* ) */ b)) = ANY {Known} ORDER BY a")]
+    [InlineData("1 3", $"SELECT a FROM {Pairs} WHERE (a, b) <> ALL {Known} ORDER BY a")]
+    [InlineData("1 3", $"SELECT a FROM {Pairs} GROUP BY a HAVING (a, max(b)) NOT IN {Known} ORDER BY a")]
+    [InlineData("False True False ", $"SELECT (a, b) IN {Known} AS x FROM {Pairs} ORDER BY a")]
+    [InlineData("2 7", $"SELECT a FROM {Pairs} WHERE (a, b) NOT IN "
+        + $"(SELECT a, b FROM {Pairs} WHERE (a, b) NOT IN {Known}) ORDER BY a")]
+    public async Task A_statement_has_the_right_rows_in_both_dialects(string expected, string sql) =>
+        await AssertRowsAsync(expected, sql);
+
+    [Theory]
+    [InlineData("max(b) OVER (PARTITION BY a, A), max(b) OVER (PARTITION BY a, b)")]
+    [InlineData("max(b) OVER (PARTITION BY a, n.a), max(b) OVER (PARTITION BY a, b)")]
+    [InlineData("list(DISTINCT a ORDER BY a) OVER (ORDER BY a)")]
+    public async Task A_window_that_no_plan_gets_right_is_refused(string windows) =>
+        await _postgres.RefuseAsync($"SELECT {windows} FROM {Pairs}", SqlCondition.NotSupported);
+
+    [Fact]
+    public async Task An_anchor_inside_a_regular_expression_is_not_dropped()
+    {
+        const string Count = "SELECT count(*) FROM (VALUES ('US5'), ('x')) v(s) WHERE";
+        Assert.Equal("0", await tables.ReadAsync($"{Count} regexp_matches(s, 'US$5')"));
+        Assert.Equal("0", await _postgres.ReadAsync($"{Count} s ~ 'US$5'"));
+    }
+
+    [Fact]
+    public async Task A_rewritten_row_comparison_is_checked_like_any_statement()
+    {
+        Assert.Equal("True", await tables.ReadAsync($"SELECT ($1, $2) NOT IN {Known} AS x", 1, 1));
+        await _postgres.RefuseAsync("SELECT (1, 2) NOT IN (SELECT 1, 2, 3)", SqlCondition.SyntaxError);
+        await _postgres.RefuseAsync($"SELECT (random(), 2) NOT IN {Known}", SqlCondition.NotSupported);
+        string nested = string.Concat(Enumerable.Repeat("SELECT 1, 2 WHERE (1, 2) NOT IN (", 30));
+        await _postgres.RefuseAsync($"{nested}SELECT 1, 2{new string(')', 30)}", SqlCondition.NotSupported);
+        Assert.Contains("not available", await tables.RefuseAsync("SELECT (1, 2) NOT IN (FROM duckdb_settings())"));
+    }
+
+    [Fact]
+    public async Task A_join_sees_only_the_rows_that_a_limit_has_chosen()
+    {
+        const string Best = "SELECT b.n FROM sales s JOIN buyers b ON b.n = s.n ORDER BY s.total DESC LIMIT 10";
+        await _postgres.RunAsync(
+            "CREATE TABLE buyers AS SELECT n::bigint AS n FROM generate_series(1, 1000) g(n)",
+            "CREATE TABLE sales AS SELECT n, (2000 - n)::float8 AS total FROM buyers",
+            "CREATE TABLE flagged AS SELECT n FROM buyers WHERE n IN (500, 501)",
+            $"CREATE VIEW best AS {Best}");
+        await AssertRowsAsync("", $"SELECT n FROM ({Best}) b JOIN flagged USING (n)");
+        await AssertRowsAsync("", "SELECT n FROM best JOIN flagged USING (n)");
+        await tables.RunAsync($"DELETE FROM buyers WHERE n IN (SELECT n FROM ({Best}) b JOIN flagged USING (n))");
+        await AssertRowsAsync("1000", "SELECT count(*) FROM buyers");
+    }
+
+    [Fact]
+    public async Task The_first_rows_of_a_sort_are_right_above_a_cast_and_an_outer_join()
+    {
+        await _postgres.RunAsync("CREATE TABLE ranks (small smallint, big bigint)");
+        foreach (string range in (string[])["3001, 6000", "1, 3000", "6001, 9000", "3001, 6000"])
+        {
+            await _postgres.RunAsync($"INSERT INTO ranks SELECT -n, n FROM generate_series({range}) g(n)");
+        }
+
+        await AssertRowsAsync("-9000", "SELECT small FROM ranks ORDER BY small LIMIT 1");
+        await AssertRowsAsync("9000", "SELECT big FROM ranks ORDER BY big::integer DESC LIMIT 1");
+        await AssertRowsAsync(
+            "1", "SELECT big FROM ranks FULL JOIN (VALUES (8000)) v(n) ON n = big ORDER BY big NULLS FIRST LIMIT 1");
+
+        await tables.RunAsync("CREATE VIEW reunion AS SELECT big, 'European Union' AS name FROM ranks");
+        Assert.Contains("TOP_N", await tables.ReadAsync("EXPLAIN FROM reunion ORDER BY big LIMIT 1 -- union"));
+    }
+
+    [Fact]
+    public async Task A_condition_does_not_fail_on_a_deleted_row()
+    {
+        await _postgres.RunAsync(
+            "CREATE TABLE carts AS "
+            + "SELECT n, CASE WHEN n > 0 THEN '1' ELSE 'x' END AS s FROM generate_series(0, 9) g(n)",
+            "DELETE FROM carts WHERE n = 0",
+            "DELETE FROM carts WHERE 9 / n = 9");
+        await AssertRowsAsync("8", "SELECT count(*) FROM carts WHERE s::integer = 1");
+        await _postgres.RefuseAsync("SELECT n FROM carts WHERE 1 / (n - 2) = 1", SqlCondition.DivisionByZero);
+    }
+
+    private async Task AssertRowsAsync(string expected, string sql)
+    {
+        Assert.Equal(expected, await tables.ReadAsync(sql));
+        Assert.Equal(expected, await _postgres.ReadAsync(sql));
+    }
+}
