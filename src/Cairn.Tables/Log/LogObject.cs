@@ -137,7 +137,8 @@ public sealed class LogObject
     /// <summary>Only a restore makes a column narrower or NOT NULL, and it flushes the log first.</summary>
     private static bool IsNarrowedByRestore(int schema, TableMetadata table)
     {
-        Dictionary<int, Column> written = table.Schemas[schema].ToDictionary(column => column.Id);
+        Dictionary<int, Column> written =
+            table.Schemas.GetValueOrDefault(schema, table.Columns).ToDictionary(column => column.Id);
         return table.Columns.Any(column => written.TryGetValue(column.Id, out Column? then)
             ? (column.IsRequired && !then.IsRequired)
                 || (column.Type != then.Type && ColumnTypes.CanWiden(column.Type, then.Type))

@@ -59,6 +59,13 @@ internal sealed class ExactRow
                 SqlCondition.NotNullViolation,
                 "The row needs a value for each NOT NULL column without a default. DESCRIBE lists the columns.");
         }
+
+        if (_table.Shape.Columns.Any(column => Find(column) is null
+            && column.Rules is { KeyPosition: not null, Default.Function: not (null or ColumnDefault.Uuid) }))
+        {
+            throw TableException.Invalid("The row needs a value for the date or time in the primary key. With the "
+                + "default, rows that arrive together would replace each other.");
+        }
     }
 
     /// <summary>Supplies the omitted values, and returns the row as a line of the log.</summary>

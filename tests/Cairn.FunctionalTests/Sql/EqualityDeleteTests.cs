@@ -50,7 +50,7 @@ public sealed class EqualityDeleteTests(SqlTables tables) : IClassFixture<SqlTab
         await tables.Other.CommitAsync("own", await UploadAsync("own", "FROM range(1, 3) v(n)", "n: 3", new(0, [0L]), [3]));
         await tables.RunAsync("UPDATE own SET n = n - 2 WHERE n <= 3", "DELETE FROM own WHERE n IN (2, 4)");
         Assert.Equal("1 5", await tables.ReadAsync("SELECT n FROM own ORDER BY n"));
-        Assert.Equal(1, await tables.Service.CompactAsync("own", default));
+        Assert.Equal(2, await tables.Service.CompactAsync("own", default));
         Assert.Equal("1 5", await tables.ReadAsync("SELECT n FROM own ORDER BY n"));
     }
 

@@ -113,6 +113,13 @@ public sealed class ExactRowTests(SqlTables tables) : IClassFixture<SqlTables>
     }
 
     [Fact]
+    public async Task The_current_time_is_not_supplied_for_a_key()
+    {
+        await _session.RunAsync("CREATE TABLE ticks (n int, seen timestamptz DEFAULT now() PRIMARY KEY)");
+        Assert.Equal(2, (await WriteAsync("ticks", "'n':1", "'n':2")).Refused.Count);
+    }
+
+    [Fact]
     public async Task A_random_history_on_two_nodes_keeps_the_last_row_of_each_key()
     {
         await _session.RunAsync("CREATE TABLE history (v0 int, \"A\" int, b text, PRIMARY KEY (b, \"A\"))");
