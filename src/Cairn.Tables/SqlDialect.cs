@@ -12,6 +12,12 @@ public sealed record SqlDialect
     /// <summary>The documented differences of that port also follow PostgreSQL.</summary>
     public bool HasPostgresSemantics { get; init; }
 
+    /// <summary>
+    /// A construct of PostgreSQL without an approved translation keeps DuckDB's meaning, instead of being refused. This
+    /// is for SQL that the caller cannot change: a stored view, or the catalog query of a tool.
+    /// </summary>
+    public bool IsLenient { get; init; }
+
     /// <summary>The name of the zone in which times without an offset are read, and dates are computed.</summary>
     public string TimeZone { get; init; } = TimeZones.Utc;
 

@@ -18,6 +18,11 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
     {
         Func<Term, Term> normalize = name == "count" ? Comparisons.ToKey : Comparisons.Normalize;
         arguments = clauses.IsDistinct ? [.. arguments.Select(normalize)] : arguments;
+        if (arguments is [{ Kind: Kind.Untyped, IsParameter: false } first, .. var rest] && FindDefault(name) is { } kind)
+        {
+            arguments = [Casts.Convert(first, kind), .. rest];
+        }
+
         return (name, arguments) switch
         {
             ("count" or "count_star" or "row_number" or "rank" or "dense_rank", _) => Call(name, Kind.Int8, arguments),
@@ -31,23 +36,44 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
                 OwnCalls.Call("interval/", Kind.Interval, Sum(value), Count(value)),
             ("var_samp" or "var_pop" or "stddev_samp" or "stddev_pop", [{ Type.IsExact: true } value]) =>
                 Spread(name, value),
-            ("min" or "max", [{ Kind: Kind.Numeric or Kind.Interval } value]) =>
+            ("var_samp" or "var_pop" or "stddev_samp" or "stddev_pop", [{ Type.IsFloat: true } value]) =>
+                Call(name, Kind.Float8, ToDouble(value)),
+            ("covar_pop" or "covar_samp" or "regr_avgx" or "regr_avgy" or "regr_sxx" or "regr_sxy" or "regr_syy", [_, _])
+                when arguments.All(IsNumber) => Call(name, Kind.Float8, [.. arguments.Select(ToDouble)]),
+            ("nth_value", [{ Kind: > Kind.Untyped } value, { Number: not > 0 } place]) => Call(
+                name, value.Type, value, translation.RefuseIf(
+                    $"{place} < 1", "nth_value below 1", "Count from 1.", Casts.Convert(place, Kind.Int8))),
+            ("min" or "max", [{ Kind: Kind.Numeric or Kind.Interval or Kind.Char } value]) =>
                 Call($"arg_{name}", value.Type, value, Comparisons.ToKey(value)),
             ("min" or "max" or "first_value" or "last_value" or "nth_value" or "any_value",
                 [{ Kind: > Kind.Untyped } value, ..])
                 when arguments.Length == (name == "nth_value" ? 2 : 1) => Call(name, value.Type, arguments),
             ("lag" or "lead", [{ Kind: > Kind.Untyped } value, ..]) => Shift(name, value, arguments),
             ("array_agg", [{ Kind: > Kind.Untyped } value]) when Casts.ToElement(value) is var element =>
-                Call(name, SqlType.ArrayOf(element.Type), element),
+                new Term(clauses.WriteSorted(SqlText.Name(name), element.Sql), SqlType.Collect(element.Type)),
             ("string_agg", [var value, var separator]) when arguments.All(TextCalls.IsText) =>
-                Call(name, Kind.Text, Casts.Convert(value, Kind.Text), separator.IsNull ? Term.Of("") : separator),
-            ("corr" or "regr_slope" or "regr_intercept" or "regr_r2",
-                [{ Type.IsNumber: true }, { Type.IsNumber: true }]) => new Term(
+                Concatenate(Casts.Convert(value, Kind.Text), Casts.Convert(separator, Kind.Text)),
+            ("corr" or "regr_slope" or "regr_intercept" or "regr_r2", [_, _]) when arguments.All(IsNumber) => new Term(
                 $"nullif({Call(name, Kind.Float8, [.. arguments.Select(ToDouble)])}, 'NaN')",
                 Kind.Float8),
             _ => null,
         };
     }
+
+    private static bool IsNumber(Term value) => value.Type.IsNumber || value.Kind == Kind.Untyped;
+
+    /// <summary>Returns the type of a first argument that has none.</summary>
+    private static Kind? FindDefault(string name) => name switch
+    {
+        "min" or "max" or "array_agg" or "any_value" or "first_value" or "last_value" or "nth_value" or "lag" or "lead" =>
+            Kind.Text,
+        "bool_and" or "bool_or" or "every" => Kind.Bool,
+        "var_samp" or "var_pop" or "stddev_samp" or "stddev_pop" => Kind.Float8,
+        _ => null,
+    };
+
+    private Term Concatenate(Term value, Term separator) =>
+        new(clauses.WriteSorted("\"string_agg\"", value.Sql, $"coalesce({separator}, '')"), Kind.Text);
 
     private Term Call(string name, SqlType type, params Term[] arguments) =>
         new(clauses.Write(SqlText.Name(name), arguments.Select(argument => argument.Sql)), type);
@@ -55,7 +81,14 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
     private Term Cast(string name, SqlType type, params Term[] arguments) =>
         Term.Cast(Call(name, type, arguments).Sql, type);
 
-    private Term ToDouble(Term value) => Casts.Convert(value, Kind.Float8);
+    private Term ToDouble(Term value)
+    {
+        Term number = Casts.Convert(value, Kind.Float8);
+        return value.Type.IsFloat
+            ? translation.RefuseIf(
+                $"NOT isfinite({number})", "statistics of NaN or infinity", "Exclude such values with FILTER.", number)
+            : number;
+    }
 
     private Term Count(Term value) => Call("count", Kind.Int8, value);
 

@@ -18,15 +18,8 @@ internal sealed class ArrayCalls(Translation translation)
             return null;
         }
 
-        if (common.Kind == Kind.Array)
-        {
-            translation.Warnings.Add(
-                "An array of arrays is a list of lists in Cairn, but one array with several dimensions in "
-                + "PostgreSQL. Subscripts, unnest and cardinality see only the outer list.");
-        }
-
         Term[] items = [.. elements.Select(element => Casts.ToElement(Casts.Convert(element, common)))];
-        SqlType type = SqlType.ArrayOf(items.Length == 0 ? common : items[0].Type);
+        SqlType type = SqlType.Collect(items.Length == 0 ? common : items[0].Type);
         return Term.Cast($"[{SqlText.List(items.Select(item => item.Sql))}]", type);
     }
 
@@ -45,6 +38,15 @@ internal sealed class ArrayCalls(Translation translation)
             case ("string_to_array", [_, _] or [_, _, _]) when arguments.All(TextCalls.IsText):
                 Term json = OwnCalls.Call(name, Kind.Text, [.. arguments.Select(ToText)]);
                 return Term.Cast($"CAST({json} AS JSON)", SqlType.ArrayOf(Kind.Text));
+            case ("array_append" or "array_position" or "array_remove", [{ Kind: Kind.Untyped } array, var element])
+                when !element.Type.IsForeign:
+                return Translate(name, [ReadArrayOf(array, element), element]);
+            case ("array_prepend", [{ Type.IsForeign: false } element, { Kind: Kind.Untyped } array]):
+                return Translate(name, [element, ReadArrayOf(array, element)]);
+            case ("array_cat", [{ Kind: Kind.Untyped } left, { Kind: Kind.Untyped } right]):
+                return Translate(name, [ReadArrayOf(left, right), right]);
+            case ("array_length" or "array_upper" or "array_lower", [var array, { Kind: Kind.Untyped } dimension]):
+                return Translate(name, [array, Casts.Convert(dimension, Kind.Int4)]);
             case (_, _) when arguments.All(argument => argument.Kind != Kind.Array)
                 || arguments.Any(argument => argument.Type.Element is { IsForeign: true } or { Kind: Kind.Array }):
                 return null;
@@ -84,11 +86,19 @@ internal sealed class ArrayCalls(Translation translation)
     }
 
     /// <summary>Returns the list of the rows of a function that returns a set, or null for any other call.</summary>
-    public Term? ListRows(string name, Term[] arguments) => (name, arguments) switch
+    public Term? ListRows(string name, Term[] arguments)
+    {
+        Approvals.DemandArguments(translation, name, arguments);
+        return FindRows(name, arguments);
+    }
+
+    private Term? FindRows(string name, Term[] arguments) => (name, arguments) switch
     {
         ("unnest", [{ Kind: Kind.Array, Type.Element.IsForeign: false } array]) => array,
         ("generate_series", _) when FindSeries(arguments) is var (call, type) => Term.Cast(call, SqlType.ArrayOf(type)),
         ("generate_series", _) => new TimeCalls(translation).ListSeries(arguments),
+        ("generate_subscripts", [{ Kind: Kind.Array } array, var dimension]) => Term.Cast(
+            $"generate_series(1, CASE WHEN {dimension} = 1 THEN len({array}) END)", SqlType.ArrayOf(Kind.Int4)),
         ("regexp_split_to_table", _) => new PatternCalls(translation).Translate("regexp_split_to_array", arguments),
         ("string_to_table", _) => Translate("string_to_array", arguments),
         _ => new JsonCalls(translation).ListRows(name, arguments),
@@ -135,6 +145,11 @@ internal sealed class ArrayCalls(Translation translation)
         string pair = $"struct_pack(items := {lists[0]}, unwanted := ({lists[1]})[1])";
         return Term.Cast($"list_transform([{pair}], lambda cairn_pair: {Filter})[1]", lists[0].Type);
     }
+
+    private Term ReadArrayOf(Term array, Term element) => element.Kind is Kind.Decimal or Kind.Numeric
+        ? Casts.MapElements(
+            Casts.Convert(array, SqlType.ArrayOf(Kind.Text)), item => Casts.ToElement(Casts.Convert(item, Kind.Numeric)))
+        : Casts.Convert(array, SqlType.ArrayOf(element.Kind == Kind.Untyped ? Kind.Text : element.Type.Standard));
 
     private Term? Wrap(Term element, Term array) =>
         Construct([element.Kind == Kind.Untyped ? Casts.Convert(element, array.Type.Element!) : element]);

@@ -23,6 +23,11 @@ internal sealed class CallClauses
         bool ordersArgument = call.Function() is "quantile_cont" or "quantile_disc" or "mode";
         OrderedArgument =
             ordersArgument && keys is [var only] ? ToOrderedArgument(translation, call.Function(), only) : null;
+        if (OrderedArgument is not null && call.Items("children") is [var fraction])
+        {
+            RefusePercentile(translation, call.Function(), orders[0], Translate(fraction));
+        }
+
         _inside = WriteOrder(orders, OrderedArgument is null ? keys.Select(Comparisons.ToKey) : [OrderedArgument])
             + (call.Flag("ignore_nulls") ? " IGNORE NULLS" : "");
         _after = (call["filter"] ?? call["filter_expr"]) is { } filter ? $" FILTER (WHERE {Translate(filter)})" : "";
@@ -56,12 +61,32 @@ internal sealed class CallClauses
     /// <summary>Writes a call without DISTINCT and ORDER BY.</summary>
     public string WriteUnordered(string function, string argument) => $"{function}({argument}){_after}";
 
+    /// <summary>Writes a call that collects values. PostgreSQL sorts them to find the distinct ones.</summary>
+    public string WriteSorted(string function, params string[] arguments) =>
+        IsDistinct && !_isWindow && _inside.Length == 0 && arguments[0].Contains('"')
+            ? $"{function}(DISTINCT {SqlText.List(arguments)} ORDER BY {arguments[0]}){_after}"
+            : Write(function, arguments);
+
     /// <summary>Writes a call with the same type of result, which refers to no column.</summary>
     public string WriteSample(string function, IEnumerable<string> arguments)
     {
         string order =
             OrderedArgument is { Type.IsForeign: false } value ? $" ORDER BY CAST(NULL AS {value.Type.Sql})" : "";
         return $"{function}({SqlText.List(arguments)}{order}){(_isWindow ? " OVER ()" : "")}";
+    }
+
+    private void RefusePercentile(Translation translation, string function, JsonNode order, Term fraction)
+    {
+        if (function == "quantile_cont" && OrderedArgument!.Kind == Kind.Interval)
+        {
+            translation.Refuse("the function percentile_cont for intervals", "Sort by extract(epoch FROM ...).");
+        }
+
+        // DuckDB marks a descending order by the sign of the fraction.
+        if (order.Text("type") == "DESCENDING" && fraction.Literal?.Trim('0', '.') == "")
+        {
+            translation.Refuse("the percentile 0 in descending order", "Use max.");
+        }
     }
 
     private static Term ToOrderedArgument(Translation translation, string function, Term value) =>
@@ -94,6 +119,15 @@ internal sealed class CallClauses
             }
 
             Term distance = translate(node);
+            if (distance.IsNull || distance.Literal is ['-', ..])
+            {
+                translation.Refuse("a window frame whose distance is negative or NULL", "Use 0 or more.");
+            }
+
+            // The bound can lie outside the range of the key's type.
+            distance = distance.Type.IsInteger && keys is [{ Type.IsInteger: true }]
+                ? translation.Casts.Convert(distance, Kind.Int8)
+                : distance;
             bool isInterval = unit == "RANGE" && distance.Kind == Kind.Untyped && keys is [{ Type.IsNumber: false }];
             distance = isInterval
                 ? translation.Casts.Convert(distance, Kind.Interval)

@@ -4,7 +4,7 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Dialect;
 
-/// <summary>Translates a function call or an operator. A call that no rule accepts keeps DuckDB's meaning.</summary>
+/// <summary>Translates a function call or an operator. <see cref="Approvals"/> judges those without a rule.</summary>
 internal sealed class CallTranslator(Translation translation, Scope scope)
 {
     private static readonly HashSet<string> LambdaFunctions =
@@ -13,6 +13,8 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         "list_filter",
         "list_reduce", "list_transform", "reduce",
     ];
+
+    private static readonly string[] TimeFields = ["year", "month", "day", "mday", "hour", "min", "sec", "timezone"];
 
     // These functions of DuckDB read the calendar fields of a timestamp.
     private static readonly HashSet<string> CalendarFunctions = [.. """
@@ -57,6 +59,11 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
             return TranslateLambda(name, children);
         }
 
+        if (children.Length == 0)
+        {
+            RefuseLostRow(name, call);
+        }
+
         if (new JsonBuilders(translation, scope).Translate(name, call) is { } json)
         {
             return json;
@@ -71,9 +78,56 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         }
 
         RefuseSet(name, call);
-        bool isNamed = names.Any(argument => argument.Length > 0);
-        return (isNamed ? null : Apply(Standardize(name, arguments.Length), arguments, clauses))
-            ?? Delegate(call, arguments, names, clauses);
+        Approvals.DemandArguments(translation, name, arguments);
+        if (Arrange(name, arguments, names) is { } arranged
+            && Apply(Standardize(name, arguments.Length), arranged, clauses) is { } result)
+        {
+            return result;
+        }
+
+        Approvals.Demand(translation, name, arguments);
+        Term native = Delegate(call, arguments, names, clauses);
+        string? construct = native.Type.StandsFor is { } kept && PostgresCatalog.HasFunction(name) ? kept : null;
+        return native with { Type = native.Type with { StandsFor = name == "row" ? SqlType.Row : construct } };
+    }
+
+    /// <summary>Returns the arguments as the rules expect them, or null if no rule knows their names.</summary>
+    private Term[]? Arrange(string name, Term[] arguments, string[] names)
+    {
+        if (names.All(argument => argument.Length == 0))
+        {
+            // Unlike substring, substr takes no pattern.
+            return name == "substr" && arguments is [var text, { Kind: Kind.Untyped } start, .. var rest]
+                ? [text, translation.Casts.Convert(start, Kind.Int4), .. rest]
+                : arguments;
+        }
+
+        return name.StartsWith("make_", StringComparison.Ordinal)
+            && names.All(field => field.Length == 0 || TimeFields.Contains(field))
+                ? [.. arguments.Zip(names).OrderBy(pair => TimeFields.IndexOf(pair.Second)).Select(pair => pair.First)]
+                : null;
+    }
+
+    /// <summary>DuckDB's parser reads f(t.*) as f().</summary>
+    private void RefuseLostRow(string name, JsonNode call)
+    {
+        SourceText source = translation.Source;
+        if (source.Find(call) is not { } start)
+        {
+            return;
+        }
+
+        bool hasRow = source[start + 1] == "(" && source[start + 3] == "." && source[start + 4] == "*";
+        bool countsAll = hasRow && name is "count" or "count_star"
+            && scope.FindTable(source[start + 2].Trim('"')) is { } columns && !scope.IsOptional(columns);
+        if (hasRow && !countsAll)
+        {
+            translation.Refuse($"{source[start]}({source[start + 2]}.*)", "Name the table alone, or its columns.");
+        }
+        else if (name == "row")
+        {
+            translation.Refuse("a row without fields", "Add a field.");
+        }
     }
 
     private static string Standardize(string name, int argumentCount) => name switch
@@ -84,6 +138,7 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         "|/" => "sqrt",
         "||/" => "cbrt",
         "@" => "abs",
+        "^@" => "starts_with",
         "char_length" or "character_length" => "length",
         "substr" => "substring",
         "position" => "strpos",
@@ -95,16 +150,23 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
     };
 
     /// <summary>In a condition, PostgreSQL refuses regexp_matches, so there it can keep DuckDB's meaning.</summary>
-    private static void RefuseSet(string name, JsonNode call)
+    private void RefuseSet(string name, JsonNode call)
     {
-        JsonNode list = call.Parent!;
-        bool isValue =
-            list.Parent is JsonObject owner && (owner["select_list"] == list || owner.Text("type") == "ARRAY_EXTRACT");
-        if (name == "regexp_matches" && isValue)
+        if (name != "regexp_matches")
         {
-            throw TableException.NotSupported(
-                "In PostgreSQL, regexp_matches returns a set of arrays, which Cairn cannot. "
-                + "Use regexp_match for the groups, or regexp_like for a boolean.");
+            return;
+        }
+
+        JsonNode parent = call.Parent!;
+        JsonNode owner = parent is JsonArray ? parent.Parent! : parent;
+        bool isValue = owner is JsonObject && (owner["select_list"] == parent || owner.Text("type") == "ARRAY_EXTRACT"
+            || owner["cast_type"]?.Text("id") is "VARCHAR" or "LIST"
+            || owner.Function() is "unnest" or "array_to_string" or "array_length" or "cardinality" or "concat" or "||");
+        if (isValue)
+        {
+            translation.Refuse(
+                "the function regexp_matches, which returns a set of arrays",
+                "Use regexp_match for the groups, or regexp_like for a boolean.");
         }
     }
 
@@ -165,12 +227,6 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
     private Term Delegate(JsonNode call, Term[] arguments, string[] names, CallClauses clauses)
     {
         string name = call.Function();
-        if (name is "to_char" or "to_number" || (name == "to_timestamp" && arguments.Length == 2))
-        {
-            throw TableException.NotSupported(
-                $"Cairn does not support {name} with these arguments. Use a cast, strptime or printf.");
-        }
-
         if (CalendarFunctions.Contains(name) && translation.Clock != Clock.Utc
             && arguments.Any(value => value.Kind == Kind.TimestampTz))
         {

@@ -11,6 +11,7 @@ namespace Cairn.Sql.Dialect;
 internal sealed class CastTranslator
 {
     private const int MaxTimePrecision = 6;
+    private const string SingleByte = "\"char\"";
 
     private readonly Translation _translation;
     private readonly JsonNode _cast;
@@ -67,6 +68,7 @@ internal sealed class CastTranslator
             return new Term($"TRY_CAST({Casts.ToEngineValue(value)} AS {ReadType(type).Sql})", ReadType(type));
         }
 
+        RefuseUnapproved(value, type);
         if (type.Text("id") == "LIST" && type["type_info"]!["child_type"] is { } element
             && element.Text("id") != "LIST")
         {
@@ -74,13 +76,53 @@ internal sealed class CastTranslator
         }
 
         Term result = Convert(value, type);
+        if (type.Text("id") is "LIST" or "ARRAY" && _cast["child"]!.Text("type") == "ARRAY_CONSTRUCTOR")
+        {
+            result = result with { Type = result.Type with { StandsFor = "an array type with a size or dimensions" } };
+        }
 
         // Without a cast, DuckDB would read a number as a position, and a name as an alias, in ORDER BY.
         return result.Sql == value.Sql ? result with { Sql = Term.Cast(value.Sql, result.Type).Sql } : result;
     }
 
+    private void RefuseUnapproved(Term value, JsonNode type)
+    {
+        SourceText source = _translation.Source;
+        JsonNode element = type.Text("id") == "LIST" ? type["type_info"]!["child_type"]! : type;
+        string name = element.Text("id") == "UNBOUND" ? element["type_info"]!.Text("name").ToLowerInvariant() : "";
+        if (_name is "bit" or "\"bit\""
+            || (name is not ("" or "json" or "jsonb" or "name") && PostgresCatalog.HasType(name.TrimStart('_'))))
+        {
+            _translation.Refuse($"the type {(name.Length > 0 ? name : "bit")}", Approvals.SeeManual);
+        }
+
+        switch (type.Text("id"))
+        {
+            case "ARRAY" when value.Literal is ['{', ..]:
+                _translation.Refuse("an array type with a size", "Omit the size.");
+                break;
+            case "VARCHAR" when _name == SingleByte && value.Type.IsNumber:
+            case "INTEGER" when _cast["child"] is { } child && child.Text("class") == "CAST"
+                && source[source.FindType(child) ?? -1] == SingleByte:
+                _translation.Refuse("the type \"char\" as a number", "Use ascii or chr.");
+                break;
+            case "DOUBLE" when source[source.Find(_cast["child"]!) - 1 ?? -1] == "interval"
+                && value.Literal is { } text && !double.TryParse(text, InvariantCulture, out _):
+                _translation.Refuse("a field after an interval that has its own units", "Use date_trunc.");
+                break;
+            case "TIME WITH TIME ZONE" when !value.IsParameter && (_translation.Clock != Clock.Utc || _sizes.Count > 0):
+                _translation.Refuse("the type timetz with a precision or outside UTC", "Use timestamptz.");
+                break;
+        }
+    }
+
     private Term ConvertArray(Term value, JsonNode element)
     {
+        if (element.Text("id") != "STRUCT")
+        {
+            _translation.RefuseStandIn(value, "in a cast");
+        }
+
         if (value.IsNull || (value.IsParameter && _translation.Job.IsDescribing) || value.Type.IsForeign
             || value.Type.IsJson)
         {
@@ -106,6 +148,16 @@ internal sealed class CastTranslator
                 }
 
                 return Casts.Convert(value, _translation.IsStrict ? Kind.Float8 : Kind.Float4);
+            case "BIGINT" when _name == "oid" && !value.IsParameter && Casts.Convert(value, Kind.Int8) is var oid:
+                return _translation.RefuseIf(
+                    $"{oid} NOT BETWEEN 0 AND {uint.MaxValue}", "an oid that wraps around", "Use bigint.", oid);
+            case "VARCHAR" when _name == SingleByte && Casts.Convert(value, Kind.Text) is var text:
+                return _translation.RefuseIf(
+                    $"ascii({text}) > 127", "\"char\" beyond ASCII", "Use text.", new Term($"left({text}, 1)", Kind.Text));
+            case "VARCHAR" when _name is "char" or "character" or "nchar" && _sizes.Count == 0
+                && _translation.Source.Find(_cast) is null:
+                // Before a literal, the type has no default length.
+                return Casts.Convert(value, Kind.Char);
             case "VARCHAR" when _name is "char" or "character" or "nchar" || (_name == "bpchar" && _sizes.Count > 0):
                 return OwnCalls.Call(
                     "rpad", Kind.Char, Casts.Convert(value, Kind.Text), Term.Of(_sizes.FirstOrDefault(1)));

@@ -52,7 +52,8 @@ internal sealed class Casts(Translation translation)
             return json;
         }
 
-        if (value.Kind == type.Kind && value.Type.Sql == type.Sql && !type.HasJson)
+        if (value.Kind == type.Kind && value.Type.Sql == type.Sql && !type.HasJson
+            && value.Type.Element?.Kind != Kind.Char)
         {
             return value with { Type = type };
         }
@@ -93,7 +94,9 @@ internal sealed class Casts(Translation translation)
 
     /// <summary>Prepares a value for an array, whose elements must have one of DuckDB's types.</summary>
     public static Term ToElement(Term value) =>
-        value.Kind == Kind.Numeric ? ToDecimal(value, SqlType.Parse(ResultColumn.StoredDecimal)) : value;
+        value.Kind == Kind.Numeric
+            ? ToDecimal(value, SqlType.Parse(ResultColumn.StoredDecimal) with { IsPadded = true })
+            : value;
 
     public static Term MapElements(Term array, Func<Term, Term> convert)
     {
@@ -124,6 +127,7 @@ internal sealed class Casts(Translation translation)
 
     private Term ToText(Term value)
     {
+        translation.RefuseStandIn(value, "as text");
         if (value is { Literal: { } literal, Kind: Kind.Untyped or Kind.Text or Kind.Numeric })
         {
             return Term.Of(literal);
@@ -179,7 +183,7 @@ internal sealed class Casts(Translation translation)
                 throw ArrayText.UnsupportedShape();
             case Kind.Interval when text.Literal is { } span:
                 return Term.Cast(SqlText.Text(Interval.Parse(span).ToEngineText()), type);
-            case Kind.Decimal or Kind.Array or Kind.Other:
+            case Kind.Decimal or Kind.Array or Kind.Other when !type.IsZonedTime:
                 return Term.Cast(text.Sql, type);
             case Kind.Float4 or Kind.Float8 when text.Literal is { } literal:
                 return Term.Cast(SqlText.Text(PostgresInput.Read(type.Standard.Sql, literal)), type);

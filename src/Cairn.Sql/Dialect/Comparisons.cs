@@ -16,7 +16,9 @@ internal sealed class Comparisons(Casts casts)
     {
         Kind.Numeric => OwnCalls.Call("numeric_key", Kind.Text, value) with { Literal = null },
         Kind.Json or Kind.Jsonb => OwnCalls.Call("jsonb_key", Kind.Text, value),
-        Kind.Array when value.Type.HasJson => Casts.MapElements(value, ToKey),
+        Kind.Char => new Term($"rtrim({value}, ' ')", Kind.Text),
+        Kind.Array when value.Type.HasJson || value.Type.Element!.Kind is Kind.Char or Kind.Interval =>
+            Casts.MapElements(value, ToKey),
 
         // DuckDB compares the fields one by one if their signs differ.
         Kind.Interval => new Term($"epoch_us({value})", Kind.Int8),
@@ -60,7 +62,8 @@ internal sealed class Comparisons(Casts casts)
             return only;
         }
 
-        if (types.All(type => type.IsNumber) || types.All(type => type.IsDated) || types.All(type => type.IsJson))
+        if (types.All(type => type.IsNumber) || types.All(type => type.IsDated) || types.All(type => type.IsJson)
+            || types.All(type => type.Kind is Kind.Time or Kind.Interval))
         {
             return widest;
         }

@@ -25,11 +25,16 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
             "CONJUNCTION_AND" => Join("AND", children.Select(Condition)),
             "CONJUNCTION_OR" => Join("OR", children.Select(Condition)),
             "OPERATOR_NOT" => $"NOT {Condition(children[0])}",
-            "OPERATOR_IS_NULL" => Join("AND", ReadFields(children[0]).Select(field => $"{field} IS NULL")),
-            "OPERATOR_IS_NOT_NULL" => Join("AND", ReadFields(children[0]).Select(field => $"{field} IS NOT NULL")),
+            "OPERATOR_IS_NULL" => Join("AND", ReadTested(children[0]).Select(field => $"{field} IS NULL")),
+            "OPERATOR_IS_NOT_NULL" => Join("AND", ReadTested(children[0]).Select(field => $"{field} IS NOT NULL")),
             "COMPARE_IN" => TranslateIn(children),
             "COMPARE_NOT_IN" => $"NOT ({TranslateIn(children)})",
             "COMPARE_BETWEEN" => TranslateBetween(node),
+
+            // The comparisons of a simple CASE have no location. They treat a NULL field as a value.
+            "COMPARE_EQUAL" when CountFields(node["left"]!) > 0 && translation.Source.Find(node) is null
+                && node.Parent is JsonObject check && check.ContainsKey("when_expr") =>
+                Comparisons.Compare(Read(node["left"]!), "=", Read(node["right"]!)).Sql,
             _ => Compare(node["left"]!, SymbolOf(type), node["right"]!),
         };
         return new Term($"({sql})", Kind.Bool);
@@ -55,6 +60,24 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
 
     private Term[] ReadFields(JsonNode node) =>
         CountFields(node) > 0 ? [.. node.Items("children").Select(Read)] : [Read(node)];
+
+    /// <summary>Returns the values that IS NULL tests. For a row, these are its fields.</summary>
+    private Term[] ReadTested(JsonNode node)
+    {
+        if (node.Texts("column_names") is [var name] && scope.FindOwner([name]) is null
+            && !scope.Aliases.ContainsKey(name) && scope.FindTable(name) is { } columns)
+        {
+            return [.. columns.Select(column => column.Value)];
+        }
+
+        Term[] fields = ReadFields(node);
+        if (CountFields(node) == 0 && fields[0].Kind != Kind.Array && node.Function() != "array_agg")
+        {
+            translation.RefuseStandIn(fields[0], "before IS NULL");
+        }
+
+        return fields;
+    }
 
     private string Compare(JsonNode left, string symbol, JsonNode right) =>
         CountFields(left) > 0 && CountFields(left) == CountFields(right)
@@ -113,6 +136,11 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
             case "ANY":
                 return CompareWithRows(ReadFields(node["child"]!), SymbolOf(node.Text("comparison_type")), rows);
             default:
+                if (rows.Columns.Count > 1 && node.Parent is JsonObject parent && parent.Text("class") == "COMPARISON")
+                {
+                    translation.Refuse("the comparison of a row with a subquery", "Use IN or EXISTS.");
+                }
+
                 // A parameter stays untyped, because the port hides a NULL parameter in a subquery.
                 Term value = rows.Columns[0].Value;
                 return value.Kind == Kind.Untyped && !value.IsParameter
@@ -135,6 +163,11 @@ internal sealed class ConditionTranslator(Translation translation, Scope scope)
 
     private Term CompareWithArray(Term value, string symbol, Term array)
     {
+        if (array.Type.StandsFor == SqlType.Matrix && value.Kind != Kind.Array)
+        {
+            translation.RefuseStandIn(array, "after ANY or ALL");
+        }
+
         if (array.Kind == Kind.Untyped && !value.Type.IsForeign)
         {
             // The elements keep all their digits, because rounding them could make a row match.

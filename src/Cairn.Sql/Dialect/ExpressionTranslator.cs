@@ -31,6 +31,8 @@ internal sealed class ExpressionTranslator(Translation translation)
             "LAMBDA" => new JsonCalls(translation)
                 .TranslateArrow(Translate(node["lhs"]!, scope), Translate(node["expr"]!, scope), isText: false),
             "PARAMETER" => throw new ForeignSyntaxException("a named parameter"),
+            "STAR" when !node.Flag("columns") && scope.FindTable(node.Text("relation_name")) is { } columns =>
+                ReferToRow(node.Text("relation_name"), columns, scope, isStar: true),
             _ => throw new ForeignSyntaxException("* or COLUMNS in an expression"),
         });
         if (term.Type.HasJson && scope.KeyedGroups.Contains(term.Sql))
@@ -47,12 +49,21 @@ internal sealed class ExpressionTranslator(Translation translation)
         return condition.Kind == Kind.Untyped ? Casts.Convert(condition, Kind.Bool) : condition;
     }
 
-    private static Term Collate(Term value, string collation) =>
-        collation.ToLowerInvariant() is "c" or "posix" or "default"
-        ? value
-        : new Term($"({value} COLLATE {SqlText.QualifiedName(collation)})", value.Kind == Kind.Untyped
-            ? Kind.Text
-            : value.Type);
+    private Term Collate(Term value, string collation)
+    {
+        if (collation.ToLowerInvariant() is "c" or "posix" or "default" or "ucs_basic" or "c.utf8" or "c.utf-8")
+        {
+            return value;
+        }
+
+        if (collation == "unicode" || collation.Contains('-') || collation.EndsWith(".utf8", StringComparison.Ordinal))
+        {
+            translation.Refuse($"the collation {collation}", "Use the code of a language, such as de.");
+        }
+
+        SqlType type = value.Kind == Kind.Untyped ? Kind.Text : value.Type;
+        return new Term($"({value} COLLATE {SqlText.QualifiedName(collation)})", type);
+    }
 
     private static Int128 ReadUnits(JsonNode value) => value is JsonObject halves
         ? new Int128((ulong)(long)halves["upper"]!, (ulong)halves["lower"]!)
@@ -149,11 +160,60 @@ internal sealed class ExpressionTranslator(Translation translation)
             return new Term(SqlText.Name(word), type);
         }
 
+        if (scope.FindTable(word) is { } row)
+        {
+            return ReferToRow(word, row, scope, isStar: false);
+        }
+
         return new TimeCalls(translation).TranslateKeyword(word) ?? new Term(SqlText.Name(word), SqlType.Unknown);
     }
 
-    private Term TakeField(Term record, string field) =>
-        translation.Delegate([record], values => $"({values[0]}).{SqlText.Name(field)}");
+    private Term ReferToRow(string table, IReadOnlyList<ScopeColumn> columns, Scope scope, bool isStar)
+    {
+        // DuckDB turns a row that an outer join lacks into a struct of NULLs.
+        if (isStar || scope.IsOptional(columns))
+        {
+            translation.Refuse(
+                isStar ? $"{table}.* inside an expression" : $"the whole row {table} of an outer join", "Name its columns.");
+        }
+
+        string fields = SqlText.List(columns.Select(column => $"{SqlText.Name(column.Name)} {column.Value.Type.Sql}"));
+        bool isPlain = columns.All(column => column.Value.Kind is not (Kind.Unknown or Kind.Numeric or Kind.Jsonb));
+        SqlType type = isPlain ? new(Kind.Other, $"STRUCT({fields})") : SqlType.Unknown;
+        return new Term(SqlText.Name(table), type with { StandsFor = SqlType.Row });
+    }
+
+    private Term TakeField(Term record, string field)
+    {
+        Term value = translation.Delegate([record], values => $"({values[0]}).{SqlText.Name(field)}");
+        if (value.Kind == Kind.Unknown)
+        {
+            translation.RefuseStandIn(record, $"before .{field}");
+        }
+
+        return value with { Type = value.Type with { StandsFor = null } };
+    }
+
+    /// <summary>In PostgreSQL, adjacent subscripts address the dimensions of one array, and must name all.</summary>
+    private void RefuseSubscript(JsonNode node, Term value)
+    {
+        JsonNode[] children = node.Items("children");
+        bool isContinued = node.Parent?.Parent is JsonObject outer && outer.Text("type") == "ARRAY_EXTRACT";
+        if (value.Type.Element?.Kind == Kind.Array && !(isContinued && node.Text("type") == "ARRAY_EXTRACT"))
+        {
+            translation.RefuseStandIn(value, "with a slice or with too few subscripts");
+        }
+
+        bool isSurplus = children[0].Text("type") == "ARRAY_SLICE" || (children[0].Text("type") == "ARRAY_EXTRACT"
+            && value.Type is { IsForeign: false, IsJson: false, Kind: not Kind.Array });
+        SourceText source = translation.Source;
+        if (isSurplus && children[0].Items("children")[0] is var array && array.Text("class") != "FUNCTION"
+            && array.Text("type") != "ARRAY_EXTRACT" && source.Find(children[1]) is { } token
+            && source[source.FindSeparator(token) - 1] == "]")
+        {
+            translation.Refuse("more subscripts than an array has dimensions", "Put the first part in parentheses.");
+        }
+    }
 
     private Term TakeElement(Term array, Term index)
     {
@@ -172,10 +232,22 @@ internal sealed class ExpressionTranslator(Translation translation)
 
         if (type == "ARRAY_SLICE")
         {
-            return TranslateSlice(node.Items("children"), scope);
+            return TranslateSlice(node, scope);
+        }
+
+        if (type == "STRUCT_EXTRACT" && node.Items("children") is [var row, var member]
+            && row.Texts("column_names") is [var table] && scope.FindOwner([table]) is null
+            && scope.FindTable(table) is not null)
+        {
+            return TranslateName([table, member["value"]!.Text("value")], scope);
         }
 
         Term[] operands = [.. node.Items("children").Select(child => Translate(child, scope))];
+        if (type == "ARRAY_EXTRACT")
+        {
+            RefuseSubscript(node, operands[0]);
+        }
+
         string Call(string function, IEnumerable<object> values) => $"{function}({string.Join(", ", values)})";
         return (type, operands) switch
         {
@@ -194,9 +266,11 @@ internal sealed class ExpressionTranslator(Translation translation)
         };
     }
 
-    private Term TranslateSlice(JsonNode[] children, Scope scope)
+    private Term TranslateSlice(JsonNode node, Scope scope)
     {
+        JsonNode[] children = node.Items("children");
         Term value = Translate(children[0], scope);
+        RefuseSubscript(node, value);
         bool isArray = value.Kind == Kind.Array && children.Length == 3;
 
         // An omitted bound is an empty list.

@@ -18,13 +18,26 @@ internal sealed partial class PatternCalls(Translation translation)
             return null;
         }
 
+        if (name == "substring" && arguments is [_, { IsParameter: false, IsNull: false }, { IsParameter: false }])
+        {
+            translation.Refuse("the function substring with an SQL pattern", "Use a regular expression.");
+        }
+
+        if (arguments is [_, _, { Literal: [> '\x7f', ..] }] && name.EndsWith("like_escape", StringComparison.Ordinal))
+        {
+            translation.Refuse("an escape character beyond ASCII", "Use another one.");
+        }
+
         // A parameter in substring($1, $2) is more likely a position, although PostgreSQL would read it as a pattern.
         if (name == "substring" && (arguments.Length > 2 || arguments[1].IsParameter))
         {
             return null;
         }
 
-        Term[] texts = [.. arguments.Select(translation.Casts.ToOutputText)];
+        // Only the left side of an operator keeps its padding.
+        Term[] texts = [.. arguments.Select((value, index) => index == 0 && (name == Similar || name.Contains('~'))
+            ? translation.Casts.ToOutputText(value)
+            : translation.Casts.Convert(value, Kind.Text))];
         (Term text, Term pattern) = (texts[0], texts[1]);
         return (name, texts.Length) switch
         {
@@ -42,14 +55,15 @@ internal sealed partial class PatternCalls(Translation translation)
             ("regexp_match", 2 or 3) => FindGroups(text, pattern, Flags(texts, 2)),
             ("regexp_replace", 3 or 4) => Replace(text, pattern, texts[2], Flags(texts, 3)),
             ("regexp_split_to_array", 2 or 3) => Term.Cast(
-                $"regexp_split_to_array({text}, {ConvertForExtraction(pattern)}{Flags(texts, 2)})",
+                $"regexp_split_to_array({text}, {ConvertForExtraction(Demand(pattern, "split"))}{Flags(texts, 2)})",
                 SqlType.ArrayOf(Kind.Text)),
             _ => null,
         };
     }
 
     private static bool IsPatternFunction(string name) =>
-        name is Similar or "substring" || name.Contains('~') || name.StartsWith("regexp_", StringComparison.Ordinal);
+        name is Similar or "substring" || name.Contains('~') || name.StartsWith("regexp_", StringComparison.Ordinal)
+        || name.EndsWith("like_escape", StringComparison.Ordinal);
 
     private static Term Convert(Term pattern) => OwnCalls.Call("regex", Kind.Text, pattern);
 
@@ -96,6 +110,11 @@ internal sealed partial class PatternCalls(Translation translation)
         return Term.Cast($"regexp_full_match({text}, {pattern})", Kind.Bool);
     }
 
+    /// <summary>Returns the pattern, after a check that RE2 finds the same matches for this use.</summary>
+    private Term Demand(Term pattern, string use) => translation.Job.Dialect.IsLenient
+        ? pattern
+        : OwnCalls.Call("regex_check", Kind.Text, pattern, Term.Of(use));
+
     private Term ConvertForExtraction(Term pattern)
     {
         if (pattern.Literal is { } literal && Patterns.HasCompetingAlternatives(literal))
@@ -105,7 +124,7 @@ internal sealed partial class PatternCalls(Translation translation)
                 + "but PostgreSQL takes the longest. Write the longest one first.");
         }
 
-        return Convert(pattern);
+        return Convert(Demand(pattern, "extract"));
     }
 
     /// <summary>Unlike regexp_extract, this yields NULL for a group that did not match.</summary>
@@ -129,12 +148,11 @@ internal sealed partial class PatternCalls(Translation translation)
 
     private Term Replace(Term text, Term pattern, Term replacement, string flags)
     {
-        if (flags.Contains('g') && replacement.Literal != "" && pattern.Literal is { } literal
-            && Optional().IsMatch(literal))
+        pattern = flags.Contains('g') && replacement.Literal != "" ? Demand(pattern, "replace") : pattern;
+        if (pattern.Literal is { } literal && replacement.Literal is { } inserted
+            && Patterns.FindLastReference(inserted) > Patterns.CountGroups(literal))
         {
-            translation.Warnings.Add(
-                "The pattern of regexp_replace can match an empty text. Directly after another match, "
-                + "PostgreSQL replaces that text too, but Cairn does not. Use + instead of *.");
+            translation.Refuse("a reference to a group that the regular expression lacks", "Omit it.");
         }
 
         Term converted = OwnCalls.Call("regex_replacement", Kind.Text, replacement);
@@ -143,7 +161,4 @@ internal sealed partial class PatternCalls(Translation translation)
 
     [GeneratedRegex(@"^(\^|\.\*)[^|]*(?<!\\)(\$|\.\*)\z")]
     private static partial Regex Anchored();
-
-    [GeneratedRegex(@"^(?>(\\.|\[[^\]]*\]|\([^()]*\)|[^\\\[(])[*?])+\$?\z")]
-    private static partial Regex Optional();
 }

@@ -37,6 +37,8 @@ internal static partial class Signatures
         degrees(float8) float8 = #degrees;  radians(float8) float8 = #radians;  pi() float8;  random() float8
         sin(float8) float8;  cos(float8) float8;  tan(float8) float8;  asin(float8) float8;  acos(float8) float8
         atan(float8) float8;  atan2(float8, float8) float8
+        cot(float8) float8 = #cot;  sinh(float8) float8;  cosh(float8) float8;  tanh(float8) float8
+        asinh(float8) float8;  acosh(float8) float8 = #acosh;  atanh(float8) float8
         gcd(int4, int4) int4;  gcd(int8, int8) int8;  lcm(int4, int4) int4;  lcm(int8, int8) int8
         &(int2, int2) int2;  &(int4, int4) int4;  &(int8, int8) int8
         |(int2, int2) int2;  |(int4, int4) int4;  |(int8, int8) int8
@@ -108,7 +110,8 @@ internal static partial class Signatures
             ? [.. kinds.Select(kind => kind == Kind.Untyped ? kinds.Max() : kind)]
             : kinds;
         Signature? chosen = All[name]
-            .Where(signature => signature.Kinds.Length == kinds.Length && arguments.Zip(signature.Kinds).All(Accepts))
+            .Where(signature => signature.Kinds.Length == kinds.Length
+                && arguments.Zip(signature.Kinds).All(pair => Accepts(pair.Second, pair.First.Type)))
             .MaxBy(signature =>
                 signature.Kinds.Zip(assumed).All(IsExact) ? int.MaxValue : signature.Kinds.Zip(kinds).Count(IsExact));
         if (chosen is null)
@@ -138,12 +141,12 @@ internal static partial class Signatures
         pair.Parameter == pair.Argument || pair is (Kind.Numeric, Kind.Decimal);
 
     /// <summary>Applies PostgreSQL's implicit casts.</summary>
-    private static bool Accepts((Term Argument, Kind Parameter) pair) => (pair.Argument.Type, pair.Parameter) switch
+    public static bool Accepts(Kind parameter, SqlType type) => (type, parameter) switch
     {
-        ({ Kind: Kind.Untyped }, _) or ({ Kind: Kind.Char }, Kind.Text) => true,
-        ({ IsNumber: true } type, >= Kind.Int2 and <= Kind.Float8) => type.Kind <= pair.Parameter,
-        ({ IsDated: true } type, >= Kind.Date and <= Kind.TimestampTz) => type.Kind <= pair.Parameter,
-        var (type, parameter) => type.Kind == parameter,
+        ({ Kind: Kind.Untyped }, _) or ({ Kind: Kind.Char }, Kind.Text) or ({ Kind: Kind.Time }, Kind.Interval) => true,
+        ({ IsNumber: true }, >= Kind.Int2 and <= Kind.Float8) => type.Kind <= parameter,
+        ({ IsDated: true }, >= Kind.Date and <= Kind.TimestampTz) => type.Kind <= parameter,
+        _ => type.Kind == parameter,
     };
 
     private static Term Write(Signature signature, Term[] values, SqlType result) => signature.Template switch

@@ -43,6 +43,25 @@ internal sealed class SourceText
         return index >= 0 ? index : ~index - 1;
     }
 
+    /// <summary>Returns the index of the bracket or the comma before an argument or a subscript, or -1.</summary>
+    public int FindSeparator(int token)
+    {
+        for (int index = token - 1, depth = 0; index >= 0; index--)
+        {
+            depth += this[index] switch { ")" or "]" => 1, "(" or "[" => -1, _ => 0 };
+            if (depth < 0 || (depth == 0 && this[index] == ","))
+            {
+                return index;
+            }
+        }
+
+        return -1;
+    }
+
+    /// <summary>Whether the statement has a keyword, which must be reserved and in lower case.</summary>
+    public bool HasKeyword(string word) => Text.Contains(word, StringComparison.OrdinalIgnoreCase)
+        && _tokens.Value.Words.Index().Any(token => token.Item == word && this[token.Index - 1] is not ("as" or "."));
+
     /// <summary>Returns a name as PostgreSQL reads it: in lower case, unless the statement has it in quotes.</summary>
     public string Fold(string name) => !name.Any(char.IsAsciiLetterUpper) || _quoted.Value.Contains(name)
         ? name

@@ -10,6 +10,9 @@ internal sealed record SqlType(Kind Kind, string Sql)
 {
     public const int MaxPrecision = ColumnTypes.MaxPrecision;
 
+    public const string Row = "a row value";
+    public const string Matrix = "an array with several dimensions";
+
     public static SqlType Unknown { get; } = new(Kind.Unknown, "");
 
     /// <summary>The most digits that a value of an integer or decimal type has.</summary>
@@ -21,6 +24,14 @@ internal sealed record SqlType(Kind Kind, string Sql)
     public bool IsPadded { get; init; }
 
     public SqlType? Element { get; private init; }
+
+    /// <summary>
+    /// The construct of PostgreSQL for which this struct or nested list stands in, such as <see cref="Row"/>. It
+    /// compares in the same way, but has another text and other functions.
+    /// </summary>
+    public string? StandsFor { get; init; }
+
+    public bool IsZonedTime => Sql == "TIME WITH TIME ZONE";
 
     public bool IsInteger => Kind is Kind.Int2 or Kind.Int4 or Kind.Int8;
 
@@ -81,7 +92,13 @@ internal sealed record SqlType(Kind Kind, string Sql)
         new(Kind.Decimal, precision < 19 ? "BIGINT" : "HUGEINT") { Precision = Math.Min(precision, MaxPrecision) };
 
     public static SqlType ArrayOf(SqlType element) =>
-        element.Kind == Kind.Unknown ? Unknown : new(Kind.Array, $"{element.Sql}[]") { Element = element };
+        element.Kind == Kind.Unknown
+            ? element
+            : new(Kind.Array, $"{element.Sql}[]") { Element = element, StandsFor = element.StandsFor };
+
+    /// <summary>Returns the type of PostgreSQL's array of such values. An array of arrays gains a dimension.</summary>
+    public static SqlType Collect(SqlType element) =>
+        ArrayOf(element.Kind == Kind.Array ? element with { StandsFor = Matrix } : element);
 
     /// <summary>Reads DuckDB's name of a type.</summary>
     public static SqlType Parse(string name) => name switch

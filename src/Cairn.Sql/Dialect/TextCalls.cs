@@ -50,7 +50,8 @@ internal static class TextCalls
 
     public static bool IsText(Term value) => value.Type.IsText || value.Kind == Kind.Untyped;
 
-    private static bool IsScalar(Term value) => value.Kind is not (Kind.Array or Kind.Unknown or Kind.Other);
+    private static bool IsScalar(Term value) =>
+        value.Kind is not (Kind.Array or Kind.Unknown or Kind.Other) || value.Type.IsZonedTime;
 
     /// <summary>
     /// PostgreSQL would ignore the arguments of a template such as '{} items', so DuckDB's format is meant.

@@ -21,6 +21,7 @@ internal sealed class TimeCalls(Translation translation)
         "current_timestamp" => Now,
         "current_date" => Casts.Convert(Now, Kind.Date),
         "localtimestamp" => Casts.Convert(Now, Kind.Timestamp),
+        "current_time" => new Term("current_time", SqlType.Parse("TIME WITH TIME ZONE")),
         "localtime" => Casts.Convert(Now, Kind.Time),
         _ => null,
     };
@@ -38,8 +39,18 @@ internal sealed class TimeCalls(Translation translation)
             Signatures.Translate(translation, name, [interval, factor]),
         ("today" or "current_date", []) => TranslateKeyword("current_date"),
         ("date", [var value]) => Casts.Convert(value, Kind.Date),
+        ("date_add", [{ Type.IsDated: true } or { Kind: Kind.Untyped }, { Kind: Kind.Interval or Kind.Untyped } step]) =>
+            translation.IsStrict || arguments[0].Kind is Kind.TimestampTz or Kind.Untyped
+                ? Translate("+", [Casts.Convert(arguments[0], Kind.TimestampTz), step])
+                : Signatures.Translate(translation, "+", arguments),
+        ("make_timestamptz", [_, _, _, _, _, _, var zone])
+            when Signatures.Translate(translation, "make_timestamp", arguments[..^1]) is { } local =>
+            MakeInstant(local, Casts.Convert(zone, Kind.Text)),
+        ("age", [_, _]) when Signatures.Translate(translation, name, arguments) is { } age => translation.RefuseIf(
+            string.Join(" OR ", arguments.Select(time => $"isinf({Casts.Convert(time, Kind.Timestamp)})")),
+            "age for an infinite date", "Test it with isfinite first.", age),
         ("age", [{ Type.IsDated: true } time]) =>
-            Signatures.Translate(translation, name, [TranslateKeyword("current_date")!, time]),
+            Translate(name, [TranslateKeyword("current_date")!, time]),
         ("timezone", [var zone, { Kind: Kind.Timestamp } local]) =>
             ClockOf(zone).ToInstant(Casts.Convert(local, Kind.Timestamp)),
         ("timezone", [var zone, { Kind: Kind.TimestampTz or Kind.Date or Kind.Untyped } instant]) =>
@@ -47,9 +58,19 @@ internal sealed class TimeCalls(Translation translation)
         ("date_trunc", [var unit, { Kind: Kind.Timestamp } local]) => Truncate(unit, local),
         ("date_trunc", [var unit, { Type.IsDated: true } time]) => Truncate(unit, time, translation.Clock),
         ("date_trunc", [var unit, { Type.IsDated: true } time, var zone]) => Truncate(unit, time, ClockOf(zone)),
+        ("date_trunc", [var unit, { Kind: Kind.Interval or Kind.Time } span]) => Term.Cast(
+            $"date_trunc({DemandValid(unit, TimeUnits.ListInvalidForTruncation(Kind.Interval))}, "
+            + $"{Casts.Convert(span, Kind.Interval)})",
+            Kind.Interval),
+        (Extract or "date_part", [var unit, { Type.IsZonedTime: true } time])
+            when UnitOf(unit) is "hour" or "minute" or "second" or "milliseconds" or "microseconds" =>
+            Translate(name, [unit, Term.Cast(time.Sql, Kind.Time)]),
         ("date_bin", [var stride, var time, var origin]) => Bin(Casts.Convert(stride, Kind.Interval), time, origin),
         (Extract or "date_part", [var unit, { Type.IsDated: true } or { Kind: Kind.Time or Kind.Interval }]) =>
-            TakeField(unit, arguments[1], isNumeric: name == Extract),
+            TakeField(
+                DemandValid(unit, TimeUnits.ListInvalidFields(arguments[1].Kind, name == Extract)),
+                arguments[1],
+                isNumeric: name == Extract),
         _ => null,
     };
 
@@ -114,13 +135,30 @@ internal sealed class TimeCalls(Translation translation)
     private Term DemandPlain(Term unit, string refused) =>
         OwnCalls.Call("plain_unit", Kind.Text, Casts.Convert(unit, Kind.Text), Term.Of(refused));
 
+    /// <summary>Without the setting, the further units of DuckDB are valid too.</summary>
+    private Term DemandValid(Term unit, string invalid) =>
+        translation.IsStrict && !translation.Job.Dialect.IsLenient && TextCalls.IsText(unit)
+            ? OwnCalls.Call("valid_unit", Kind.Text, Casts.Convert(unit, Kind.Text), Term.Of(invalid))
+            : unit;
+
+    /// <summary>DuckDB has a year 0, which shifts the longer units. A computed unit can be one of them.</summary>
+    private Term RefuseAncient(Term time, Term result) => translation.RefuseIf(
+        $"{time} < DATE '0001-01-01' AND isfinite({time})", "this unit before the year 1", "Extract the year.", result);
+
+    /// <summary>Unlike in AT TIME ZONE, an offset counts east of Greenwich here, as in a literal.</summary>
+    private Term MakeInstant(Term local, Term zone) =>
+        Casts.Convert(new Term($"({Casts.Convert(local, Kind.Text)} || ' ' || {zone})", Kind.Text), Kind.TimestampTz);
+
     private Term Truncate(Term unit, Term local)
     {
+        unit = DemandValid(unit, TimeUnits.ListInvalidForTruncation(local.Kind));
+
         // A century begins with its year 1.
         string sql = UnitOf(unit) is "century" or "millennium"
             ? $"date_trunc('{UnitOf(unit)}', {local} - INTERVAL '1 year') + INTERVAL '1 year'"
             : $"date_trunc({DemandPlain(unit, "century millennium")}, {local})";
-        return Term.Cast(sql, Kind.Timestamp);
+        Term start = Term.Cast(sql, Kind.Timestamp);
+        return UnitOf(unit) is null or "decade" or "century" or "millennium" ? RefuseAncient(local, start) : start;
     }
 
     private Term Truncate(Term unit, Term time, Clock clock)
@@ -154,6 +192,10 @@ internal sealed class TimeCalls(Translation translation)
             ? Casts.Convert(value, Kind.Timestamp)
             : Clock.Utc.ToLocal(Casts.Convert(value, Kind.TimestampTz));
         Term start = Term.Cast($"time_bucket({stride}, {ToUtc(time)}, {ToUtc(origin)})", Kind.Timestamp);
+        start = translation.RefuseIf(
+            $"date_trunc('month', {stride}) <> INTERVAL '0 days' OR isinf({ToUtc(origin)}) "
+            + $"OR {stride} <= INTERVAL '0 days'",
+            "date_bin with months, a stride that is not positive or an infinite origin", "Use time_bucket.", start);
         return common.Kind == Kind.Timestamp ? start : Clock.Utc.ToInstant(start);
     }
 
@@ -181,7 +223,8 @@ internal sealed class TimeCalls(Translation translation)
                 $"date_part({DemandPlain(unit, "second milliseconds epoch julian timezone timezone_hour")}, {local})"),
             _ => Part($"date_part({SqlText.Text(name)}, {local})"),
         };
-        bool grows = name is "year" or "isoyear" or "decade" or "century" or "millennium" or "epoch";
+        whole = name is null or "decade" && value.Type.IsDated ? RefuseAncient(local, whole) : whole;
+        bool grows = name is null or "year" or "isoyear" or "decade" or "century" or "millennium" or "epoch";
         return new Term(
             grows ? RefuseInfinity(whole, value) : whole.Sql,
             isNumeric ? SqlType.Whole(name == "epoch" ? 15 : 10) : new SqlType(Kind.Float8, "BIGINT"));

@@ -61,6 +61,35 @@ internal sealed class Translation
     /// <summary>Reports that the statement depends on a documented difference.</summary>
     public void WarnOfDifference(string difference) => Warnings.Add(SqlDialect.DescribeDifference(difference));
 
+    /// <summary>Refuses valid SQL of PostgreSQL. In a lenient dialect it returns, and DuckDB's meaning applies.</summary>
+    /// <param name="construct">Its name, such as "the type money".</param>
+    /// <param name="remedy">A sentence that says what to do instead.</param>
+    public void Refuse(string construct, string remedy)
+    {
+        if (!Job.Dialect.IsLenient)
+        {
+            throw TableException.NotSupported($"Cairn does not support {construct}. {remedy}");
+        }
+    }
+
+    /// <summary>Returns an expression that refuses the values for which a condition holds.</summary>
+    public Term RefuseIf(string condition, string construct, string remedy, Term value)
+    {
+        string refusal = SqlFailure.Raise(SqlCondition.NotSupported, $"Cairn does not support {construct}. {remedy}");
+        return Job.Dialect.IsLenient
+            ? value
+            : Term.Cast($"CASE WHEN {condition} THEN {refusal} ELSE {value} END", value.Type);
+    }
+
+    /// <summary>Refuses a use of a value that would show that DuckDB holds it in another shape.</summary>
+    public void RefuseStandIn(Term value, string use)
+    {
+        if (value.Type.StandsFor is { } construct)
+        {
+            Refuse($"{construct} {use}", "Use its parts, or convert it with to_json.");
+        }
+    }
+
     public Term Charge(Term term)
     {
         if (++_steps > MaxSteps || term.Sql.Length + (term.Unpadded?.Length ?? 0) > MaxLength)
@@ -116,10 +145,13 @@ internal sealed class Translation
         Term[] plain = [.. operands.Select(Casts.ToEngineValue)];
         IReadOnlyList<ResultColumn>? columns =
             Probe(plain, (arguments, table) => $"SELECT {write(arguments)} FROM {table}");
-        return new Term(
-            write([.. plain.Select(operand => operand.Sql)]), columns is [var only]
-                ? SqlType.Parse(only.Type)
-                : SqlType.Unknown);
+        SqlType type = columns is [var only] ? SqlType.Parse(only.Type) : SqlType.Unknown;
+        if (type.IsForeign || type.Element is { IsForeign: true } or { Kind: Kind.Array })
+        {
+            type = type with { StandsFor = plain.Select(value => value.Type.StandsFor).OfType<string>().FirstOrDefault() };
+        }
+
+        return new Term(write([.. plain.Select(operand => operand.Sql)]), type);
     }
 
     /// <summary>Returns the name that DuckDB gives a result column without an alias.</summary>

@@ -11,9 +11,10 @@ namespace Cairn.Sql.Dialect;
 /// Purpose: the meaning of most expressions depends on their types. The translator walks DuckDB's syntax tree, assigns
 /// each expression its PostgreSQL type, and prints SQL in which every conversion, time zone and order of NULLs is
 /// explicit.
-/// An expression that PostgreSQL does not have keeps DuckDB's meaning.
+/// An expression without a rule is refused if PostgreSQL has it, and otherwise keeps DuckDB's meaning.
 /// Invariant: the statement has passed the safety check, and the printed SQL must pass it again with no further
 /// sources.
+/// See: docs/design/translator.md.
 /// </remarks>
 internal static class Translator
 {
@@ -26,6 +27,12 @@ internal static class Translator
         // The walk renames the sources in the tree, as it did when it checked the statement.
         SyntaxWalk walk = new(statement);
         Translation translation = new(job, source, engine);
+        if (source.HasKeyword("variadic"))
+        {
+            // DuckDB's parser drops the word.
+            translation.Refuse("VARIADIC", "Pass the elements as separate arguments.");
+        }
+
         try
         {
             Relation rows = translation.Queries.Translate(statement["node"]!, new Scope(null), needsNames: true);
@@ -49,6 +56,11 @@ internal static class Translator
 
     private static Term ToResult(Term value, Translation translation)
     {
+        if (translation.Job.IsForClient)
+        {
+            translation.RefuseStandIn(value, "as a result");
+        }
+
         if (value.Kind == Kind.Numeric && translation.Job.IsStored)
         {
             translation.Warnings.Add(ResultColumn.RoundingWarning);

@@ -122,7 +122,7 @@ internal sealed partial class SyntaxWalk
         bool isOwn = function.StartsWith(FunctionRules.OwnPrefix, StringComparison.OrdinalIgnoreCase);
         if (FunctionRules.IsRefused(function) || (isOwn && _original is null))
         {
-            throw TableException.Invalid($"The function {function} is not available: "
+            throw TableException.NotSupported($"The function {function} is not available: "
                 + "it accesses the internals of the SQL engine, not your tables.");
         }
 

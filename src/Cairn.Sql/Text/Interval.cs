@@ -20,9 +20,10 @@ public readonly partial record struct Interval(int Months, int Days, long Micros
         string trimmed = text.AsSpan().Trim(ExactNumber.Spaces).ToString();
         try
         {
-            return (trimmed is ['P', ..] ? ParseIso(trimmed) : ParseFields(trimmed.ToLowerInvariant())) ?? throw TableException.Invalid(
-                SqlCondition.InvalidDatetimeFormat,
-                $"{PostgresInput.Quote(text)} is not a valid interval. Use a form such as 1 day 02:30:00.");
+            return (trimmed is ['P', ..] ? ParseIso(trimmed) : ParseFields(trimmed.ToLowerInvariant()))
+                ?? throw UnsupportedInput.FindForInterval(text) ?? TableException.Invalid(
+                    SqlCondition.InvalidDatetimeFormat,
+                    $"{PostgresInput.Quote(text)} is not a valid interval. Use a form such as 1 day 02:30:00.");
         }
         catch (OverflowException)
         {

@@ -70,7 +70,7 @@ public static partial class PostgresInput
         ReadOnlySpan<char> digits = trimmed is ['+' or '-', ..] ? trimmed[1..] : trimmed;
         if (digits.IsEmpty || digits.ContainsAnyExceptInRange('0', '9'))
         {
-            throw Malformed(text, typeName);
+            throw UnsupportedInput.FindForNumber(text) ?? Malformed(text, typeName);
         }
 
         if (!long.TryParse(trimmed, InvariantCulture, out long value) || value < min || value > max)

@@ -6,7 +6,7 @@ using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Worker;
 
-/// <summary>Classifies DuckDB's errors. No other code looks at their texts.</summary>
+/// <summary>Classifies DuckDB's errors. Only <see cref="EngineLimits"/> also looks at their texts.</summary>
 /// <remarks>
 /// Purpose: the type and the subtype of an error decide where they can. DuckDB gives no subtype to most errors of the types Binder and
 /// Conversion, so the fixed beginning of the message refines these. A test provokes each of them, so it notices a changed message.
@@ -76,6 +76,11 @@ internal static class EngineErrors
         if (kind == "Invalid Input" && SqlFailure.Decode(text) is { } raised)
         {
             return new WorkerAnswer { ErrorKind = WorkerAnswer.OwnError, Message = raised.Message, Condition = raised.Condition };
+        }
+
+        if (EngineLimits.Find(text[..Math.Min(text.Length, MaxExaminedLength)]) is { } refusal)
+        {
+            return new() { ErrorKind = WorkerAnswer.OwnError, Message = refusal, Condition = SqlCondition.NotSupported };
         }
 
         // DuckDB also says this of a missing column that is selected under its own name, as in "b AS b".

@@ -48,7 +48,7 @@ internal sealed class WorkerTranslations(WorkerProcess worker)
             return view.Sql;
         }
 
-        TranslationJob job = new(original.Sql, original.Dialect) { IsStored = true };
+        TranslationJob job = new(original.Sql, original.Dialect with { IsLenient = true }) { IsStored = true };
         TranslatedQuery translated = await TranslateAsync(job, cancellationToken);
         IEnumerable<int> jsonb = translated.Columns.Index()
             .Where(pair => pair.Item.JsonType is "jsonb" or "_jsonb").Select(pair => pair.Index);

@@ -67,7 +67,7 @@ public sealed class DialectTests(S3Server server)
         await db.RunAsync("SELECT 2147483647.6::float8::int").FailsWithAsync("22003");
         await db.RunAsync(@"SELECT 'aa' ~* '(a)\1'").FailsWithAsync("0A000");
         Assert.Contains(
-            "not available", await db.RunAsync("SELECT cairn_own_text('chr', '65')").FailsWithAsync("42000"));
+            "not available", await db.RunAsync("SELECT cairn_own_text('chr', '65')").FailsWithAsync("0A000"));
     }
 
     [Fact]

@@ -46,6 +46,8 @@ internal static class NumberFunctions
         "log" => (value, _) => Math.Log10(DemandPositive(value)),
         "sqrt" => (value, _) => Math.Sqrt(DemandRoot(value)),
         "power" => Power,
+        "cot" => (value, _) => DemandDefined(1 / Math.Tan(value), value),
+        "acosh" => (value, _) => DemandDefined(Math.Acosh(value), value),
         "degrees" => (value, _) => Divide(value, Math.PI / 180),
         "radians" => (value, _) => Check(value * (Math.PI / 180), value, 0, mayBeZero: value == 0),
         _ => throw new ArgumentOutOfRangeException(nameof(name)),
@@ -95,6 +97,16 @@ internal static class NumberFunctions
 
         bool mayBeZero = value == 0 || double.IsInfinity(value) || double.IsInfinity(exponent);
         return Check(Math.Pow(value, exponent), value, exponent, mayBeZero);
+    }
+
+    private static double DemandDefined(double result, double argument)
+    {
+        if (double.IsNaN(result) && !double.IsNaN(argument))
+        {
+            throw TableException.Invalid(SqlCondition.NumericOutOfRange, "The function is undefined for this argument.");
+        }
+
+        return result;
     }
 
     private static double DemandRoot(double value)

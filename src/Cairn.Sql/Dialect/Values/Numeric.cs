@@ -1,4 +1,5 @@
 using System.Numerics;
+using Cairn.Sql.Text;
 using Cairn.Tables;
 using Cairn.Tables.Schemas;
 using static System.Globalization.CultureInfo;
@@ -54,7 +55,7 @@ internal readonly record struct Numeric(BigInteger Units, int Scale)
             string special = text.Trim().ToLowerInvariant();
             if (special is not ("nan" or "inf" or "+inf" or "-inf" or "infinity" or "+infinity" or "-infinity"))
             {
-                throw TableException.Invalid(
+                throw UnsupportedInput.FindForNumber(text) ?? TableException.Invalid(
                     SqlCondition.InvalidText, "A text is not a valid value of the type numeric.");
             }
 

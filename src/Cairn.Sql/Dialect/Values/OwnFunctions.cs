@@ -142,6 +142,7 @@ internal static class OwnFunctions
             "justify_interval" => Justify(hours: true, days: true),
             "to_char" => values => TimeTemplate.Format(values[0], values[1]),
             "to_date" => values => new DateReader(values[0]).Read(values[1]),
+            "valid_unit" => values => DemandValidUnit(values[0], invalid: values[1]),
             "plain_unit" => values => DemandPlainUnit(values[0], refused: values[1]),
             _ => null,
         };
@@ -166,6 +167,7 @@ internal static class OwnFunctions
                 .Replace("\r", "")
             + (values[0].Length > 0 && values[0].Length % 114 == 0 ? "\n" : ""),
         "regex" => values => Patterns.FromRegex(values[0]),
+        "regex_check" => values => Patterns.DemandSameMatches(values[0], use: values[1]),
         "regex_group" => values => Math.Min(1, Patterns.CountGroups(values[0])),
         "regex_replacement" => values => Patterns.FromReplacement(values[0]),
         "similar" => values => Patterns.FromSimilar(values[0]),
@@ -250,6 +252,17 @@ internal static class OwnFunctions
         if (refused.Split(' ').Contains(unit))
         {
             throw TableException.NotSupported($"Write the unit '{unit}' as a literal, instead of computing it.");
+        }
+
+        return unit;
+    }
+
+    private static string DemandValidUnit(string word, string invalid)
+    {
+        string unit = IntervalMath.NormalizeUnit(word);
+        if (invalid.Split(' ').Contains(unit))
+        {
+            throw TableException.NotSupported($"The unit '{unit}' does not apply here. Use another unit, or a cast.");
         }
 
         return unit;

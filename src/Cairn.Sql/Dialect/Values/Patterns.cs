@@ -25,7 +25,8 @@ internal static partial class Patterns
         @"\m" or @"\M" or ['\\', >= '1' and <= '9'] => throw Unsupported(element.Value),
         ['\\', ..] => FromEscape(element.Value),
         "(?m)" or "(?n)" => "(?m-s)",
-        "(?=" or "(?!" or "(?<=" or "(?<!" or "***" => throw Unsupported(element.Value),
+        ['(', '?', .. var flags, ')'] when flags.AsSpan().ContainsAnyExcept("ims") => throw Unsupported(element.Value),
+        "(?#" or "(?=" or "(?!" or "(?<=" or "(?<!" or "***" => throw Unsupported(element.Value),
         var other => other,
     });
 
@@ -51,11 +52,50 @@ internal static partial class Patterns
 
     public static int CountGroups(string pattern) => Element().Matches(pattern).Count(element => element.Value == "(");
 
+    /// <summary>Returns the highest number of a group in the replacement text of regexp_replace, or 0.</summary>
+    public static int FindLastReference(string replacement) => Escape().Matches(replacement)
+        .Select(escape => escape.Value is [_, >= '1' and <= '9' and var digit] ? digit - '0' : 0).DefaultIfEmpty().Max();
+
+    /// <summary>Returns the pattern, unless RE2 is known to match other parts of a text than PostgreSQL.</summary>
+    /// <param name="pattern">PostgreSQL's regular expression.</param>
+    /// <param name="use">"extract" for any match, or "replace" or "split" for a series of matches.</param>
+    public static string DemandSameMatches(string pattern, string use) => use switch
+    {
+        "extract" when MixesGreed(pattern) => throw Unsupported("a mix of greedy and non-greedy quantifiers"),
+        "extract" when !pattern.EndsWith('$') && ListAlternatives(pattern).Any(HasShorterFirst) =>
+            throw Unsupported("an alternative that extends an earlier one"),
+        "replace" or "split" when Optional().IsMatch(pattern) => throw Unsupported("a repeated match of an empty text"),
+        "split" when pattern.StartsWith('^') => throw Unsupported("splitting at ^"),
+        _ => pattern,
+    };
+
     /// <summary>PostgreSQL takes the longest alternative and RE2 the first. They agree if only one can match.</summary>
-    public static bool HasCompetingAlternatives(string pattern)
+    public static bool HasCompetingAlternatives(string pattern) => ListAlternatives(pattern).Any(alternatives =>
+    {
+        string[] starts =
+            [.. alternatives.Select(each => FixedStart().Match(each).Value).Order(StringComparer.OrdinalIgnoreCase)];
+        return starts.Zip(starts.Skip(1))
+            .Any(pair => pair.Second.StartsWith(pair.First, StringComparison.OrdinalIgnoreCase));
+    });
+
+    private static bool HasShorterFirst(List<string> alternatives)
+    {
+        (int Index, string Item)[] sorted = [.. alternatives.Index().OrderBy(each => each.Item, StringComparer.Ordinal)];
+        return sorted.Zip(sorted.Skip(1)).Any(pair => pair.First.Index < pair.Second.Index
+            && !pair.First.Item.Contains('(') && pair.Second.Item.StartsWith(pair.First.Item, StringComparison.Ordinal));
+    }
+
+    /// <summary>In PostgreSQL, the first quantifier decides whether the whole match is long or short.</summary>
+    private static bool MixesGreed(string pattern)
+    {
+        string shape = string.Concat(Element().Matches(pattern).Select(part => part.Length == 1 ? part.Value : "x"));
+        return !shape.EndsWith('$') && Quantifier().Matches(shape).DistinctBy(each => each.Groups[1].Success).Count() > 1;
+    }
+
+    /// <summary>Yields the alternatives of each group, and of the whole pattern.</summary>
+    private static IEnumerable<List<string>> ListAlternatives(string pattern)
     {
         Stack<List<string>> groups = new([[""]]);
-        bool competes = false;
         foreach (string element in Element().Matches($"{pattern})").Select(match => match.Value))
         {
             if (groups.Count == 0)
@@ -69,10 +109,7 @@ internal static partial class Patterns
             }
             else if (element == ")")
             {
-                string[] starts = [.. groups.Pop().Select(alternative => FixedStart().Match(alternative).Value)];
-                competes |= starts.Index().Any(earlier => starts.Skip(earlier.Index + 1).Any(later =>
-                    later.StartsWith(earlier.Item, StringComparison.OrdinalIgnoreCase)
-                    || earlier.Item.StartsWith(later, StringComparison.OrdinalIgnoreCase)));
+                yield return groups.Pop();
             }
             else
             {
@@ -83,8 +120,6 @@ internal static partial class Patterns
                 }
             }
         }
-
-        return competes;
     }
 
     private static string FromBracket(string bracket)
@@ -118,11 +153,11 @@ internal static partial class Patterns
     };
 
     private static TableException Unsupported(string element) => TableException.NotSupported(
-        $"Cairn does not support {element} in a regular expression. Write it without back references and lookaround.");
+        $"Cairn does not support {element} in a regular expression. Write the pattern without it.");
 
     [GeneratedRegex(
         @"\[\^?\]?(?>\[:[a-z<>]+:\]|\\.|[^\]])*\]|\\(u[0-9a-fA-F]{4}|x[0-9a-fA-F]+|.)"
-        + @"|\(\?([a-z]+\)|<?[=!]|:)|^\*\*\*|.",
+        + @"|\(\?([a-z]+\)|<?[=!]|[:#])|^\*\*\*|.",
         RegexOptions.Singleline)]
     private static partial Regex Element();
 
@@ -137,4 +172,10 @@ internal static partial class Patterns
 
     [GeneratedRegex(@"^([^.\\\[(*+?{^$](?![*?{]))*")]
     private static partial Regex FixedStart();
+
+    [GeneratedRegex(@"(?:[*+?]|,[0-9]*\})(\?)?")]
+    private static partial Regex Quantifier();
+
+    [GeneratedRegex(@"^(?>(\\.|\[[^\]]*\]|\([^()]*\)|[^\\\[(])[*?])+\$?\z")]
+    private static partial Regex Optional();
 }

@@ -87,7 +87,7 @@ internal sealed partial class StatementTranslator
     {
         QueryRequest request = session.NewRequest(Syntax, caller);
         return _isCatalogQuery
-            ? request with { Dialect = request.Dialect with { HasPostgresSemantics = true } }
+            ? request with { Dialect = request.Dialect with { HasPostgresSemantics = true, IsLenient = true } }
             : request;
     }
 

@@ -68,7 +68,7 @@ internal static class SystemFunctions
             + """lambda _x: if(starts_with(_x, '"'), replace(substr(_x, 2, length(_x) - 2), '""', '"'), lower(_x)))""",
         "json_build_object" => "json_object({*})",
         "information_schema._pg_expandarray" => "unnest(list_transform({0}, lambda _x, _n: struct_pack(x := _x, n := _n)))",
-        "pg_size_pretty" => "format_bytes({0}::BIGINT)",
+        "pg_size_pretty" => FormatSize(),
         _ => null,
     };
 
@@ -120,6 +120,18 @@ internal static class SystemFunctions
         string asked = $"regexp_split_to_array(upper(trim({{{Math.Clamp(count - 1, 1, 9)}}}::VARCHAR)), ' *, *')";
         string test = $"coalesce(({NoText})::BOOLEAN, list_has_any({granted}, {asked}))";
         return hasUser ? ForCaller(test) : test;
+    }
+
+    /// <summary>PostgreSQL takes the first unit in which the rounded size is below 10,240.</summary>
+    private static string FormatSize()
+    {
+        IEnumerable<string> units = "kMGTP".Select((prefix, index) =>
+        {
+            string halves = $"(_x // {512L << (10 * index)})";
+            return $"WHEN abs({halves}) < 20479 THEN (({halves} + if(_x < 0, -1, 1)) // 2) || ' {prefix}B' ";
+        });
+        return "list_transform([{0}::BIGINT], lambda _x: CASE WHEN _x BETWEEN -10239 AND 10239 THEN _x || ' bytes' "
+            + $"{string.Concat(units)}END)[1]";
     }
 
     private static string IsCaller(int argument) =>

@@ -56,6 +56,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         catch (Exception failure)
         {
             client.Audit(nameof(Operation.QueryData), statement.Sql, Failures.HttpStatusOf(failure), startedAt);
+            UnsupportedSyntax.Explain(failure, statement.Syntax);
             throw;
         }
     }
@@ -193,6 +194,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         catch (Exception failure)
         {
             status = Failures.HttpStatusOf(failure);
+            UnsupportedSyntax.Explain(failure, portal.Statement.Syntax);
             throw;
         }
         finally
