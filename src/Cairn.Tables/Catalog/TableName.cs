@@ -56,7 +56,7 @@ public sealed partial record TableName
 
     internal static TableException NotPlain(string name, string kind) =>
         TableException.Invalid(
-            SqlCondition.InvalidName,
+            SqlCondition.NotSupported,
             $"'{name}' is not a valid {kind} name. Use a letter followed by up to 63 letters, digits or underscores.");
 
     internal static bool IsPlainName(string name) => char.IsAsciiLetter(name[0]) && !name.Contains('-', StringComparison.Ordinal);
@@ -110,7 +110,7 @@ public sealed partial record TableName
         IsValidName(name) ? name.ToLowerInvariant() : throw NotValid(name, "table");
 
     private static TableException NotValid(string name, string kind) => TableException.Invalid(
-        SqlCondition.InvalidName,
+        SqlCondition.NotSupported,
         $"'{(name.Length > 80 ? name[..80] : name)}' is not a valid {kind} name. Use up to 64 "
         + "letters, digits, underscores or hyphens, and do not begin with a hyphen, duckdb_, sqlite_, pragma_ or pg_.");
 

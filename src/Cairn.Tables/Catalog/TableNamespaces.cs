@@ -5,7 +5,8 @@ namespace Cairn.Tables.Catalog;
 /// <summary>Stores namespaces. A namespace exists if it was created, if it contains anything, or if it is the default one.</summary>
 internal sealed class TableNamespaces(TableEnvironment parts, TableNames names)
 {
-    public static TableException NotFound(string name) => new(TableError.NotFound, $"There is no namespace {name}.");
+    public static TableException NotFound(string name) =>
+        new(TableError.NotFound, $"There is no namespace {name}.") { Condition = SqlCondition.UndefinedSchema };
 
     public static TableException Taken(string name) => new(TableError.Exists, $"The namespace {name} already exists.");
 

@@ -9,6 +9,7 @@ namespace Cairn.Tables.Names;
 /// stores.
 /// Invariant: this is not a security boundary. Permissions are checked on the names that the final text contains.
 /// Failure: a malformed statement gives some list of names, and its parser reports the mistake later.
+/// A name that PostgreSQL and DuckDB would resolve differently is refused.
 /// </remarks>
 internal sealed class NameScanner
 {
@@ -26,6 +27,10 @@ internal sealed class NameScanner
     private readonly string[] _words;
     private readonly List<NameMention> _mentions = [];
     private readonly Stack<Level> _outer = [];
+
+    /// <summary>The last place at which each name without a namespace was read as a table.</summary>
+    private readonly Dictionary<string, int> _lastReads = [];
+
     private Level _level = new([]);
     private int _next;
 
@@ -308,6 +313,14 @@ internal sealed class NameScanner
             return;
         }
 
+        _level.WithStart = isFirst ? start : _level.WithStart;
+        if (isRecursive && _lastReads.GetValueOrDefault(NameMention.Unquote(name)) > _level.WithStart)
+        {
+            // DuckDB would read a table of that name instead.
+            throw TableException.NotSupported(
+                $"In WITH RECURSIVE, a reference to the later query {name} is not supported. Define it first.");
+        }
+
         // The clause's own query still sees the table of that name.
         Level body = new(_level.Scope) { RecursiveName = isRecursive ? NameMention.Unquote(name) : null };
         _level.Scope = _level.Scope.Add(NameMention.Unquote(name));
@@ -342,6 +355,11 @@ internal sealed class NameScanner
         }
 
         bool isTable = expectsTable && Peek() != "(" && !(mention.Names is [var only] && _level.Scope.Contains(only));
+        if (isTable && mention.Names is [var table])
+        {
+            _lastReads[table] = _next;
+        }
+
         if (isTable || (!expectsTable && mention.Parts.Count > 3))
         {
             _mentions.Add(mention);
@@ -361,6 +379,8 @@ internal sealed class NameScanner
         public bool HasFromOperands { get; init; }
 
         public bool IsInWith { get; set; }
+
+        public int WithStart { get; set; }
 
         public bool IsRecursive { get; set; }
 

@@ -47,6 +47,13 @@ internal static class CarriedColumns
             throw Refusals.Of("RETURNING a column of a join with USING or NATURAL", "Join with ON.");
         }
 
+        string own = new ParsedSql(change.Alias ?? SqlText.Name(change.Table.Table)).Nodes[0].Value;
+        if (carried.Exists(item => item.Source.Equals(own, StringComparison.OrdinalIgnoreCase)
+            || item.Column.Label?.Equals(item.Column.Name, StringComparison.OrdinalIgnoreCase) == false))
+        {
+            throw Refusals.Of("RETURNING from tables or source columns of the same name", "Give them aliases.");
+        }
+
         return carried;
     }
 

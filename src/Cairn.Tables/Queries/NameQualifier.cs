@@ -26,7 +26,8 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request)
     public async Task<QueryRequest> QualifyAsync(CancellationToken cancellationToken)
     {
         ParsedSql sql = request.Syntax;
-        if (request.SearchPath is not { } path || (path.IsDefault && !sql.Mentions(TableName.CatalogName)))
+        if (request.SearchPath is not { } path
+            || (path.IsDefault && !sql.Mentions(TableName.CatalogName) && !sql.Mentions("recursive")))
         {
             return request;
         }

@@ -90,10 +90,10 @@ internal sealed class CommandRunner(
         {
             throw HiddenColumns.Refuse(change.Table);
         }
-        catch (TableException failure) when (command is Command.Change
+        catch (TableException failure) when (command is Command.Change or Command.AlterColumns
             && failure is { Error: TableError.NotFound, Condition: SqlCondition.WrongObjectType })
         {
-            // PostgreSQL can change the rows of a simple view.
+            // PostgreSQL can change the rows of a simple view, and rename its columns.
             throw new TableException(failure.Error, failure.Message, failure) { Condition = SqlCondition.NotSupported };
         }
         catch (TableException failure) when (failure.Position is not null)
@@ -233,7 +233,10 @@ internal sealed class CommandRunner(
 
         if (await definitions.ExistsAsync(drop.Name, cancellationToken))
         {
-            throw new TableException(TableError.NotFound, $"{drop.Name} is a table, not a view. Use DROP TABLE.");
+            throw new TableException(TableError.NotFound, $"{drop.Name} is a table, not a view. Use DROP TABLE.")
+            {
+                Condition = SqlCondition.WrongObjectType,
+            };
         }
 
         if (!drop.IfExists)

@@ -29,6 +29,8 @@ internal sealed class CompoundRunner(TableCore core, QueryRequest request, Func<
 
     private async Task DropAsync(CompoundCommand.DropList drops, CancellationToken cancellationToken)
     {
+        // In DuckDB, a view never prevents a drop.
+        drops = drops with { Restricts = drops.Restricts && request.Dialect.IsPostgres };
         int named = 0;
         int unnamed = 0;
         try

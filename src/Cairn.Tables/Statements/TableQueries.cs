@@ -176,7 +176,16 @@ public sealed class TableQueries
         if (show.Subject is { } name)
         {
             // information_schema would return no rows for a missing or forbidden table, but this statement has to fail.
-            await _planner.ResolveAsync(request with { Sql = $"FROM {SqlText.Table(name)}" }, cancellationToken);
+            try
+            {
+                await _planner.ResolveAsync(request with { Sql = $"FROM {SqlText.Table(name)}" }, cancellationToken);
+            }
+            catch (TableException failure) when (failure.Error == TableError.NotFound && request.Dialect.IsPostgres
+                && request.Syntax.Nodes is [{ Word: "show" }, { Word: not "columns" }, ..])
+            {
+                throw Refusals.Of(
+                    $"SHOW {name.Table}", "It names no table and no parameter of SHOW ALL. Try current_setting.");
+            }
         }
 
         return request with { Sql = show.Query };

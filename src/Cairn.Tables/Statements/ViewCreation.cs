@@ -19,6 +19,11 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
             Warn = request.Warn,
         };
         ViewMetadata view = await DefineAsync(name, query, cancellationToken);
+        if (view.Reads.Any(source => source.IsTemporary))
+        {
+            throw Refusals.Of("A view of a temporary table", "Use CREATE TEMPORARY TABLE AS.");
+        }
+
         if (create.Columns is { } names)
         {
             view = Rename(view, names);

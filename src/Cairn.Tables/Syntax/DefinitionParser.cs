@@ -15,9 +15,7 @@ internal static class DefinitionParser
 
         if (reader.TryRead("schema"))
         {
-            reader.Usage = "CREATE SCHEMA [IF NOT EXISTS] name";
-            bool mayExist = reader.TryRead("if not exists");
-            return new Command.CreateSchema(TableName.CheckNamespace(reader.ReadName()), mayExist);
+            return ReadCreateSchema(reader);
         }
 
         if (reader.IsAt("index", "unique index"))
@@ -27,13 +25,19 @@ internal static class DefinitionParser
 
         reader.Usage = "CREATE TABLE, CREATE SCHEMA or CREATE [OR REPLACE] VIEW";
         bool replaces = reader.TryRead("or replace");
+        reader.Refuse("CREATE", "Use WITH RECURSIVE in the query of a view.", "recursive view");
+        reader.Refuse("CREATE", "Omit this word.", "unlogged", "temporary", "temp");
         reader.Expect("view");
         reader.Usage = "CREATE {OR REPLACE VIEW | VIEW [IF NOT EXISTS]} name [(column, ...)] AS query";
         bool ifNotExists = !replaces && reader.TryRead("if not exists");
         TableName name = reader.ReadTableName();
         List<string>? columns = reader.IsAtGroup ? reader.ReadGroup(item => item.ReadName()) : null;
+        reader.Refuse("CREATE VIEW ...", "Omit the options.", "with");
         reader.Expect("as");
-        return new Command.CreateView(name, ifNotExists, replaces, columns, reader.ReadUntil());
+        string[] checks = ["with check option", "with cascaded check option", "with local check option"];
+        string query = reader.ReadUntil(checks);
+        reader.Refuse("CREATE VIEW ...", "Omit it, because a view is read-only.", checks);
+        return new Command.CreateView(name, ifNotExists, replaces, columns, query);
     }
 
     public static Command ReadAlter(SqlReader reader)
@@ -62,6 +66,7 @@ internal static class DefinitionParser
             return history;
         }
 
+        UnsupportedClauses.RefuseAction(reader);
         return reader.TryRead("set")
             ? new Command.AlterSettings(name, ReadOptions(reader))
             : new Command.AlterColumns(name, reader.ReadList(ColumnParser.ReadChange));
@@ -78,6 +83,15 @@ internal static class DefinitionParser
             "view" => new Command.DropView(reader.ReadTableName(), ifExists),
             _ => new Command.DropSchema(TableName.CheckNamespace(reader.ReadName()), ifExists),
         });
+    }
+
+    private static Command.CreateSchema ReadCreateSchema(SqlReader reader)
+    {
+        reader.Usage = "CREATE SCHEMA [IF NOT EXISTS] name";
+        bool ifNotExists = reader.TryRead("if not exists");
+        string name = reader.IsAt("authorization") && reader.Peek(1).Length > 0 ? "" : reader.ReadName();
+        reader.Refuse("CREATE SCHEMA ...", "End the statement after the name.", "authorization", "create", "grant");
+        return new Command.CreateSchema(TableName.CheckNamespace(name), ifNotExists);
     }
 
     private static Command.CreateIndex ReadCreateIndex(SqlReader reader)
@@ -97,13 +111,14 @@ internal static class DefinitionParser
         }
 
         reader.Expect("on");
-        TableName table = reader.ReadTableName();
+        TableName table = ChangeParser.ReadTarget(reader);
         if (reader.TryRead("using"))
         {
             reader.ReadName();
         }
 
         reader.ReadGroup(item => item.ReadUntil(","));
+        reader.Refuse("CREATE INDEX ...", Refusals.Omit, "include", "nulls", "with", "tablespace", "where");
         return new Command.CreateIndex(table);
     }
 
@@ -114,18 +129,38 @@ internal static class DefinitionParser
             + "or CREATE TABLE [IF NOT EXISTS] name [WITH (option = value, ...)] AS query";
         bool ifNotExists = reader.TryRead("if not exists");
         TableName name = reader.ReadTableName();
+        if (reader.IsAtGroup && reader.Open(reader.Peek()[1..^1]).Peek(1) is "" or ",")
+        {
+            throw Refusals.Of(
+                "CREATE TABLE without columns, or with columns that have no types,",
+                "Declare the types, or name the columns in the query of CREATE TABLE AS.");
+        }
+
         List<string> key = [];
         List<ColumnDefinition?>? elements =
             reader.IsAtGroup ? reader.ReadGroup(item => ColumnParser.ReadElement(item, key)) : null;
         TableSettings settings = reader.TryRead("with") ? ReadOptions(reader)(new TableSettings()) : new TableSettings();
+        UnsupportedClauses.RefuseTableClause(reader);
         if (elements is null)
         {
             reader.Expect("as");
-            return new Command.CreateTable(name, ifNotExists, [], settings, reader.ReadUntil());
+            return new Command.CreateTable(name, ifNotExists, [], settings, ReadTableQuery(reader));
         }
 
         return new Command.CreateTable(
             name, ifNotExists, [.. elements.OfType<ColumnDefinition>()], settings, null) { Key = key };
+    }
+
+    private static string ReadTableQuery(SqlReader reader)
+    {
+        reader.Refuse("CREATE TABLE AS", "Write the query itself.", "execute");
+
+        // The query can begin with a WITH clause whose name is "data".
+        string start = reader.TryRead("with") ? "WITH " : "";
+        string query = start + reader.ReadUntil("with data", "with no data");
+        reader.Refuse("CREATE TABLE AS ...", "Add LIMIT 0 to the query.", "with no data");
+        reader.TryRead("with data");
+        return query;
     }
 
     private static Func<TableSettings, TableSettings> ReadOptions(SqlReader reader)
@@ -137,8 +172,7 @@ internal static class DefinitionParser
     private static Func<TableSettings, TableSettings> ReadOption(SqlReader reader)
     {
         string name = reader.ReadName().ToLowerInvariant();
-        reader.Expect("=");
-        string value = reader.ReadWord();
+        string value = reader.TryRead("=") ? reader.ReadUntil(",") : "";
         return name switch
         {
             "retention_days" when int.TryParse(value, CultureInfo.InvariantCulture, out int days) =>
@@ -151,7 +185,8 @@ internal static class DefinitionParser
             {
                 SortBy = list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
             },
-            _ => throw TableException.Invalid($"The option {name} is unknown or has an invalid value. The options have these forms: "
+            _ => throw TableException.NotSupported(
+                $"The option {name} is unknown or has an invalid value. The options have these forms: "
                 + "retention_days = 30, retention_column = 'created', sort_by = 'city, name', unique_id = true, "
                 + "reject_misfits = true."),
         };

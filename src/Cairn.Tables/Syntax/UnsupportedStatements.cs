@@ -50,13 +50,9 @@ public static class UnsupportedStatements
     /// <summary>Refuses a statement by its first words. It does not look at the clauses of a supported kind.</summary>
     public static void Check(ParsedSql sql)
     {
-        switch (SqlNode.At(sql.Nodes, 0).Word)
+        if (SqlNode.At(sql.Nodes, 0).Word is "select" or "insert" or "update" or "delete")
         {
-            case "select" or "insert" or "update" or "delete":
-                return;
-            case "with":
-                CheckWith(sql.Nodes);
-                return;
+            return;
         }
 
         // The rest can have semicolons, as in the body of a rule.
@@ -78,6 +74,8 @@ public static class UnsupportedStatements
                 "EXPLAIN", "Explain a SELECT of the same rows.",
                 "insert", "update", "delete", "merge", "create", "declare", "execute", "refresh");
         }
+
+        CheckWith(sql.Tokens);
     }
 
     private static void CheckWith(List<SqlNode> nodes)

@@ -24,7 +24,7 @@ public sealed class TemporaryTableTests(S3Server server)
         await db.RunAsync("INSERT INTO \"default\".t (n) SELECT n FROM t");
         await db.RunAsync("ALTER TABLE t RENAME TO u");
         Assert.Equal([1, 2], await db.ReadAsync("SELECT n FROM t ORDER BY n"));
-        await db.RunAsync("CREATE VIEW v AS FROM u").FailsWithAsync("42P01");
+        await db.RunAsync("CREATE VIEW v AS FROM u").FailsWithAsync("0A000");
         await db.RunAsync("ALTER TABLE u SET SCHEMA other").FailsWithAsync("0A000");
         await db.RunAsync("CREATE TEMP TABLE other.u (n int)").FailsWithAsync("42P16");
         await db.RunAsync("ALTER TABLE t SET SCHEMA pg_temp").FailsWithAsync("0A000");

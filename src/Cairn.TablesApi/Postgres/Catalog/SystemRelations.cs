@@ -9,6 +9,7 @@ namespace Cairn.TablesApi.Postgres.Catalog;
 internal static class SystemRelations
 {
     public const int ClassOid = 1259;
+    public const int NamespaceOid = 2615;
     public const int RewriteOid = 2618;
 
     private const int CatalogOid = CatalogSnapshot.CatalogOid;
@@ -73,6 +74,7 @@ internal static class SystemRelations
             catalog => catalog.Rules.Select(rule => Row(rule.Oid, rule.ViewOid))),
         new("pg_depend", "classid objid objsubid:int refclassid refobjid refobjsubid:int deptype:text",
             ListDependencies),
+        new("pg_description", "objoid classoid objsubid:int description:text", ListComments),
 
         // Cairn collects no statistics, so the counters are NULL.
         .. from name in (string[])["pg_stat_user_tables", "pg_stat_all_tables", "pg_statio_user_tables",
@@ -131,7 +133,6 @@ internal static class SystemRelations
         new("pg_auth_members", "roleid member grantor admin_option:bool"),
         new("pg_available_extensions", "name:text default_version:text installed_version:text comment:text"),
         new("pg_collation", "oid collname:text collnamespace"),
-        new("pg_description", "objoid classoid objsubid description:text"),
         new("pg_enum", "oid enumtypid enumsortorder:real enumlabel:text"),
         new("pg_extension", "oid extname:text extnamespace extversion:text"),
         new("pg_foreign_server", "oid srvname:text srvowner srvfdw srvoptions:text[]"),
@@ -197,6 +198,15 @@ internal static class SystemRelations
         from column in table.Relation.Columns.Index()
         where column.Item.Rules.Default is not null
         select Row(table.Oid, column.Index + 1, column.Item.Rules.Default!.Text);
+
+    private static IEnumerable<object?[]> ListComments(CatalogSnapshot catalog) =>
+    [
+        .. catalog.NamespaceComments.Select(space => Row(catalog.Namespaces[space.Key], NamespaceOid, 0, space.Value)),
+        .. from item in catalog.Relations
+           from comment in item.Relation.Columns.Select(column => column.Comment).Prepend(item.Relation.Comment).Index()
+           where comment.Item is not null
+           select Row(item.Oid, ClassOid, comment.Index, comment.Item),
+    ];
 
     private static IEnumerable<object?[]> ListDependencies(CatalogSnapshot catalog) =>
     [

@@ -64,7 +64,7 @@ internal static class SessionCommands
             case ["begin" or "start", .. var modes]:
                 SetModes(modes, "", session);
                 transaction.Begin();
-                return "BEGIN";
+                return words[0] == "start" ? "START TRANSACTION" : "BEGIN";
             case ["savepoint", var name]:
                 transaction.Save(name);
                 return "SAVEPOINT";
@@ -100,7 +100,7 @@ internal static class SessionCommands
                 return "DISCARD TEMP";
             case ["discard", "sequences" or "plans"] or ["unlisten", "*"]:
                 // Connection pools send these. A session never has such objects.
-                return words[0].ToUpperInvariant();
+                return words[0] == "discard" ? $"DISCARD {words[1].ToUpperInvariant()}" : "UNLISTEN";
             default:
                 throw Unsupported(words);
         }

@@ -108,6 +108,13 @@ internal static class SettingCommands
 
         if (name == "timezone" && nodes is [{ Word: "interval" }, { IsString: true } offset, ..])
         {
+            if (nodes[2..] is not ([] or [{ Word: "hour" }, { Word: "to" }, { Word: "minute" }])
+                && !(nodes[2..] is [{ Word: "hour" }] && offset.Value.Split(':') is [_, "00"]))
+            {
+                throw new SqlStateException(
+                    SqlState.NotSupported, "These fields of INTERVAL are not supported. Use HOUR TO MINUTE.");
+            }
+
             return $"INTERVAL {offset.Text}";
         }
 

@@ -1,0 +1,1 @@
+select * from {{ ref('report') }} order by scaled desc limit {{ env_var('RUN') }}

@@ -1,0 +1,1 @@
+select customer, total * {{ env_var('RUN') }} as scaled from {{ ref('totals') }}
