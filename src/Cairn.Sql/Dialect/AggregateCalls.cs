@@ -26,10 +26,19 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
         return (name, arguments) switch
         {
             ("count" or "count_star" or "row_number" or "rank" or "dense_rank", _) => Call(name, Kind.Int8, arguments),
-            ("ntile", [var count]) => Cast(name, Kind.Int4, Casts.Convert(count, Kind.Int4)),
+            ("ntile", [var count]) => Tile(count),
+            ("bool_and" or "bool_or", [{ Kind: Kind.Bool } condition]) => Call(name, Kind.Bool, condition),
+
+            // In a correlated subquery without rows, DuckDB's regr_count is NULL.
+            ("regr_count", [var y, var x]) =>
+                Count(new Term($"CASE WHEN {y} IS NOT NULL AND {x} IS NOT NULL THEN 1 END", Kind.Int4)),
             ("every", [var condition]) => Call("bool_and", Kind.Bool, condition),
             ("sum", [{ Kind: Kind.Int2 or Kind.Int4 } value]) when translation.IsStrict => Cast(name, Kind.Int8, value),
             ("sum", [{ Kind: Kind.Float4 } value]) when translation.IsStrict => Cast(name, Kind.Float4, value),
+            ("sum", [{ Kind: Kind.Float8 } value]) when translation.IsStrict => Cast(name, Kind.Float8, value),
+            ("quantile_cont" or "quantile_disc", [var fraction]) when IsNumber(fraction)
+                && clauses.OrderedArgument is { Type.IsNumber: true } value =>
+                Call(name, value.Type, Casts.Convert(fraction, Kind.Float8)),
             ("sum", [{ Type.IsExact: true } or { Kind: Kind.Interval }]) => Sum(arguments[0]),
             ("avg", [{ Type.IsExact: true } value]) => translation.Arithmetic.Compute(Sum(value), "/", Count(value)),
             ("avg", [{ Kind: Kind.Interval } value]) =>
@@ -49,6 +58,7 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
                 [{ Kind: > Kind.Untyped } value, ..])
                 when arguments.Length == (name == "nth_value" ? 2 : 1) => Call(name, value.Type, arguments),
             ("lag" or "lead", [{ Kind: > Kind.Untyped } value, ..]) => Shift(name, value, arguments),
+            ("array_agg", [{ Kind: Kind.Jsonb }]) when clauses.IsDistinct => null,
             ("array_agg", [{ Kind: > Kind.Untyped } value]) when Casts.ToElement(value) is var element =>
                 new Term(clauses.WriteSorted(SqlText.Name(name), element.Sql), SqlType.Collect(element.Type)),
             ("string_agg", [var value, var separator]) when arguments.All(TextCalls.IsText) =>
@@ -71,6 +81,17 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
         "var_samp" or "var_pop" or "stddev_samp" or "stddev_pop" => Kind.Float8,
         _ => null,
     };
+
+    /// <summary>PostgreSQL reads the count once for each partition, and DuckDB for each row.</summary>
+    private Term Tile(Term count)
+    {
+        if (count.Sql.Contains('"') && !count.Sql.Contains("(SELECT ", StringComparison.Ordinal))
+        {
+            translation.Refuse("ntile with a column as its argument", "Use a constant or a subquery.");
+        }
+
+        return Cast("ntile", Kind.Int4, Casts.Convert(count, Kind.Int4));
+    }
 
     private Term Concatenate(Term value, Term separator) =>
         new(clauses.WriteSorted("\"string_agg\"", value.Sql, $"coalesce({separator}, '')"), Kind.Text);

@@ -9,7 +9,7 @@ internal static class Approvals
 
     // DuckDB computes these as PostgreSQL does, for all types that have no rule.
     private static readonly HashSet<string> Equal = [.. """
-        avg bit_and bit_or bit_xor bool_and bool_or cume_dist gen_random_uuid mode percent_rank regr_count sum
+        avg bit_and bit_or bit_xor cume_dist gen_random_uuid mode percent_rank sum
         """.Split(' ')];
 
     // Clients ask these questions about the server, and DuckDB has plausible responses.
@@ -52,9 +52,8 @@ internal static class Approvals
 
     private static bool IsApproved(string name, Term[] arguments) => (name, arguments) switch
     {
-        ("+" or "-", [{ Type.IsZonedTime: true }, { Kind: Kind.Interval }]) => true,
-        ("+", [{ Kind: Kind.Interval }, { Type.IsZonedTime: true }]) => true,
-        ("min" or "max", [{ Type.IsZonedTime: true }]) => true,
+        ("+" or "-", [{ Type.IsZonedTime: true }, { Kind: Kind.Interval or Kind.Date }]) => true,
+        ("+", [{ Kind: Kind.Interval or Kind.Date }, { Type.IsZonedTime: true }]) => true,
 
         // The rules pass on only those calls of these two that can have no use in PostgreSQL.
         ("format" or "regexp_matches", _) => true,

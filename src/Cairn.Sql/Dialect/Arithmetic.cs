@@ -99,7 +99,8 @@ internal sealed class Arithmetic(Translation translation)
     {
         Term Exact() => OwnCalls.Call(
             $"numeric{symbol}", Kind.Numeric, Casts.Convert(left, Kind.Numeric), Casts.Convert(right, Kind.Numeric));
-        if (FindDecimal(left.Type, symbol, right.Type) is not { } type)
+        if (FindDecimal(left.Type, symbol, right.Type) is not { } type
+            || (type.Precision == SqlType.MaxPrecision && left.Literal is not null && right.Literal is not null))
         {
             return Exact();
         }

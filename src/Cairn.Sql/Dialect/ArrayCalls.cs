@@ -47,6 +47,8 @@ internal sealed class ArrayCalls(Translation translation)
                 return Translate(name, [ReadArrayOf(left, right), right]);
             case ("array_length" or "array_upper" or "array_lower", [var array, { Kind: Kind.Untyped } dimension]):
                 return Translate(name, [array, Casts.Convert(dimension, Kind.Int4)]);
+            case ("array_length", [{ Kind: Kind.Array, Type.StandsFor: not null } array, { Number: 1 }]):
+                return Term.Cast($"nullif(len({array}), 0)", Kind.Int4);
             case (_, _) when arguments.All(argument => argument.Kind != Kind.Array)
                 || arguments.Any(argument => argument.Type.Element is { IsForeign: true } or { Kind: Kind.Array }):
                 return null;

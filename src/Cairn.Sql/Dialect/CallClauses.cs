@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Cairn.Sql.Safety;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 
@@ -10,6 +11,7 @@ internal sealed class CallClauses
     private readonly string _inside;
     private readonly string _after;
     private readonly bool _isWindow;
+    private readonly Term? _filter;
 
     public CallClauses(Translation translation, JsonNode call, Scope scope)
     {
@@ -30,7 +32,10 @@ internal sealed class CallClauses
 
         _inside = WriteOrder(orders, OrderedArgument is null ? keys.Select(Comparisons.ToKey) : [OrderedArgument])
             + (call.Flag("ignore_nulls") ? " IGNORE NULLS" : "");
-        _after = (call["filter"] ?? call["filter_expr"]) is { } filter ? $" FILTER (WHERE {Translate(filter)})" : "";
+        _filter = (call["filter"] ?? call["filter_expr"]) is { } filter
+            ? translation.Expressions.TranslateCondition(filter, scope)
+            : null;
+        _after = _filter is null ? "" : $" FILTER (WHERE {_filter})";
         _after += _isWindow ? $" OVER ({WriteWindow(translation, call, Translate)})" : "";
     }
 
@@ -56,7 +61,7 @@ internal sealed class CallClauses
     }
 
     public string Write(string function, IEnumerable<string> arguments) =>
-        $"{function}({(IsDistinct ? "DISTINCT " : "")}{SqlText.List(arguments)}{_inside}){_after}";
+        $"{function}({(IsDistinct ? "DISTINCT " : "")}{SqlText.List(arguments.Select(Guard))}{_inside}){_after}";
 
     /// <summary>Writes a call without DISTINCT and ORDER BY.</summary>
     public string WriteUnordered(string function, string argument) => $"{function}({argument}){_after}";
@@ -75,8 +80,27 @@ internal sealed class CallClauses
         return $"{function}({SqlText.List(arguments)}{order}){(_isWindow ? " OVER ()" : "")}";
     }
 
+    /// <summary>DuckDB also computes an argument for the rows that FILTER excludes, where it might fail.</summary>
+    private string Guard(string argument)
+    {
+        bool mayFail = argument.Contains('"') && (argument.Contains(FunctionRules.OwnPrefix, StringComparison.Ordinal)
+            || argument.Contains("error(", StringComparison.Ordinal));
+
+        // With DISTINCT, ORDER BY must repeat the argument. A random condition cannot be repeated.
+        return _filter is null || !mayFail || (IsDistinct && _inside.Length > 0)
+            || _filter.Sql.Contains("random", StringComparison.Ordinal)
+                ? argument
+                : $"CASE WHEN {_filter} THEN {argument} END";
+    }
+
     private void RefusePercentile(Translation translation, string function, JsonNode order, Term fraction)
     {
+        // A list that is NULL would stop the worker.
+        if (fraction.Sql.StartsWith("CAST(NULL", StringComparison.Ordinal))
+        {
+            translation.Refuse("a percentile that is NULL", "Use a number from 0 to 1.");
+        }
+
         if (function == "quantile_cont" && OrderedArgument!.Kind == Kind.Interval)
         {
             translation.Refuse("the function percentile_cont for intervals", "Sort by extract(epoch FROM ...).");

@@ -151,7 +151,7 @@ internal sealed class CastTranslator
             case "BIGINT" when _name == "oid" && !value.IsParameter && Casts.Convert(value, Kind.Int8) is var oid:
                 return _translation.RefuseIf(
                     $"{oid} NOT BETWEEN 0 AND {uint.MaxValue}", "an oid that wraps around", "Use bigint.", oid);
-            case "VARCHAR" when _name == SingleByte && Casts.Convert(value, Kind.Text) is var text:
+            case "VARCHAR" when _name == SingleByte && Casts.ToOutputText(value) is var text:
                 return _translation.RefuseIf(
                     $"ascii({text}) > 127", "\"char\" beyond ASCII", "Use text.", new Term($"left({text}, 1)", Kind.Text));
             case "VARCHAR" when _name is "char" or "character" or "nchar" && _sizes.Count == 0

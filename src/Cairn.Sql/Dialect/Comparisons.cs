@@ -57,7 +57,7 @@ internal sealed class Comparisons(Casts casts)
                 [.. values.Where(value => !value.IsNull).Select(value => casts.ToAnyNumeric(value).Type)]);
         }
 
-        if (types is [{ IsForeign: false } only])
+        if (types is [var only] && (!only.IsForeign || only.IsZonedTime))
         {
             return only;
         }

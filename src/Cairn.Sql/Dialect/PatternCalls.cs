@@ -23,9 +23,10 @@ internal sealed partial class PatternCalls(Translation translation)
             translation.Refuse("the function substring with an SQL pattern", "Use a regular expression.");
         }
 
-        if (arguments is [_, _, { Literal: [> '\x7f', ..] }] && name.EndsWith("like_escape", StringComparison.Ordinal))
+        if (arguments is [_, _, { Literal: [var escape, ..] }] && name.EndsWith("like_escape", StringComparison.Ordinal)
+            && (!char.IsAscii(escape) || (char.IsLetter(escape) && name.Contains("ilike", StringComparison.Ordinal))))
         {
-            translation.Refuse("an escape character beyond ASCII", "Use another one.");
+            translation.Refuse("this escape character in LIKE or ILIKE", "Use one such as # or !.");
         }
 
         // A parameter in substring($1, $2) is more likely a position, although PostgreSQL would read it as a pattern.
@@ -55,7 +56,8 @@ internal sealed partial class PatternCalls(Translation translation)
             ("regexp_match", 2 or 3) => FindGroups(text, pattern, Flags(texts, 2)),
             ("regexp_replace", 3 or 4) => Replace(text, pattern, texts[2], Flags(texts, 3)),
             ("regexp_split_to_array", 2 or 3) => Term.Cast(
-                $"regexp_split_to_array({text}, {ConvertForExtraction(Demand(pattern, "split"))}{Flags(texts, 2)})",
+                $"CASE WHEN {pattern} IS NOT NULL THEN regexp_split_to_array("
+                + $"{text}, {ConvertForExtraction(Demand(pattern, "split"))}{Flags(texts, 2)}) END",
                 SqlType.ArrayOf(Kind.Text)),
             _ => null,
         };
@@ -148,7 +150,9 @@ internal sealed partial class PatternCalls(Translation translation)
 
     private Term Replace(Term text, Term pattern, Term replacement, string flags)
     {
-        pattern = flags.Contains('g') && replacement.Literal != "" ? Demand(pattern, "replace") : pattern;
+        pattern = flags.Contains('g') && replacement.Literal is not ("" or @"\1")
+            ? Demand(pattern, "replace")
+            : pattern;
         if (pattern.Literal is { } literal && replacement.Literal is { } inserted
             && Patterns.FindLastReference(inserted) > Patterns.CountGroups(literal))
         {

@@ -4,7 +4,8 @@ namespace Cairn.Sql.Dialect;
 /// <remarks>
 /// Purpose: it separates a call that must be refused from a call that only DuckDB has.
 /// The embedded listing has one word for each type, and one word such as "lpad(text,int4)" for each variant of a
-/// function or operator. "?" is a type that Cairn lacks, and "..." repeats the last parameter.
+/// function or operator. "?" is a type that Cairn lacks, "reg" is one such as regclass, and "..." repeats the
+/// last parameter.
 /// See: sql_catalog.py, which writes the listing from a real server and checks it.
 /// </remarks>
 internal static class PostgresCatalog
@@ -54,6 +55,7 @@ internal static class PostgresCatalog
         "any" => true,
         "name" or "varchar" or "bpchar" or "char" => type.IsText,
         "timetz" => type.Kind == Kind.Time,
+        "reg" => type.IsInteger || type.IsText,
         "oid" => type.IsInteger,
         _ => Enum.TryParse(parameter, ignoreCase: true, out Kind kind) && Signatures.Accepts(kind, type),
     };

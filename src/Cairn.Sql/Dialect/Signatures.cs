@@ -50,14 +50,16 @@ internal static partial class Signatures
         """;
 
     // PostgreSQL leaves the sharp s as it is in upper case. U+FFFF, which is not a character, protects it.
+    // Its function right cannot negate the smallest integer, and returns the whole text for it.
     private const string Texts = """
         length(text) int4;  length(bytea) int4 = octet_length({0})
         octet_length(text) int4 = strlen({0});  octet_length(bytea) int4
         bit_length(text) int4;  bit_length(bytea) int4 = 8 * octet_length({0})
         lower(text) text;  upper(text) text = replace(upper(replace({0}, chr(223), chr(65535))), chr(65535), chr(223))
         initcap(text) text = @initcap;  reverse(text) text = @reverse;  ascii(text) int4;  chr(int4) text = @chr
-        left(text, int4) text;  right(text, int4) text;  repeat(text, int4) text;  replace(text, text, text) text
+        left(text, int4) text;  repeat(text, int4) text;  replace(text, text, text) text
         translate(text, text, text) text;  strpos(text, text) int4;  starts_with(text, text) bool
+        right(text, int4) text = right({0}, CASE WHEN {1} = -2147483648 THEN 2147483647 ELSE {1} END)
         md5(text) text;  md5(bytea) text
         btrim(text) text = trim({0}, ' ');  ltrim(text) text = ltrim({0}, ' ');  rtrim(text) text = rtrim({0}, ' ')
         btrim(text, text) text = trim({0}, {1});  ltrim(text, text) text;  rtrim(text, text) text
@@ -72,10 +74,10 @@ internal static partial class Signatures
 
     private const string Times = """
         +(date, int4) date;  +(int4, date) date;  -(date, int4) date;  -(date, date) int4 = {finite}
-        +(date, time) timestamp;  +(time, date) timestamp
         +(interval, interval) interval;  -(interval, interval) interval;  -(interval) interval
         +(timestamp, interval) timestamp;  +(interval, timestamp) timestamp;  -(timestamp, interval) timestamp
         +(time, interval) time;  +(interval, time) time;  -(time, interval) time
+        +(date, time) timestamp;  +(time, date) timestamp
         -(timestamp, timestamp) interval = {finite};  -(utc, utc) interval = {finite}
         -(time, time) interval = to_microseconds(epoch_us({0}) - epoch_us({1}))
         *(interval, float8) interval = @interval*;  /(interval, float8) interval = @interval/
@@ -85,18 +87,22 @@ internal static partial class Signatures
         to_char(local, text) text = @to_char;  to_char(timestamp, text) text = @to_char
         to_date(text, text) date = @to_date
         isfinite(date) bool;  isfinite(timestamp) bool;  isfinite(timestamptz) bool
-        now() timestamptz;  statement_timestamp() timestamptz = now();  to_timestamp(float8) timestamptz
-        make_date(int4, int4, int4) date = make_date({0} + ({0} < 0)::INTEGER, {1}, {2} * ({0} <> 0)::INTEGER)
-        make_time(int4, int4, float8) time;  make_timestamp(int4, int4, int4, int4, int4, float8) timestamp
-        make_timestamptz(int4, int4, int4, int4, int4, float8) local = make_timestamp({0}, {1}, {2}, {3}, {4}, {5})
+        now() timestamptz;  statement_timestamp() timestamptz = now()
+        make_date(int4, int4, int4) date = make_date({day})
+        make_time(int4, int4, float8) time
+        make_timestamp(int4, int4, int4, int4, int4, float8) timestamp = make_timestamp({day}, {3}, {4}, {5})
+        make_timestamptz(int4, int4, int4, int4, int4, float8) local = make_timestamp({day}, {3}, {4}, {5})
         """;
+
+    // PostgreSQL has no year 0. The day 0 makes DuckDB reject it.
+    private const string Day = "{0} + ({0} < 0)::INTEGER, {1}, {2} * ({0} <> 0)::INTEGER";
 
     private static readonly string FiniteDifference =
         "CASE WHEN CAST(isinf({0}) AS INTEGER) + CAST(isinf({1}) AS INTEGER) > 0 "
         + $"THEN {SqlFailure.Raise(SqlCondition.DatetimeOverflow, "Infinite dates cannot be subtracted.")} "
         + "ELSE {0} - {1} END";
 
-    private static readonly ILookup<string, Signature> All = $"{Numbers}\n{Texts}\n{Times}"
+    private static readonly ILookup<string, Signature> All = $"{Numbers}\n{Texts}\n{Times}".Replace("{day}", Day)
         .Split(['\n', ';'], StringSplitOptions.TrimEntries).Select(Signature.Parse)
             .ToLookup(signature => signature.Name);
 

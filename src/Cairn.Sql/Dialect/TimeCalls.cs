@@ -1,4 +1,5 @@
 using Cairn.Sql.Dialect.Values;
+using Cairn.Sql.Text;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 
@@ -65,6 +66,8 @@ internal sealed class TimeCalls(Translation translation)
         (Extract or "date_part", [var unit, { Type.IsZonedTime: true } time])
             when UnitOf(unit) is "hour" or "minute" or "second" or "milliseconds" or "microseconds" =>
             Translate(name, [unit, Term.Cast(time.Sql, Kind.Time)]),
+        ("to_timestamp", [{ Type.IsNumber: true } or { Kind: Kind.Untyped }]) =>
+            FromEpoch(Casts.Convert(arguments[0], Kind.Float8)),
         ("date_bin", [var stride, var time, var origin]) => Bin(Casts.Convert(stride, Kind.Interval), time, origin),
         (Extract or "date_part", [var unit, { Type.IsDated: true } or { Kind: Kind.Time or Kind.Interval }]) =>
             TakeField(
@@ -100,7 +103,8 @@ internal sealed class TimeCalls(Translation translation)
     public Term? ListSeries(Term[] arguments)
     {
         if (arguments is not [var first, var last, { Kind: Kind.Interval or Kind.Untyped } stride]
-            || translation.Comparisons.FindCommonType([first, last]) is not { IsDated: true } common)
+            || arguments.All(argument => argument.Kind == Kind.Untyped)
+            || FindCommonTime(first, last) is not { IsDated: true } common)
         {
             return null;
         }
@@ -109,6 +113,7 @@ internal sealed class TimeCalls(Translation translation)
         Term start = Casts.Convert(first, kind);
         Term end = Casts.Convert(last, kind);
         Term step = Casts.Convert(stride, Kind.Interval);
+        step = translation.RefuseIf($"epoch_us({step}) = 0", "a series with a step of zero", "Use another step.", step);
         Term Generate(Term from, Term to) =>
             Term.Cast($"generate_series({from}, {to}, {step})", SqlType.ArrayOf(Kind.Timestamp));
         Term GenerateIn(Clock clock) =>
@@ -128,7 +133,26 @@ internal sealed class TimeCalls(Translation translation)
             SqlType.ArrayOf(kind));
     }
 
-    private Clock ClockOf(Term zone) => Clock.Of(zone.Kind == Kind.Interval ? zone : Casts.Convert(zone, Kind.Text));
+    /// <summary>PostgreSQL rounds to microseconds after it has moved the seconds to its own epoch.</summary>
+    private Term FromEpoch(Term seconds)
+    {
+        const long Epoch = PostgresTimes.EpochMicroseconds;
+        Term moved = new($"(({seconds} - {Epoch / 1_000_000}) * 1000000)", Kind.Float8);
+        return Term.Cast(
+            $"CASE WHEN isinf({seconds}) THEN CAST(if({seconds} > 0, 'infinity', '-infinity') AS TIMESTAMPTZ) "
+            + $"ELSE make_timestamptz({Casts.Convert(moved, Kind.Int8)} + {Epoch}) END",
+            Kind.TimestampTz);
+    }
+
+    private SqlType? FindCommonTime(Term first, Term second) => first.Kind == Kind.Untyped && second.Kind == Kind.Untyped
+        ? SqlType.Of(Kind.TimestampTz)
+        : translation.Comparisons.FindCommonType([first, second]);
+
+    private Clock ClockOf(Term zone) => Clock.Of(zone.Kind == Kind.Interval
+        ? translation.RefuseIf(
+            $"{Clock.CalendarPart(zone)} <> INTERVAL '0 days'", "a time zone with days or months", "Use hours.",
+            new Term($"date_trunc('second', {zone})", Kind.Interval))
+        : Casts.Convert(zone, Kind.Text));
 
     private static string? UnitOf(Term unit) => unit.Literal is null ? null : IntervalMath.NormalizeUnit(unit.Literal);
 
@@ -183,7 +207,7 @@ internal sealed class TimeCalls(Translation translation)
 
     private Term? Bin(Term stride, Term time, Term origin)
     {
-        if (translation.Comparisons.FindCommonType([time, origin]) is not { IsDated: true } common)
+        if (FindCommonTime(time, origin) is not { IsDated: true } common)
         {
             return null;
         }

@@ -64,7 +64,7 @@ internal static partial class Patterns
         "extract" when MixesGreed(pattern) => throw Unsupported("a mix of greedy and non-greedy quantifiers"),
         "extract" when !pattern.EndsWith('$') && ListAlternatives(pattern).Any(HasShorterFirst) =>
             throw Unsupported("an alternative that extends an earlier one"),
-        "replace" or "split" when Optional().IsMatch(pattern) => throw Unsupported("a repeated match of an empty text"),
+        "replace" or "split" when IsOptional(pattern) => throw Unsupported("a repeated match of an empty text"),
         "split" when pattern.StartsWith('^') => throw Unsupported("splitting at ^"),
         _ => pattern,
     };
@@ -77,6 +77,38 @@ internal static partial class Patterns
         return starts.Zip(starts.Skip(1))
             .Any(pair => pair.Second.StartsWith(pair.First, StringComparison.OrdinalIgnoreCase));
     });
+
+    /// <summary>Whether the pattern can match an empty text directly after a longer match.</summary>
+    private static bool IsOptional(string pattern)
+    {
+        // A group has the number of required parts in its current alternative, and whether an earlier one had none.
+        Stack<(int Required, bool WasEmpty)> outer = [];
+        (int Required, bool WasEmpty) group = default;
+        int last = 0;
+        foreach (string element in Element().Matches(pattern).Select(match => match.Value))
+        {
+            int added = element switch { "*" or "?" => -last, "+" or "$" or "|" or ['(', ..] => 0, _ => 1 };
+            if (element is "(" or "(?:")
+            {
+                outer.Push(group);
+                group = default;
+            }
+            else if (element == "|")
+            {
+                group = (0, group.WasEmpty || group.Required == 0);
+            }
+            else if (element == ")" && outer.Count > 0)
+            {
+                added = group.WasEmpty || group.Required == 0 ? 0 : 1;
+                group = outer.Pop();
+            }
+
+            group.Required += added;
+            last = Math.Max(added, 0);
+        }
+
+        return pattern is not ("" or "$" or "^|$") && (group.WasEmpty || group.Required == 0);
+    }
 
     private static bool HasShorterFirst(List<string> alternatives)
     {
@@ -175,7 +207,4 @@ internal static partial class Patterns
 
     [GeneratedRegex(@"(?:[*+?]|,[0-9]*\})(\?)?")]
     private static partial Regex Quantifier();
-
-    [GeneratedRegex(@"^(?>(\\.|\[[^\]]*\]|\([^()]*\)|[^\\\[(])[*?])+\$?\z")]
-    private static partial Regex Optional();
 }

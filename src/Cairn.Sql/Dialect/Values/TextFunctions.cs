@@ -38,7 +38,8 @@ internal static partial class TextFunctions
     }
 
     public static string Overlay(string text, string insertion, long start, long? length) =>
-        Substring(text, 1, start - 1) + insertion + text[FindOffset(text, start - 1 + (length ?? Count(insertion)))..];
+        Substring(text, 1, start - 1) + insertion
+        + text[FindOffset(text, checked((int)(start + (length ?? Count(insertion)))) - 1L)..];
 
     public static string Pad(string text, int width, string fill, bool isLeft)
     {
