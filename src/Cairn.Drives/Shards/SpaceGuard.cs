@@ -23,7 +23,7 @@ internal sealed class SpaceGuard(IDriveFiles files, TimeProvider time, LocalDriv
     private long _roomBytes;
     private long _roomInodes;
     private long _askedAt;
-    private bool _wasAsked;
+    private volatile bool _wasAsked;
     private long _lentBytes;
     private long _refusedBytes;
     private volatile bool _isFull;
@@ -125,6 +125,8 @@ internal sealed class SpaceGuard(IDriveFiles files, TimeProvider time, LocalDriv
             : !options.IsNearlyFull(usage) && usage.FreeBytes - reserve >= Math.Min(Volatile.Read(ref _refusedBytes), reserve);
         if (hasRoom)
         {
+            // The figure that made the drive full must not refuse the next write too.
+            _wasAsked = false;
             Volatile.Write(ref _refusedBytes, 0);
             _isFull = false;
         }

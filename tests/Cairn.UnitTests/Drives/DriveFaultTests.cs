@@ -1,4 +1,5 @@
 using Cairn.Drives;
+using Cairn.Drives.Local;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Drives;
@@ -132,6 +133,18 @@ public sealed class DriveFaultTests
             drive.Disk.CapacityBytes = 1 << 30;
             await drive.World.DelayAsync(TimeSpan.FromSeconds(2));
             Assert.True((await Expect.Ok(drive.Drive.AcceptAsync(request, default))).IsAccepted);
+        },
+        new LocalDriveOptions { ReserveBytes = 60_000, ReservePercent = 0 });
+
+    [Fact]
+    public void A_drive_accepts_data_as_soon_as_it_reports_space_again() => Run(
+        async drive =>
+        {
+            drive.Disk.CapacityBytes = 50_000;
+            await Expect.Fault(DriveFault.Full, drive.Drive.CreateShardAsync(drive.NextData(), 1000, default));
+            drive.Disk.CapacityBytes = 1 << 30;
+            Assert.True(await ((LocalDrive)drive.Drive).TryFindRoomAsync(default));
+            await drive.SealShardAsync(Bytes(1000));
         },
         new LocalDriveOptions { ReserveBytes = 60_000, ReservePercent = 0 });
 
