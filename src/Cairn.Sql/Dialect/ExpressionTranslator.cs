@@ -18,7 +18,8 @@ internal sealed class ExpressionTranslator(Translation translation)
             "CONSTANT" => TranslateConstant(node),
             "PARAMETER" when node.Text("identifier") is var number && number.All(char.IsAsciiDigit) =>
                 new Term($"${number}", Kind.Untyped) { IsParameter = true },
-            "COLUMN_REF" => TranslateName(node.Texts("column_names"), scope),
+            "COLUMN_REF" =>
+                TranslateName(node.Texts("column_names"), scope, ColumnBinder.ReadNames(node, translation.Source)),
             "POSITIONAL_REFERENCE" when (int)node["index"]! is var place =>
                 new Term($"#{place}", scope.Columns.ElementAtOrDefault(place - 1)?.Value.Type ?? SqlType.Unknown),
             "CAST" => new CastTranslator(translation, node).Translate(Translate(node["child"]!, scope)),
@@ -35,12 +36,7 @@ internal sealed class ExpressionTranslator(Translation translation)
                 ReferToRow(node.Text("relation_name"), columns, scope, isStar: true),
             _ => throw new ForeignSyntaxException("* or COLUMNS in an expression"),
         });
-        if (term.Type.HasJson && scope.KeyedGroups.Contains(term.Sql))
-        {
-            return Groups.Refer(term, node);
-        }
-
-        return term.Kind == Kind.Numeric && scope.NumericGroups.Contains(term.Sql) ? Comparisons.Normalize(term) : term;
+        return scope.KeyedGroups.Count > 0 && scope.KeyedGroups.Contains(term.Sql) ? Groups.Refer(term, node) : term;
     }
 
     public Term TranslateCondition(JsonNode node, Scope scope)
@@ -68,18 +64,6 @@ internal sealed class ExpressionTranslator(Translation translation)
     private static Int128 ReadUnits(JsonNode value) => value is JsonObject halves
         ? new Int128((ulong)(long)halves["upper"]!, (ulong)halves["lower"]!)
         : (long)value;
-
-    /// <summary>Names the table too, because DuckDB would prefer an alias of the subquery to the column.</summary>
-    private static Term ReferToOuter(ScopeColumn column, Scope owner)
-    {
-        if (owner.Columns.Count(other => ScopeColumn.AreSame(other.Name, column.Name)) > 1)
-        {
-            throw TableException.Invalid(
-                SqlCondition.AmbiguousColumn, $"The column \"{column.Name}\" is ambiguous. Add the name of its table.");
-        }
-
-        return column.Value;
-    }
 
     private Term TranslateConstant(JsonNode node)
     {
@@ -127,24 +111,16 @@ internal sealed class ExpressionTranslator(Translation translation)
         }
     }
 
-    private Term TranslateName(string[] names, Scope scope)
+    private Term TranslateName(string[] names, Scope scope, string[]? folded = null)
     {
         string Join(IEnumerable<string> parts) => string.Join('.', parts.Select(SqlText.Name));
         for (int length = names.Length; length > 0; length--)
         {
-            if (scope.FindOwner(names[..length]) is not { } owner
-                || (owner.YieldsToAliases && names is [var alias] && scope.Aliases.ContainsKey(alias)))
+            if (new ColumnBinder(translation, scope).Find((folded ?? names)[..length]) is { } value)
             {
-                continue;
+                // The remaining names select fields of a struct.
+                return names[length..].Aggregate(value, TakeField);
             }
-
-            ScopeColumn column = owner.FindColumn(names[..length])!;
-            Term value = length == 1 && (owner != scope.Select || column.Value.Type.HasJson) && !owner.IsLambda
-                ? ReferToOuter(column, owner)
-                : column.Value with { Sql = Join([.. names[..(length - 1)], column.Name]) };
-
-            // The remaining names select fields of a struct.
-            return names[length..].Aggregate(value, TakeField);
         }
 
         if (names is not [var word])

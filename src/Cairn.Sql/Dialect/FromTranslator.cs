@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 
@@ -26,19 +25,25 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
 
     public string Translate(JsonNode table)
     {
+        if (table["sample"] is { } sample && !sample.Flag("is_percentage")
+            && sample.Text("method") is "Bernoulli" or "System")
+        {
+            translation.Refuse("TABLESAMPLE without a unit", "Write it as in BERNOULLI (10 PERCENT).");
+        }
+
         switch (table.Text("type"))
         {
             case "EMPTY":
                 return "";
             case "JOIN":
-                return TranslateJoin(table);
+                return new JoinTranslator(translation, scope, this).Translate(table);
             case "BASE_TABLE":
                 return TranslateTable(table);
             case "SUBQUERY":
-                // The tree does not show which subquery has the keyword.
-                scope.YieldsToAliases = !translation.HasLateral;
-                Relation rows = translation.Queries.Translate(table["subquery"]!["node"]!, scope, needsNames: true);
-                scope.YieldsToAliases = false;
+                JsonNode query = table["subquery"]!["node"]!;
+                scope.Hidden = scope.Size == default || translation.Erased.IsLateral(query) ? default : scope.Size;
+                Relation rows = translation.Queries.Translate(query, scope, needsNames: true);
+                scope.Hidden = default;
                 string unnamed =
                     $"unnamed_subquery{(table.Text("alias").Length > 0 || ++_unnamedCount == 1 ? "" : _unnamedCount)}";
                 return Add(table, $"({rows.Sql})", unnamed, rows.Columns);
@@ -60,6 +65,7 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         bool keepsName = table.Text("type") == "BASE_TABLE" && table.Text("alias").Length == 0;
         name = table.Text("alias") is { Length: > 0 } alias ? alias : name;
         string schema = keepsName ? table.Text("schema_name") : "";
+        schema = keepsName && schema.Length == 0 && scope.FindQuery(name) is null ? TableName.DefaultNamespace : schema;
 
         // Two tables of different schemas can have the same name.
         string qualifier = schema.Length > 0 ? $"{SqlText.Name(schema)}.{SqlText.Name(name)}" : SqlText.Name(name);
@@ -68,6 +74,12 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         {
             Value = column.Value with { Sql = $"{qualifier}.{column.Value}" },
             IsKey = original.IsKey && table.Text("type") == "BASE_TABLE",
+
+            // The name of a function with one column also means that column.
+            Synonym = columns.Count == 1 && table["function"] is { } call && call.Function() != "range"
+                && !column.Value.Type.IsForeign && !ScopeColumn.AreSame(column.Name, name)
+                    ? name
+                    : column.Synonym,
         })];
         scope.Tables.Add((schema.Length > 0 ? schema : TableName.DefaultNamespace, name, qualified));
         scope.Columns.AddRange(qualified);
@@ -95,19 +107,12 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         return translation.Job.Traits.GetValueOrDefault(name.ToLowerInvariant())?.ApplyTo(columns) ?? columns;
     }
 
-    /// <summary>Adds a function whose columns have their own names. Each one is given as a list of its values.</summary>
+    /// <summary>Adds a function whose columns have their own names. Each one is a list of its values.</summary>
     private string AddLists(JsonNode table, string name, ScopeColumn[] lists, bool isNumbered)
     {
         Term numbers = new($"generate_series(1, len({lists[0].Value}))", SqlType.ArrayOf(Kind.Int8));
         ScopeColumn[] all = isNumbered ? [.. lists, new("ordinality", numbers)] : lists;
         ScopeColumn[] columns = [.. all.Select(list => ScopeColumn.Of(list.Name, list.Value.Type.Element!))];
-
-        // The name of a function with one column also means that column.
-        if (lists.Length == 1 && !isNumbered)
-        {
-            columns[0] = columns[0] with { Synonym = table.Text("alias") is { Length: > 0 } alias ? alias : name };
-        }
-
         return Add(table, $"(SELECT {SqlText.List(all.Select(list => $"unnest({list.Value})"))})", name, columns);
     }
 
@@ -156,6 +161,12 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
             return AddLists(table, name, lists, isNumbered);
         }
 
+        Array.ForEach(arguments, argument => translation.RefuseStandIn(argument, $"as an argument of {name}"));
+        if (name == "unnest" && arguments.Length > 1)
+        {
+            translation.Refuse("unnest with several arrays", "Call unnest once for each in a select list.");
+        }
+
         ArrayCalls arrays = new(translation);
 
         // A series of integers can be too long for a list.
@@ -181,82 +192,5 @@ internal sealed class FromTranslator(Translation translation, Scope scope)
         string select = $"SELECT {Term.Cast("\"cairn value\"", type)}{(isNumbered ? ", \"cairn number\"" : "")} "
             + $"FROM {rows}{numbering} AS \"cairn rows\"(\"cairn value\"{(isNumbered ? ", \"cairn number\"" : "")})";
         return Add(table, $"({select})", name, isNumbered ? [value, ScopeColumn.Of("ordinality", Kind.Int8)] : [value]);
-    }
-
-    private string TranslateJoin(JsonNode join)
-    {
-        int start = scope.Columns.Count;
-        int firstTable = scope.Tables.Count;
-        string left = Translate(join["left"]!);
-        int middle = scope.Columns.Count;
-        int tableCount = scope.Tables.Count;
-        string right = Translate(join["right"]!);
-        string kind = join.Text("join_type");
-        Range optional =
-            (kind is "RIGHT" or "FULL" ? firstTable : tableCount)..(kind is "LEFT" or "FULL" ? ^0 : tableCount);
-        scope.OptionalTables.UnionWith(scope.Tables[optional].Select(table => table.Columns));
-        string style = join.Text("ref_type");
-        string[] shared = style == "NATURAL"
-            ? [.. scope.Columns[start..middle].Select(column => column.Name)
-                .Intersect(scope.Columns[middle..].Select(column => column.Name), StringComparer.OrdinalIgnoreCase)]
-            : join.Texts("using_columns");
-        string condition = join["condition"] is { } test
-            ? $" ON {OwnCalls.KeepOrder(translation.Expressions.TranslateCondition(test, scope).Sql)}"
-            : shared.Length > 0 ? $" USING ({SqlText.List(shared.Select(SqlText.Name))})" : " ON true";
-        if (kind is "SEMI" or "ANTI")
-        {
-            scope.Columns.RemoveRange(middle, scope.Columns.Count - middle);
-            scope.Tables.RemoveRange(tableCount, scope.Tables.Count - tableCount);
-        }
-        else
-        {
-            MergeColumns(shared, kind, start, middle);
-        }
-
-        return style switch
-        {
-            _ when join["sample"] is not null => throw new ForeignSyntaxException("a sample of a join"),
-            "CROSS" or "POSITIONAL" => $"({left} {style} JOIN {right})",
-            _ when kind is "INNER" or "LEFT" or "RIGHT" or "FULL" or "SEMI" or "ANTI" =>
-                $"({left} {(style == "ASOF" ? "ASOF " : "")}{kind} JOIN {right}{condition})",
-            _ => throw new ForeignSyntaxException("a kind of join"),
-        };
-    }
-
-    /// <summary>In PostgreSQL, the columns of USING come first in the row of a join.</summary>
-    private void MergeColumns(string[] shared, string kind, int start, int middle)
-    {
-        List<ScopeColumn> left = scope.Columns[start..middle];
-        List<ScopeColumn> right = scope.Columns[middle..];
-        static ScopeColumn Take(List<ScopeColumn> side, string name)
-        {
-            ScopeColumn column =
-                side.Find(each => ScopeColumn.AreSame(each.Name, name)) ?? throw TableException.Invalid(
-                SqlCondition.UndefinedColumn, $"The column \"{name}\" of USING must exist on both sides of the join.");
-            side.Remove(column);
-            return column;
-        }
-
-        List<ScopeColumn> merged = [];
-        foreach (string name in shared.Distinct(StringComparer.OrdinalIgnoreCase))
-        {
-            ScopeColumn first = Take(left, name);
-            Term[] sides = [first.Value, Take(right, name).Value];
-            bool needsZone = translation.Clock != Clock.Utc && sides.Count(side => side.Kind == Kind.TimestampTz) == 1;
-            if (needsZone || sides.Any(side => side.Kind == Kind.Numeric || side.Type.HasJson)
-                || Comparisons.MixesText([.. sides.Select(side => side.Type.Element ?? side.Type)]))
-            {
-                throw TableException.NotSupported(
-                    $"Cairn cannot join with USING on the types of \"{name}\". Use ON instead.");
-            }
-
-            Term value = kind == "FULL"
-                ? translation.Delegate(sides, values => $"coalesce({SqlText.List(values)})")
-                : sides[kind == "RIGHT" ? 1 : 0];
-            merged.Add(first with { Value = value });
-        }
-
-        scope.Columns.RemoveRange(start, scope.Columns.Count - start);
-        scope.Columns.AddRange([.. merged, .. left, .. right]);
     }
 }

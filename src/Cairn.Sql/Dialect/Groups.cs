@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Dialect;
 
@@ -8,9 +7,12 @@ internal static class Groups
 {
     // DuckDB refuses the statement if a grouped value is the argument of an aggregate that is missing here.
     private static readonly HashSet<string> Aggregates = [.. """
-        any_value arg_max arg_min array_agg avg bool_and bool_or count every first json_agg json_group_array jsonb_agg
-        last list max min string_agg sum
+        any_value approx arg array_agg avg bit_and bit_or bit_xor bool corr count covar every first json_agg
+        json_group_array jsonb_agg last list max median min mode quantile regr stddev string_agg sum var variance
         """.Split(' ', '\n')];
+
+    /// <summary>Whether DuckDB would tell apart values that are equal in PostgreSQL, such as 1.5 and 1.50.</summary>
+    public static bool NeedsKey(Term value) => value.Literal is null && Comparisons.ToKey(value).Sql != value.Sql;
 
     /// <summary>Returns the SQL for a use of a value whose rows are grouped by its sort key.</summary>
     public static Term Refer(Term value, JsonNode? use)
@@ -21,7 +23,7 @@ internal static class Groups
             {
                 case "GROUPING_FUNCTION":
                     return Comparisons.ToKey(value);
-                case "FUNCTION" when Aggregates.Contains(outer.Function()):
+                case "FUNCTION" when IsAggregate(outer.Function()):
                     return value;
                 case "SELECT_NODE":
                     return Refer(value, null);
@@ -56,9 +58,12 @@ internal static class Groups
         }
     }
 
-    /// <summary>Returns the SQL by which the scope knows a column, regardless of how the statement names it.</summary>
-    public static string Identify(Term value, Scope scope) =>
-        scope.Columns.Find(column => SqlText.Name(column.Name) == value.Sql)?.Value.Sql ?? value.Sql;
+    /// <summary>Whether a value calls an aggregate outside its subqueries. Its name is in quotes.</summary>
+    public static bool HasAggregate(Term value) => !value.Sql.Contains(" OVER (")
+        && value.Sql.Split("SELECT ")[0].Split("\"(")[..^1].Any(part => IsAggregate(part.Split('"')[^1]));
+
+    private static bool IsAggregate(string name) => Aggregates.Contains(name)
+        || (name.Split('_')[0] is not ("list" or "last") and var family && Aggregates.Contains(family));
 
     private static HashSet<string> ListNames(JsonNode select)
     {

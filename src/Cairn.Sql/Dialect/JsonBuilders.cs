@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Cairn.Sql.Dialect.Values;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
@@ -7,7 +8,7 @@ namespace Cairn.Sql.Dialect;
 
 /// <summary>Translates the functions that create JSON. An argument can be a whole row, as in json_agg(t).</summary>
 /// <remarks>Invariant: the text has PostgreSQL's spaces, because they are part of a value of the type json.</remarks>
-internal sealed class JsonBuilders(Translation translation, Scope scope)
+internal sealed partial class JsonBuilders(Translation translation, Scope scope)
 {
     private Casts Casts => translation.Casts;
 
@@ -15,10 +16,17 @@ internal sealed class JsonBuilders(Translation translation, Scope scope)
     public Term? Translate(string name, JsonNode call)
     {
         JsonNode[] arguments = call.Items("children");
+        if (name == "json_array" && !translation.IsStrict)
+        {
+            translation.WarnOfDifference("The function json_array keeps NULLs. Write json_build_array");
+        }
+
         Term? text = (name, arguments) switch
         {
             ("json_agg" or "jsonb_agg", [_]) => Aggregate(call, ", "),
             ("to_json" or "to_jsonb" or "row_to_json" or "array_to_json", [var value]) => Encode(value).Text,
+            ("json_array", _) when translation.IsStrict =>
+                Enclose('[', arguments.Select(item => Encode(item).Text.Sql), ", ", ']'),
             ("json_build_array" or "jsonb_build_array", _) =>
                 Enclose('[', arguments.Select(item => JsonCasts.OrNull(Encode(item).Text).Sql), ", ", ']'),
             ("json_build_object" or "jsonb_build_object", _) =>
@@ -42,7 +50,8 @@ internal sealed class JsonBuilders(Translation translation, Scope scope)
         if (pair.Length == 1 || key.Type.IsJson || key.Kind == Kind.Array || pair[0].Function() == "row")
         {
             throw TableException.Invalid(
-                SqlCondition.InvalidParameterValue, $"The function {function} needs pairs of a scalar key and a value.");
+                SqlCondition.InvalidParameterValue,
+                $"The function {function} needs pairs of a scalar key and a value.");
         }
 
         Term name = JsonCasts.Encode(
@@ -59,7 +68,11 @@ internal sealed class JsonBuilders(Translation translation, Scope scope)
     {
         if (node.Function() == "row")
         {
-            return (EncodeRow(node.Items("children").Select((item, at) => ($"f{at + 1}", Encode(item).Text))), null);
+            IEnumerable<Term> fields = node.Items("children").SelectMany(item =>
+                item.Text("class") == "STAR" && FindRow(item) is { } all
+                    ? all.Select(column => Encode(column.Value))
+                    : [Encode(item).Text]);
+            return (EncodeRow(fields.Select((text, index) => ($"f{index + 1}", text))), null);
         }
 
         if (FindRow(node) is { } columns)
@@ -74,7 +87,17 @@ internal sealed class JsonBuilders(Translation translation, Scope scope)
         }
 
         Term value = Read(node);
-        return (JsonCasts.Encode(Casts, value), value);
+        return (Encode(value), value.Type.StandsFor == SqlType.Row ? null : value);
+    }
+
+    private Term Encode(Term value)
+    {
+        if (value.Type.StandsFor is not null && InexactStruct().IsMatch(value.Type.Sql))
+        {
+            translation.Refuse("the conversion of this nested row to JSON", "Apply to_json where the row is created.");
+        }
+
+        return JsonCasts.Encode(Casts, value);
     }
 
     private IReadOnlyList<ScopeColumn>? FindRow(JsonNode node) => node.Texts("column_names") switch
@@ -91,7 +114,7 @@ internal sealed class JsonBuilders(Translation translation, Scope scope)
 
     private Term EncodeRow(IReadOnlyList<ScopeColumn> columns)
     {
-        Term row = EncodeRow(columns.Select(column => (column.Label, JsonCasts.Encode(Casts, column.Value))));
+        Term row = EncodeRow(columns.Select(column => (column.Label, Encode(column.Value))));
         if (!scope.IsOptional(columns))
         {
             return row;
@@ -137,4 +160,8 @@ internal sealed class JsonBuilders(Translation translation, Scope scope)
             + "[CAST(struct_extract(cairn_pair, 'k') AS VARCHAR), struct_extract(cairn_pair, 'v')])";
         return OwnCalls.Call("json_distinct", Kind.Text, new Term($"to_json({texts})", Kind.Json)).Sql;
     }
+
+    /// <summary>Matches an unknown type, and a struct whose names or values DuckDB writes differently.</summary>
+    [GeneratedRegex(@"^$|STRUCT\([A-Z]+[,)\[]|^STRUCT.*(DECIMAL|DOUBLE|FLOAT|TIMESTAMP|INTERVAL|BLOB|JSON)")]
+    private static partial Regex InexactStruct();
 }

@@ -1,5 +1,4 @@
 using Cairn.Sql.Dialect.Values;
-using Cairn.Tables;
 
 namespace Cairn.Sql.Dialect;
 
@@ -12,7 +11,7 @@ internal sealed class JsonCalls(Translation translation)
 {
     private Casts Casts => translation.Casts;
 
-    /// <summary>Splits a name such as jsonb_each_text. The operation is empty for the name of another function.</summary>
+    /// <summary>Splits a name such as jsonb_each_text. The operation is empty for another function.</summary>
     public static (Kind Kind, string Operation, bool IsText) SplitName(string name) => name.Split('_') switch
     {
         [("json" or "jsonb") and var type, .. var words] => (
@@ -42,6 +41,10 @@ internal sealed class JsonCalls(Translation translation)
                 return kind == Kind.Json && rest.Length == 1 && MeansPath(value, first)
                     ? ExtractByPath(value, first, isText)
                     : Extract(kind, "path", isText, value, ToList(new ArrayCalls(translation).Construct(rest)!));
+
+            // PostgreSQL's function of this name takes arrays, and DuckDB's takes keys and values.
+            case ((Kind.Json, "object", false), [_]) when value.Literal is [not '{', ..]:
+                return translation.Delegate(arguments, pair => $"json_object({pair[0]}, {pair[1]})");
             default:
                 return rest is [var right] ? TranslateOperator(value, name, right) : null;
         }
@@ -74,11 +77,13 @@ internal sealed class JsonCalls(Translation translation)
             return ListRows(name, arguments) is { } elements ? [new("value", elements)] : null;
         }
 
-        if (name == "json_each" && !(IsPostgresOperand(value) && translation.IsStrict))
+        // DuckDB's json_each has more columns.
+        if (name == "json_each" && (!IsPostgresOperand(value) || !translation.IsStrict
+            || translation.Source.Syntax.Tokens.Any(token => token.Name is "type" or "atom" or "fullkey" or "path")))
         {
             if (IsPostgresOperand(value))
             {
-                translation.WarnOfDifference("The function json_each has DuckDB's columns and values. Use jsonb_each");
+                translation.Warnings.Add("Here, json_each has DuckDB's columns and values. Use jsonb_each instead.");
             }
 
             return null;
@@ -119,8 +124,8 @@ internal sealed class JsonCalls(Translation translation)
 
             // A column that was declared as jsonb can have the type json, for which || joins the texts.
             case "||" when left.Kind == Kind.Json && right is { Kind: Kind.Json } or { Literal: ['{' or '[', _, ..] }:
-                throw TableException.NotSupported(
-                    "The operator || is ambiguous for json. Cast the value to jsonb to merge it, or else to text.");
+                translation.Warnings.Add("The operator || joins the texts of json values. Cast to jsonb to merge.");
+                return null;
             default:
                 return null;
         }

@@ -1,3 +1,5 @@
+using Cairn.Tables;
+
 namespace Cairn.Sql.Dialect;
 
 /// <summary>Converts to and from json and jsonb. DuckDB holds both as JSON, in any spelling.</summary>
@@ -6,6 +8,8 @@ internal static class JsonCasts
     /// <summary>Returns null if the cast has no rule here.</summary>
     public static Term? Convert(Casts casts, Term value, SqlType type) => (value.Kind, type.Kind) switch
     {
+        (_, Kind.Jsonb) when value.Literal?.Replace(@"\\", "").Contains(@"\u0000") == true =>
+            throw TableException.NotSupported(@"The type jsonb cannot hold the character \u0000. Use json."),
         (Kind.Untyped or Kind.Text or Kind.Char or Kind.Json, Kind.Jsonb) => OwnCalls.Call("jsonb_format", type, value),
         (Kind.Jsonb, Kind.Json or Kind.Text or Kind.Char) => OwnCalls.Call("jsonb_format", type, value),
         (Kind.Jsonb, Kind.Bool) => OwnCalls.Call("jsonb_scalar", type, value, Term.Of("boolean")),

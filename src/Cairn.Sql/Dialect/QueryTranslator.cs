@@ -79,7 +79,7 @@ internal sealed class QueryTranslator(Translation translation)
         return new SelectTranslator(translation, node, new Scope(scope)).Modify(rows);
     }
 
-    private Relation Combine(Relation left, string operation, Relation right)
+    private Relation Combine(Relation left, string operation, Relation right, bool isRecursive = false)
     {
         if (left.Columns.Count != right.Columns.Count)
         {
@@ -93,17 +93,38 @@ internal sealed class QueryTranslator(Translation translation)
         {
             Term converted =
                 type is null ? translation.Casts.ToEngineValue(value) : translation.Casts.Convert(value, type);
-            return operation == "UNION ALL" ? converted : Comparisons.Normalize(converted);
+            return isRecursive && operation == "UNION" ? Comparisons.Normalize(converted) : converted;
         }
 
         string Write(Relation side) =>
             side.Select([.. side.Columns.Zip(types, (column, type) => Convert(column.Value, type))]).Sql;
         SqlType FindType(Term[] pair, SqlType? type) => pair.All(value => value.IsNull) ? Kind.Untyped : type
             ?? translation.Delegate(pair, values => $"coalesce({SqlText.List(values)})").Type;
-        return new Relation(
-            $"({Write(left)}) {operation} ({Write(right)})",
-            [.. left.Columns.Select((column, index) =>
-                column with { Value = new Term(column.Value.Sql, FindType(pairs[index], types[index])) })]);
+        ScopeColumn[] columns = [.. left.Columns.Select((column, index) =>
+            column with { Value = new Term(column.Value.Sql, FindType(pairs[index], types[index])) })];
+        string sql = isRecursive || operation == "UNION ALL" || !columns.Any(column => Groups.NeedsKey(column.Value))
+            ? $"({Write(left)}) {operation} ({Write(right)})"
+            : CombineByKeys(Write(left), operation, Write(right), columns);
+        return new Relation(sql, columns);
+    }
+
+    /// <summary>Writes a set operation that compares the sort keys of the rows, but returns their values.</summary>
+    private static string CombineByKeys(string left, string operation, string right, ScopeColumn[] columns)
+    {
+        const string Side = "\"cairn side\"";
+        string equal = $"PARTITION BY {SqlText.List(columns.Select(column => Comparisons.ToKey(column.Value).Sql))}";
+        string number = $"row_number() OVER ({equal} ORDER BY {Side})";
+        string matches = $"sum({Side}) OVER ({equal})";
+        string condition = operation switch
+        {
+            "UNION" => $"{number} = 1",
+            "INTERSECT" => $"{Side} = 0 AND {number} = 1 AND {matches} > 0",
+            "INTERSECT ALL" => $"{Side} = 0 AND {number} <= {matches}",
+            "EXCEPT" => $"{number} = 1 AND {matches} = 0",
+            _ => $"{Side} = 0 AND {number} > {matches}",
+        };
+        return $"SELECT {WriteNames(columns)} FROM "
+            + $"(SELECT *, 0 AS {Side} FROM ({left}) UNION ALL SELECT *, 1 FROM ({right})) QUALIFY {condition}";
     }
 
     private Relation TranslateRecursion(JsonNode node, Scope scope)
@@ -137,6 +158,6 @@ internal sealed class QueryTranslator(Translation translation)
                 start.Columns, (value, first) => translation.Casts.Convert(value.Value, first.Value.Type))]);
         }
 
-        return Combine(isRead ? start : left, operation, step);
+        return Combine(isRead ? start : left, operation, step, isRecursive: true);
     }
 }

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 namespace Cairn.Sql.Dialect;
 
 /// <summary>The names that an expression can use, with their types.</summary>
-/// <remarks>The printed SQL keeps the caller's names, so DuckDB reports a name that is missing or ambiguous.</remarks>
 internal sealed class Scope(Scope? outer)
 {
     public Scope? Outer => outer;
@@ -11,14 +10,22 @@ internal sealed class Scope(Scope? outer)
     /// <summary>The columns are the parameters of a lambda.</summary>
     public bool IsLambda { get; init; }
 
-    /// <summary>The scope of the SELECT in which the expression stands.</summary>
-    public Scope Select => IsLambda ? outer!.Select : this;
+    /// <summary>A parameter of a lambda has the name of a table, so that name cannot qualify a column.</summary>
+    public bool HidesTable =>
+        IsLambda && (outer!.HidesTable || Columns.Any(parameter => FindTable(parameter.Name) is not null));
 
     /// <summary>
-    /// A subquery in FROM without LATERAL is being translated. Only DuckDB lets it see the columns of this scope, and
-    /// it prefers the subquery's own aliases.
+    /// The first columns and tables, which PostgreSQL hides from the ON clause or the subquery that is being
+    /// translated. They are found only if no other column has the name.
     /// </summary>
-    public bool YieldsToAliases { get; set; }
+    public (int Columns, int Tables) Hidden { get; set; }
+
+    public (int Columns, int Tables) Size => (Columns.Count, Tables.Count);
+
+    /// <summary>
+    /// Whether DuckDB may prefer an alias to a column, because PostgreSQL does not allow the column in this clause.
+    /// </summary>
+    public Func<ScopeColumn, bool> YieldsToAlias { get; set; } = _ => false;
 
     /// <summary>The columns of the FROM clause, in the order of *.</summary>
     public List<ScopeColumn> Columns { get; } = [];
@@ -31,9 +38,6 @@ internal sealed class Scope(Scope? outer)
 
     /// <summary>The aliases of the select list, which DuckDB allows in all clauses.</summary>
     public Dictionary<string, JsonNode> Aliases { get; } = new(StringComparer.OrdinalIgnoreCase);
-
-    /// <summary>The SQL of the GROUP BY expressions that hold a numeric as text.</summary>
-    public HashSet<string> NumericGroups { get; } = [];
 
     /// <summary>The SQL of the GROUP BY expressions whose rows are grouped by their sort keys.</summary>
     public HashSet<string> KeyedGroups { get; } = [];
@@ -52,18 +56,28 @@ internal sealed class Scope(Scope? outer)
 
     /// <summary>Looks only at this level.</summary>
     /// <param name="names">The name of a column, which can follow those of its catalog, schema and table.</param>
-    public ScopeColumn? FindColumn(string[] names)
+    public ScopeColumn[] ListColumns(string[] names) =>
+        Match(names, Hidden) is [_, ..] shown ? shown : Match(names, default);
+
+    public ScopeColumn? FindColumn(string[] names) => ListColumns(names).FirstOrDefault();
+
+    public bool Shows(string[] names) => Match(names, Hidden).Length > 0;
+
+    /// <summary>Returns the innermost scope that has the column.</summary>
+    public Scope? FindOwner(string[] names) =>
+        Find(scope => scope.Shows(names)) ?? Find(scope => scope.FindColumn(names) is not null);
+
+    public ScopeColumn? FindAnyColumn(string[] names) => FindOwner(names)?.FindColumn(names);
+
+    private Scope? Find(Func<Scope, bool> test) => test(this) ? this : outer?.Find(test);
+
+    private ScopeColumn[] Match(string[] names, (int Columns, int Tables) skipped)
     {
-        IEnumerable<ScopeColumn> columns = names.Length == 1 ? Columns : Tables
+        IEnumerable<ScopeColumn> columns = names.Length == 1 ? Columns.Skip(skipped.Columns) : Tables
+            .Skip(skipped.Tables)
             .Where(table => ScopeColumn.AreSame(table.Name, names[^2])
                 && (names.Length == 2 || ScopeColumn.AreSame(table.Schema, names[^3])))
             .SelectMany(table => table.Columns);
-        return columns.FirstOrDefault(column => ScopeColumn.AreSame(column.Name, names[^1]))
-            ?? columns.FirstOrDefault(column => ScopeColumn.AreSame(column.Synonym, names[^1]));
+        return ScopeColumn.Match(columns, names[^1]);
     }
-
-    /// <summary>Returns the innermost scope that has the column.</summary>
-    public Scope? FindOwner(string[] names) => FindColumn(names) is null ? outer?.FindOwner(names) : this;
-
-    public ScopeColumn? FindAnyColumn(string[] names) => FindOwner(names)?.FindColumn(names);
 }

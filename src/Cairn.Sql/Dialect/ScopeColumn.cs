@@ -16,7 +16,18 @@ internal sealed record ScopeColumn(string Name, Term Value)
     /// <summary>It belongs to the primary key of a table in this FROM clause.</summary>
     public bool IsKey { get; init; }
 
+    /// <summary>A join with USING has merged it from two columns, so its name is ambiguous for DuckDB.</summary>
+    public bool IsShared { get; init; }
+
     public static ScopeColumn Of(string name, SqlType type) => new(name, new Term(SqlText.Name(name), type));
+
+    /// <summary>Returns the best matches of a name. Other capitals match only if nothing else does.</summary>
+    public static ScopeColumn[] Match(IEnumerable<ScopeColumn> columns, string name)
+    {
+        ScopeColumn[] found = [.. columns.Where(column => column.Label == name)];
+        found = found.Length > 0 ? found : [.. columns.Where(column => AreSame(column.Name, name))];
+        return found.Length > 0 ? found : [.. columns.Where(column => AreSame(column.Synonym, name))];
+    }
 
     public static bool AreSame(string? name, string other) =>
         string.Equals(name, other, StringComparison.OrdinalIgnoreCase);

@@ -11,7 +11,40 @@ namespace Cairn.Sql.Dialect;
 internal sealed class SelectList(Translation translation, Scope scope, bool needsNames)
 {
     /// <summary>The value of each returned column is its expression. Its name is not unique yet.</summary>
-    public ScopeColumn[] Translate(JsonNode[] items) => [.. items.SelectMany(Translate)];
+    public ScopeColumn[] Translate(JsonNode[] items)
+    {
+        List<ScopeColumn> columns = [];
+        foreach (JsonNode item in items)
+        {
+            // For ARRAY(SELECT ...), DuckDB's parser copies the sort keys into the list. They prefer a result column.
+            bool sortsByResult = item.Text("alias").StartsWith("__array_internal_idx", StringComparison.Ordinal)
+                && ColumnBinder.ReadNames(item, translation.Source) is [var name]
+                && ScopeColumn.Match(columns.Take(1), name).Length > 0;
+            columns.AddRange(
+                sortsByResult ? [new(item.Text("alias"), columns[0].Value)] : Translate(NameElement(item)));
+        }
+
+        return [.. columns];
+    }
+
+    /// <summary>For ARRAY(... UNION ...), DuckDB's parser collects COLUMNS(*), which is the only column.</summary>
+    private JsonNode NameElement(JsonNode item)
+    {
+        if (item["else_expr"].Items("children") is not [var star] || !star.Flag("columns")
+            || scope.Columns.Count != 1 || translation.Source.Find(item) is not null
+            || item["else_expr"]!.Function() != "array_agg")
+        {
+            return item;
+        }
+
+        JsonNode copy = item.DeepClone();
+        foreach (JsonNode? call in new[] { copy["else_expr"], copy["case_checks"]![0]!["when_expr"]!["children"]![0] })
+        {
+            call!["children"]![0] = new JsonObject { ["class"] = "POSITIONAL_REFERENCE", ["index"] = 1 };
+        }
+
+        return copy;
+    }
 
     private IEnumerable<ScopeColumn> Translate(JsonNode item)
     {
@@ -31,15 +64,17 @@ internal sealed class SelectList(Translation translation, Scope scope, bool need
             return [new ScopeColumn(translation.IsStrict ? translation.Source.Fold(alias) : alias, value)];
         }
 
-        if (item.Texts("column_names") is [.., var last] names)
+        if (ColumnBinder.ReadNames(item, translation.Source) is [.., var last] names)
         {
-            return [new ScopeColumn(
-                scope.FindAnyColumn(names) is { } column && column.Synonym != last ? column.Name : last, value)];
+            string written = translation.IsStrict ? last : item.Texts("column_names")[^1];
+            ScopeColumn? column = scope.FindAnyColumn(names);
+            bool isRenamed = column is not null && column.Label != last && ScopeColumn.AreSame(column.Name, last);
+            return [new ScopeColumn(isRenamed ? column!.Name : column is null ? written : last, value)];
         }
 
         string label = ColumnLabels.Find(translation, item);
         return translation.IsStrict || !needsNames
-            ? [new ScopeColumn(label, value)]
+            ? [new ScopeColumn(label, value) { Synonym = ColumnLabels.FindStored(item, label) }]
             : [new ScopeColumn(translation.PrintName(item), value) { Synonym = label }];
     }
 
@@ -79,7 +114,7 @@ internal sealed class SelectList(Translation translation, Scope scope, bool need
         string table = star.Text("relation_name");
         IReadOnlyList<ScopeColumn>? columns = table.Length == 0
             ? scope.Columns
-            : scope.Tables.FirstOrDefault(source => ScopeColumn.AreSame(source.Name, table)).Columns;
+            : scope.FindTable(table);
         if (columns is null or [] || star["expr"] is not null || star.Flag("columns")
             || star.Items("qualified_exclude_list").Length + star.Items("rename_list").Length > 0)
         {

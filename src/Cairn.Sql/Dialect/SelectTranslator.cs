@@ -7,6 +7,9 @@ namespace Cairn.Sql.Dialect;
 /// <summary>Translates the clauses of one SELECT.</summary>
 internal sealed class SelectTranslator(Translation translation, JsonNode node, Scope scope)
 {
+    /// <summary>The SQL of the values by which the rows are grouped.</summary>
+    private readonly List<string> _groups = [];
+
     public Relation Translate(bool needsNames)
     {
         string from = new FromTranslator(translation, scope).Translate(node["from_table"]!);
@@ -21,31 +24,30 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
         SelectList select = new(translation, scope, needsNames);
         ScopeColumn[] items = select.Translate(list);
         clauses.Append(WriteGroups(items));
-        items = scope.NumericGroups.Count + scope.KeyedGroups.Count > 0 ? select.Translate(list) : items;
+        items = scope.KeyedGroups.Count > 0 ? select.Translate(list) : items;
         items = Array.ConvertAll(items, item =>
             scope.KeyedGroups.Contains(item.Value.Sql) ? item with { Value = Groups.Refer(item.Value, null) } : item);
-        clauses.Append(WriteCondition("HAVING", "having")).Append(WriteCondition("QUALIFY", "qualify"));
+        scope.YieldsToAlias = IsUngrouped;
+        clauses.Append(WriteCondition("HAVING", "having"));
+        scope.YieldsToAlias = _ => true;
+        clauses.Append(WriteCondition("QUALIFY", "qualify"));
+        scope.YieldsToAlias = column => _groups.Count > 0 && IsUngrouped(column);
         clauses.Append(FromTranslator.WriteSample("USING SAMPLE", node["sample"]));
 
-        string distinct = "";
-        if (FindModifier("DISTINCT_MODIFIER") is { } modifier)
+        string[] names = Relation.MakeUnique(items.Select(item => translation.IsStrict ? item.Label : item.Name));
+        string cells = SqlText.List(items.Zip(names, (item, name) => $"{item.Value} AS {SqlText.Name(name)}"));
+        if (items.Any(item => item.Value.Sql.Contains("random()") && Groups.NeedsKey(item.Value))
+            && ListKeys().All(key => FindPosition(key, items) is not null))
         {
-            string[] keys = [.. modifier.Items("distinct_on_targets").Select(target => FindKey(target, items).Sql)];
-            if (keys.Length == 0 && items.Any(item => item.Value.Type.HasJson))
-            {
-                keys = [.. items.Select((_, index) => KeyAt(index + 1, items).Sql)];
-            }
-
-            distinct = keys.Length == 0 ? "DISTINCT " : $"DISTINCT ON ({SqlText.List(keys)}) ";
-            items = keys.Length == 0
-                ? [.. items.Select(item => item with { Value = Comparisons.Normalize(item.Value) })]
-                : items;
+            // A sort key repeats its expression, which must not draw another number.
+            cells = $"* FROM (SELECT {cells}";
+            clauses.Append(')');
+            items =
+                [.. items.Zip(names, (item, name) => item with { Value = new(SqlText.Name(name), item.Value.Type) })];
         }
 
-        string[] names = Relation.MakeUnique(items.Select(item => translation.IsStrict ? item.Label : item.Name));
-        IEnumerable<string> cells = items.Zip(names, (item, name) => $"{item.Value} AS {SqlText.Name(name)}");
         return new Relation(
-            $"SELECT {distinct}{SqlText.List(cells)}{clauses}{WriteOrder(items)}{WriteLimit()}",
+            $"SELECT {WriteDistinct(items)}{cells}{clauses}{WriteOrder(items)}{WriteLimit()}",
             [.. items.Zip(names, (item, name) => item with
             {
                 Name = name,
@@ -78,28 +80,65 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
     /// <summary>
     /// Returns the position of the result column that a number or a name in ORDER BY or GROUP BY refers to.
     /// </summary>
-    private static int? FindPosition(JsonNode key, ScopeColumn[] items)
+    private int? FindPosition(JsonNode key, ScopeColumn[] items)
     {
         if (key.Text("class") == "CONSTANT" && key["value"]!["type"]!.Text("id") == "INTEGER")
         {
             return (int)key["value"]!["value"]!;
         }
 
-        if (key.Texts("column_names") is not [var name])
+        if (ColumnBinder.ReadNames(key, translation.Source) is not [var name])
         {
             return key.Text("class") == "POSITIONAL_REFERENCE" ? (int)key["index"]! : null;
         }
 
-        int index = Array.FindIndex(items, item => ScopeColumn.AreSame(item.Name, name));
-        index = index >= 0 ? index : Array.FindIndex(items, item => ScopeColumn.AreSame(item.Synonym, name));
-        return index >= 0 ? index + 1 : null;
+        if (ScopeColumn.Match(items, name) is not [var item, ..])
+        {
+            return null;
+        }
+
+        // In SELECT upper(name) AS "Name", the word name still means the column, if that is allowed here.
+        bool meansColumn = new ColumnBinder(translation, scope).DiffersInCase(item, name)
+            && scope.FindColumn([name]) is { } column && column.Label == name
+            && (_groups.Count > 0 ? !IsUngrouped(column) : !items.Any(each => Groups.HasAggregate(each.Value)))
+            && FindModifier("DISTINCT_MODIFIER")?.Items("distinct_on_targets") is not [];
+        return meansColumn ? null : Array.IndexOf(items, item) + 1;
     }
 
     private static Term KeyAt(int position, ScopeColumn[] items) =>
-        items.ElementAtOrDefault(position - 1)?.Value is { Literal: null } value
-        && (value.Kind is Kind.Numeric or Kind.Interval || value.Type.HasJson)
+        items.ElementAtOrDefault(position - 1)?.Value is { } value && Groups.NeedsKey(value)
             ? Comparisons.ToKey(value)
             : Term.Of(position);
+
+    private bool IsUngrouped(ScopeColumn column) => !_groups.Any(group => group.Contains(column.Value.Sql));
+
+    /// <summary>Returns the expressions of ORDER BY and DISTINCT ON.</summary>
+    private IEnumerable<JsonNode> ListKeys() => FindModifier("ORDER_MODIFIER").Items("orders")
+        .Select(order => order["expression"]!).Concat(FindModifier("DISTINCT_MODIFIER").Items("distinct_on_targets"));
+
+    private string WriteDistinct(ScopeColumn[] items)
+    {
+        if (FindModifier("DISTINCT_MODIFIER") is not { } modifier)
+        {
+            return "";
+        }
+
+        // PostgreSQL expands a set after DISTINCT ON, unless it sorts by a set.
+        static bool IsSet(ScopeColumn? item) => item?.Value.Sql.Split("SELECT ")[0].Contains("\"unnest\"(") == true;
+        string[] keys = [.. modifier.Items("distinct_on_targets").Select(target => FindKey(target, items).Sql)];
+        if (keys.Length > 0 && items.Any(IsSet) && FindModifier("ORDER_MODIFIER") is not null
+            && !ListKeys().Any(key => IsSet(items.ElementAtOrDefault(FindPosition(key, items) - 1 ?? -1))))
+        {
+            translation.Refuse("DISTINCT ON with a function that returns a set", "Move one of them to a subquery.");
+        }
+
+        if (keys.Length == 0 && items.Any(item => Groups.NeedsKey(item.Value)))
+        {
+            keys = [.. items.Select((_, index) => KeyAt(index + 1, items).Sql)];
+        }
+
+        return keys.Length == 0 ? "DISTINCT " : $"DISTINCT ON ({SqlText.List(keys)}) ";
+    }
 
     private JsonNode? FindModifier(string type) =>
         node.Items("modifiers").FirstOrDefault(modifier => modifier.Text("type") == type);
@@ -126,33 +165,26 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
             return " GROUP BY ALL";
         }
 
-        List<string> keys = [];
-        List<Term> values = [];
-        foreach (JsonNode key in node.Items("group_expressions"))
+        (int? Position, Term Value)[] groups =
+            [.. node.Items("group_expressions").Select(key => ReadGroup(key, items))];
+        int[][] members = [.. node.Items("group_sets").Select(set => set.AsArray().GetValues<int>().ToArray())];
+        _groups.AddRange(groups.Select(group => group.Value.Sql));
+        scope.KeyedGroups.UnionWith(groups.Select(group => group.Value)
+            .Where(value => value.Sql.Contains('"') && Groups.NeedsKey(value)).Select(value => value.Sql));
+        if (members.Length > 1 && scope.KeyedGroups.Any(key => _groups.Any(sql => sql != key && sql.Contains(key))))
         {
-            // Unlike in ORDER BY, a column of the FROM clause comes before a result column.
-            int? position = key.Texts("column_names") is [_] name && scope.FindColumn(name) is not null
-                ? null
-                : FindPosition(key, items);
-            Term? value = position is null
-                ? translation.Expressions.Translate(key, scope)
-                : items.ElementAtOrDefault(position.Value - 1)?.Value;
-            keys.Add(value switch
-            {
-                { Type.HasJson: true } => Comparisons.ToKey(value).Sql,
-                null or { Kind: not Kind.Numeric } when position is not null => $"{position}",
-                _ => WriteAsExpression(Comparisons.Normalize(value!)).Sql,
-            });
-            values.Add(value ?? Term.Null);
+            translation.Refuse(
+                "grouping sets with both a value of this type and an expression of it", "Compute both in a subquery.");
         }
 
-        scope.NumericGroups.UnionWith(
-            values.Where(value => value is { Kind: Kind.Numeric, Literal: null }).Select(value => value.Sql));
-        scope.KeyedGroups.UnionWith(values.Where(value => value.Type.HasJson).Select(value => value.Sql));
-        int[][] members = [.. node.Items("group_sets").Select(set => set.AsArray().GetValues<int>().ToArray())];
-        string[] grouped = [.. values.Select(value => Groups.Identify(value, scope))];
-        HashSet<string> always = [.. grouped.Where((_, index) => members.All(set => set.Contains(index)))];
-        string[] dependents = [.. Groups.ListDependents(node, scope, always).Select(value => value.Sql).Except(grouped)];
+        // DuckDB would take a position and its expression for two keys.
+        ILookup<string, int?> positions = groups.ToLookup(group => group.Value.Sql, group => group.Position);
+        string[] keys = [.. groups.Select(group => scope.KeyedGroups.Any(group.Value.Sql.Contains)
+            ? Comparisons.ToKey(group.Value).Sql
+            : $"{(object?)(group.Position ?? positions[group.Value.Sql].Min()) ?? WriteAsExpression(group.Value)}")];
+        HashSet<string> always = [.. _groups.Where((_, index) => members.All(set => set.Contains(index)))];
+        string[] dependents = [.. Groups.ListDependents(node, scope, always).Select(each => each.Sql).Except(_groups)];
+        _groups.AddRange(dependents);
         string[] sets = [.. members.Select(set => SqlText.List([.. set.Select(index => keys[index]), .. dependents]))];
         return sets switch
         {
@@ -160,6 +192,17 @@ internal sealed class SelectTranslator(Translation translation, JsonNode node, S
             [{ Length: > 0 } only] => $" GROUP BY {only}",
             _ => $" GROUP BY GROUPING SETS ({SqlText.List(sets.Select(set => $"({set})"))})",
         };
+    }
+
+    /// <summary>Unlike in ORDER BY, a column of the FROM clause comes before a result column.</summary>
+    private (int? Position, Term Value) ReadGroup(JsonNode key, ScopeColumn[] items)
+    {
+        bool isColumn = ColumnBinder.ReadNames(key, translation.Source) is [var name]
+            && scope.FindColumn([name]) is { } column
+            && (!name.Any(char.IsAsciiLetterUpper) || column.Label == name || items.All(item => item.Label != name));
+        return !isColumn && FindPosition(key, items) is { } position
+            ? (position, items.ElementAtOrDefault(position - 1)?.Value ?? Term.Null)
+            : (null, translation.Expressions.Translate(key, scope));
     }
 
     private string WriteOrder(ScopeColumn[] items)

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Cairn.Primitives.Codecs;
 using Cairn.Sql.Dialect.Values;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
@@ -18,7 +17,6 @@ internal sealed class Translation
     private readonly ISyntaxEngine _engine;
     private readonly Dictionary<string, IReadOnlyList<ResultColumn>?> _described = [];
     private int _steps;
-    private bool? _hasLateral;
 
     public Translation(TranslationJob job, SourceText source, ISyntaxEngine engine)
     {
@@ -37,8 +35,7 @@ internal sealed class Translation
 
     public SourceText Source { get; }
 
-    public bool HasLateral => _hasLateral ??=
-        SqlTokens.Split(Source.Text).Any(token => token.Value.Equals("lateral", StringComparison.OrdinalIgnoreCase));
+    public ErasedClauses Erased => field ??= new ErasedClauses(Source);
 
     /// <summary>The session's zone.</summary>
     public Clock Clock { get; }

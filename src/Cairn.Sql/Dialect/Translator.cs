@@ -33,6 +33,11 @@ internal static class Translator
             translation.Refuse("VARIADIC", "Pass the elements as separate arguments.");
         }
 
+        if (source.HasKeyword("window") && translation.Erased.HasWindowChain)
+        {
+            translation.Refuse("a window that extends an extended window", "Repeat the clauses of the first.");
+        }
+
         try
         {
             Relation rows = translation.Queries.Translate(statement["node"]!, new Scope(null), needsNames: true);

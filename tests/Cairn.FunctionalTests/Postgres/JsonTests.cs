@@ -23,7 +23,7 @@ public sealed class JsonTests(S3Server server)
         const string Where = """WHERE doc = '{"a":2,"b":1.5}'""";
         string[] statements =
         [
-            $"SELECT doc FROM cairn.public.T {Where}",
+            $"SELECT doc FROM \"default\".T {Where}",
             $"SELECT doc FROM shown {Where} GROUP BY doc",
             $"SELECT DISTINCT doc FROM copied {Where}",
             $"UPDATE t SET doc = doc || '{{}}' {Where} RETURNING doc",

@@ -22,7 +22,7 @@ public sealed class ColumnTypeTests(SqlTables tables) : IClassFixture<SqlTables>
             ("timestamptz(0)", "'1999-01-02 03:04:05.5+00'", "1999-01-02T03:04:05Z"),
             ("TIME", "'23:59:59.999999'", "23:59:59.999999"),
             ("time(1) without time zone", "'01:02:03.25'", "01:02:03.3"),
-            ("JSONB", "'{\"a\":[1]}'", "{\"a\":[1]}"),
+            ("JSONB", "'{\"a\": [1]}'", "{\"a\": [1]}"),
             ("character varying(3)", "'\u00e4\u00f6\u00fc  '", "\u00e4\u00f6\u00fc"),
             ("CHAR(2)", "'ab'", "ab"),
             ("int2", "-32768", "-32768"),
@@ -41,7 +41,7 @@ public sealed class ColumnTypeTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal(expected, await tables.ReadAsync("FROM usual"));
         Assert.Equal(expected, await tables.ReadAsync("FROM usual_copy"));
         Assert.Equal("JSON", await tables.ReadAsync("SELECT typeof(c8) FROM usual_copy"));
-        Assert.Equal(2, _session.Warnings.Count);
+        Assert.Single(_session.Warnings);
     }
 
     [Theory]

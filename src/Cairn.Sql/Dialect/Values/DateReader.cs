@@ -65,7 +65,7 @@ internal sealed class DateReader(string text)
     }
 
     private static TableException OutOfRange() => TableException.Invalid(
-        SqlCondition.DatetimeOverflow, "A field in the text of to_date is out of range. Check the order of the fields.");
+        SqlCondition.DatetimeOverflow, "A field in the text of to_date is out of range. Check the template.");
 
     private static TableException Mismatch(string key) => TableException.Invalid(
         SqlCondition.InvalidDatetimeFormat, $"The text of to_date has no valid value for {key}. Check the template.");

@@ -45,7 +45,12 @@ internal static partial class JsonFunctions
             "key" => Reading((value, _) => Jsonb.ToSortKey(value)),
             "field" => Reading((value, key) => Show(FindField(value, key))),
             "element" => Reading((value, index) => Show(FindElement(value, index, isJsonb))),
-            "path" => Reading((value, path) => Show(ReadList(path).Aggregate((JsonElement?)value, TakeStep))),
+            "path" => values => Read(values[0], value =>
+            {
+                // For an empty path, PostgreSQL returns a scalar of the type json with the spaces around it.
+                string? found = Show(ReadList(values[1]).Aggregate((JsonElement?)value, TakeStep));
+                return !isJsonb && Jsonb.IsScalar(value) && found == value.GetRawText() ? values[0] : found;
+            }),
             "has" => Reading((value, key) => Jsonb.Has(value, key)),
             "any" => Reading((value, keys) => ReadList(keys).OfType<string>().Any(key => Jsonb.Has(value, key))),
             "all" => Reading((value, keys) => ReadList(keys).OfType<string>().All(key => Jsonb.Has(value, key))),
@@ -88,8 +93,18 @@ internal static partial class JsonFunctions
     private static string WriteList(IEnumerable<string?> items) =>
         $"[{string.Join(',', items.Select(item => item is null ? "null" : Jsonb.Quote(item)))}]";
 
-    private static JsonProperty[] ListFields(JsonElement value, bool isJsonb) =>
-        isJsonb ? Jsonb.ListFields(Demand(value, "object")) : [.. Demand(value, "object").EnumerateObject()];
+    /// <summary>As in DuckDB's json_each, an array of the type json has its indexes as keys.</summary>
+    private static IEnumerable<(string Name, JsonElement Value)> ListFields(JsonElement value, bool isJsonb)
+    {
+        if (!isJsonb && value.ValueKind == JsonValueKind.Array)
+        {
+            return value.EnumerateArray().Select((item, index) => ($"{index}", item));
+        }
+
+        Demand(value, "object");
+        JsonProperty[] fields = isJsonb ? Jsonb.ListFields(value) : [.. value.EnumerateObject()];
+        return fields.Select(field => (field.Name, field.Value));
+    }
 
     private static string TypeOf(JsonElement value) => value.ValueKind is JsonValueKind.True or JsonValueKind.False
         ? "boolean"

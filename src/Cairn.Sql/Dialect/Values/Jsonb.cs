@@ -9,7 +9,7 @@ namespace Cairn.Sql.Dialect.Values;
 /// <remarks>Invariant: the parser limits the depth of a document, which bounds all recursion here.</remarks>
 internal static class Jsonb
 {
-    /// <summary>PostgreSQL stores shorter keys first, and keys of the same length in the order of their bytes.</summary>
+    /// <summary>PostgreSQL stores shorter keys first, and keys of the same length by their bytes.</summary>
     private static readonly Comparer<byte[]> KeyOrder = Comparer<byte[]>.Create((left, right) =>
         left.Length == right.Length ? left.AsSpan().SequenceCompareTo(right) : left.Length - right.Length);
 
@@ -99,7 +99,7 @@ internal static class Jsonb
         return text;
     }
 
-    private static bool IsScalar(JsonElement value) =>
+    public static bool IsScalar(JsonElement value) =>
         value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array);
 
     private static Dictionary<string, JsonProperty> MapFields(JsonElement value)

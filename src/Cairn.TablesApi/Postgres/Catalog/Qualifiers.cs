@@ -27,6 +27,10 @@ internal static class Qualifiers
                 case [.., { Word: "operator" }, { Children: [{ IsName: false, IsString: false } symbol] }]:
                     ReplaceLast(kept, 2, symbol with { Space = " " });
                     break;
+
+                // With a collation, a name in ORDER BY means a column and not an alias.
+                case [.., { Word: "by" }, { IsName: true }, { Word: "collate" }, { Name: "C" }]:
+                    break;
                 case [.., { Word: "collate" }, { Name: "default" or "C" or "c" }]:
                     kept.RemoveRange(kept.Count - 2, 2);
                     break;

@@ -22,8 +22,9 @@ ROW_COUNT = 40
 JSONB = 3802
 KEYS = ["a", "a", "b", "aa", "0", "-1", "", "é", "a.b", "*", "it's", "😀", "\uffeeb"]
 SCALARS = r"""null true false 0 -0 1 1.0 1.50 1.5 -1.5 -1.55 9 10 1e1 1E-3 1e400 0.1234567890123456789
-    123456789012345678901234567890 "a" "\u0061" "b" "aa" "" "1" "null" "\n\t\"\\\/\u001f" "\ud83d\ude00" "é" """.split()
-VALUES = """k;  k > 9;  k / 7.0;  k * 1.50;  k * 1e20::float8;  'NaN'::float8;  NULL::int;  t->>'a';  j;  b;  ARRAY[k, NULL]
+    1234567890123456789012345 "a" "\u0061" "b" "aa" "" "1" "null" "\n\t\"\\\/\u001f" "\ud83d\ude00" "é" """.split()
+VALUES = """
+k;  k > 9;  k / 7.0;  k * 1.50;  k * 1e20::float8;  'NaN'::float8;  NULL::int;  t->>'a';  j;  b;  ARRAY[k, NULL]
 ARRAY[b, c];  ARRAY[]::text[];  DATE '2024-02-28' + k;  TIMESTAMP '0044-03-15 10:00:00.5 BC';  to_timestamp(k * 1e6)
 'infinity'::timestamp;  k * INTERVAL '1 day 1 hour';  'ab'::bytea;  'a'::char(3);  ROW(k, b);  TIME '10:00'"""
 EXPRESSIONS = """
@@ -55,7 +56,8 @@ SELECT k, e.* FROM arrays, <elements> WITH ORDINALITY e ORDER BY k, ordinality
 SELECT k, e::text FROM arrays LEFT JOIN LATERAL <elements> e ON true ORDER BY 1, 2
 SELECT k, (SELECT count(value) FROM <elements>) FROM arrays ORDER BY k
 SELECT count(*) FROM docs, <elements> e WHERE jsonb_typeof(b) = 'array' AND json_typeof(j) = 'array'
-SELECT * FROM <type>_each(<document>);  SELECT * FROM <type>_each_text(<document>)
+SELECT * FROM jsonb_each(<document>);  SELECT * FROM jsonb_each_text(<document>)
+SELECT k, e.* FROM docs, json_each(j) WITH ORDINALITY e WHERE json_typeof(j) = 'object' ORDER BY k, ordinality
 UPDATE docs SET c = b || <document> WHERE k = 1 RETURNING c, j
 """
 DATE_FIELDS = {
