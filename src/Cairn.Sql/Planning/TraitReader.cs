@@ -8,6 +8,9 @@ namespace Cairn.Sql.Planning;
 internal sealed class TraitReader
 {
     private readonly List<JsonObject> _windows = [];
+
+    // DuckDB lets a condition refer to an alias of the same SELECT.
+    private readonly HashSet<string> _truncationAliases = new(StringComparer.OrdinalIgnoreCase);
     private QueryTraits _traits;
 
     public static QueryTraits Read(JsonNode statement)
@@ -43,9 +46,8 @@ internal sealed class TraitReader
     {
         "unnest" or "unlist" or "generate_subscripts" when place is { Queries: > 1, HasSeveralColumns: true } =>
             QueryTraits.NestedUnnest,
-        "date_trunc" or "datetrunc" when place.IsCompared => QueryTraits.ComparedTruncation,
-        "cast_to_type" => QueryTraits.IntegerCast,
-        "regexp_matches" or "regexp_full_match" or "regexp_like" or "~*" or "!~*"
+        "cast_to_type" or "int2" or "int4" or "int8" => QueryTraits.IntegerCast,
+        "regexp_matches" or "regexp_match" or "regexp_full_match" or "regexp_like" or "~*" or "!~*"
             when call["children"] is JsonArray and [_, { } pattern, ..] && MayHaveInnerAnchor(pattern) =>
             QueryTraits.InnerAnchor,
         _ => QueryTraits.None,
@@ -58,6 +60,18 @@ internal sealed class TraitReader
 
     private static bool IsInteger(JsonNode? type) =>
         type.Field("id") is "INTEGER" or "UINTEGER" or [.., 'I', 'N', 'T'];
+
+    /// <summary>Recognizes a call of date_trunc, and the alias of an earlier call.</summary>
+    private bool IsTruncation(JsonObject item)
+    {
+        if (item.Field("function_name") is "date_trunc" or "datetrunc")
+        {
+            _truncationAliases.Add(item.Field("alias"));
+            return true;
+        }
+
+        return item["column_names"] is JsonArray and [var name] && _truncationAliases.Contains($"{name}");
+    }
 
     /// <returns>For a list, the number of its items that read a column. For another node, 1 if it reads any.</returns>
     private int Visit(JsonNode? node, Place place)
@@ -77,6 +91,11 @@ internal sealed class TraitReader
         if (type.StartsWith("WINDOW_", StringComparison.Ordinal))
         {
             _windows.Add(item);
+        }
+
+        if (IsTruncation(item) && place.IsCompared)
+        {
+            _traits |= QueryTraits.ComparedTruncation;
         }
 
         Place inside = place with

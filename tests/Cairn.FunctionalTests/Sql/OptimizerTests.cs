@@ -52,6 +52,12 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
         await _postgres.RefuseAsync($"SELECT {windows} FROM {Pairs}", SqlCondition.NotSupported);
 
     [Fact]
+    public async Task A_null_is_not_unequal_to_a_time_under_the_alias_of_a_truncation() => Assert.Equal(
+        "1",
+        await tables.ReadAsync("SELECT count(*) FROM (SELECT date_trunc('month', t) AS m "
+            + "FROM (VALUES (TIMESTAMP '2025-01-01'), (NULL)) v(t) WHERE m <> TIMESTAMP '2025-01-02')"));
+
+    [Fact]
     public async Task An_anchor_inside_a_regular_expression_is_not_dropped()
     {
         const string Count = "SELECT count(*) FROM (VALUES ('US5'), ('x')) v(s) WHERE";

@@ -30,7 +30,7 @@ from sql_servers import start_node, start_postgres
 CASES_PER_ROUND = 500
 KINDS = ["query"] * 16 + ["top"] * 2 + ["change"]
 LARGE_FILE_ROWS = 2100
-DELETED = "'gone'"
+DELETED = "''"
 
 # The library is not asked about these, because it gets them wrong with and without the optimizer.
 ROW_SUBQUERY = re.compile(r"\bROW\(")

@@ -2,7 +2,7 @@
 
 Every table and query has the integer columns a and b and the text column s, so that any of them fits anywhere.
 A statement means the same in PostgreSQL and in DuckDB, has exactly one right result, and cannot fail: rows that tie in
-an ordering are equal, and s has only digits. A deleted row has a word in s, so a cast fails if it sees that row.
+an ordering are equal, and s has only digits. A deleted row has an empty s, on which some conditions fail.
 """
 
 import random
@@ -38,7 +38,7 @@ FORMS = {
         "<value> <not>IN (<number>, <value>)", "<value> <not>IN (0, 2, 3, 5, 6, 8, <number>)",
         "<text> <match> <text>", "<text> <not>LIKE '1%'", "(<test> OR <test>)", "(<test> OR <test>)",
         "<test> AND <test>", "<test> AND <test>", "NOT (<test>)", "(<test>) IS <not>TRUE",
-        "CAST(<alias>.s AS integer) <compare> <number>", "CAST(<alias>.s AS integer) <compare> <column>",
+        "CAST(<alias>.s AS integer) <compare> <number>", "<column> % length(<alias>.s) <compare> <number>",
     ],
     "aggregate": [
         "count(*)", "count(<column>)", "count(DISTINCT <column>)", "min(<column>)", "max(<column>)",
