@@ -18,6 +18,7 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
     {
         TableState state = target.State.RequireManaged();
         TargetTable table = new(state, await core.Log.ReadColumnsAsync(target, cancellationToken), change.Alias, request.Parameters);
+        WarnOfRestart(change, table, request);
         ReturningJob? returning = await new ReturningPlanner(core, planner)
             .PlanAsync(change, table, request, cancellationToken);
         ChangeQuery query = change switch
@@ -56,6 +57,16 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
             IdRules = query.SuppliesIds ? state.Settings : null,
             Timestamp = query.OmitsTimestamp && !state.Outline.IsExact ? core.Time.GetUtcNow() : null,
         };
+    }
+
+    /// <summary>A counter never decreases, because concurrent writers may already hold its numbers.</summary>
+    private static void WarnOfRestart(Command.Change change, TargetTable table, QueryRequest request)
+    {
+        if (change is Command.Delete { RestartsSerials: true }
+            && table.Columns.Any(column => column.Rules.LastSerial > 0))
+        {
+            request.Warn("RESTART IDENTITY has no effect. To count from 1, drop the table and create it again.");
+        }
     }
 
     private static bool AssignsKey(Command.Change change, TargetTable table)

@@ -31,12 +31,6 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
 
     public static ChangeQuery Of(Command.Delete delete, TargetTable table, IReadOnlyList<CarriedColumn> carried)
     {
-        if (delete.RestartsSerials && table.Columns.Any(column => column.Rules.LastSerial > 0))
-        {
-            throw Refusals.Of(
-                "TRUNCATE ... RESTART IDENTITY of a table with a SERIAL column", "Drop the table and create it again.");
-        }
-
         string select = delete.Sources is null
             ? $"SELECT {(delete.Returning is null ? Places : "*")} FROM {table.From}"
             : SelectJoined(delete, table, [], carried);

@@ -29,13 +29,12 @@ internal sealed class CompoundRunner(TableCore core, QueryRequest request, Func<
 
     private async Task DropAsync(CompoundCommand.DropList drops, CancellationToken cancellationToken)
     {
-        // In DuckDB, a view never prevents a drop.
-        drops = drops with { Restricts = drops.Restricts && request.Dialect.IsPostgres };
+        DropPlanner planner = new(core, request.Access, request.Dialect);
         int named = 0;
         int unnamed = 0;
         try
         {
-            foreach (DropStep step in await new DropPlanner(core, request.Access).PlanAsync(drops, cancellationToken))
+            foreach (DropStep step in await planner.PlanAsync(drops, cancellationToken))
             {
                 await runAsync(step.Drop);
                 if (step.Description is { } description && named < MaxNamedDrops)

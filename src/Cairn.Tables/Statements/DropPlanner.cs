@@ -13,7 +13,7 @@ namespace Cairn.Tables.Statements;
 /// hide from the caller.
 /// Concurrency: nothing is locked. A view that is created meanwhile stays, and its queries fail.
 /// </remarks>
-internal sealed class DropPlanner(TableCore core, TableAccess access)
+internal sealed class DropPlanner(TableCore core, TableAccess access, SqlDialect dialect)
 {
     /// <summary>The plan is held in memory, and each drop takes several writes.</summary>
     private const int MaxCascadedDrops = 10_000;
@@ -25,7 +25,9 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
         Command.DropSchema[] schemas = [.. byFound[true].OfType<Command.DropSchema>()];
         Command[] named = [.. byFound[true].Except(schemas)];
         List<Entry> cascaded = await ListMembersAsync(schemas, list.Cascades, cancellationToken);
-        if ((list.Cascades || list.Restricts) && byFound[true].Any())
+
+        // In DuckDB, a view never prevents a drop.
+        if ((list.Cascades || (list.Restricts && dialect.IsPostgres)) && byFound[true].Any())
         {
             HashSet<TableName> dropped = [.. named.Select(NameOf), .. cascaded.Select(entry => entry.Name)];
             cascaded.InsertRange(0, await FindDependentsAsync(dropped, cancellationToken));
@@ -117,7 +119,8 @@ internal sealed class DropPlanner(TableCore core, TableAccess access)
         List<Entry> dependents = [];
         for (Queue<TableName> pending = new(dropped); pending.TryDequeue(out TableName? source);)
         {
-            foreach (TableName reader in (await views.ListReadersAsync(source, cancellationToken)).Where(dropped.Add))
+            TableName[] readers = await views.ListReadersAsync(source, dialect, cancellationToken);
+            foreach (TableName reader in readers.Where(dropped.Add))
             {
                 dependents.Add(new Entry(reader, IsView: true));
                 pending.Enqueue(reader);

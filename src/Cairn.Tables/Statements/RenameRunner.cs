@@ -35,7 +35,7 @@ internal sealed class RenameRunner(TableCore core, QueryRequest request)
         }
 
         ViewDependencies dependencies = await ViewDependencies.ReadAsync(core, cancellationToken);
-        TableName[] readers = await dependencies.ListReadersAsync(name, cancellationToken);
+        TableName[] readers = await dependencies.ListReadersAsync(name, request.Dialect, cancellationToken);
         if (readers.Any(view => request.Access.May(TableAction.Read, view)))
         {
             request.Warn($"The views over {name} do not follow a rename. They read whatever has the name in their "

@@ -35,9 +35,15 @@ internal sealed class ViewDependencies
         return new ViewDependencies(core, [.. views.OfType<Entry>()]);
     }
 
-    /// <summary>Lists the views that read the name, or that read its owner before a rename.</summary>
-    public async Task<TableName[]> ListReadersAsync(TableName source, CancellationToken cancellationToken)
+    /// <summary>Lists the views that read the name, and for PostgreSQL also those from before a rename.</summary>
+    public async Task<TableName[]> ListReadersAsync(
+        TableName source, SqlDialect dialect, CancellationToken cancellationToken)
     {
+        if (!dialect.IsPostgres)
+        {
+            return [.. _bySource[source].Select(view => view.Name)];
+        }
+
         string? former = _views.GetValueOrDefault(source)?.FormerReaders;
         if (!_views.ContainsKey(source) && await _core.Names.FindAsync(source, cancellationToken) is { } table)
         {

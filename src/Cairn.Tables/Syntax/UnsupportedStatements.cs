@@ -50,9 +50,13 @@ public static class UnsupportedStatements
     /// <summary>Refuses a statement by its first words. It does not look at the clauses of a supported kind.</summary>
     public static void Check(ParsedSql sql)
     {
-        if (SqlNode.At(sql.Nodes, 0).Word is "select" or "insert" or "update" or "delete")
+        switch (SqlNode.At(sql.Nodes, 0).Word)
         {
-            return;
+            case "select" or "insert" or "update" or "delete" or "begin" or "commit" or "rollback" or "set":
+                return;
+            case "with":
+                CheckWith(sql.Tokens);
+                return;
         }
 
         // The rest can have semicolons, as in the body of a rule.

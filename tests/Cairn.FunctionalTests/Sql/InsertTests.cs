@@ -164,7 +164,7 @@ public sealed class InsertTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("insert into intact values (2) on conflict do nothing", "primary key")]
     [InlineData("insert into intact values (2); drop table intact", "one statement")]
     [InlineData("insert into intact values ((select count(*) from glob('*')))", "glob")]
-    [InlineData("explain insert into intact values (2)", "EXPLAIN of a query")]
+    [InlineData("explain insert into intact values (2)", "EXPLAIN INSERT")]
     [InlineData("insert into intact (n, id) values (2, repeat('x', 3000000))", "2 MiB")]
     [InlineData("update intact set n = unnest([2, 3])", "same row")]
     [InlineData("update intact set n = $1 where n = ?", "not both")]

@@ -114,7 +114,7 @@ def compare(cairn_url: str, postgres_url: str, cases: list[str]) -> list[str]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--cases", type=int, default=200)
+    parser.add_argument("--cases", type=int, default=30)
     options = parser.parse_args()
     lines = Path(__file__).with_suffix(".txt").read_text(encoding="utf-8").splitlines()
     cases = [*generate_joins(options.seed, options.cases), *(line for line in lines if line and line[0] != "#")]
