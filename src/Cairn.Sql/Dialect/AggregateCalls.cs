@@ -18,7 +18,7 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
     {
         Func<Term, Term> normalize = name == "count" ? Comparisons.ToKey : Comparisons.Normalize;
         arguments = clauses.IsDistinct ? [.. arguments.Select(normalize)] : arguments;
-        if (arguments is [{ Kind: Kind.Untyped, IsParameter: false } first, .. var rest] && FindDefault(name) is { } kind)
+        if (arguments is [{ Kind: Kind.Untyped } first, .. var rest] && FindDefault(name) is { } kind)
         {
             arguments = [Casts.Convert(first, kind), .. rest];
         }
@@ -47,8 +47,8 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
                 Spread(name, value),
             ("var_samp" or "var_pop" or "stddev_samp" or "stddev_pop", [{ Type.IsFloat: true } value]) =>
                 Call(name, Kind.Float8, ToDouble(value)),
-            ("covar_pop" or "covar_samp" or "regr_avgx" or "regr_avgy" or "regr_sxx" or "regr_sxy" or "regr_syy", [_, _])
-                when arguments.All(IsNumber) => Call(name, Kind.Float8, [.. arguments.Select(ToDouble)]),
+            ("covar_pop" or "covar_samp" or "regr_avgx" or "regr_avgy" or "regr_sxx" or "regr_sxy" or "regr_syy",
+                [_, _]) when arguments.All(IsNumber) => Call(name, Kind.Float8, [.. arguments.Select(ToDouble)]),
             ("nth_value", [{ Kind: > Kind.Untyped } value, { Number: not > 0 } place]) => Call(
                 name, value.Type, value, translation.RefuseIf(
                     $"{place} < 1", "nth_value below 1", "Count from 1.", Casts.Convert(place, Kind.Int8))),
@@ -60,7 +60,7 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
             ("lag" or "lead", [{ Kind: > Kind.Untyped } value, ..]) => Shift(name, value, arguments),
             ("array_agg", [{ Kind: Kind.Jsonb }]) when clauses.IsDistinct => null,
             ("array_agg", [{ Kind: > Kind.Untyped } value]) when Casts.ToElement(value) is var element =>
-                new Term(clauses.WriteSorted(SqlText.Name(name), element.Sql), SqlType.Collect(element.Type)),
+                new Term(clauses.WriteSorted(SqlText.Name(name), element.Sql), Collect(element)),
             ("string_agg", [var value, var separator]) when arguments.All(TextCalls.IsText) =>
                 Concatenate(Casts.Convert(value, Kind.Text), Casts.Convert(separator, Kind.Text)),
             ("corr" or "regr_slope" or "regr_intercept" or "regr_r2", [_, _]) when arguments.All(IsNumber) => new Term(
@@ -70,13 +70,18 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
         };
     }
 
+    /// <summary>Only DuckDB has list literals such as [a, b], so their aggregate is a list of lists.</summary>
+    private static SqlType Collect(Term element) => element.Sql.StartsWith("\"list_value\"", StringComparison.Ordinal)
+        ? SqlType.ArrayOf(element.Type)
+        : SqlType.Collect(element.Type);
+
     private static bool IsNumber(Term value) => value.Type.IsNumber || value.Kind == Kind.Untyped;
 
     /// <summary>Returns the type of a first argument that has none.</summary>
     private static Kind? FindDefault(string name) => name switch
     {
-        "min" or "max" or "array_agg" or "any_value" or "first_value" or "last_value" or "nth_value" or "lag" or "lead" =>
-            Kind.Text,
+        "min" or "max" or "array_agg" or "any_value" or "first_value" or "last_value" or "nth_value"
+            or "lag" or "lead" => Kind.Text,
         "bool_and" or "bool_or" or "every" => Kind.Bool,
         "var_samp" or "var_pop" or "stddev_samp" or "stddev_pop" => Kind.Float8,
         _ => null,

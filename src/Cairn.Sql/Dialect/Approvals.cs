@@ -21,7 +21,7 @@ internal static class Approvals
 
     // These do not look into their argument, so its type does not matter.
     private static readonly HashSet<string> Opaque =
-        ["any_value", "array_agg", "array_length", "count", "first_value", "lag", "last_value", "lead"];
+        ["any_value", "array_agg", "array_length", "array_upper", "count", "first_value", "lag", "last_value", "lead"];
 
     /// <summary>Refuses the call if it is valid in PostgreSQL, where it could have another result.</summary>
     public static void Demand(Translation translation, string name, Term[] arguments)
@@ -54,9 +54,10 @@ internal static class Approvals
     {
         ("+" or "-", [{ Type.IsZonedTime: true }, { Kind: Kind.Interval or Kind.Date }]) => true,
         ("+", [{ Kind: Kind.Interval or Kind.Date }, { Type.IsZonedTime: true }]) => true,
+        ("timezone", [{ Literal: "UTC" or "utc" }, { Type.IsZonedTime: true }]) => true,
 
-        // The rules pass on only those calls of these two that can have no use in PostgreSQL.
-        ("format" or "regexp_matches", _) => true,
+        // The rules pass on only those calls of these functions that can have no use in PostgreSQL.
+        ("format" or "regexp_matches" or "lag" or "lead", _) => true,
         _ => Equal.Contains(name) || AboutServer.Contains(name),
     };
 

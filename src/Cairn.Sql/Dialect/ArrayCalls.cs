@@ -23,6 +23,18 @@ internal sealed class ArrayCalls(Translation translation)
         return Term.Cast($"[{SqlText.List(items.Select(item => item.Sql))}]", type);
     }
 
+    /// <summary>Removes the dimensions of the arguments if the function sees only their elements.</summary>
+    public static Term[] Flatten(string name, Term[] arguments)
+    {
+        static Term Merge(Term value) =>
+            value.Type is { StandsFor: SqlType.Matrix, Element: { Element.IsForeign: false } inner }
+                ? Merge(new Term($"flatten({value})", SqlType.Collect(inner.Element)))
+                : value;
+        return name is "@>" or "<@" or "&&" or "cardinality" or "array_to_string"
+            ? [.. arguments.Select(Merge)]
+            : arguments;
+    }
+
     /// <summary>An index below 1 is outside the array. DuckDB would count it from the end.</summary>
     public Term Bound(Term index, int least) => index.Number is { } number
         ? Term.Of(Math.Max(number, least))
@@ -47,7 +59,7 @@ internal sealed class ArrayCalls(Translation translation)
                 return Translate(name, [ReadArrayOf(left, right), right]);
             case ("array_length" or "array_upper" or "array_lower", [var array, { Kind: Kind.Untyped } dimension]):
                 return Translate(name, [array, Casts.Convert(dimension, Kind.Int4)]);
-            case ("array_length", [{ Kind: Kind.Array, Type.StandsFor: not null } array, { Number: 1 }]):
+            case ("array_length" or "array_upper", [{ Type.StandsFor: not null } array, { Number: 1 }]):
                 return Term.Cast($"nullif(len({array}), 0)", Kind.Int4);
             case (_, _) when arguments.All(argument => argument.Kind != Kind.Array)
                 || arguments.Any(argument => argument.Type.Element is { IsForeign: true } or { Kind: Kind.Array }):
@@ -150,7 +162,8 @@ internal sealed class ArrayCalls(Translation translation)
 
     private Term ReadArrayOf(Term array, Term element) => element.Kind is Kind.Decimal or Kind.Numeric
         ? Casts.MapElements(
-            Casts.Convert(array, SqlType.ArrayOf(Kind.Text)), item => Casts.ToElement(Casts.Convert(item, Kind.Numeric)))
+            Casts.Convert(array, SqlType.ArrayOf(Kind.Text)),
+            item => Casts.ToElement(Casts.Convert(item, Kind.Numeric)))
         : Casts.Convert(array, SqlType.ArrayOf(element.Kind == Kind.Untyped ? Kind.Text : element.Type.Standard));
 
     private Term? Wrap(Term element, Term array) =>

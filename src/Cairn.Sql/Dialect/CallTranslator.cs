@@ -78,6 +78,7 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         }
 
         RefuseSet(name, call);
+        arguments = ArrayCalls.Flatten(name, arguments);
         Approvals.DemandArguments(translation, name, arguments);
         if (Arrange(name, arguments, names) is { } arranged
             && Apply(Standardize(name, arguments.Length), arranged, clauses) is { } result)
@@ -162,7 +163,8 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         JsonNode owner = parent is JsonArray ? parent.Parent! : parent;
         bool isValue = owner is JsonObject && (owner["select_list"] == parent || owner.Text("type") == "ARRAY_EXTRACT"
             || owner["cast_type"]?.Text("id") is "VARCHAR" or "LIST"
-            || owner.Function() is "unnest" or "array_to_string" or "array_length" or "cardinality" or "concat" or "||");
+            || owner.Function() is "unnest" or "array_to_string" or "array_length" or "cardinality" or "concat"
+                or "||");
         if (isValue)
         {
             translation.Refuse(

@@ -10,6 +10,8 @@ internal sealed partial class PatternCalls(Translation translation)
 {
     public const string Similar = "similar to";
 
+    private const int MaxCheckedLength = 5_000;
+
     /// <summary>Returns null if the call is none of these, or if an argument is not text.</summary>
     public Term? Translate(string name, Term[] arguments)
     {
@@ -40,6 +42,11 @@ internal sealed partial class PatternCalls(Translation translation)
             ? translation.Casts.ToOutputText(value)
             : translation.Casts.Convert(value, Kind.Text))];
         (Term text, Term pattern) = (texts[0], texts[1]);
+        if (name is "substring" or "regexp_match" or "regexp_replace" or "regexp_split_to_array")
+        {
+            text = RefuseShortMatch(text, pattern, Flags(texts, name == "regexp_replace" ? 3 : 2).Replace("g", ""));
+        }
+
         return (name, texts.Length) switch
         {
             ("~~" or "!~~" or "~~*" or "!~~*", 2) => Like(name, text, pattern),
@@ -113,20 +120,31 @@ internal sealed partial class PatternCalls(Translation translation)
     }
 
     /// <summary>Returns the pattern, after a check that RE2 finds the same matches for this use.</summary>
-    private Term Demand(Term pattern, string use) => translation.Job.Dialect.IsLenient
+    private Term Demand(Term pattern, string use) => translation.Job.Dialect.IsLenient && pattern.Literal is not null
         ? pattern
         : OwnCalls.Call("regex_check", Kind.Text, pattern, Term.Of(use));
 
-    private Term ConvertForExtraction(Term pattern)
+    private Term ConvertForExtraction(Term pattern) => Convert(Demand(pattern, "extract"));
+
+    /// <summary>Refuses a text in which the last alternative of the pattern matches more than the first.</summary>
+    private Term RefuseShortMatch(Term text, Term pattern, string flags)
     {
-        if (pattern.Literal is { } literal && Patterns.HasCompetingAlternatives(literal))
+        const string Remedy = "Write the longest alternative first.";
+        if (pattern.Literal is not { } literal || !Patterns.HasCompetingAlternatives(literal))
         {
-            translation.Warnings.Add(
-                "If several alternatives of a regular expression match, Cairn takes the first one, "
-                + "but PostgreSQL takes the longest. Write the longest one first.");
+            return text;
         }
 
-        return Convert(Demand(pattern, "extract"));
+        translation.Warnings.Add(
+            "If several alternatives of a regular expression match, Cairn takes the first one, "
+            + $"but PostgreSQL takes the longest. {Remedy}");
+        string Measure(Term variant) => $"list_transform(regexp_extract_all({text}, {Convert(variant)}, 0{flags}), "
+            + "lambda cairn_match: length(cairn_match))";
+
+        // The check repeats the text, which would grow exponentially in nested calls.
+        return text.Sql.Length + literal.Length > MaxCheckedLength ? text : translation.RefuseIf(
+            $"{Measure(Term.Of(Patterns.ReverseAlternatives(literal)))} > {Measure(pattern)}",
+            "a regular expression in which a later alternative matches more than an earlier one", Remedy, text);
     }
 
     /// <summary>Unlike regexp_extract, this yields NULL for a group that did not match.</summary>

@@ -40,9 +40,9 @@ internal sealed class TimeCalls(Translation translation)
             Signatures.Translate(translation, name, [interval, factor]),
         ("today" or "current_date", []) => TranslateKeyword("current_date"),
         ("date", [var value]) => Casts.Convert(value, Kind.Date),
-        ("date_add", [{ Type.IsDated: true } or { Kind: Kind.Untyped }, { Kind: Kind.Interval or Kind.Untyped } step]) =>
+        ("date_add", [{ Type.IsDated: true } or { Kind: Kind.Untyped }, { Kind: Kind.Interval or Kind.Untyped }]) =>
             translation.IsStrict || arguments[0].Kind is Kind.TimestampTz or Kind.Untyped
-                ? Translate("+", [Casts.Convert(arguments[0], Kind.TimestampTz), step])
+                ? Translate("+", [Casts.Convert(arguments[0], Kind.TimestampTz), arguments[1]])
                 : Signatures.Translate(translation, "+", arguments),
         ("make_timestamptz", [_, _, _, _, _, _, var zone])
             when Signatures.Translate(translation, "make_timestamp", arguments[..^1]) is { } local =>
@@ -144,7 +144,7 @@ internal sealed class TimeCalls(Translation translation)
             Kind.TimestampTz);
     }
 
-    private SqlType? FindCommonTime(Term first, Term second) => first.Kind == Kind.Untyped && second.Kind == Kind.Untyped
+    private SqlType? FindCommonTime(Term first, Term second) => first.Kind == Kind.Untyped && second.Kind == first.Kind
         ? SqlType.Of(Kind.TimestampTz)
         : translation.Comparisons.FindCommonType([first, second]);
 
@@ -170,8 +170,9 @@ internal sealed class TimeCalls(Translation translation)
         $"{time} < DATE '0001-01-01' AND isfinite({time})", "this unit before the year 1", "Extract the year.", result);
 
     /// <summary>Unlike in AT TIME ZONE, an offset counts east of Greenwich here, as in a literal.</summary>
-    private Term MakeInstant(Term local, Term zone) =>
-        Casts.Convert(new Term($"({Casts.Convert(local, Kind.Text)} || ' ' || {zone})", Kind.Text), Kind.TimestampTz);
+    private Term MakeInstant(Term local, Term zone) => Casts.Convert(
+        new($"CASE WHEN {zone} IS NOT NULL THEN {Casts.Convert(local, Kind.Text)} || ' ' || {zone} END", Kind.Text),
+        Kind.TimestampTz);
 
     private Term Truncate(Term unit, Term local)
     {
@@ -197,7 +198,8 @@ internal sealed class TimeCalls(Translation translation)
 
         // A unit below a day keeps the offset, which tells the two occurrences of a repeated hour apart.
         string kept =
-            $"coalesce(make_timestamptz(epoch_us({instant}) - epoch_us({local}) + epoch_us({start})), {instant})";
+            $"coalesce(make_timestamptz(epoch_us({instant}) - epoch_us({local}) + epoch_us({start})), "
+            + $"CAST({local} AS TIMESTAMPTZ))";
         return Term.Cast(
             $"CASE WHEN {DemandPlain(Term.Cast(unit.Sql, Kind.Text), "")} "
             + "IN ('hour', 'minute', 'second', 'milliseconds', 'microseconds') "
@@ -216,7 +218,7 @@ internal sealed class TimeCalls(Translation translation)
             ? Casts.Convert(value, Kind.Timestamp)
             : Clock.Utc.ToLocal(Casts.Convert(value, Kind.TimestampTz));
         Term start = Term.Cast($"time_bucket({stride}, {ToUtc(time)}, {ToUtc(origin)})", Kind.Timestamp);
-        start = translation.RefuseIf(
+        start = translation.Job.Dialect.IsLenient ? start : translation.RefuseIf(
             $"date_trunc('month', {stride}) <> INTERVAL '0 days' OR isinf({ToUtc(origin)}) "
             + $"OR {stride} <= INTERVAL '0 days'",
             "date_bin with months, a stride that is not positive or an infinite origin", "Use time_bucket.", start);

@@ -170,9 +170,10 @@ public static partial class PostgresTimes
     private static int Number(Match match, string name) =>
         match.Groups[name] is { Success: true } group ? int.Parse(group.ValueSpan, InvariantCulture) : 0;
 
-    private static TableException Malformed(string text) => UnsupportedInput.FindForTime(text) ?? TableException.Invalid(
-        SqlCondition.InvalidDatetimeFormat,
-        $"{PostgresInput.Quote(text)} is not a valid date or time. Use a form such as 2024-01-18 10:30:00+01.");
+    private static TableException Malformed(string text) =>
+        UnsupportedInput.FindForTime(text) ?? TableException.Invalid(
+            SqlCondition.InvalidDatetimeFormat,
+            $"{PostgresInput.Quote(text)} is not a valid date or time. Use a form such as 2024-01-18 10:30:00+01.");
 
     private static TableException OutOfRange(string text) => TableException.Invalid(
         SqlCondition.DatetimeOverflow, $"A field of the date or time {PostgresInput.Quote(text)} is out of range.");

@@ -78,9 +78,9 @@ internal static class EngineErrors
             return new WorkerAnswer { ErrorKind = WorkerAnswer.OwnError, Message = raised.Message, Condition = raised.Condition };
         }
 
-        if (EngineLimits.Find(text[..Math.Min(text.Length, MaxExaminedLength)]) is { } refusal)
+        if (EngineLimits.Find(text[..Math.Min(text.Length, MaxExaminedLength)]) is { } limit)
         {
-            return new() { ErrorKind = WorkerAnswer.OwnError, Message = refusal, Condition = SqlCondition.NotSupported };
+            return new() { ErrorKind = WorkerAnswer.OwnError, Message = limit, Condition = SqlCondition.NotSupported };
         }
 
         // DuckDB also says this of a missing column that is selected under its own name, as in "b AS b".

@@ -31,6 +31,8 @@ internal static class EngineLimits
             "a series with infinite bounds or a step with mixed signs", "Multiply a series of integers."),
         ("Could not convert (Month|Day) to Microseconds", "intervals beyond 290,000 years here", "Extract the years."),
         ("(LIMIT or OFFSET|ORDER BY) in a recursive", "ORDER BY or LIMIT in a recursive query", "Use a subquery."),
+        ("Type INT32 with value [0-9]+-", "timestamps after the year 294246", "Use dates."),
+        ("Option 'g' ", "the flag g outside regexp_replace", "Omit it."),
         ("Nested lateral joins", "nested LATERAL joins", "Use a WITH clause for the inner one."),
         ("array_length for lists with dimensions", "array_length for a further dimension", "Use len."),
         ("Could not convert string \"NaN\" to DECIMAL", "NaN in a numeric with a precision", "Use double precision."),

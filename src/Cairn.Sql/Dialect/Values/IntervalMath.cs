@@ -66,7 +66,7 @@ internal static class IntervalMath
         double carriedDays = Math.Truncate(seconds / SecondsPerDay);
         double wholeDays = Math.Truncate(days) + carriedDays + Math.Truncate(monthDays);
         double time = Math.Round(scale(value.Microseconds) + ((seconds - (carriedDays * SecondsPerDay)) * 1e6));
-        if (!(Math.Abs(months) <= int.MaxValue && Math.Abs(wholeDays) <= int.MaxValue
+        if (!(months is >= int.MinValue and < -(double)int.MinValue && wholeDays is >= int.MinValue and <= int.MaxValue
             && Math.Abs(time) < long.MaxValue))
         {
             throw TableException.Invalid(SqlCondition.DatetimeOverflow, "An interval is out of range.");

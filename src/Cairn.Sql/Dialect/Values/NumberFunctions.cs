@@ -103,7 +103,7 @@ internal static class NumberFunctions
     {
         if (double.IsNaN(result) && !double.IsNaN(argument))
         {
-            throw TableException.Invalid(SqlCondition.NumericOutOfRange, "The function is undefined for this argument.");
+            throw TableException.Invalid(SqlCondition.NumericOutOfRange, "The function is undefined for this value.");
         }
 
         return result;

@@ -54,7 +54,8 @@ internal static partial class Patterns
 
     /// <summary>Returns the highest number of a group in the replacement text of regexp_replace, or 0.</summary>
     public static int FindLastReference(string replacement) => Escape().Matches(replacement)
-        .Select(escape => escape.Value is [_, >= '1' and <= '9' and var digit] ? digit - '0' : 0).DefaultIfEmpty().Max();
+        .Select(escape => escape.Value is [_, >= '1' and <= '9' and var digit] ? digit - '0' : 0)
+        .DefaultIfEmpty().Max();
 
     /// <summary>Returns the pattern, unless RE2 is known to match other parts of a text than PostgreSQL.</summary>
     /// <param name="pattern">PostgreSQL's regular expression.</param>
@@ -77,6 +78,35 @@ internal static partial class Patterns
         return starts.Zip(starts.Skip(1))
             .Any(pair => pair.Second.StartsWith(pair.First, StringComparison.OrdinalIgnoreCase));
     });
+
+    /// <summary>Returns a pattern for the same texts that tries the alternatives in the opposite order.</summary>
+    public static string ReverseAlternatives(string pattern)
+    {
+        Stack<Stack<string>> groups = new([new([""])]);
+        string options = "";
+        foreach (string element in Element().Matches(pattern).Select(match => match.Value))
+        {
+            switch (element)
+            {
+                case ['(', '?', .., ')']:
+                    options += element;
+                    break;
+                case "(" or "(?:":
+                    groups.Push(new([""]));
+                    break;
+                case "|":
+                    groups.Peek().Push("");
+                    break;
+                default:
+                    string part = element == ")" && groups.Count > 1 ? $"({string.Join('|', groups.Pop())})" : element;
+                    groups.Peek().Push(groups.Peek().Pop() + part);
+                    break;
+            }
+        }
+
+        // Only RE2 has further kinds of groups, such as (?i:a|b).
+        return EngineGroup().IsMatch(pattern) ? pattern : options + string.Join('|', groups.Peek());
+    }
 
     /// <summary>Whether the pattern can match an empty text directly after a longer match.</summary>
     private static bool IsOptional(string pattern)
@@ -112,22 +142,25 @@ internal static partial class Patterns
 
     private static bool HasShorterFirst(List<string> alternatives)
     {
-        (int Index, string Item)[] sorted = [.. alternatives.Index().OrderBy(each => each.Item, StringComparer.Ordinal)];
+        (int Index, string Item)[] sorted =
+            [.. alternatives.Index().OrderBy(each => each.Item, StringComparer.Ordinal)];
         return sorted.Zip(sorted.Skip(1)).Any(pair => pair.First.Index < pair.Second.Index
-            && !pair.First.Item.Contains('(') && pair.Second.Item.StartsWith(pair.First.Item, StringComparison.Ordinal));
+            && !pair.First.Item.Contains('(')
+            && pair.Second.Item.StartsWith(pair.First.Item, StringComparison.Ordinal));
     }
 
     /// <summary>In PostgreSQL, the first quantifier decides whether the whole match is long or short.</summary>
     private static bool MixesGreed(string pattern)
     {
         string shape = string.Concat(Element().Matches(pattern).Select(part => part.Length == 1 ? part.Value : "x"));
-        return !shape.EndsWith('$') && Quantifier().Matches(shape).DistinctBy(each => each.Groups[1].Success).Count() > 1;
+        return !shape.EndsWith('$')
+            && Quantifier().Matches(shape).DistinctBy(each => each.Groups[1].Success).Count() > 1;
     }
 
     /// <summary>Yields the alternatives of each group, and of the whole pattern.</summary>
     private static IEnumerable<List<string>> ListAlternatives(string pattern)
     {
-        Stack<List<string>> groups = new([[""]]);
+        Stack<List<StringBuilder>> groups = new([[new()]]);
         foreach (string element in Element().Matches($"{pattern})").Select(match => match.Value))
         {
             if (groups.Count == 0)
@@ -137,18 +170,18 @@ internal static partial class Patterns
 
             if (element == "|")
             {
-                groups.Peek().Add("");
+                groups.Peek().Add(new());
             }
             else if (element == ")")
             {
-                yield return groups.Pop();
+                yield return groups.Pop().ConvertAll(alternative => alternative.ToString());
             }
             else
             {
-                groups.Peek()[^1] += element;
+                groups.Peek()[^1].Append(element);
                 if (element is "(" or "(?:")
                 {
-                    groups.Push([""]);
+                    groups.Push([new()]);
                 }
             }
         }
@@ -207,4 +240,7 @@ internal static partial class Patterns
 
     [GeneratedRegex(@"(?:[*+?]|,[0-9]*\})(\?)?")]
     private static partial Regex Quantifier();
+
+    [GeneratedRegex(@"\(\?(?!:|[a-z]+\))")]
+    private static partial Regex EngineGroup();
 }

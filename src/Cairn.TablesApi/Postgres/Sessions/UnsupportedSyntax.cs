@@ -58,6 +58,7 @@ internal static class UnsupportedSyntax
     [
         new($@"{Clocks} \(", "a precision after CURRENT_TIMESTAMP and similar words", "Cast the value."),
         new(@"json_(array|object)agg \(", "the aggregates of SQL/JSON", "Use json_agg."),
+        new(@"as (regproc|regtype) \)", "the type regproc or regtype for this value", "Join with pg_type."),
         new(@"normalize \(", "the function normalize", "Use nfc_normalize."),
         new(@"(from|,|join|lateral) unnest \( (array \[ [^\[\]]* \]|[^(),\[]+(\[ \])?) ,",
             "unnest with several arrays", "Call unnest for each array in the select list."),
