@@ -44,11 +44,15 @@ internal static class Approvals
     public static void DemandArguments(Translation translation, string name, Term[] arguments)
     {
         if (Array.Find(arguments, argument => argument.Type.StandsFor is not null) is { } value
-            && !Opaque.Contains(name) && PostgresCatalog.HasFunction(name))
+            && !Opaque.Contains(name) && IsOfPostgres(name, value.Type))
         {
             translation.RefuseStandIn(value, $"as an argument of {name}");
         }
     }
+
+    /// <summary>Whether PostgreSQL may have this function for a row value or a nested array.</summary>
+    public static bool IsOfPostgres(string name, SqlType type) =>
+        name is "min" or "max" or "unnest" ? type.Kind == Kind.Array : PostgresCatalog.HasFunction(name);
 
     private static bool IsApproved(string name, Term[] arguments) => (name, arguments) switch
     {

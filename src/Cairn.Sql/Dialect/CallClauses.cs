@@ -64,12 +64,12 @@ internal sealed class CallClauses
         $"{function}({(IsDistinct ? "DISTINCT " : "")}{SqlText.List(arguments.Select(Guard))}{_inside}){_after}";
 
     /// <summary>Writes a call without DISTINCT and ORDER BY.</summary>
-    public string WriteUnordered(string function, string argument) => $"{function}({argument}){_after}";
+    public string WriteUnordered(string function, string argument) => $"{function}({Guard(argument)}){_after}";
 
     /// <summary>Writes a call that collects values. PostgreSQL sorts them to find the distinct ones.</summary>
     public string WriteSorted(string function, params string[] arguments) =>
         IsDistinct && !_isWindow && _inside.Length == 0 && arguments[0].Contains('"')
-            ? $"{function}(DISTINCT {SqlText.List(arguments)} ORDER BY {arguments[0]}){_after}"
+            ? $"{function}(DISTINCT {SqlText.List(arguments.Select(Guard))} ORDER BY {Guard(arguments[0])}){_after}"
             : Write(function, arguments);
 
     /// <summary>Writes a call with the same type of result, which refers to no column.</summary>

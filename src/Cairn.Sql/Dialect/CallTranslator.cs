@@ -89,7 +89,7 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         Approvals.Demand(translation, name, arguments);
         Term native = Delegate(call, arguments, names, clauses);
         string? construct = native.Type.StandsFor is { } kept
-            && (name is "nullif" or "greatest" or "least" || PostgresCatalog.HasFunction(name)) ? kept : null;
+            && (name is "nullif" or "greatest" or "least" || Approvals.IsOfPostgres(name, native.Type)) ? kept : null;
         return native with { Type = native.Type with { StandsFor = name == "row" ? SqlType.Row : construct } };
     }
 

@@ -150,7 +150,8 @@ internal sealed class ExpressionTranslator(Translation translation)
         if (isStar || scope.IsOptional(columns))
         {
             translation.Refuse(
-                isStar ? $"{table}.* inside an expression" : $"the whole row {table} of an outer join", "Name its columns.");
+                isStar ? $"{table}.* inside an expression" : $"the whole row {table} of an outer join",
+                "Name its columns.");
         }
 
         string fields = SqlText.List(columns.Select(column => $"{SqlText.Name(column.Name)} {column.Value.Type.Sql}"));
@@ -180,8 +181,8 @@ internal sealed class ExpressionTranslator(Translation translation)
             translation.RefuseStandIn(value, "with a slice or with too few subscripts");
         }
 
-        bool isSurplus = children[0].Text("type") == "ARRAY_SLICE" || (children[0].Text("type") == "ARRAY_EXTRACT"
-            && value.Type is { IsForeign: false, IsJson: false, Kind: not Kind.Array });
+        bool isSurplus = value.Type is { IsForeign: false, IsJson: false }
+            && children[0].Text("type") == (value.Kind == Kind.Array ? "ARRAY_SLICE" : "ARRAY_EXTRACT");
         SourceText source = translation.Source;
         if (isSurplus && children[0].Items("children")[0] is var array && array.Text("class") != "FUNCTION"
             && array.Text("type") != "ARRAY_EXTRACT" && source.Find(children[1]) is { } token

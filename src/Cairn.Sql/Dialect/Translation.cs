@@ -58,7 +58,7 @@ internal sealed class Translation
     /// <summary>Reports that the statement depends on a documented difference.</summary>
     public void WarnOfDifference(string difference) => Warnings.Add(SqlDialect.DescribeDifference(difference));
 
-    /// <summary>Refuses valid SQL of PostgreSQL. In a lenient dialect it returns, and DuckDB's meaning applies.</summary>
+    /// <summary>Refuses valid SQL of PostgreSQL. In a lenient dialect, the translation goes on.</summary>
     /// <param name="construct">Its name, such as "the type money".</param>
     /// <param name="remedy">A sentence that says what to do instead.</param>
     public void Refuse(string construct, string remedy)
@@ -69,13 +69,11 @@ internal sealed class Translation
         }
     }
 
-    /// <summary>Returns an expression that refuses the values for which a condition holds.</summary>
+    /// <summary>Returns an expression that refuses the values for which a condition holds, in any dialect.</summary>
     public Term RefuseIf(string condition, string construct, string remedy, Term value)
     {
         string refusal = SqlFailure.Raise(SqlCondition.NotSupported, $"Cairn does not support {construct}. {remedy}");
-        return Job.Dialect.IsLenient
-            ? value
-            : Term.Cast($"CASE WHEN {condition} THEN {refusal} ELSE {value} END", value.Type);
+        return Term.Cast($"CASE WHEN {condition} THEN {refusal} ELSE {value} END", value.Type);
     }
 
     /// <summary>Refuses a use of a value that would show that DuckDB holds it in another shape.</summary>
@@ -145,7 +143,8 @@ internal sealed class Translation
         SqlType type = columns is [var only] ? SqlType.Parse(only.Type) : SqlType.Unknown;
         if (type.IsForeign || type.Element is { IsForeign: true } or { Kind: Kind.Array })
         {
-            type = type with { StandsFor = plain.Select(value => value.Type.StandsFor).OfType<string>().FirstOrDefault() };
+            Term? standIn = Array.Find(plain, value => value.Type.StandsFor is not null);
+            type = type with { StandsFor = standIn?.Type.StandsFor };
         }
 
         return new Term(write([.. plain.Select(operand => operand.Sql)]), type);

@@ -61,9 +61,13 @@ internal static class Translator
 
     private static Term ToResult(Term value, Translation translation)
     {
-        if (translation.Job.IsForClient)
+        if (translation.Job.IsForClient && translation.IsStrict)
         {
             translation.RefuseStandIn(value, "as a result");
+        }
+        else if (translation.Job.IsForClient && value.Type.StandsFor is { } construct)
+        {
+            translation.Warnings.Add($"Unlike PostgreSQL, Cairn returns {construct} as JSON. Convert it with to_json.");
         }
 
         if (value.Kind == Kind.Numeric && translation.Job.IsStored)

@@ -115,7 +115,8 @@ internal static partial class Patterns
         Stack<(int Required, bool WasEmpty)> outer = [];
         (int Required, bool WasEmpty) group = default;
         int last = 0;
-        foreach (string element in Element().Matches(pattern).Select(match => match.Value))
+        string unbounded = Bounds().Replace(pattern, bounds => bounds.Value is ['{', '0', ..] ? "*" : "+");
+        foreach (string element in Element().Matches(unbounded).Select(match => match.Value))
         {
             int added = element switch { "*" or "?" => -last, "+" or "$" or "|" or ['(', ..] => 0, _ => 1 };
             if (element is "(" or "(?:")
@@ -240,6 +241,9 @@ internal static partial class Patterns
 
     [GeneratedRegex(@"(?:[*+?]|,[0-9]*\})(\?)?")]
     private static partial Regex Quantifier();
+
+    [GeneratedRegex(@"\{[0-9]+(,[0-9]*)?\}")]
+    private static partial Regex Bounds();
 
     [GeneratedRegex(@"\(\?(?!:|[a-z]+\))")]
     private static partial Regex EngineGroup();
