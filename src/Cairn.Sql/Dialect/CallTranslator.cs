@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Cairn.Tables;
 using Cairn.Tables.Engine;
 
 namespace Cairn.Sql.Dialect;
