@@ -26,6 +26,6 @@ public sealed class ExactStreamTests(S3Server server)
         await db.RunAsync("ROLLBACK");
         Assert.Equal([5, 1, 6, 2, 7, 3], await db.ReadAsync("SELECT id, n FROM t WHERE seen IS NOT NULL ORDER BY id"));
         Assert.Equal(
-            ["1", "now()"], await db.ReadAsync("SELECT adbin FROM pg_attrdef ORDER BY adnum"));
+            ["1", "now()"], await db.ReadAsync("SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef ORDER BY adnum"));
     }
 }

@@ -84,6 +84,7 @@ internal static class SystemFunctions
         "pg_get_indexdef" => $"coalesce({NoText}, list_extract("
             + Lookup("pg_key_definitions", "oid", "list_prepend(indexdef, from_json(names, '[\"VARCHAR\"]'))")
             + ", {1} + 1))",
+        "pg_get_expr" => "({0})::VARCHAR",
         "to_regclass" => RelationOid,
         "to_regtype" => TypeOid,
         "to_regnamespace" => FindCast("regnamespace", wantsOid: true),
@@ -92,7 +93,7 @@ internal static class SystemFunctions
             + "WHEN {1} >= 4 THEN '(' || (({1} - 4) >> 16) || ',' || (({1} - 4) & 65535) || ')' ELSE '' END)",
         "pg_table_size" or "pg_relation_size" or "pg_total_relation_size" or "pg_indexes_size" or "pg_database_size" =>
             $"({NoText})::BIGINT",
-        "obj_description" or "col_description" or "shobj_description" or "pg_get_expr"
+        "obj_description" or "col_description" or "shobj_description"
             or "pg_get_serial_sequence" or "pg_get_statisticsobjdef_columns" or "pg_get_triggerdef" or "pg_get_ruledef"
             or "pg_get_partkeydef" or "pg_get_function_result" or "pg_get_function_arguments" => $"({NoText})",
         _ => null,
