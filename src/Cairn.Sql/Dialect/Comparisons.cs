@@ -182,8 +182,8 @@ internal sealed class Comparisons(Casts casts)
     {
         Kind.Numeric => OwnCalls.Call($"numeric_{function}", Kind.Numeric, values).Sql,
         Kind.Interval => OwnCalls.Call($"interval_{function}", Kind.Interval, values).Sql,
-        _ when values[0].Type.HasJson => throw TableException.NotSupported(
-            $"Cairn cannot use {function} for JSON values. Compare them in a CASE."),
+        _ when values[0].Type.HasJson => $"struct_extract({function}({SqlText.List(values.Select(value =>
+            $"CASE WHEN {value} IS NOT NULL THEN struct_pack(k := {ToKey(value)}, v := {value}) END"))}), 'v')",
         _ => $"{function}({SqlText.List(values.Select(value => value.Sql))})",
     });
 

@@ -35,7 +35,10 @@ internal sealed class JsonCalls(Translation translation)
                 return Call(kind, "typeof", Kind.Text, value);
 
             // DuckDB's function of this name also takes text, and returns 0 for anything but an array.
-            case ((var kind, "array_length", false), []) when kind == Kind.Jsonb || IsPostgresOperand(value):
+            case ((Kind.Json, "array_length", false), [])
+                when !IsPostgresOperand(value) || !translation.IsStrict || translation.Job.Dialect.IsLenient:
+                return Term.Cast($"json_array_length({value})", translation.IsStrict ? Kind.Int4 : Kind.Int8);
+            case ((var kind, "array_length", false), []):
                 return Call(kind, "length", Kind.Int4, value);
             case ((var kind, "extract_path", var isText), [var first, ..]) when rest.All(TextCalls.IsText):
                 return kind == Kind.Json && rest.Length == 1 && MeansPath(value, first)

@@ -10,7 +10,8 @@ internal static class JsonCasts
     {
         (_, Kind.Jsonb) when value.Literal?.Replace(@"\\", "").Contains(@"\u0000") == true =>
             throw TableException.NotSupported(@"The type jsonb cannot hold the character \u0000. Use json."),
-        (Kind.Untyped or Kind.Text or Kind.Char or Kind.Json, Kind.Jsonb) => OwnCalls.Call("jsonb_format", type, value),
+        (Kind.Untyped or Kind.Text or Kind.Char, Kind.Jsonb) => OwnCalls.Call("jsonb_read", type, value),
+        (Kind.Json, Kind.Jsonb) => OwnCalls.Call("jsonb_format", type, value),
         (Kind.Jsonb, Kind.Json or Kind.Text or Kind.Char) => OwnCalls.Call("jsonb_format", type, value),
         (Kind.Jsonb, Kind.Bool) => OwnCalls.Call("jsonb_scalar", type, value, Term.Of("boolean")),
         (Kind.Jsonb, _) when type.IsNumber => casts.Convert(

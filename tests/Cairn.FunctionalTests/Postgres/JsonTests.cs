@@ -48,5 +48,7 @@ public sealed class JsonTests(S3Server server)
                 "SELECT attrs->>'n', attrs->'l', attrs->>'$.l[1]', attrs @> '{\"n\": 0.1}', (attrs->'l'->0) = 1, "
                 + "jsonb_array_length(attrs->'l'), {'a': 3}->>'a' " + From));
         await db.ReadAsync($"SELECT attrs->>$1 {From}", "$.n").FailsWithAsync("0A000");
+        await db.ReadAsync($"SELECT attrs->'l'->>'/0' {From}").FailsWithAsync("0A000");
+        Assert.Equal(["NaN"], await db.ReadAsync("""SELECT '{"nan": NaN,}'::text->>'nan'"""));
     }
 }

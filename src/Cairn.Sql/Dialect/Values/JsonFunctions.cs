@@ -39,6 +39,7 @@ internal static partial class JsonFunctions
             "time" => values => Jsonb.Quote(WholeHours().Replace(BeforeClock().Replace(values[0], "T"), "$0:00")),
             "distinct" => values => string.Join(", ", JsonSerializer.Deserialize<string?[][]>(values[0])!
                 .DistinctBy(pair => pair[0]).Select(pair => pair[1])),
+            "read" => values => Read(values[0], value => Jsonb.Format(value), isStrict: true),
             "format" => Reading((value, _) => Jsonb.Format(value)),
             "trim" => Reading((value, _) => Jsonb.Format(value, trimsZeros: true)),
             "group" => Reading((value, _) => ToGroup(value)),
@@ -47,9 +48,11 @@ internal static partial class JsonFunctions
             "element" => Reading((value, index) => Show(FindElement(value, index, isJsonb))),
             "path" => values => Read(values[0], value =>
             {
-                // For an empty path, PostgreSQL returns a scalar of the type json with the spaces around it.
+                // For an empty path, PostgreSQL returns a scalar of the type json with the spaces before it.
                 string? found = Show(ReadList(values[1]).Aggregate((JsonElement?)value, TakeStep));
-                return !isJsonb && Jsonb.IsScalar(value) && found == value.GetRawText() ? values[0] : found;
+                return !isJsonb && Jsonb.IsScalar(value) && found == value.GetRawText()
+                    ? values[0].TrimEnd()
+                    : found;
             }),
             "has" => Reading((value, key) => Jsonb.Has(value, key)),
             "any" => Reading((value, keys) => ReadList(keys).OfType<string>().Any(key => Jsonb.Has(value, key))),
@@ -74,17 +77,33 @@ internal static partial class JsonFunctions
     private static Func<string[], object?> Reading(Func<JsonElement, string, object?> compute) =>
         values => Read(values[0], value => compute(value, values[^1]));
 
-    private static object? Read(string text, Func<JsonElement, object?> compute)
+    private static object? Read(string text, Func<JsonElement, object?> compute, bool isStrict = false)
     {
         try
         {
-            using JsonDocument document = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = MaxDepth });
+            using JsonDocument document = Parse(text, isStrict);
             return compute(document.RootElement);
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
             // The parser reports half a surrogate pair only when the string is read.
             throw TableException.Invalid(SqlCondition.InvalidText, $"A text is not valid JSON. {failure.Message}");
+        }
+    }
+
+    /// <summary>Stored JSON can have what DuckDB accepts: trailing commas, and NaN, which becomes a string.</summary>
+    private static JsonDocument Parse(string text, bool isStrict)
+    {
+        JsonDocumentOptions options = new() { MaxDepth = MaxDepth, AllowTrailingCommas = !isStrict };
+        try
+        {
+            return JsonDocument.Parse(text, options);
+        }
+        catch (JsonException) when (!isStrict)
+        {
+            return JsonDocument.Parse(
+                StringOrSpecial().Replace(text, token => token.ValueSpan[0] == '"' ? token.Value : $"\"{token}\""),
+                options);
         }
     }
 
@@ -144,10 +163,13 @@ internal static partial class JsonFunctions
         }
 
         // PostgreSQL's NULL would make a condition that was written for DuckDB select other rows.
-        if (IsEnginePath(key))
+        bool isPointer = key is ['/', ..] && key.Split('/').Skip(1)
+            .Select(step => step.Replace("~1", "/").Replace("~0", "~"))
+            .Aggregate((JsonElement?)value, TakeStep) is not null;
+        if (isPointer || key == "$" || IsEnginePath(key))
         {
             throw TableException.NotSupported(
-                "The operators -> and ->> take a key, and no path such as '$.a'. Use #>, #>> or json_extract.");
+                "The operators -> and ->> take a key, not a path like '$.a' or '/a'. Use #>, #>> or json_extract.");
         }
 
         return null;
@@ -177,6 +199,9 @@ internal static partial class JsonFunctions
         ({ } value, { } index) => FindElement(value, index, findsScalar: false),
         _ => null,
     };
+
+    [GeneratedRegex(@"""(?>[^""\\]+|\\.)*""?|-?(?:nan|inf(?:inity)?)", RegexOptions.IgnoreCase)]
+    private static partial Regex StringOrSpecial();
 
     [GeneratedRegex(" (?=[0-9])")]
     private static partial Regex BeforeClock();
