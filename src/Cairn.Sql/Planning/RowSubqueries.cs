@@ -24,7 +24,8 @@ internal static class RowSubqueries
     public static async Task<(ParsedSql Sql, JsonNode Tree)> RewriteAsync(
         ParsedSql sql, JsonNode tree, Func<string, Task<JsonNode>> parse)
     {
-        for (bool isNested = false; ; isNested = true)
+        bool isNested = false;
+        while (true)
         {
             Dictionary<ulong, JsonNode> outermost = [];
             Collect(tree, isCondition: false, outermost);
@@ -38,9 +39,44 @@ internal static class RowSubqueries
                 throw Refuse();
             }
 
-            sql = Rewrite(sql, outermost);
+            ParsedSql numbered = NumberParameters(sql);
+            isNested = numbered == sql;
+            sql = isNested ? Rewrite(sql, outermost) : numbered;
             tree = await parse(sql.Text);
         }
+    }
+
+    /// <summary>Each copy of a question mark would be another parameter.</summary>
+    private static ParsedSql NumberParameters(ParsedSql sql)
+    {
+        SqlEdits edits = new();
+        int highest = 0;
+        foreach (SqlNode token in sql.Tokens)
+        {
+            highest = Math.Max(highest, token.ParameterNumber ?? 0);
+            if (token.Text == "?")
+            {
+                edits.Replace(token, $" ${++highest} ");
+            }
+        }
+
+        return edits.ApplyTo(sql);
+    }
+
+    /// <summary>Both sides must have the same value in each copy, and the row the same meaning in a subquery.</summary>
+    private static bool CanCopy(JsonNode? node, bool isRow)
+    {
+        if (node is not JsonObject item)
+        {
+            return node is not JsonArray items || items.All(child => CanCopy(child, isRow));
+        }
+
+        string function = item.Field("function_name");
+        bool needsItsPlace = function == "count_star" || item.Field("class") is "WINDOW" or "POSITIONAL_REFERENCE";
+        return function is not ("random" or "uuid" or "uuidv4" or "uuidv7" or "gen_random_uuid")
+            && item["sample"] is null
+            && !(isRow && needsItsPlace)
+            && item.All(pair => CanCopy(pair.Value, isRow && pair.Key != "subquery"));
     }
 
     private static ParsedSql Rewrite(ParsedSql sql, Dictionary<ulong, JsonNode> byBytes)
@@ -81,7 +117,7 @@ internal static class RowSubqueries
 
     private static TableException Refuse() => TableException.NotSupported(
         "This comparison of a row with a subquery is not supported. Use EXISTS or NOT EXISTS instead, "
-        + "or write its parameters as $1 instead of ?.");
+        + "or compute both sides in a WITH clause first.");
 
     private static void Collect(JsonNode? node, bool isCondition, Dictionary<ulong, JsonNode> tests)
     {
@@ -125,8 +161,7 @@ internal static class RowSubqueries
             row = row.Children[^1];
         }
 
-        // Both sides are written several times, and must have the same value each time.
-        bool isRepeatable = !SqlNode.Flatten([row, query]).Any(node => node.Word is "?" or "random");
+        bool isRepeatable = CanCopy(test["child"], isRow: true) && CanCopy(test["subquery"], isRow: false);
         List<List<SqlNode>> parts = SqlNode.Split(row.Children, ",");
         if (!isRepeatable || (row.Text, query.Text) is not ("(", "(")
             || parts.Count != test["child"]!["children"]!.AsArray().Count)

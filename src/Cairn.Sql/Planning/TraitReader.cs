@@ -44,8 +44,10 @@ internal sealed class TraitReader
 
     private static QueryTraits ClassifyCall(JsonObject call, Place place) => call.Field("function_name") switch
     {
-        "unnest" or "unlist" or "generate_subscripts" when place is { Queries: > 1, HasSeveralColumns: true } =>
-            QueryTraits.NestedUnnest,
+        "unnest" or "unlist" or "generate_subscripts" or "generate_series" or "string_to_table"
+            or "regexp_split_to_table" or "json_array_elements" or "jsonb_array_elements" or "json_object_keys"
+            or "json_array_elements_text" or "jsonb_array_elements_text" or "jsonb_object_keys"
+            when place is { Queries: > 1, HasSeveralColumns: true } => QueryTraits.NestedUnnest,
         "cast_to_type" or "int2" or "int4" or "int8" => QueryTraits.IntegerCast,
         "regexp_matches" or "regexp_match" or "regexp_full_match" or "regexp_like" or "~*" or "!~*"
             when call["children"] is JsonArray and [_, { } pattern, ..] && MayHaveInnerAnchor(pattern) =>
@@ -101,6 +103,7 @@ internal sealed class TraitReader
         Place inside = place with
         {
             IsCompared = place.IsCompared || IsComparison(type) || item.Field("function_name") == "nullif",
+            HasSeveralColumns = place.HasSeveralColumns && type != "TABLE_FUNCTION",
             IsNegated = place.IsNegated || type == "OPERATOR_NOT",
         };
         int operands = 0;

@@ -17,7 +17,8 @@ internal static class DeletedRows
     /// <summary>A failure with a position was found before any row was read. Constraints see only live rows.</summary>
     public static bool MayHaveCaused(TableException failure, QueryJob job) =>
         failure is { Error: TableError.Invalid, Position: null }
-        && failure.Condition is not (SqlCondition.NotNullViolation or SqlCondition.CheckViolation)
+        && failure.Condition is not (SqlCondition.NotNullViolation or SqlCondition.CheckViolation
+            or SqlCondition.CardinalityViolation)
         && job.Scans.Any(MayBeIn);
 
     /// <summary>DuckDB moves no condition of a statement below an OFFSET.</summary>

@@ -29,7 +29,7 @@ public enum QueryTraits
     /// <summary>A subquery compares two columns with an operator other than equality.</summary>
     NestedInequality = 64,
 
-    /// <summary>A subquery selects unnest beside other columns.</summary>
+    /// <summary>A subquery selects a function that returns rows, such as unnest, beside other columns.</summary>
     NestedUnnest = 128,
 
     /// <summary>A comparison of the result of date_trunc.</summary>

@@ -71,6 +71,9 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal("True", await tables.ReadAsync($"SELECT ($1, $2) NOT IN {Known} AS x", 1, 1));
         await _postgres.RefuseAsync("SELECT (1, 2) NOT IN (SELECT 1, 2, 3)", SqlCondition.SyntaxError);
         await _postgres.RefuseAsync($"SELECT (random(), 2) NOT IN {Known}", SqlCondition.NotSupported);
+        await _postgres.RefuseAsync($"SELECT (count(*), 2) NOT IN {Known}", SqlCondition.NotSupported);
+        Assert.Contains("not supported", await tables.RefuseAsync($"SELECT (#1, #2) NOT IN {Known} FROM {Pairs}"));
+        Assert.Equal("False", await tables.ReadAsync("SELECT (?, 2) NOT IN (SELECT 1, 2 WHERE 5=?) AS x", 1, 5));
         string nested = string.Concat(Enumerable.Repeat("SELECT 1, 2 WHERE (1, 2) NOT IN (", 30));
         await _postgres.RefuseAsync($"{nested}SELECT 1, 2{new string(')', 30)}", SqlCondition.NotSupported);
         Assert.Contains("not available", await tables.RefuseAsync("SELECT (1, 2) NOT IN (FROM duckdb_settings())"));

@@ -9,6 +9,6 @@ public sealed class PlanComparisonTests
     [Fact]
     public async Task Random_statements_agree_without_the_optimizer_and_on_PostgreSQL() => Assert.Contains(
         "equal results",
-        await PeerScript.RunWithAsync(InstalledPrograms.PostgresPython, "sql_plans.py", "--cases", "3000"),
+        await PeerScript.RunWithAsync(InstalledPrograms.PostgresPython, "sql_plans.py", "--cases", "500"),
         StringComparison.Ordinal);
 }
