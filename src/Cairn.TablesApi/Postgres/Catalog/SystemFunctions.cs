@@ -93,7 +93,12 @@ internal static class SystemFunctions
             + "WHEN {1} >= 4 THEN '(' || (({1} - 4) >> 16) || ',' || (({1} - 4) & 65535) || ')' ELSE '' END)",
         "pg_table_size" or "pg_relation_size" or "pg_total_relation_size" or "pg_indexes_size" or "pg_database_size" =>
             $"({NoText})::BIGINT",
-        "obj_description" or "col_description" or "shobj_description"
+        "obj_description" when count == 1 => Comment("objsubid::VARCHAR", "'0'"),
+        "obj_description" => Comment(
+            $"if(objsubid > 0, NULL, if(classoid = {SystemRelations.ClassOid}, 'pg_class', 'pg_namespace'))",
+            "{1}::VARCHAR"),
+        "col_description" => Comment("objsubid::VARCHAR", "{1}::INTEGER::VARCHAR"),
+        "shobj_description"
             or "pg_get_serial_sequence" or "pg_get_statisticsobjdef_columns" or "pg_get_triggerdef" or "pg_get_ruledef"
             or "pg_get_partkeydef" or "pg_get_function_result" or "pg_get_function_arguments" => $"({NoText})",
         _ => null,
@@ -133,6 +138,11 @@ internal static class SystemFunctions
         return "list_transform([{0}::BIGINT], lambda _x: CASE WHEN _x BETWEEN -10239 AND 10239 THEN _x || ' bytes' "
             + $"{string.Concat(units)}END)[1]";
     }
+
+    /// <summary>Finds a comment by its object and one more value. The object is an OID or a table's name.</summary>
+    private static string Comment(string key, string argument) => Lookup(
+        "pg_description", $"objoid::VARCHAR || ' ' || {key}", "description",
+        $"(coalesce({RelationOid}::VARCHAR, {{0}}::VARCHAR) || ' ' || {argument})");
 
     private static string IsCaller(int argument) =>
         $"({{{argument}}}::VARCHAR IN ({User}, '{CatalogSnapshot.UserOid}'))";
