@@ -23,7 +23,7 @@ internal static class RetentionColumns
             return settings;
         }
 
-        if (name is null && (settings.RetentionDays == 0 || Find(settings, columns) is not null))
+        if (name is null && (settings.RetentionDays == 0 || settings.RetentionFieldId is not null))
         {
             return settings;
         }

@@ -94,6 +94,11 @@ internal sealed class ExactRow
         { Function: ColumnDefault.Uuid } => $"\"{ids.NewRandom()}\"",
         { Function: { } time } =>
             ConvertTime(time == ColumnDefault.Today || column.Type == "date" ? now.Date : now, column)!,
+
+        // A restore can narrow the type of a column, but it keeps the default.
+        { Value: { } value } when column.Type is "int" or "float" or ['d', 'e', 'c', ..] =>
+            StoredValues.Convert(Encoding.UTF8.GetBytes(value), column) ?? throw TableException.Invalid(
+                "The default of an omitted column does not fit its type. Change it with ALTER TABLE."),
         var other => other?.Value ?? StoredValues.Null,
     };
 

@@ -34,6 +34,8 @@ internal static class ListConversion
         List<string> elements = [];
         foreach (JsonElement element in list.EnumerateArray())
         {
+            // Decoding throws for half of a surrogate pair, which the worker could not read.
+            _ = element.ValueKind == JsonValueKind.String ? element.GetString() : null;
             if (element.ValueKind is JsonValueKind.Array or JsonValueKind.Object
                 || ValueConversion.Convert(JsonMarshal.GetRawUtf8Value(element), type) is not { } converted)
             {

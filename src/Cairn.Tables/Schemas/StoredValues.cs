@@ -47,7 +47,7 @@ internal static class StoredValues
             return fits ? ApplyRules(whole.ToString(InvariantCulture), column) : null;
         }
 
-        return ListConversion.Convert(json, column.Type) is { } converted
+        return ListConversion.Convert(json, column.Type) is { } converted && IsValid(converted)
             ? ApplyRules(Encoding.UTF8.GetString(converted), column)
             : null;
     }

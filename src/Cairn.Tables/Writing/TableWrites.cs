@@ -157,6 +157,9 @@ public sealed class TableWrites
             return null;
         }
 
+        // The client may have given up during the wait for the turn.
+        cancellationToken.ThrowIfCancellationRequested();
+
         // Another node may just have added the column for which a row was refused.
         bool isCurrent = filled!.Value.Receipt.Refused.Count == 0
             || filled.Value.Batch.Fits(await _core.Roots.ReadOutlineAsync(table.Id, cancellationToken));

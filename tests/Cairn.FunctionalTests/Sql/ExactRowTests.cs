@@ -39,7 +39,7 @@ public sealed class ExactRowTests(SqlTables tables) : IClassFixture<SqlTables>
         ("json", """'{"a": [1e999]}'""", "{'a': [1e999]}", @"['\ud800']"),
         ("jsonb", """'"1"'::jsonb""", "'1'", "[1,]"),
         ("date[]", "'{2024-01-01,NULL}'", "['2024-01-01',null]", "[1]"),
-        ("text[]", "'{}'", "[]", "{}"),
+        ("text[]", "'{}'", "[]", @"'[\'\\ud800\']'"),
     ];
 
     private readonly PostgresDialect _session = new(tables);
