@@ -16,26 +16,45 @@ public static class PostgresSpellings
     public static ParsedSql Rewrite(ParsedSql sql)
     {
         SqlEdits edits = new();
-        bool hasOperators = false;
-        foreach (SqlNode token in sql.Tokens)
+        for (int index = 0; index < sql.Tokens.Count; index++)
         {
-            hasOperators |= token.Word is "?" or "operator" || (token.IsOperator && IsOperator(token.Text));
-            if (token.Word is ['0', 'x' or 'o' or 'b', _, ..])
+            if (RewriteLiteral(sql.Tokens, index) is { } text)
             {
-                edits.Replace(token, ReadInteger(token.Word));
-            }
-            else if (token.Word is ['e', '\'', ..] && token.Word.Contains(@"\u", StringComparison.Ordinal))
-            {
-                edits.Replace(token, $" '{token.Value.Replace("'", "''", StringComparison.Ordinal)}'");
+                edits.Replace(sql.Tokens[index], text);
             }
         }
 
-        foreach (OperatorUse use in hasOperators ? new ExpressionReader(sql, isPostgres: true).Operators : [])
+        if (sql.Tokens.Exists(token =>
+            token.Word is "?" or "operator" || (token.IsOperator && IsOperator(token.Text)) || IsSessionValue(token)))
         {
-            Rewrite(use, edits);
+            ExpressionReader reader = new(sql, isPostgres: true);
+            reader.Operators.ForEach(use => Rewrite(use, edits));
+            reader.Aliases.FindAll(IsSessionValue).ForEach(alias => edits.Replace(alias, $" AS {alias.Text}"));
         }
 
         return edits.ApplyTo(sql);
+    }
+
+    /// <summary>The port replaces these words with their values, except after AS.</summary>
+    private static bool IsSessionValue(SqlNode token) => token.Word is "user" or "current_user" or "session_user"
+        or "current_role" or "current_catalog" or "current_schema";
+
+    /// <summary>Returns null if DuckDB reads the token as PostgreSQL does.</summary>
+    private static string? RewriteLiteral(List<SqlNode> tokens, int index)
+    {
+        SqlNode token = tokens[index];
+        return token.Word switch
+        {
+            ['0', 'x' or 'o' or 'b', _, ..] => ReadInteger(token.Word),
+            ['e', '\'', ..] when token.Text.Contains('\\') => $" '{token.Value.Replace("'", "''")}'",
+            "n" when SqlNode.At(tokens, index + 1) is { Space: "", Text: ['\'', ..] } => "bpchar ",
+
+            // In interval '7 days' week, the last word is an alias. DuckDB's units can follow only a number.
+            var word when SqlNode.At(tokens, index - 2).Word == "interval" && tokens[index - 1].IsString
+                && Grammar.IsIntervalUnit(word) && !Grammar.NeedsAs(word)
+                && !double.TryParse(tokens[index - 1].Value, CultureInfo.InvariantCulture, out _) => $" AS {token.Text}",
+            _ => null,
+        };
     }
 
     private static void Rewrite(OperatorUse use, SqlEdits edits)

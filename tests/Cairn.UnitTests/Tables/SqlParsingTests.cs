@@ -39,6 +39,7 @@ public sealed class SqlParsingTests
     [InlineData("UPDATE t SET a = 5#1 + 2 RETURNING #1", """UPDATE t SET a = "#"(5, 1 + 2) RETURNING #1""")]
     [InlineData("2 OPERATOR(pg_catalog.*) 3 + 4", "((2) OPERATOR(pg_catalog.*) (3 + 4))")]
     [InlineData(@"0x1F, 0o1_7, 0B11, E'\u00e9\'\303\xa9\uD83D\uDE00'", "31, 15, 3, 'é''é😀'")]
+    [InlineData("SELECT N'a' user, interval '7 d' week", "SELECT bpchar 'a' AS user, interval '7 d' AS week")]
     public void The_port_rewrites_what_DuckDB_would_split_differently(string sql, string expected) =>
         AssertSame(expected, PostgresSpellings.Rewrite(sql));
 
