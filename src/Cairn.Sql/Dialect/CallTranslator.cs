@@ -1,18 +1,12 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Sql.Dialect;
 
 /// <summary>Translates a function call or an operator. <see cref="Approvals"/> judges those without a rule.</summary>
 internal sealed class CallTranslator(Translation translation, Scope scope)
 {
-    private static readonly HashSet<string> LambdaFunctions =
-    [
-        "apply", "array_apply", "array_filter", "array_reduce", "array_transform", "filter", "list_apply",
-        "list_filter",
-        "list_reduce", "list_transform", "reduce",
-    ];
-
     private static readonly string[] TimeFields = ["year", "month", "day", "mday", "hour", "min", "sec", "timezone"];
 
     // These functions of DuckDB read the calendar fields of a timestamp.
@@ -53,7 +47,7 @@ internal sealed class CallTranslator(Translation translation, Scope scope)
         string name = NameOf(call, translation.Source);
         JsonNode[] children =
             [.. call.Items("children"), .. new[] { call["offset_expr"], call["default_expr"] }.OfType<JsonNode>()];
-        if (LambdaFunctions.Contains(name) && children is [_, var lambda, ..] && lambda.Text("class") == "LAMBDA")
+        if (Grammar.TakesLambda(name) && children is [_, var lambda, ..] && lambda.Text("class") == "LAMBDA")
         {
             return TranslateLambda(name, children);
         }

@@ -3,6 +3,7 @@ using Cairn.Sql.Dialect.Values;
 using Cairn.Sql.Text;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
 using static System.Globalization.CultureInfo;
 
 namespace Cairn.Sql.Dialect;
@@ -47,16 +48,12 @@ internal sealed class CastTranslator
     /// <summary>The name that PostgreSQL gives a result column of this type.</summary>
     public string Label => _name switch
     {
-        "int" or "integer" => "int4",
-        "smallint" => "int2",
-        "bigint" => "int8",
-        "real" => "float4",
-        "double" or "float" => "float8",
-        "decimal" or "dec" => "numeric",
-        "boolean" => "bool",
-        "char" or "character" => "bpchar",
+        "float" => "float8",
+        "char" => "bpchar",
         "timestamp" when _cast["cast_type"]!.Text("id") == "TIMESTAMP WITH TIME ZONE" => "timestamptz",
         "" => _cast["cast_type"]!.Text("id") == "INTERVAL" ? "interval" : ColumnLabels.None,
+        "int" or "integer" or "smallint" or "bigint" or "real" or "double" or "decimal" or "dec" or "boolean"
+            or "character" => PostgresType.FindNamed(_name)!.Name,
         _ => _name.Trim('"'),
     };
 

@@ -13,6 +13,14 @@ internal sealed record SqlType(Kind Kind, string Sql)
     public const string Row = "a row value";
     public const string Matrix = "an array with several dimensions";
 
+    /// <summary>These kinds are named after their rows in the table of types.</summary>
+    private static readonly Dictionary<Kind, SqlType> Scalars = Enum.GetValues<Kind>()
+        .Where(kind => kind is >= Kind.Bool and not (Kind.Decimal or Kind.Numeric or Kind.Char or Kind.Array))
+        .ToDictionary(kind => kind, kind => new SqlType(kind, PostgresType.FindNamed($"{kind}")!.EngineName)
+        {
+            Precision = kind switch { Kind.Int2 => 5, Kind.Int4 => 10, Kind.Int8 => 19, _ => 0 },
+        });
+
     public static SqlType Unknown { get; } = new(Kind.Unknown, "");
 
     /// <summary>The most digits that a value of an integer or decimal type has.</summary>
@@ -67,22 +75,8 @@ internal sealed record SqlType(Kind Kind, string Sql)
 
     public static implicit operator SqlType(Kind kind) => Of(kind);
 
-    public static SqlType Of(Kind kind) => kind switch
-    {
-        Kind.Bool => new(kind, "BOOLEAN"),
-        Kind.Int2 => new(kind, "SMALLINT") { Precision = 5 },
-        Kind.Int4 => new(kind, "INTEGER") { Precision = 10 },
-        Kind.Int8 => new(kind, "BIGINT") { Precision = 19 },
-        Kind.Float4 => new(kind, "FLOAT"),
-        Kind.Float8 => new(kind, "DOUBLE"),
-        Kind.Untyped or Kind.Numeric or Kind.Text or Kind.Char => new(kind, "VARCHAR"),
-        Kind.Jsonb => new(kind, "JSON"),
-        Kind.Bytea => new(kind, "BLOB"),
-        Kind.TimestampTz => new(kind, "TIMESTAMP WITH TIME ZONE"),
-        Kind.Date or Kind.Timestamp or Kind.Time or Kind.Interval or Kind.Uuid or Kind.Json =>
-            new(kind, kind.ToString().ToUpperInvariant()),
-        _ => throw new ArgumentOutOfRangeException(nameof(kind)),
-    };
+    public static SqlType Of(Kind kind) =>
+        kind is Kind.Untyped or Kind.Numeric or Kind.Char ? Scalars[Kind.Text] with { Kind = kind } : Scalars[kind];
 
     public static SqlType Decimal(int precision, int scale) =>
         new(Kind.Decimal, $"DECIMAL({precision},{scale})") { Precision = precision, Scale = scale };
@@ -104,25 +98,14 @@ internal sealed record SqlType(Kind Kind, string Sql)
     public static SqlType Parse(string name) => name switch
     {
         [.. var element, '[', ']'] => ArrayOf(Parse(element)),
-        "BOOLEAN" => Kind.Bool,
-        "TINYINT" or "UTINYINT" or "SMALLINT" => Of(Kind.Int2) with { Sql = name },
-        "USMALLINT" or "INTEGER" => Of(Kind.Int4) with { Sql = name },
-        "UINTEGER" or "BIGINT" => Of(Kind.Int8) with { Sql = name },
         "UBIGINT" => Whole(20) with { Sql = name },
         "HUGEINT" or "UHUGEINT" => Whole(MaxPrecision) with { Sql = name },
-        "FLOAT" => Kind.Float4,
-        "DOUBLE" => Kind.Float8,
-        "VARCHAR" => Kind.Text,
-        "BLOB" => Kind.Bytea,
-        "DATE" => Kind.Date,
-        "TIMESTAMP" or "TIMESTAMP_S" or "TIMESTAMP_MS" => Of(Kind.Timestamp) with { Sql = name },
-        "TIMESTAMP WITH TIME ZONE" => Kind.TimestampTz,
-        "TIME" => Kind.Time,
-        "INTERVAL" => Kind.Interval,
-        "UUID" => Kind.Uuid,
-        "JSON" => Kind.Json,
         ['D', .., ')'] when ColumnTypes.FindDecimal(name.ToLowerInvariant()) is var (precision, scale) =>
             Decimal(precision, scale),
+
+        // PostgreSQL's rules would cut off the nanoseconds.
+        not "TIMESTAMP_NS" when Enum.TryParse(PostgresType.FindScalar(name)?.Name, ignoreCase: true, out Kind kind)
+            && Scalars.TryGetValue(kind, out SqlType? scalar) => scalar with { Sql = name },
         _ => new(Kind.Other, name),
     };
 }

@@ -11,6 +11,7 @@ using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
@@ -62,7 +63,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     /// <summary>The memory that a flush or a compaction gets.</summary>
     public long WriterBytes => _writers.Limits.StatementBytes;
 
-    public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken) => OnLocalFilesAsync(() =>
+    public Task<Statement> InspectAsync(ParsedSql sql, CancellationToken cancellationToken) => OnLocalFilesAsync(() =>
         _readers.RunAsync(
             _options.QueryTimeout, (worker, stop) => Inspection.RunAsync(sql, worker.ReadTextAsync, stop), cancellationToken));
 

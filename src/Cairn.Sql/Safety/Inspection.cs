@@ -83,6 +83,11 @@ internal static class Inspection
         async Task<(ParsedSql, JsonNode)> ParseEditedAsync()
         {
             ParsedSql edited = edits.ApplyTo(text);
+            if (edited.Depth > Math.Max(MaxDepth, text.Depth))
+            {
+                throw TooDeep();
+            }
+
             try
             {
                 return (edited, await parse(edited.Text));
@@ -93,6 +98,9 @@ internal static class Inspection
             }
         }
     }
+
+    private static TableException TooDeep() =>
+        TableException.LimitExceeded("The statement is nested too deeply. Simplify it.");
 
     /// <summary>DuckDB's tree omits the sizes of these types.</summary>
     private static bool IsSized(SqlNode type, SqlNode next) => (type.Word.Trim('"'), next.Text)
@@ -132,7 +140,7 @@ internal static class Inspection
         }
         catch (JsonException)
         {
-            throw TableException.LimitExceeded("The statement is nested too deeply. Simplify it.");
+            throw TooDeep();
         }
 
         if ((string?)tree["error_type"] == "parser")

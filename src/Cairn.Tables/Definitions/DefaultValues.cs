@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Cairn.Primitives.Codecs;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Schemas;
 
@@ -99,7 +99,7 @@ internal sealed class DefaultValues(TableCore core, QueryRequest request)
             throw TableException.LimitExceeded($"A DEFAULT can have at most {MaxLength} characters.");
         }
 
-        string[] words = [.. SqlTokens.Split(written.Text).Select(token => token.Value.ToLowerInvariant())];
+        string[] words = [.. new ParsedSql(written.Text).Tokens.Select(token => token.Word)];
         if (FindFunction(words, column) is { } function)
         {
             return written with { Function = function };

@@ -1,4 +1,5 @@
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Engine;
 
@@ -11,7 +12,7 @@ namespace Cairn.Tables.Engine;
 public interface ISqlEngine
 {
     /// <summary>Parses one SELECT, refuses what is not safe, and says what it reads.</summary>
-    Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken);
+    Task<Statement> InspectAsync(ParsedSql sql, CancellationToken cancellationToken);
 
     Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken);
 

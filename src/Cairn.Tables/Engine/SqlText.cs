@@ -35,13 +35,9 @@ public static class SqlText
     /// <summary>DuckDB's name of an Iceberg type.</summary>
     public static string Type(string type) => type switch
     {
-        "boolean" or "float" or "double" or "date" or "time" or "timestamp" or "uuid" => type.ToUpperInvariant(),
-        "int" => "INTEGER",
-        "long" => "BIGINT",
-        "timestamptz" => "TIMESTAMP WITH TIME ZONE",
-        "string" => "VARCHAR",
+        _ when PostgresType.FindStored(type) is { } known => known.EngineName,
         ['{', ..] => Nested(JsonElement.Parse(type)),
-        _ when type == "binary" || type.StartsWith("fixed[", StringComparison.Ordinal) => "BLOB",
+        _ when type.StartsWith("fixed[", StringComparison.Ordinal) => "BLOB",
         _ when ColumnTypes.FindDecimal(type) is var (precision, scale) => $"DECIMAL({precision},{scale})",
         _ => throw TableException.Invalid($"The table has a column of type {type}, which Cairn cannot read."),
     };

@@ -10,7 +10,16 @@ public static class OperatorBrackets
 {
     public static void Add(ParsedSql sql, SqlEdits edits)
     {
-        if (!sql.Tokens.Exists(token => token.Word is "->" or "->>" or "not"))
+        // DuckDB splits a token such as 99AND, which would hide an operator from the reader. PostgreSQL refuses it.
+        bool hasArrow = sql.Tokens.Exists(token => token.Text is "->" or "->>");
+        if (hasArrow && sql.Tokens.Exists(token =>
+            (token.IsNumber || token.Text is ['$', >= '0' and <= '9', ..]) && char.IsAsciiLetter(token.Text[^1])))
+        {
+            throw TableException.Invalid(
+                SqlCondition.SyntaxError, "A word directly follows a number. Put a space between them.");
+        }
+
+        if (!hasArrow && !sql.Mentions("not"))
         {
             return;
         }

@@ -48,6 +48,9 @@ public static class PostgresSpellings
             ['0', 'x' or 'o' or 'b', _, ..] => ReadInteger(token.Word),
             ['e', '\'', ..] when token.Text.Contains('\\') => $" '{token.Value.Replace("'", "''")}'",
             "n" when SqlNode.At(tokens, index + 1) is { Space: "", Text: ['\'', ..] } => "bpchar ",
+            "u" when SqlNode.At(tokens, index + 1) is { Space: "", Text: "&" }
+                && SqlNode.At(tokens, index + 2) is { Space: "" } quoted && quoted.Text.Contains('\\') =>
+                throw TableException.NotSupported(@"Escapes in U&'...' are not supported. Write them as in E'\u00e9'."),
 
             // In interval '7 days' week, the last word is an alias. DuckDB's units can follow only a number.
             var word when SqlNode.At(tokens, index - 2).Word == "interval" && tokens[index - 1].IsString

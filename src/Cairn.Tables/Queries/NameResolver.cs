@@ -218,15 +218,7 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
         await VisitAsync(body, cancellationToken);
         _path.Remove(name);
 
-        // A view keeps its original columns when a table that it reads with * gains more.
-        string columns = SqlText.List(view.Columns.Select(column => $"body.{SqlText.Name(column.Name)}"));
-
-        // A column without an alias is named after its expression, whose operators an older release grouped otherwise.
-        string names = body is { Edits: not null, Columns: not null }
-            && view.Columns.Any(column => column.Name.Contains(" ->"))
-            ? $"({SqlText.List(view.Columns.Select(column => SqlText.Name(column.Name)))})"
-            : "";
-        string Select(string sql) => $"SELECT {columns} FROM (\n{sql}\n) AS body{names}";
+        string Select(string sql) => ViewBody.Select(view, body, sql);
         _views.Add(new NamedQuery(reference.View, Select(body.Sql))
         {
             Traits = body.Traits,

@@ -30,7 +30,7 @@ internal sealed class QueryPlanner(TableCore core)
             return known;
         }
 
-        Statement statement = await core.Parts.Engine.InspectAsync(sql.Text, cancellationToken);
+        Statement statement = await core.Parts.Engine.InspectAsync(sql, cancellationToken);
         return _statements.Put(sql.Text, statement, sql.SizeBytes);
     }
 

@@ -1,8 +1,8 @@
-using Cairn.Primitives.Codecs;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Log;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Syntax;
 
@@ -35,7 +35,7 @@ internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
         HashSet<string> views = [view, .. sources.Select(source => source.View)];
         if (statement is not { Objects: [], Inventories: [] }
             || !views.SetEquals(statement.Tables.Select(read => read.View))
-            || SqlTokens.Split(list).Any(token => token.Value is ['$', >= '0' and <= '9', ..]))
+            || new ParsedSql(list).Tokens.Exists(token => token.ParameterNumber is not null))
         {
             throw TableException.NotSupported(
                 "RETURNING can use only the columns of the changed rows and of their sources, and neither parameters "
@@ -57,7 +57,7 @@ internal sealed class ReturningPlanner(TableCore core, QueryPlanner planner)
     public Task<IReadOnlyList<ResultColumn>> DescribeAsync(QueryRequest request, CancellationToken cancellationToken) =>
         TableCore.PlanAsync<IReadOnlyList<ResultColumn>>(async () =>
         {
-            if (StatementParser.Parse(request.Sql) is not Command.Change { Returning: not null } change)
+            if (StatementParser.Parse(request.Syntax) is not Command.Change { Returning: not null } change)
             {
                 return [];
             }

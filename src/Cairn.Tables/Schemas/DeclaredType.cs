@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Cairn.Primitives.Codecs;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Tables.Schemas;
 
@@ -30,7 +30,7 @@ internal sealed partial record DeclaredType(string Stored, ColumnRules Rules)
     /// <param name="isFloatDouble">FLOAT has eight bytes as in PostgreSQL, and not four as in DuckDB.</param>
     public static DeclaredType? Find(string text, bool isFloatDouble)
     {
-        IEnumerable<string> words = SqlTokens.Split(text).Select(token => token.Value.ToLowerInvariant());
+        IEnumerable<string> words = new ParsedSql(text).Tokens.Select(token => token.Word);
         Match type = Syntax().Match(string.Join(' ', words));
         int? Number(string group) => type.Groups[group].Success
             ? int.CreateSaturating(long.Parse(type.Groups[group].ValueSpan, CultureInfo.InvariantCulture))

@@ -13,17 +13,12 @@ public static partial class SqlTypes
             .Replace("numeric", "decimal", StringComparison.Ordinal);
         return name switch
         {
-            "tinyint" or "smallint" or "utinyint" or "usmallint" or "int2" or "int4" => "int",
-            "uinteger" or "int8" => "long",
             "ubigint" => "decimal(20, 0)",
-            "real" or "float4" => "float",
-            "double precision" or "float8" => "double",
-            "character varying" => "string",
+
+            // Iceberg has no nanoseconds, and only a declared column can have a time of day.
+            "timestamp_ns" or "time" or "time without time zone" => null,
             _ when TextWithLength().IsMatch(name) => "string",
-            "timestamp with time zone" => "timestamptz",
-            "timestamp without time zone" or "datetime" or "timestamp_s" or "timestamp_ms" => "timestamp",
-            "blob" or "bytea" or "varbinary" => "binary",
-            _ => ColumnTypes.Find(name),
+            _ => PostgresType.FindNamed(name)?.Stored ?? ColumnTypes.Find(name),
         };
     }
 

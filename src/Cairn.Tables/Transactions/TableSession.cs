@@ -93,7 +93,7 @@ public sealed class TableSession : IAsyncDisposable
         _drafts.Turn.RunAsync(async () =>
         {
             DemandTimeLeft();
-            if (StatementParser.KindOf(request.Sql) == StatementParser.QueryKind)
+            if (StatementParser.KindOf(request.Syntax) == StatementParser.QueryKind)
             {
                 return await RunOnDraftsAsync(request, cancellationToken);
             }
@@ -224,7 +224,7 @@ public sealed class TableSession : IAsyncDisposable
             throw;
         }
 
-        if (TemporaryDefinition.Parse(request.Sql) is { } definition
+        if (TemporaryDefinition.Parse(request.Syntax) is { } definition
             && _drafts.Tables.Except(before).FirstOrDefault(table => table.Name.IsTemporary) is { } created)
         {
             _onCommit[created.Id] = definition.OnCommit;
@@ -249,8 +249,7 @@ public sealed class TableSession : IAsyncDisposable
     {
         QueryRequest qualified = await Queries.QualifyAsync(request, cancellationToken);
         bool needsDrafts = PinsTables
-            || (!_drafts.Copied.IsEmpty && RemovesAllRows(StatementParser.Parse(qualified.Sql)))
-            || qualified.Sql.Contains(TableName.TemporaryNamespace, StringComparison.OrdinalIgnoreCase);
+            || (!_drafts.Copied.IsEmpty && RemovesAllRows(StatementParser.Parse(qualified.Syntax))) || qualified.Syntax.Mentions(TableName.TemporaryNamespace);
         try
         {
             if (needsDrafts)
@@ -279,7 +278,7 @@ public sealed class TableSession : IAsyncDisposable
     private async Task<QueryRequest> DropTemporaryPartsAsync(
         QueryRequest qualified, CancellationToken cancellationToken)
     {
-        if (StatementParser.Parse(qualified.Sql) is not CompoundCommand.DropList list)
+        if (StatementParser.Parse(qualified.Syntax) is not CompoundCommand.DropList list)
         {
             return qualified;
         }

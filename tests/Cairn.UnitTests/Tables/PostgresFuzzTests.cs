@@ -3,6 +3,7 @@ using Cairn.Hosting;
 using Cairn.Primitives.Memory;
 using Cairn.Tables;
 using Cairn.Tables.Parsing;
+using Cairn.Tables.Schemas;
 using Cairn.Tables.Service;
 using Cairn.Tables.Syntax;
 using Cairn.TablesApi.Postgres.Inserts;

@@ -52,6 +52,13 @@ public sealed class SqlParsingTests
         AssertSame(expected ?? sql, Edit(sql, KeywordNames.Mark));
 
     [Theory]
+    [InlineData("SELECT id=99AND lower(j)->>0")]
+    [InlineData("SELECT j->>$1IS NULL")]
+    [InlineData("SELECT 'a' IN j->>0")]
+    public void An_arrow_with_uncertain_operands_is_refused(string sql) =>
+        Assert.Throws<TableException>(() => Edit(sql, OperatorBrackets.Add));
+
+    [Theory]
     [InlineData("NOT ")]
     [InlineData("CASE ")]
     [InlineData("+-")]

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 using static System.Globalization.CultureInfo;
 
 namespace Cairn.Sql.Dialect.Values;
@@ -11,19 +12,6 @@ internal static partial class TextFunctions
 {
     /// <summary>The largest result row of the PostgreSQL port has this many bytes.</summary>
     private const int MaxWidth = 16 << 20;
-
-    private static readonly HashSet<string> Keywords = [.. """
-        all analyse analyze and any array as asc asymmetric authorization between bigint binary bit boolean both case
-        cast char character check coalesce collate collation column concurrently constraint create cross current_catalog
-        current_date current_role current_schema current_time current_timestamp current_user dec decimal default
-        deferrable desc distinct do else end except exists extract false fetch float for foreign freeze from full grant
-        greatest group grouping having ilike in initially inner inout int integer intersect interval into is isnull join
-        lateral leading least left like limit localtime localtimestamp national natural nchar none normalize not notnull
-        null nullif numeric offset on only or order out outer overlaps overlay placing position precision primary real
-        references returning right row select session_user setof similar smallint some substring symmetric table
-        tablesample then time timestamp to trailing treat trim true union unique user using values varchar variadic
-        verbose when where window with
-        """.Split(' ', '\n')];
 
     /// <summary>A start before the first character counts toward the length.</summary>
     public static string Substring(string text, long start, long length)
@@ -89,8 +77,7 @@ internal static partial class TextFunctions
         return result.ToString();
     }
 
-    public static string QuoteName(string name) =>
-        PlainName().IsMatch(name) && !Keywords.Contains(name) ? name : SqlText.Name(name);
+    public static string QuoteName(string name) => Identifiers.Quote(name);
 
     public static string QuoteLiteral(string? text)
     {
@@ -160,9 +147,6 @@ internal static partial class TextFunctions
 
         return offset;
     }
-
-    [GeneratedRegex(@"^[a-z_][a-z0-9_]*\z")]
-    private static partial Regex PlainName();
 
     [GeneratedRegex(@"%%|%((?<position>[0-9]{1,9})\$)?(?<flag>-*)(?<width>[0-9]{0,9})(?<type>.?)")]
     private static partial Regex Specifier();

@@ -1,5 +1,5 @@
 using Cairn.Tables.Queries;
-using Cairn.TablesApi.Postgres.Types;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.TablesApi.Postgres.Catalog;
 

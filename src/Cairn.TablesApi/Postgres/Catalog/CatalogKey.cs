@@ -1,4 +1,5 @@
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Queries;
 
 namespace Cairn.TablesApi.Postgres.Catalog;

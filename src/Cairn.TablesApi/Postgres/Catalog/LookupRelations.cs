@@ -1,5 +1,6 @@
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Parsing;
 using static Cairn.TablesApi.Postgres.Catalog.SystemRelation;
 
 namespace Cairn.TablesApi.Postgres.Catalog;

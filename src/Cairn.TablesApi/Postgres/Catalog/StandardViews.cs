@@ -1,6 +1,5 @@
 using Cairn.Tables.Queries;
 using Cairn.Tables.Schemas;
-using Cairn.TablesApi.Postgres.Types;
 using static Cairn.TablesApi.Postgres.Catalog.SystemRelation;
 
 namespace Cairn.TablesApi.Postgres.Catalog;

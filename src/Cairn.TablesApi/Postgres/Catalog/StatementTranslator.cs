@@ -4,6 +4,7 @@ using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Parsing;
 using Cairn.Tables.Queries;
+using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Types;

@@ -1,5 +1,5 @@
 using Cairn.Tables.Queries;
-using Cairn.TablesApi.Postgres.Types;
+using Cairn.Tables.Schemas;
 using static Cairn.TablesApi.Postgres.Catalog.SystemRelation;
 
 namespace Cairn.TablesApi.Postgres.Catalog;

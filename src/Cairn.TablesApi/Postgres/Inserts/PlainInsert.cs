@@ -1,4 +1,5 @@
 using Cairn.Tables.Parsing;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.TablesApi.Postgres.Inserts;
 
@@ -72,17 +73,9 @@ internal sealed record PlainInsert(string Head, IReadOnlyList<PlainCell[]> Rows)
     }
 
     /// <summary>These casts mean the same with and without PostgreSQL's semantics.</summary>
-    private static string? FindCast(string type) => type switch
-    {
-        "integer" or "int" or "int4" => "int",
-        "bigint" or "int8" => "long",
-        "double precision" or "float8" => "double",
-        "varchar" or "text" => "string",
-        "bytea" => "binary",
-        "boolean" or "date" or "time" or "timestamp" or "timestamptz" or "uuid" => type,
-        "time without time zone" => "time",
-        "timestamp without time zone" => "timestamp",
-        "timestamp with time zone" => "timestamptz",
-        _ => null,
-    };
+    private static string? FindCast(string name) =>
+        PostgresType.FindNamed(name) is { Name: not ("int2" or "float4" or "json") } type
+        && (name == type.Name || name == type.SqlName || name == "int")
+            ? type.Stored
+            : null;
 }

@@ -1,5 +1,6 @@
 using Cairn.Tables;
 using Cairn.Tables.Parsing;
+using Cairn.Tables.Schemas;
 using Cairn.Tables.Syntax;
 using Cairn.TablesApi.Postgres.Catalog;
 using Cairn.TablesApi.Postgres.Copy;

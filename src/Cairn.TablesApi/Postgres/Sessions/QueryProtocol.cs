@@ -1,4 +1,5 @@
 using Cairn.Tables.Parsing;
+using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Copy;
 using Cairn.TablesApi.Postgres.Cursors;

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Postgres.Types;
 using Cairn.TablesApi.Postgres.Wire;
 

@@ -1,6 +1,5 @@
 using Cairn.Tables.Engine;
 using Cairn.Tables.Parsing;
-using Cairn.TablesApi.Postgres.Catalog;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;

@@ -1,5 +1,6 @@
 using Cairn.Sql.Text;
 using Cairn.Tables;
+using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Postgres.Wire;
 using static System.Globalization.CultureInfo;
 

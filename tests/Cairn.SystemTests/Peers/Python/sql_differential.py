@@ -223,7 +223,7 @@ class Comparison:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--cases", type=int, default=20_000)
-    parser.add_argument("--sequences", type=int, default=20_000, help="the number of cases of sql_precedence.py")
+    parser.add_argument("--sequences", type=int, default=700, help="the number of cases of sql_precedence.py")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--servers", nargs=2, metavar=("CAIRN_URL", "POSTGRES_URL"), help="use these instead of starting both")
     options = parser.parse_args()

@@ -38,7 +38,7 @@ PORTABLE = {
         {S} LIKE {S};{S} NOT ILIKE {S};{S} LIKE {S} ESCAPE '!';{S} ~~ {S};{S} !~~* {S};{S} ^@ {S}""",
     "I": "{I} + {I};{I} - {I};{I} * {I};{I} % {I};- {I};+ {I};@ {I};~ {I};{I} & {I};{I} | {I}",
     "S": "{S} || {S};{J} ->> 'a';{J} ->> 'b';{J} ->> 1;CASE WHEN {B} THEN {S} ELSE {S} END",
-    "J": "{J} -> 'a';{J} -> 'b';{J} -> 0;CASE {B} WHEN {B} THEN {J} END",
+    "J": "{J} -> 'a';{J} -> 'b';{J} -> 1;CASE {B} WHEN {B} THEN {J} END",
 }
 
 OTHERS = {

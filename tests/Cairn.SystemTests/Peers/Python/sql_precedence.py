@@ -93,7 +93,7 @@ class PrecedenceComparison:
             self.report(script, outcomes[0], outcomes[1])
 
     def is_refused(self, text: str) -> bool:
-        return run(self.cairn, select([text])).state is not None
+        return run(self.cairn, select([text])).state == NOT_SUPPORTED
 
     def run(self, case_count: int) -> None:
         for connection in (self.postgres, self.cairn):

@@ -7,6 +7,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
+using Cairn.Tables.Parsing;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
@@ -18,9 +19,9 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
     /// <summary>Chooses another table than t for the text of a statement.</summary>
     public Func<string, string> ChooseTable { get; init; } = static _ => "t";
 
-    public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken)
+    public Task<Statement> InspectAsync(ParsedSql sql, CancellationToken cancellationToken)
     {
-        string table = ChooseTable(sql);
+        string table = ChooseTable(sql.Text);
         TableReference reference = new(table, $"default.{table}", null, null, []);
         return Task.FromResult(new Statement(sql, [reference], null, IsRepeatable: true));
     }

@@ -1,13 +1,12 @@
 using System.Text.RegularExpressions;
-using Cairn.Tables.Engine;
 
-namespace Cairn.TablesApi.Postgres.Catalog;
+namespace Cairn.Tables.Parsing;
 
 /// <summary>Quotes identifiers where PostgreSQL's quote_ident does.</summary>
 /// <remarks>
 /// See: PostgreSQL's manual, "SQL Key Words". All key words need quotes, except the plain non-reserved ones.
 /// </remarks>
-internal static partial class Identifiers
+public static partial class Identifiers
 {
     private static readonly string[] KeyWords = """
         all analyse analyze and any array as asc asymmetric authorization between bigint binary bit boolean both case
@@ -24,7 +23,7 @@ internal static partial class Identifiers
         """.Split([' ', '\n']);
 
     public static string Quote(string name) =>
-        Plain().IsMatch(name) && !KeyWords.Contains(name) ? name : SqlText.Name(name);
+        Plain().IsMatch(name) && !KeyWords.Contains(name) ? name : $"\"{name.Replace("\"", "\"\"")}\"";
 
     [GeneratedRegex(@"^[a-z_][a-z0-9_]*\z")]
     private static partial Regex Plain();
