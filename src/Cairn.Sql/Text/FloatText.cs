@@ -38,7 +38,10 @@ public static class FloatText
         double size = Math.Abs(value);
         if (!double.IsFinite(size) || size < (isReal ? 1L << 24 : 1L << 53))
         {
-            return text;
+            // For a few powers of two, such as 2^-25, .NET writes the digits of the neighbor below.
+            return isReal || value.Equals(double.Parse(text, InvariantCulture))
+                ? text
+                : value.ToString("G17", InvariantCulture);
         }
 
         BigInteger exact = new(size);
