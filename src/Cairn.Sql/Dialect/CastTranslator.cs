@@ -88,7 +88,8 @@ internal sealed class CastTranslator
         JsonNode element = type.Text("id") == "LIST" ? type["type_info"]!["child_type"]! : type;
         string name = element.Text("id") == "UNBOUND" ? element["type_info"]!.Text("name").ToLowerInvariant() : "";
         if (_name is "bit" or "\"bit\""
-            || (name is not ("" or "json" or "jsonb" or "name") && PostgresCatalog.HasType(name.TrimStart('_'))))
+            || (name is not ("" or "json" or "jsonb" or "name" or "time")
+                && PostgresCatalog.HasType(name.TrimStart('_'))))
         {
             _translation.Refuse($"the type {(name.Length > 0 ? name : "bit")}", Approvals.SeeManual);
         }

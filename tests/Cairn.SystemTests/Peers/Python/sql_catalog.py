@@ -122,6 +122,9 @@ class Classifier:
         valid = [row for state, row in states if not state]
         self.compare(entry, with_columns, valid)
         untyped = [[self.random.choice([cell, cell.rpartition("::")[0]]) for cell in row] for row in valid[: self.row_count // 3]]
+        if entry.name == "timezone":
+            # Without its type, an interval would be the name of a zone, which belongs to another entry.
+            untyped = [[typed[0], row[1]] for typed, row in zip(valid, untyped, strict=False)]
         self.compare(entry, with_literals, [row for row in untyped if not run(self.postgres, with_literals([row])).state])
         for index, row in enumerate([row for state, row in states if state][: self.row_count // 8]):
             self.compare(entry, with_columns if index % 2 else with_literals, [row])
