@@ -259,7 +259,7 @@ public sealed class TableSession : IAsyncDisposable
         }
         catch (NotAtomicException)
         {
-            qualified = await DropTemporaryPartsAsync(qualified, cancellationToken);
+            qualified = await PrepareDropsAsync(qualified, cancellationToken);
         }
 
         await _drafts.Turn.ReleaseAsync();
@@ -273,9 +273,9 @@ public sealed class TableSession : IAsyncDisposable
         ? compound.Parts.Any(RemovesAllRows)
         : command is Command.DropTable or Command.RenameTable or Command.Delete { Condition: null };
 
-    /// <summary>Drops the temporary tables among the names of a DROP, because only the drafts have them.</summary>
+    /// <summary>Checks the copied tables of a DROP, and drops its temporary ones. Only the drafts know them.</summary>
     /// <returns>The rest of the statement.</returns>
-    private async Task<QueryRequest> DropTemporaryPartsAsync(
+    private async Task<QueryRequest> PrepareDropsAsync(
         QueryRequest qualified, CancellationToken cancellationToken)
     {
         if (StatementParser.Parse(qualified.Syntax) is not CompoundCommand.DropList list)
@@ -285,13 +285,19 @@ public sealed class TableSession : IAsyncDisposable
 
         ILookup<bool, Command.DropTable> byTemporary =
             list.Parts.OfType<Command.DropTable>().ToLookup(drop => drop.Name.IsTemporary);
+        foreach (Command.DropTable drop in byTemporary[false])
+        {
+            await _drafts.Copied.DemandUnchangedAsync(drop.Name, cancellationToken);
+        }
+
         if (byTemporary.Count < 2)
         {
             return qualified;
         }
 
         (await RunOnDraftsAsync(RequestFor(byTemporary[true], ""), cancellationToken)).Dispose();
-        return RequestFor(byTemporary[false], list.Cascades ? " CASCADE" : "");
+        string restriction = list.Restricts ? " RESTRICT" : "";
+        return RequestFor(byTemporary[false], list.Cascades ? " CASCADE" : restriction);
 
         QueryRequest RequestFor(IEnumerable<Command.DropTable> drops, string ending)
         {

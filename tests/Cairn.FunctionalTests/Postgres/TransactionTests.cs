@@ -193,6 +193,12 @@ public sealed class TransactionTests(S3Server server)
         await db.RunAsync("COMMIT");
         Assert.Equal([6L], await db.ReadAsync("SELECT count(*) FROM rotated"));
 
+        // A DROP of several tables commits by itself, and is checked all the same.
+        await db.RunAsync("BEGIN; CREATE TEMP TABLE copied AS FROM t");
+        await WriteRowAsync(node, 8);
+        await db.RunAsync("DROP TABLE t, rotated").FailsWithAsync("40001");
+        await db.RunAsync("ROLLBACK");
+
         // As in PostgreSQL, a query alone does not protect a table from the transaction's own DROP.
         await db.RunAsync("BEGIN; FROM t");
         await WriteRowAsync(node, 5);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Log;
 
 namespace Cairn.Tables.Core.Drafts;
@@ -45,6 +46,15 @@ internal sealed class CopiedTables(TableCore shared)
     {
         _read = _read.Clear();
         _unnamed = _unnamed.Clear();
+    }
+
+    /// <summary>Checks a table that is about to be dropped outside the drafts, and therefore without a fence.</summary>
+    public async Task DemandUnchangedAsync(TableName name, CancellationToken cancellationToken)
+    {
+        if (!IsEmpty && await shared.Log.FindAsync(name, cancellationToken) is { } now)
+        {
+            DemandUnchanged(now);
+        }
     }
 
     /// <exception cref="TableException">Conflict.</exception>

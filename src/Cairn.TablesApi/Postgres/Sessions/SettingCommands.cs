@@ -107,11 +107,10 @@ internal static class SettingCommands
 
         if (name == "timezone" && nodes is [{ Word: "interval" }, { IsString: true } offset, ..])
         {
-            if (nodes[2..] is not ([] or [{ Word: "hour" }, { Word: "to" }, { Word: "minute" }])
-                && !(nodes[2..] is [{ Word: "hour" }] && offset.Value.Split(':') is [_, "00"]))
+            // The field HOUR discards the minutes.
+            if (nodes is [_, _, { Word: "hour" }] && offset.Value.Split(':') is [var hours, _])
             {
-                throw new SqlStateException(
-                    SqlState.NotSupported, "These fields of INTERVAL are not supported. Use HOUR TO MINUTE.");
+                return $"INTERVAL '{hours}:00'";
             }
 
             return $"INTERVAL {offset.Text}";

@@ -103,7 +103,8 @@ internal sealed class TransactionState(SessionSettings settings, TableSession ta
         bool isConflict = error.State == ConflictState;
         return new SqlStateException(
             isConflict ? SqlState.ObjectInUse : error.State,
-            $"{error.Message}\nChanges that this transaction or batch may already have committed are not rolled back.")
+            $"{error.Message}\nChanges that this transaction or batch may already have committed are not rolled back."
+            + (isConflict ? " Leave them out when you run it again." : ""))
         {
             Routine = error.Routine,
         };
