@@ -49,6 +49,7 @@ internal static class UnsupportedSyntax
         new(@"from (coalesce|nullif|cast) \(", "an expression in FROM", "Use a subquery."),
         new(@"from unnest \( [^()]+ \) (as )?(\S+ )?\( \w+ \w+", "a column definition list", "Omit the types."),
         new(@"window (?<name>\S+) as (\S+ ){1,200}window \k<name> as", "two windows with the same name", "Rename one."),
+        new("u & ['\"]", "the prefix U&", "Write the characters themselves."),
         new("where current of", "WHERE CURRENT OF", "Select the row by its key."),
         new("with ((local|cascaded) )?check option", "WITH CHECK OPTION", Omit),
         new("with (no )?data(?= $)", "WITH DATA and WITH NO DATA", "Omit it, or use LIMIT 0."),
