@@ -50,7 +50,7 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
             ("covar_pop" or "covar_samp" or "regr_avgx" or "regr_avgy" or "regr_sxx" or "regr_sxy" or "regr_syy",
                 [_, _]) when arguments.All(IsNumber) => Call(name, Kind.Float8, [.. arguments.Select(ToDouble)]),
             ("nth_value", [{ Kind: > Kind.Untyped } value, { Number: not > 0 } place]) => Call(
-                name, value.Type, value, translation.RefuseIf(
+                name, value.Type, value, Translation.RefuseIf(
                     $"{place} < 1", "nth_value below 1", "Count from 1.", Casts.Convert(place, Kind.Int8))),
             ("min" or "max", [{ Kind: Kind.Numeric or Kind.Interval or Kind.Char } value]) =>
                 Call($"arg_{name}", value.Type, value, Comparisons.ToKey(value)),
@@ -111,7 +111,7 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
     {
         Term number = Casts.Convert(value, Kind.Float8);
         return value.Type.IsFloat
-            ? translation.RefuseIf(
+            ? Translation.RefuseIf(
                 $"NOT isfinite({number})", "statistics of NaN or infinity", "Exclude such values with FILTER.", number)
             : number;
     }

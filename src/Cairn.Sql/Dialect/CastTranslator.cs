@@ -148,10 +148,10 @@ internal sealed class CastTranslator
                 return Casts.Convert(value, _translation.IsStrict ? Kind.Float8 : Kind.Float4);
             case "BIGINT" when _name == "oid" && !value.IsParameter && !_translation.Job.Dialect.IsLenient:
                 Term oid = Casts.Convert(value, Kind.Int8);
-                return _translation.RefuseIf(
+                return Translation.RefuseIf(
                     $"{oid} NOT BETWEEN 0 AND {uint.MaxValue}", "an oid that wraps around", "Use bigint.", oid);
             case "VARCHAR" when _name == SingleByte && Casts.ToOutputText(value) is var text:
-                return _translation.RefuseIf(
+                return Translation.RefuseIf(
                     $"ascii({text}) > 127", "\"char\" beyond ASCII", "Use text.",
                     new Term($"left({text}, 1)", Kind.Text));
             case "VARCHAR" when _name is "char" or "character" or "nchar" && _sizes.Count == 0

@@ -11,7 +11,7 @@ internal static class NumberCalls
         ("+", [{ Type.IsNumber: true } value]) => value,
         ("-" or "abs", [{ Kind: Kind.Decimal } value]) => KeepScale(translation, name, value),
         ("factorial", [{ Type.IsInteger: true } or { Kind: Kind.Untyped }])
-            when translation.Casts.Convert(arguments[0], Kind.Int4) is var count => translation.RefuseIf(
+            when translation.Casts.Convert(arguments[0], Kind.Int4) is var count => Translation.RefuseIf(
                 $"{count} NOT BETWEEN 0 AND 33", "factorial outside 0 to 33", "Use gamma.",
                 new Term($"factorial({count})", SqlType.Whole(SqlType.MaxPrecision))),
         ("mod", [var left, var right]) => translation.Arithmetic.Translate(left, "%", right),

@@ -142,7 +142,7 @@ internal sealed partial class PatternCalls(Translation translation)
             + "lambda cairn_match: length(cairn_match))";
 
         // The check repeats the text, which would grow exponentially in nested calls.
-        return text.Sql.Length + literal.Length > MaxCheckedLength ? text : translation.RefuseIf(
+        return text.Sql.Length + literal.Length > MaxCheckedLength ? text : Translation.RefuseIf(
             $"{Measure(Term.Of(Patterns.ReverseAlternatives(literal)))} > {Measure(pattern)}",
             "a regular expression in which a later alternative matches more than an earlier one", Remedy, text);
     }

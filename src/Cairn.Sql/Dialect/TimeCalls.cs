@@ -47,7 +47,7 @@ internal sealed class TimeCalls(Translation translation)
         ("make_timestamptz", [_, _, _, _, _, _, var zone])
             when Signatures.Translate(translation, "make_timestamp", arguments[..^1]) is { } local =>
             MakeInstant(local, Casts.Convert(zone, Kind.Text)),
-        ("age", [_, _]) when Signatures.Translate(translation, name, arguments) is { } age => translation.RefuseIf(
+        ("age", [_, _]) when Signatures.Translate(translation, name, arguments) is { } age => Translation.RefuseIf(
             string.Join(" OR ", arguments.Select(time => $"isinf({Casts.Convert(time, Kind.Timestamp)})")),
             "age for an infinite date", "Test it with isfinite first.", age),
         ("age", [{ Type.IsDated: true } time]) =>
@@ -113,7 +113,7 @@ internal sealed class TimeCalls(Translation translation)
         Term start = Casts.Convert(first, kind);
         Term end = Casts.Convert(last, kind);
         Term step = Casts.Convert(stride, Kind.Interval);
-        step = translation.RefuseIf($"epoch_us({step}) = 0", "a series with a step of zero", "Use another step.", step);
+        step = Translation.RefuseIf($"epoch_us({step}) = 0", "a series with a step of zero", "Use another step.", step);
         Term Generate(Term from, Term to) =>
             Term.Cast($"generate_series({from}, {to}, {step})", SqlType.ArrayOf(Kind.Timestamp));
         Term GenerateIn(Clock clock) =>
@@ -149,7 +149,7 @@ internal sealed class TimeCalls(Translation translation)
         : translation.Comparisons.FindCommonType([first, second]);
 
     private Clock ClockOf(Term zone) => Clock.Of(zone.Kind == Kind.Interval
-        ? translation.RefuseIf(
+        ? Translation.RefuseIf(
             $"{Clock.CalendarPart(zone)} <> INTERVAL '0 days'", "a time zone with days or months", "Use hours.",
             new Term($"date_trunc('second', {zone})", Kind.Interval))
         : Casts.Convert(zone, Kind.Text));
@@ -166,7 +166,7 @@ internal sealed class TimeCalls(Translation translation)
             : unit;
 
     /// <summary>DuckDB has a year 0, which shifts the longer units. A computed unit can be one of them.</summary>
-    private Term RefuseAncient(Term time, Term result) => translation.RefuseIf(
+    private static Term RefuseAncient(Term time, Term result) => Translation.RefuseIf(
         $"{time} < DATE '0001-01-01' AND isfinite({time})", "this unit before the year 1", "Extract the year.", result);
 
     /// <summary>Unlike in AT TIME ZONE, an offset counts east of Greenwich here, as in a literal.</summary>
@@ -218,7 +218,7 @@ internal sealed class TimeCalls(Translation translation)
             ? Casts.Convert(value, Kind.Timestamp)
             : Clock.Utc.ToLocal(Casts.Convert(value, Kind.TimestampTz));
         Term start = Term.Cast($"time_bucket({stride}, {ToUtc(time)}, {ToUtc(origin)})", Kind.Timestamp);
-        start = translation.Job.Dialect.IsLenient ? start : translation.RefuseIf(
+        start = translation.Job.Dialect.IsLenient ? start : Translation.RefuseIf(
             $"date_trunc('month', {stride}) <> INTERVAL '0 days' OR isinf({ToUtc(origin)}) "
             + $"OR {stride} <= INTERVAL '0 days'",
             "date_bin with months, a stride that is not positive or an infinite origin", "Use time_bucket.", start);

@@ -70,7 +70,7 @@ internal sealed class Translation
     }
 
     /// <summary>Returns an expression that refuses the values for which a condition holds, in any dialect.</summary>
-    public Term RefuseIf(string condition, string construct, string remedy, Term value)
+    public static Term RefuseIf(string condition, string construct, string remedy, Term value)
     {
         string refusal = SqlFailure.Raise(SqlCondition.NotSupported, $"Cairn does not support {construct}. {remedy}");
         return Term.Cast($"CASE WHEN {condition} THEN {refusal} ELSE {value} END", value.Type);
