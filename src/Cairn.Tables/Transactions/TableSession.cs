@@ -249,7 +249,8 @@ public sealed class TableSession : IAsyncDisposable
     {
         QueryRequest qualified = await Queries.QualifyAsync(request, cancellationToken);
         bool needsDrafts = PinsTables
-            || (!_drafts.Copied.IsEmpty && RemovesAllRows(StatementParser.Parse(qualified.Syntax))) || qualified.Syntax.Mentions(TableName.TemporaryNamespace);
+            || (!_drafts.Copied.IsEmpty && RemovesAllRows(StatementParser.Parse(qualified.Syntax)))
+            || qualified.Syntax.Mentions(TableName.TemporaryNamespace);
         try
         {
             if (needsDrafts)
