@@ -109,8 +109,7 @@ internal sealed class DateReader(string text)
 
         (string name, int value) = (key + field.Groups["suffix"].Value.ToUpperInvariant()) switch
         {
-            "YYYY" => (key, Number(4)),
-            "YYY" or "YY" or "Y" => ("YYYY", Complete(Number(key.Length))),
+            "YYYY" or "YYY" or "YY" or "Y" => ("YYYY", Number(key.Length)),
             "MM" or "DD" or "DDTH" or "MI" or "SS" => (key, Number(2)),
             "HH24" or "HH12" or "HH" => ("HH", Number(2)),
             "MONTH" or "MON" => ("MM", ReadName(key, key == "MON" ? Names.AbbreviatedMonthNames : Names.MonthNames)),
@@ -124,7 +123,7 @@ internal sealed class DateReader(string text)
             throw Mismatch(key);
         }
 
-        _fields[name] = value;
+        _fields[name] = key is "YYY" or "YY" or "Y" ? Complete(value) : value;
         if (key is "HH" or "HH12")
         {
             _fields.TryAdd("PM", 0);
