@@ -44,6 +44,13 @@ internal sealed class DriveThreads : IDisposable
         }
     }
 
+    /// <summary>Whether the device has to seek.</summary>
+    public bool IsSlow { get; init; }
+
+    public Task<T> RunAsync<T>(DeviceCall call, Func<T> work) => RunAsync(work);
+
+    public Task RunAsync(DeviceCall call, Action work) => RunAsync(work);
+
     /// <summary>Runs a single call, which may hang, on a thread of its own.</summary>
     /// <returns>The call's result, or <paramref name="otherwise"/> if it timed out.</returns>
     public static async Task<T> RunOnceAsync<T>(Func<T> work, T otherwise, TimeSpan limit, TimeProvider time)
