@@ -2,7 +2,8 @@
 # Builds and runs the benchmarks: ./bench.sh small-put, ./bench.sh (all rows), ./bench.sh kernels --quick, ./bench.sh policy,
 # ./bench.sh tables, ./bench.sh tables queries clickhouse postgresql, ./bench.sh sites, ./bench.sh transfers,
 # ./bench.sh minio --rows get-64m --nodes 1, ./bench.sh tpch --scale 1 --trino, ./bench.sh replication,
-# ./bench.sh idle --nodes 4 --seconds 3600, ./bench.sh in-process, ./bench.sh aged --percent 10, ./bench.sh copy --pairs 7.
+# ./bench.sh idle --nodes 4 --seconds 3600, ./bench.sh in-process, ./bench.sh aged --percent 10, ./bench.sh copy --pairs 7,
+# ./bench.sh hard-disks --rows get1m,rebuild.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh
@@ -16,6 +17,11 @@ elif [ "${1:-}" = tpch ] || [ "${1:-}" = minio ]; then
   area=$1
   shift
   eng/programs.sh "$area" >&2
+elif [ "${1:-}" = hard-disks ]; then
+  area=hard-disks
+  shift
+  ensure_packages gcc libc6-dev libfuse3-dev xfsprogs
+  eng/programs.sh minio >&2
 elif [ "${1:-}" = copy ]; then
   area=copy
   shift
@@ -31,7 +37,7 @@ fi
 if [ "$area" = http ] && [[ $# -eq 0 || " $* " == *' counts '* ]]; then
   ensure_packages gcc libc6-dev linux-perf
 fi
-if [[ $area =~ ^(aged|copy|http|idle|minio|tables|tpch|sites|transfers|replication)$ ]] && [ -z "${CAIRN_EXECUTABLE:-}" ]; then
+if [[ $area =~ ^(aged|copy|hard-disks|http|idle|minio|tables|tpch|sites|transfers|replication)$ ]] && [ -z "${CAIRN_EXECUTABLE:-}" ]; then
   # What is installed is measured: compiled ahead of time, where a development build spends its first minute compiling.
   ./build.sh folder >&2
   export CAIRN_EXECUTABLE=$PWD/artifacts/cairn/cairn

@@ -2,6 +2,7 @@ using Cairn.Benchmarks;
 using Cairn.Benchmarks.Aged;
 using Cairn.Benchmarks.Cluster;
 using Cairn.Benchmarks.Drives;
+using Cairn.Benchmarks.HardDisks;
 using Cairn.Benchmarks.Http;
 using Cairn.Benchmarks.Idle;
 using Cairn.Benchmarks.InProcess;
@@ -21,6 +22,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["aged"] = AgedArea.Run,
     ["drives"] = DriveArea.Run,
     ["kernels"] = KernelArea.Run,
+    ["hard-disks"] = HardDiskArea.Run,
     ["http"] = HttpArea.Run,
     ["idle"] = IdleArea.Run,
     ["in-process"] = InProcessArea.Run,

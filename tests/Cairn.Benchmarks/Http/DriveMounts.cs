@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Cairn.Benchmarks.Measurement;
@@ -77,9 +76,9 @@ internal sealed class DriveMounts : IDisposable
         foreach (string path in Paths)
         {
             string image = Path.Combine(_root, Path.GetFileName(path));
-            Run("fallocate", "--length", DriveBytes.ToString(CultureInfo.InvariantCulture), image);
-            Run($"mkfs.{_fileSystem}", [.. FormatOptions(_fileSystem), image]);
-            Run("mount", "-t", _fileSystem, "-o", "loop", image, path);
+            SystemCommand.Run("fallocate", "--length", DriveBytes.ToString(CultureInfo.InvariantCulture), image);
+            SystemCommand.Run($"mkfs.{_fileSystem}", [.. FormatOptions(_fileSystem), image]);
+            SystemCommand.Run("mount", "-t", _fileSystem, "-o", "loop", image, path);
             _mounted.Add(path);
         }
     }
@@ -104,24 +103,11 @@ internal sealed class DriveMounts : IDisposable
         }
     }
 
-    // In a session of its own: Ctrl+C goes to all programs of the terminal, and half a mount could not be undone.
-    private static void Run(string program, params string[] arguments)
-    {
-        var start = new ProcessStartInfo("setsid", ["--wait", program, .. arguments]) { RedirectStandardError = true };
-        using Process process = Process.Start(start)!;
-        string errors = process.StandardError.ReadToEnd().Trim();
-        process.WaitForExit();
-        if (process.ExitCode != 0)
-        {
-            throw new InvalidOperationException($"{program} failed: {errors}");
-        }
-    }
-
     private void Unmount(params string[] options)
     {
         while (_mounted.Count > 0)
         {
-            Run("umount", [.. options, _mounted[^1]]);
+            SystemCommand.Run("umount", [.. options, _mounted[^1]]);
             _mounted.RemoveAt(_mounted.Count - 1);
         }
     }

@@ -26,6 +26,13 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     private TestCertificate? _certificate;
     private int _runs;
 
+    /// <summary>A command that runs each node, such as one that limits its memory.</summary>
+    public string[] Launcher { get; init; } = [];
+
+    public ServerProcess FirstNode => _nodes[0];
+
+    public IEnumerable<string?> Log => _log;
+
     private bool HasTls => protection == Protection.Tls;
 
     public async Task StartAsync(IPAddress host, int nodes)
@@ -117,7 +124,8 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
 
     private ProcessStartInfo CreateCommand(string[] arguments)
     {
-        ProcessStartInfo start = new(program, arguments);
+        string[] command = [.. Launcher, program, .. arguments];
+        ProcessStartInfo start = new(command[0], command[1..]);
         string prefix = kind == StoreKind.Minio ? "MINIO" : "CAIRN";
         start.Environment[$"{prefix}_ROOT_USER"] = ServerProcess.AccessKey;
         start.Environment[$"{prefix}_ROOT_PASSWORD"] = ServerProcess.SecretKey;

@@ -13,31 +13,8 @@ namespace Cairn.Benchmarks.Minio;
 /// </remarks>
 internal sealed class MinioArea(MinioOptions options)
 {
-    public static int Run(string[] arguments)
-    {
-        if (arguments is ["--help"])
-        {
-            Console.WriteLine(MinioOptions.Usage);
-            return 0;
-        }
-
-        using ChildProcesses children = new();
-        try
-        {
-            new MinioArea(MinioOptions.Parse(arguments)).RunAsync().GetAwaiter().GetResult();
-            return 0;
-        }
-        catch (FormatException failure)
-        {
-            Console.Error.WriteLine($"{failure.Message}\n{MinioOptions.Usage}");
-            return 2;
-        }
-        catch (Exception failure)
-        {
-            Console.Error.WriteLine(failure.Message);
-            return 1;
-        }
-    }
+    public static int Run(string[] arguments) =>
+        AreaCommand.Run(arguments, MinioOptions.Usage, () => new MinioArea(MinioOptions.Parse(arguments)).RunAsync());
 
     private static string Describe(Workload row, List<Rate> rounds)
     {
