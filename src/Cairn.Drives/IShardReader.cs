@@ -6,6 +6,12 @@ public interface IShardReader : IAsyncDisposable
     /// <summary>The length of the shard in bytes, excluding checksums.</summary>
     long Length { get; }
 
+    /// <summary>Announces the offset at which the caller will stop, so that the drive reads no further ahead.</summary>
+    /// <remarks>Without this call, the drive expects the rest of the shard to be read. Any read stays allowed.</remarks>
+    void LimitReadAhead(long offset)
+    {
+    }
+
     /// <summary>
     /// Fills the buffer with verified bytes from the offset, up to the end of the shard, and returns their number.
     /// Returns Corrupt if a chunk in the range fails its checksum. The buffer's content is then undefined.

@@ -117,8 +117,11 @@ internal sealed partial class DriveSession
     // The shard's bytes are read directly into the response frame.
     private async ValueTask<CallReply> ReadShardAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
-        (ulong handle, long offset, int length) = Read(
-            body, static (ref ByteReader reader) => (reader.Number64(), reader.Number(), reader.Number32()));
+        // An older node does not say how far it will read, so nothing is read ahead for it.
+        (ulong handle, long offset, int length, long limit) = Read(
+            body,
+            static (ref ByteReader reader) =>
+                (reader.Number64(), reader.Number(), reader.Number32(), reader.Remaining == 0 ? 0 : reader.Number()));
         if (length > MaxReadBytes)
         {
             throw new MessageFormatException($"A shard read has an invalid length of {length} bytes.");
@@ -135,7 +138,7 @@ internal sealed partial class DriveSession
         try
         {
             DriveReplyCodec.WriteHeader(frame, DriveFault.None, drive.State);
-            DriveResult<int> read = await reader.ReadAsync(offset, frame.Reserve(length)[..length], token);
+            DriveResult<int> read = await reader.ReadAsync(offset, frame.Reserve(length)[..length], limit, token);
             fault = read.Fault;
             frame.Advance(read.Value);
         }

@@ -14,8 +14,11 @@ namespace Cairn.Cluster.RemoteDrives;
 internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShardReader
 {
     private bool _isDisposed;
+    private long _limit = long.MaxValue;
 
     public long Length => length;
+
+    public void LimitReadAhead(long offset) => Volatile.Write(ref _limit, offset);
 
     public async ValueTask<DriveResult<int>> ReadAsync(
         long offset, Memory<byte> destination, CancellationToken cancellationToken)
@@ -90,6 +93,11 @@ internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShar
         ByteWriter writer = new(frame);
         writer.Number(offset);
         writer.Number(count);
+        if (handle.Version >= ProtocolRange.WithRecovery)
+        {
+            writer.Number(Math.Min(Length, Volatile.Read(ref _limit)));
+        }
+
         DriveReply reply = await handle.CallAsync(frame, cancellationToken);
 
         // The length of an open shard does not change, so a response with a different length than requested is damaged.

@@ -23,7 +23,9 @@ internal sealed class ServedReader
         return ExitAsync();
     }
 
-    public async ValueTask<DriveResult<int>> ReadAsync(long offset, Memory<byte> destination, CancellationToken token)
+    /// <summary>Reads a range, and lets the drive read ahead up to the offset <paramref name="limit"/>.</summary>
+    public async ValueTask<DriveResult<int>> ReadAsync(
+        long offset, Memory<byte> destination, long limit, CancellationToken token)
     {
         lock (_gate)
         {
@@ -37,6 +39,7 @@ internal sealed class ServedReader
 
         try
         {
+            _reader.LimitReadAhead(limit);
             return await _reader.ReadAsync(offset, destination, token);
         }
         finally

@@ -216,6 +216,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
             IDriveFile file = await files.OpenAsync(ShardFiles.PathOf(data), cancellationToken);
             await using LocalShardReader reader = await LocalShardReader.OpenAsync(
                 data, file, length, static _ => { }, cancellationToken);
+            await reader.CheckHeaderAsync(cancellationToken);
             byte[] buffer = new byte[ShardBuffer.Chunks * ShardLayout.ChunkSize];
             for (long offset = 0; readsShards && offset < length; offset += buffer.Length)
             {

@@ -6,6 +6,9 @@ public interface IDriveFile : IAsyncDisposable
     /// <summary>The file's length in bytes.</summary>
     long Length { get; }
 
+    /// <summary>Whether the device seeks, so that readers should call <see cref="LoadAsync"/> first.</summary>
+    bool IsSlow => false;
+
     /// <summary>Writes all bytes at the offset. Not durable yet.</summary>
     ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken);
 
@@ -19,6 +22,10 @@ public interface IDriveFile : IAsyncDisposable
 
     /// <summary>Fills both buffers with consecutive bytes from the page cache. False if that would wait, or the file ends first.</summary>
     bool TryReadCached(long offset, Span<byte> first, Span<byte> second) => false;
+
+    /// <summary>Brings a range of a few megabytes into the page cache, with at most one call to the device.</summary>
+    /// <remarks>It completes at once if the range is cached. The file may be disposed before it completes.</remarks>
+    ValueTask LoadAsync(long offset, int length) => ValueTask.CompletedTask;
 
     /// <summary>Makes content and length durable (fdatasync).</summary>
     /// <exception cref="DriveIoException">Writes since the last sync may be lost, so the caller must poison the

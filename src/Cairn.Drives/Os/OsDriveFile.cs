@@ -17,6 +17,8 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
 
     public long Length => OsFault.Guard(() => RandomAccess.GetLength(handle));
 
+    public bool IsSlow => threads.IsSlow;
+
     public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -51,6 +53,12 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
 
     public bool TryReadCached(long offset, Span<byte> first, Span<byte> second) =>
         LinuxCalls.ReadCached(handle, offset, first, second) == first.Length + second.Length;
+
+    public ValueTask LoadAsync(long offset, int length) =>
+        OsFault.Guard(() => FilePages.AreCached(handle, offset, length))
+            ? ValueTask.CompletedTask
+            : new ValueTask(threads.RunAsync(
+                DeviceCall.Read(length), () => OsFault.Guard(() => FilePages.Load(handle, offset, length))));
 
     public ValueTask SyncAsync(CancellationToken cancellationToken)
     {

@@ -134,6 +134,7 @@ internal sealed class RetainedShards(
             IDriveFile file = await files.OpenAsync(data, CancellationToken.None);
             await using LocalShardReader reader =
                 await LocalShardReader.OpenAsync(data, file, length, static _ => { }, CancellationToken.None);
+            await reader.CheckHeaderAsync(CancellationToken.None);
             byte[] buffer = new byte[ShardLayout.ChunkSize];
             long first = Math.Max(0, length - CheckedTailBytes) / buffer.Length * buffer.Length;
             for (long offset = first; offset < length; offset += buffer.Length)

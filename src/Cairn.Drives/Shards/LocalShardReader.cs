@@ -5,12 +5,18 @@ using Cairn.Primitives.Memory;
 namespace Cairn.Drives.Shards;
 
 /// <summary>Reads a shard file, checking every chunk it touches.</summary>
-/// <remarks>Concurrency: any number of reads at once.</remarks>
+/// <remarks>
+/// Invariants: the header is checked with the first chunk, because a separate read would cost a seek. The other chunks
+/// do not depend on it, since their checksums include the shard's ID.
+/// Concurrency: any number of reads at once.
+/// </remarks>
 internal sealed class LocalShardReader : IShardReader
 {
     private readonly DataId _data;
     private readonly IDriveFile _file;
     private readonly Action<DriveIoException> _onFault;
+    private ReadWindows? _windows;
+    private long _limit = long.MaxValue;
 
     private LocalShardReader(DataId data, IDriveFile file, long length, Action<DriveIoException> onFault)
     {
@@ -23,23 +29,29 @@ internal sealed class LocalShardReader : IShardReader
     public long Length { get; }
 
     /// <summary>Opens a reader, which takes ownership of the file even if opening fails.</summary>
-    /// <exception cref="DriveIoException">The file holds another shard or is incomplete.</exception>
+    /// <exception cref="DriveIoException">The file has the wrong length.</exception>
     public static async ValueTask<LocalShardReader> OpenAsync(
         DataId data, IDriveFile file, long length, Action<DriveIoException> onFault, CancellationToken cancellationToken)
     {
         try
         {
-            byte[] header = new byte[ShardLayout.HeaderSize];
-            int read = await file.ReadAsync(0, header, cancellationToken);
-            ShardLayout.CheckHeader(data, header.AsSpan(0, read));
-            if (file.Length != ShardLayout.FileSize(length))
+            LocalShardReader reader = new(data, file, length, onFault);
+            bool isComplete = file.Length == ShardLayout.FileSize(length);
+
+            // An empty shard has no first chunk, and a newer format may explain another length.
+            if (length == 0 || !isComplete)
+            {
+                await reader.CheckHeaderAsync(cancellationToken);
+            }
+
+            if (!isComplete)
             {
                 throw new DriveIoException(
                     DriveFault.Corrupt,
                     $"Shard {data} has a file of {file.Length} bytes instead of {ShardLayout.FileSize(length)}.");
             }
 
-            return new LocalShardReader(data, file, length, onFault);
+            return reader;
         }
         catch
         {
@@ -47,6 +59,16 @@ internal sealed class LocalShardReader : IShardReader
             throw;
         }
     }
+
+    /// <exception cref="DriveIoException">The header is damaged, or of another shard or a newer format.</exception>
+    public async ValueTask CheckHeaderAsync(CancellationToken cancellationToken)
+    {
+        byte[] header = new byte[ShardLayout.HeaderSize];
+        int read = await _file.ReadAsync(0, header, cancellationToken);
+        ShardLayout.CheckHeader(_data, header.AsSpan(0, read));
+    }
+
+    public void LimitReadAhead(long offset) => Volatile.Write(ref _limit, offset);
 
     public async ValueTask<DriveResult<int>> ReadAsync(
         long offset, Memory<byte> destination, CancellationToken cancellationToken)
@@ -57,6 +79,7 @@ internal sealed class LocalShardReader : IShardReader
             return 0;
         }
 
+        await LoadAsync(offset, (int)wanted);
         int filled = ReadCachedChunks(offset, destination.Span[..(int)wanted]);
         if (filled == wanted)
         {
@@ -81,7 +104,31 @@ internal sealed class LocalShardReader : IShardReader
         }
     }
 
-    public bool TryReadCachedChunk(long offset, Span<byte> destination)
+    // A read that misses the cache would make the kernel fetch a small piece, so the window must be there first.
+    public bool TryReadCachedChunk(long offset, Span<byte> destination) =>
+        offset + destination.Length <= Length
+        && LoadAsync(offset, destination.Length).IsCompleted
+        && TryReadChunk(offset, destination);
+
+    public ValueTask DisposeAsync() => _file.DisposeAsync();
+
+    // A fast device is left to the kernel's read-ahead, whose larger pages cost less processor time.
+    private Task LoadAsync(long offset, int count)
+    {
+        if (!_file.IsSlow)
+        {
+            return Task.CompletedTask;
+        }
+
+        if (_windows is null)
+        {
+            Interlocked.CompareExchange(ref _windows, new ReadWindows(_file, Length), null);
+        }
+
+        return _windows.LoadAsync(offset, count, Volatile.Read(ref _limit));
+    }
+
+    private bool TryReadChunk(long offset, Span<byte> destination)
     {
         (long chunk, long within) = Math.DivRem(offset, ShardLayout.ChunkSize);
         if (within != 0 || destination.Length != Math.Min(ShardLayout.ChunkSize, Length - offset))
@@ -93,7 +140,8 @@ internal sealed class LocalShardReader : IShardReader
         try
         {
             return _file.TryReadCached(ShardLayout.HeaderSize + chunk * ShardLayout.FrameSize, destination, checksum)
-                && ShardLayout.IsIntact(_data, chunk, destination, checksum);
+                && ShardLayout.IsIntact(_data, chunk, destination, checksum)
+                && (chunk > 0 || TryCheckCachedHeader());
         }
         catch (DriveIoException)
         {
@@ -102,7 +150,17 @@ internal sealed class LocalShardReader : IShardReader
         }
     }
 
-    public ValueTask DisposeAsync() => _file.DisposeAsync();
+    private bool TryCheckCachedHeader()
+    {
+        Span<byte> header = stackalloc byte[ShardLayout.HeaderSize];
+        if (!_file.TryReadCached(0, header, []))
+        {
+            return false;
+        }
+
+        ShardLayout.CheckHeader(_data, header);
+        return true;
+    }
 
     // One chunk per call, so that it is verified while it is still in the processor's cache.
     private int ReadCachedChunks(long offset, Span<byte> destination)
@@ -111,7 +169,7 @@ internal sealed class LocalShardReader : IShardReader
         while (filled < destination.Length)
         {
             Span<byte> chunk = destination.Slice(filled, Math.Min(ShardLayout.ChunkSize, destination.Length - filled));
-            if (!TryReadCachedChunk(offset + filled, chunk))
+            if (!TryReadChunk(offset + filled, chunk))
             {
                 break;
             }
@@ -127,16 +185,29 @@ internal sealed class LocalShardReader : IShardReader
     {
         long first = offset / ShardLayout.ChunkSize;
         long last = Math.Min((offset + destination.Length - 1) / ShardLayout.ChunkSize, first + ShardBuffer.Chunks - 1);
-        long contentLength = Math.Min(Length, (last + 1) * ShardLayout.ChunkSize) - first * ShardLayout.ChunkSize;
-        int framesLength = (int)(contentLength + (last - first + 1) * ShardLayout.ChecksumSize);
-        long position = ShardLayout.HeaderSize + first * ShardLayout.FrameSize;
-        int read = await _file.ReadAsync(position, buffer[..framesLength], cancellationToken);
-        if (read != framesLength)
+        (long position, int size) = ShardLayout.Locate(first, last + 1, Length);
+        Memory<byte> frames = buffer[..size];
+        if (await _file.ReadAsync(position, frames, cancellationToken) != size)
         {
             throw new DriveIoException(DriveFault.Corrupt, $"The file of shard {_data} was truncated.");
         }
 
-        return Verify(first, offset, buffer.Span[..framesLength], destination.Span);
+        if (first == 0)
+        {
+            ShardLayout.CheckHeader(_data, frames.Span);
+            frames = frames[ShardLayout.HeaderSize..];
+        }
+
+        try
+        {
+            return Verify(first, offset, frames.Span, destination.Span);
+        }
+        catch (DriveIoException) when (first > 0)
+        {
+            // A file of a newer format must not be reported as damaged.
+            await CheckHeaderAsync(cancellationToken);
+            throw;
+        }
     }
 
     private int Verify(long chunk, long offset, ReadOnlySpan<byte> frames, Span<byte> destination)

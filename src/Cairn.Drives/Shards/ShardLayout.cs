@@ -29,6 +29,16 @@ internal static class ShardLayout
 
     public static long ChunkCount(long shardLength) => (shardLength + ChunkSize - 1) / ChunkSize;
 
+    /// <summary>Finds the bytes of the file that hold some chunks. The header goes with the first chunk.</summary>
+    /// <param name="first">The first of the chunks.</param>
+    /// <param name="end">The chunk after the last one.</param>
+    /// <param name="shardLength">The length of the whole shard.</param>
+    public static (long Position, int Size) Locate(long first, long end, long shardLength)
+    {
+        long position = first == 0 ? 0 : HeaderSize + (first * FrameSize);
+        return (position, (int)(FileSize(Math.Min(shardLength, end * ChunkSize)) - position));
+    }
+
     public static void WriteHeader(DataId data, Span<byte> header)
     {
         header[..HeaderSize].Clear();

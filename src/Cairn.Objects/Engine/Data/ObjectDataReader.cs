@@ -45,6 +45,9 @@ internal sealed class ObjectDataReader(
     private HoldRound? _hold;
     private IReadOnlyList<int>? _partNumbers;
 
+    // The offset in the current piece at which the wanted range ends.
+    private long _end;
+
     /// <summary>A read failed because responding drives have lost too many shards, so waiting does not help.</summary>
     public bool IsLost => _open is { IsLost: true };
 
@@ -235,6 +238,7 @@ internal sealed class ObjectDataReader(
             await CloseAsync();
         }
 
+        _end = offset + count;
         PieceShards shards = Open(index);
         bool isPlain = opening is null && !IsChecked && count >= shards.Geometry.StripeSize;
         if (isPlain && await shards.TryOpenLocalAsync() is { } readers)
@@ -339,6 +343,10 @@ internal sealed class ObjectDataReader(
         return start?.Invoke() ?? Task.CompletedTask;
     }
 
-    private PieceShards Open(int index) =>
+    private PieceShards Open(int index)
+    {
         _open ??= new PieceShards(engine, _partition, _pieces[index], InlineOf(index)) { IsChecked = IsChecked };
+        _open.ReadAheadLimit = (((_end - 1) / _open.Geometry.StripeSize) + 1) * StripeGeometry.ChunkSize;
+        return _open;
+    }
 }

@@ -63,6 +63,9 @@ internal sealed class PieceShards : IAsyncDisposable
     /// </summary>
     public bool IsChecked { get; init; }
 
+    /// <summary>The offset in each shard up to which the drives may read ahead.</summary>
+    public long ReadAheadLimit { get; set; } = long.MaxValue;
+
     /// <summary>
     /// Reads or reconstructs the same byte range of each wanted shard. The caller must dispose the run.
     /// </summary>
@@ -144,6 +147,7 @@ internal sealed class PieceShards : IAsyncDisposable
                 return Failed(position, DriveFault.Corrupt);
             }
 
+            opened.Value.LimitReadAhead(ReadAheadLimit);
             DriveResult<ShardBytes> read = await _partition.Drives[position].FetchShardAsync(
                 opened.Value, run.Offset, run.Length);
             if (!read.IsOk)
@@ -199,6 +203,7 @@ internal sealed class PieceShards : IAsyncDisposable
                 return null;
             }
 
+            opened.Value.LimitReadAhead(ReadAheadLimit);
             readers[position] = opened.Value;
         }
 
