@@ -11,7 +11,7 @@ public sealed partial class RemoteDrive
         IReadOnlyList<CommitRequest> requests, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (_node.Link.Session(LinkLane.Calls) is not { } session)
+        if (CallSession is not { } session)
         {
             return DriveFault.Offline;
         }

@@ -25,6 +25,7 @@ public sealed partial class RemoteDrive : IDrive
 
     private readonly RemoteNode _node;
     private readonly CommitGathering _commits;
+    private readonly uint _laneHash;
     private volatile bool _isDisposed;
     private volatile int _state = (int)DriveState.Offline;
     private volatile RemoteDriveCaller? _latest;
@@ -33,6 +34,7 @@ public sealed partial class RemoteDrive : IDrive
     {
         _node = node;
         _commits = new CommitGathering(SendCommitsAsync);
+        _laneHash = BitConverter.ToUInt32(id.Value.ToByteArray());
         Id = id;
     }
 
@@ -50,7 +52,10 @@ public sealed partial class RemoteDrive : IDrive
 
     internal RemoteNode Node => _node;
 
-    private bool KnowsNotes => _node.Link.Session(LinkLane.Calls) is not { Version: < ProtocolRange.WithChanges };
+    /// <summary>All small calls to a drive share a lane, so they start in order.</summary>
+    private LinkSession? CallSession => _node.Link.Session(LinkLane.Calls, _laneHash);
+
+    private bool KnowsNotes => CallSession is not { Version: < ProtocolRange.WithChanges };
 
     /// <inheritdoc/>
     /// <remarks>
@@ -81,7 +86,7 @@ public sealed partial class RemoteDrive : IDrive
     {
         ArgumentNullException.ThrowIfNull(request);
         cancellationToken.ThrowIfCancellationRequested();
-        if (_node.Link.Session(LinkLane.Calls) is not { } session)
+        if (CallSession is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -107,7 +112,7 @@ public sealed partial class RemoteDrive : IDrive
     {
         Frame frame = Request(DriveCallKind.Prepare, key.Encoded.Length, epoch);
         DriveRequestCodec.WritePrepare(frame, key, ballot, slot);
-        using DriveReply reply = await CallAsync(LinkLane.Calls, frame, cancellationToken);
+        using DriveReply reply = await TryCallAsync(CallSession, frame, cancellationToken);
         return reply.ReadCopy(DriveReplyCodec.ReadPrepare);
     }
 
@@ -122,7 +127,7 @@ public sealed partial class RemoteDrive : IDrive
     {
         Frame frame = Request(DriveCallKind.Forget, key.Encoded.Length);
         DriveRequestCodec.WriteForget(frame, key, slot, ballot);
-        return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
+        return await TryCallForFaultAsync(CallSession, frame, cancellationToken);
     }
 
     public ValueTask<DriveFault> EvictAsync(RegisterKey key, CancellationToken cancellationToken) =>
@@ -131,7 +136,7 @@ public sealed partial class RemoteDrive : IDrive
     internal async ValueTask<DriveFault> EvictAsync(RegisterKey key, long epoch, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (_node.Link.Session(LinkLane.Calls) is not { } session)
+        if (CallSession is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -153,7 +158,7 @@ public sealed partial class RemoteDrive : IDrive
     {
         Frame frame = Request(DriveCallKind.Read, key.Encoded.Length, epoch);
         DriveRequestCodec.WriteRead(frame, key, slot, withInline);
-        using DriveReply reply = await CallAsync(LinkLane.Calls, frame, cancellationToken);
+        using DriveReply reply = await TryCallAsync(CallSession, frame, cancellationToken);
         return reply.ReadCopy(DriveReplyCodec.ReadView);
     }
 
@@ -165,7 +170,7 @@ public sealed partial class RemoteDrive : IDrive
     {
         ArgumentNullException.ThrowIfNull(request);
         cancellationToken.ThrowIfCancellationRequested();
-        if (_node.Link.Session(LinkLane.Calls) is not { } session)
+        if (CallSession is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -193,7 +198,7 @@ public sealed partial class RemoteDrive : IDrive
     public async ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(
         DataId data, long size, CancellationToken cancellationToken)
     {
-        if (_node.Link.Session(LinkLane.Bulk) is not { } session)
+        if (GetBulkSession(data) is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -211,7 +216,7 @@ public sealed partial class RemoteDrive : IDrive
     private async ValueTask<DriveResult<IShardWriter>> BeginShardAsync(
         DriveCallKind kind, DataId data, long size, CancellationToken cancellationToken)
     {
-        if (_node.Link.Session(LinkLane.Bulk) is not { } session)
+        if (GetBulkSession(data) is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -230,7 +235,7 @@ public sealed partial class RemoteDrive : IDrive
 
     public async ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data, CancellationToken cancellationToken)
     {
-        if (_node.Link.Session(LinkLane.Bulk) is not { } session)
+        if (GetBulkSession(data) is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -251,7 +256,7 @@ public sealed partial class RemoteDrive : IDrive
     {
         ArgumentNullException.ThrowIfNull(data);
         cancellationToken.ThrowIfCancellationRequested();
-        if (_node.Link.Session(LinkLane.Bulk) is not { } session)
+        if (GetBulkSession(data.Count == 0 ? default : data[0]) is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -270,7 +275,7 @@ public sealed partial class RemoteDrive : IDrive
         RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (_node.Link.Session(LinkLane.Calls) is not { } session)
+        if (CallSession is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -283,7 +288,7 @@ public sealed partial class RemoteDrive : IDrive
 
     public async ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken)
     {
-        if (_node.Link.Session(LinkLane.Bulk) is not { Version: >= ProtocolRange.WithCodeChanges })
+        if (GetBulkSession(data) is not { Version: >= ProtocolRange.WithCodeChanges })
         {
             return DriveFault.NotFound;
         }
@@ -292,30 +297,30 @@ public sealed partial class RemoteDrive : IDrive
         ByteWriter writer = new(frame);
         writer.DataId(data);
         writer.Number(size);
-        return await CallForFaultAsync(LinkLane.Bulk, frame, cancellationToken);
+        return await TryCallForFaultAsync(GetBulkSession(data), frame, cancellationToken);
     }
 
     public async ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken)
     {
-        // Use the bulk lane, so that this call stays in order with the other operations on the shard.
+        // Use the shard's bulk lane, so that this call stays in order with the other operations on it.
         Frame frame = Request(DriveCallKind.DropShard, 0);
         ByteWriter writer = new(frame);
         writer.DataId(data);
-        return await CallForFaultAsync(LinkLane.Bulk, frame, cancellationToken);
+        return await TryCallForFaultAsync(GetBulkSession(data), frame, cancellationToken);
     }
 
     public async ValueTask<DriveFault> SetBucketGateAsync(BucketGate gate, CancellationToken cancellationToken)
     {
         Frame frame = Request(DriveCallKind.SetBucketGate, 0);
         DriveRequestCodec.WriteGate(frame, gate);
-        return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
+        return await TryCallForFaultAsync(CallSession, frame, cancellationToken);
     }
 
     public async ValueTask<DriveResult<IReadOnlyList<BucketGate>>> ListBucketGatesAsync(
         BucketId? after, int limit, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (_node.Link.Session(LinkLane.Calls) is not { } session)
+        if (CallSession is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -340,7 +345,7 @@ public sealed partial class RemoteDrive : IDrive
     {
         Frame frame = Request(DriveCallKind.ListMissed, 0);
         DriveRequestCodec.WriteListMissed(frame, missing, after, limit);
-        using DriveReply reply = await CallAsync(LinkLane.Calls, frame, cancellationToken);
+        using DriveReply reply = await TryCallAsync(CallSession, frame, cancellationToken);
         DriveResult<MissedWrite[]> lines = reply.Read(DriveRequestCodec.ReadMissed);
         return lines.IsOk ? lines.Value : lines.Fault;
     }
@@ -351,7 +356,7 @@ public sealed partial class RemoteDrive : IDrive
         ArgumentNullException.ThrowIfNull(repaired);
         Frame frame = Request(DriveCallKind.ClearMissed, repaired.Count * RequestCapacity / 4);
         DriveRequestCodec.WriteMissed(frame, repaired);
-        return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
+        return await TryCallForFaultAsync(CallSession, frame, cancellationToken);
     }
 
     public async ValueTask<DriveResult<IReadOnlyList<ChangeNote>>> ListNotesAsync(
@@ -364,7 +369,7 @@ public sealed partial class RemoteDrive : IDrive
 
         Frame frame = Request(DriveCallKind.ListNotes, 0);
         DriveRequestCodec.WriteListNotes(frame, after, limit);
-        using DriveReply reply = await CallAsync(LinkLane.Calls, frame, cancellationToken);
+        using DriveReply reply = await TryCallAsync(CallSession, frame, cancellationToken);
         DriveResult<ChangeNote[]> notes = reply.Read(DriveRequestCodec.ReadNotes);
         return notes.IsOk ? notes.Value : notes.Fault;
     }
@@ -379,7 +384,7 @@ public sealed partial class RemoteDrive : IDrive
 
         Frame frame = Request(DriveCallKind.AddNotes, notes.Count * RequestCapacity / 4);
         DriveRequestCodec.WriteNotes(frame, notes);
-        return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
+        return await TryCallForFaultAsync(CallSession, frame, cancellationToken);
     }
 
     public async ValueTask<DriveFault> ClearNotesAsync(IReadOnlyList<Ballot> changes, CancellationToken cancellationToken)
@@ -392,15 +397,15 @@ public sealed partial class RemoteDrive : IDrive
 
         Frame frame = Request(DriveCallKind.ClearNotes, changes.Count * Ballot.Size);
         DriveRequestCodec.WriteClearNotes(frame, changes);
-        return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
+        return await TryCallForFaultAsync(CallSession, frame, cancellationToken);
     }
 
     public ValueTask<DriveFault> EndRecoveryAsync(CancellationToken cancellationToken) =>
-        CallForFaultAsync(LinkLane.Calls, Request(DriveCallKind.EndRecovery, 0), cancellationToken);
+        TryCallForFaultAsync(CallSession, Request(DriveCallKind.EndRecovery, 0), cancellationToken);
 
     public async ValueTask<DriveResult<DriveUsage>> StatAsync(CancellationToken cancellationToken)
     {
-        using DriveReply reply = await CallAsync(LinkLane.Calls, Request(DriveCallKind.Stat, 0), cancellationToken);
+        using DriveReply reply = await TryCallAsync(CallSession, Request(DriveCallKind.Stat, 0), cancellationToken);
         DriveResult<DriveUsage> usage = reply.Read(DriveReplyCodec.ReadUsage);
 
         // The message has only sizes, and nodes of the first release refuse a longer one. This node can compute IsFull
@@ -472,10 +477,14 @@ public sealed partial class RemoteDrive : IDrive
 
     private static long ReadLength(ref ByteReader reader) => reader.Number();
 
-    private ValueTask<DriveReply> CallAsync(LinkLane lane, Frame request, CancellationToken cancellationToken)
+    /// <summary>The shards of a drive are spread over the bulk lanes, but all calls for one shard share a lane.</summary>
+    private LinkSession? GetBulkSession(DataId data) =>
+        _node.Link.Session(LinkLane.Bulk, _laneHash ^ (uint)(data.Random & uint.MaxValue));
+
+    private ValueTask<DriveReply> TryCallAsync(LinkSession? session, Frame request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (_node.Link.Session(lane) is { } session)
+        if (session is not null)
         {
             return CallAsync(session, request, cancellationToken);
         }
@@ -484,10 +493,10 @@ public sealed partial class RemoteDrive : IDrive
         return ValueTask.FromResult(new DriveReply(DriveFault.Offline));
     }
 
-    private async ValueTask<DriveFault> CallForFaultAsync(
-        LinkLane lane, Frame request, CancellationToken cancellationToken)
+    private async ValueTask<DriveFault> TryCallForFaultAsync(
+        LinkSession? session, Frame request, CancellationToken cancellationToken)
     {
-        using DriveReply reply = await CallAsync(lane, request, cancellationToken);
+        using DriveReply reply = await TryCallAsync(session, request, cancellationToken);
         return reply.Fault;
     }
 }

@@ -21,6 +21,8 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
     /// <summary>The current session, or null while there is no connection.</summary>
     public LinkSession? Session => _session;
 
+    public LinkLane Lane => lane;
+
     public void Start() => parts.Scheduler.Start(RunAsync);
 
     /// <summary>Ends the current backoff early, because the next attempt is likely to succeed.</summary>
@@ -44,8 +46,12 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
         while (!_closing.IsCancellationRequested)
         {
             long started = parts.Time.GetTimestamp();
-            string problem = await ConnectAndRunAsync();
-            link.NoteLost(lane, problem);
+            if (link.IsWanted(lane))
+            {
+                string problem = await ConnectAndRunAsync();
+                link.NoteLost(lane, problem);
+            }
+
             if (parts.Time.GetElapsedTime(started) > parts.Options.LongestPause)
             {
                 pause = parts.Options.FirstPause;
@@ -64,6 +70,11 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
         try
         {
             await using LinkSession session = await ConnectAsync();
+            if (lane == LinkLane.Calls)
+            {
+                await link.ConnectFurtherLanesAsync(session.Version, _closing.Token);
+            }
+
             _session = session;
             if (!_closing.IsCancellationRequested)
             {

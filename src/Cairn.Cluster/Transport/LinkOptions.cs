@@ -3,6 +3,12 @@ namespace Cairn.Cluster.Transport;
 /// <summary>Limits of the links between nodes.</summary>
 public sealed record LinkOptions
 {
+    /// <summary>The number of connections for small calls, from 1 to 128.</summary>
+    public int CallLanes { get; init; } = 1;
+
+    /// <summary>The number of connections for shards, from 1 to 128.</summary>
+    public int BulkLanes { get; init; } = 1;
+
     /// <summary>How often the connecting node sends a ping, and how often both ends check for silence.</summary>
     public TimeSpan PingPeriod { get; init; } = TimeSpan.FromSeconds(1);
 
@@ -34,8 +40,8 @@ public sealed record LinkOptions
     public int MaxCalls { get; init; } = 4096;
 
     /// <summary>
-    /// The maximum number of sessions that a node serves at once. Each link from another node needs two, and a few more
-    /// are needed while sessions are being replaced.
+    /// The maximum number of sessions that a node serves at once. Each link from another node needs one for each
+    /// lane, and a few more are needed while sessions are being replaced.
     /// </summary>
     public int MaxSessions { get; init; } = 1024;
 }

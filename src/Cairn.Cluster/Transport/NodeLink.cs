@@ -5,6 +5,8 @@ namespace Cairn.Cluster.Transport;
 /// </summary>
 /// <remarks>
 /// Purpose: all requests from this node to another node go through one link, which reconnects by itself.
+/// Invariants: calls that must stay in order use the same lane for as long as both processes run. They never move to
+/// another lane while theirs is down, because only a new session of the same lane fences the calls of the old one.
 /// Failure: without a connection, a call ends at once with the status Lost. Nothing is queued for later, and nothing is
 /// sent twice.
 /// Concurrency: thread-safe.
@@ -12,9 +14,12 @@ namespace Cairn.Cluster.Transport;
 public sealed class NodeLink : IAsyncDisposable
 {
     private readonly LaneKeeper[] _lanes;
+    private readonly LaneKeeper[] _calls;
+    private readonly LaneKeeper[] _bulk;
     private readonly TransportParts _parts;
     private readonly Lock _gate = new();
     private readonly Dictionary<byte, MessageHandler> _handlers = [];
+    private volatile bool _hasFurtherLanes;
     private int _isDisposed;
 
     public NodeLink(NodeAddress address, INodeTransport transport, TransportParts parts)
@@ -23,7 +28,12 @@ public sealed class NodeLink : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(parts);
         Address = address;
         _parts = parts;
-        _lanes = [.. Enum.GetValues<LinkLane>().Select(lane => new LaneKeeper(this, lane, transport, parts))];
+        _calls = CreateLanes(LinkLane.Calls, parts.Options.CallLanes);
+        _bulk = CreateLanes(LinkLane.Bulk, parts.Options.BulkLanes);
+        _lanes = [.. _calls, .. _bulk];
+
+        LaneKeeper[] CreateLanes(LinkLane kind, int count) =>
+            [.. Enumerable.Range(0, count).Select(i => new LaneKeeper(this, kind + (byte)(2 * i), transport, parts))];
     }
 
     /// <summary>
@@ -40,12 +50,13 @@ public sealed class NodeLink : IAsyncDisposable
     public string? Name { get; init; }
 
     /// <summary>
-    /// True if the lane for small calls is connected. That lane alone determines whether the other node is reachable.
+    /// True if the first call lane is connected. That lane alone determines whether the other node is reachable.
     /// </summary>
     public bool IsConnected => Session(LinkLane.Calls) is not null;
 
-    /// <summary>Both lanes are connected to the same process of the other node, so large transfers work too.</summary>
-    public bool IsFullyConnected => Peer is { } peer && peer == Session(LinkLane.Bulk)?.Peer;
+    /// <summary>All lanes are connected to the same process of the other node, so large transfers work too.</summary>
+    public bool IsFullyConnected =>
+        Peer is { } peer && Array.TrueForAll(_lanes, lane => !IsWanted(lane.Lane) || lane.Session?.Peer == peer);
 
     /// <summary>The node at the other end; null while there is no connection.</summary>
     public NodeIdentity? Peer => Session(LinkLane.Calls)?.Peer;
@@ -73,32 +84,12 @@ public sealed class NodeLink : IAsyncDisposable
     /// <summary>Reconnects now instead of after the backoff, because there is evidence that the node is up.</summary>
     public void Hurry() => Array.ForEach(_lanes, lane => lane.Hurry());
 
-    /// <summary>Waits until both lanes are connected.</summary>
-    public async ValueTask WaitConnectedAsync(CancellationToken cancellationToken)
-    {
-        TaskCompletionSource connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        void OnChanged(NodeLink link)
-        {
-            if (link._lanes.All(lane => lane.Session is not null))
-            {
-                connected.TrySetResult();
-            }
-        }
-
-        Changed += OnChanged;
-        OnChanged(this);
-        try
-        {
-            await connected.WaitAsync(cancellationToken);
-        }
-        finally
-        {
-            Changed -= OnChanged;
-        }
-    }
+    /// <summary>Waits until all lanes are connected.</summary>
+    public ValueTask WaitConnectedAsync(CancellationToken cancellationToken) =>
+        WaitForLanesAsync(IsWanted, cancellationToken);
 
     /// <summary>
-    /// Sends a request created by Frame.To on the lane for small calls. Takes ownership of the frame.
+    /// Sends a request created by Frame.To on the first call lane. Takes ownership of the frame.
     /// </summary>
     /// <exception cref="OperationCanceledException">The call may or may not take effect.</exception>
     public ValueTask<CallReply> CallAsync(Frame request, CancellationToken cancellationToken)
@@ -143,7 +134,53 @@ public sealed class NodeLink : IAsyncDisposable
         }
     }
 
-    internal LinkSession? Session(LinkLane lane) => _lanes[(int)lane].Session;
+    /// <summary>Returns the session of the first lane of a kind.</summary>
+    internal LinkSession? Session(LinkLane kind) => Session(kind, 0);
+
+    /// <summary>Returns the session of one lane of a kind. The same hash always selects the same lane.</summary>
+    internal LinkSession? Session(LinkLane kind, uint hash)
+    {
+        LaneKeeper[] lanes = kind == LinkLane.Calls ? _calls : _bulk;
+        if (lanes.Length == 1)
+        {
+            return lanes[0].Session;
+        }
+
+        // Each session is judged by its own version, because the lanes may briefly lead to different processes.
+        if (lanes[hash % lanes.Length].Session is { Version: >= ProtocolRange.WithRecovery } session)
+        {
+            return session;
+        }
+
+        return lanes[0].Session is { Version: < ProtocolRange.WithRecovery } only ? only : null;
+    }
+
+    /// <summary>Further lanes connect only to a node that is reachable and supports them.</summary>
+    internal bool IsWanted(LinkLane lane) => lane <= LinkLane.Bulk || _hasFurtherLanes;
+
+    /// <summary>
+    /// Gives the further lanes a moment to connect before the link is up, because their first calls would fail.
+    /// </summary>
+    internal async ValueTask ConnectFurtherLanesAsync(byte version, CancellationToken closing)
+    {
+        _hasFurtherLanes = version >= ProtocolRange.WithRecovery && _lanes.Length > 2;
+        if (!_hasFurtherLanes)
+        {
+            return;
+        }
+
+        Hurry();
+        using CancellationTokenSource timeout = new(_parts.Options.PingPeriod, _parts.Time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, closing);
+        try
+        {
+            await WaitForLanesAsync(static lane => lane != LinkLane.Calls, either.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // The missing lanes keep trying, and must not hold up the others.
+        }
+    }
 
     internal void NoteConnected(LinkLane lane, LinkSession session)
     {
@@ -153,14 +190,19 @@ public sealed class NodeLink : IAsyncDisposable
             TransportLog.LinkConnected(_parts.Logger, Address, session.Version);
         }
 
-        // The node is up, so connect the other lane now. Otherwise the node would be only partly reachable until that
-        // lane's backoff ends.
+        // The node is up, so connect the other lanes now. Otherwise the node would be only partly reachable until their
+        // backoffs end.
         Hurry();
         Changed?.Invoke(this);
     }
 
     internal void NoteLost(LinkLane lane, string problem)
     {
+        if (lane == LinkLane.Calls)
+        {
+            _hasFurtherLanes = false;
+        }
+
         if (lane == LinkLane.Calls && problem != Problem && Volatile.Read(ref _isDisposed) == 0)
         {
             Problem = problem;
@@ -185,6 +227,29 @@ public sealed class NodeLink : IAsyncDisposable
         catch (MessageFormatException e)
         {
             TransportLog.MessageMalformed(_parts.Logger, Address.ToString(), message.Service, message.Operation, e.Message);
+        }
+    }
+
+    private async ValueTask WaitForLanesAsync(Func<LinkLane, bool> isNeeded, CancellationToken cancellationToken)
+    {
+        TaskCompletionSource connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        void OnChanged(NodeLink link)
+        {
+            if (link._lanes.All(lane => !isNeeded(lane.Lane) || lane.Session is not null))
+            {
+                connected.TrySetResult();
+            }
+        }
+
+        Changed += OnChanged;
+        OnChanged(this);
+        try
+        {
+            await connected.WaitAsync(cancellationToken);
+        }
+        finally
+        {
+            Changed -= OnChanged;
         }
     }
 }
