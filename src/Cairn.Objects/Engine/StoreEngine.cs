@@ -44,7 +44,8 @@ internal sealed class StoreEngine : IAsyncDisposable
         Records = records;
         Environment = environment;
         Options = options;
-        Clients = new ClientTime(environment.Time, environment.Work);
+        Clients = new ClientTime(environment.Time);
+        Pace = new WorkPace(this);
         Clock = new HybridClock(environment.Time, environment.Entropy);
         Quorum = new RegisterQuorum(this);
         Losses = new LossJournal(this);
@@ -90,6 +91,8 @@ internal sealed class StoreEngine : IAsyncDisposable
     public HybridClock Clock { get; }
 
     public ClientTime Clients { get; }
+
+    public WorkPace Pace { get; }
 
     public BackgroundWork Background { get; }
 

@@ -13,6 +13,9 @@ public sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, IWork
     /// <summary>The memory budget of the node.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
 
+    /// <summary>What background work may take from clients.</summary>
+    public ShareSetting BackgroundShare { get; init; } = new(ShareSetting.Default);
+
     /// <summary>The limit that all ports of the node share.</summary>
     public ConnectionLimit Connections { get; init; } = new(static _ => int.MaxValue / 2, Time);
 

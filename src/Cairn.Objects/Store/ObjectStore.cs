@@ -161,6 +161,9 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Hold this during a client request: rebuilds slow down while any is active.</summary>
     public ClientTime Clients => _engine.Clients;
 
+    /// <summary>Paces background work by the progress of clients.</summary>
+    public WorkPace Pace => _engine.Pace;
+
     /// <summary>The master keys; null if the store has none and cannot encrypt.</summary>
     public IMasterKeys? MasterKeys { get; }
 

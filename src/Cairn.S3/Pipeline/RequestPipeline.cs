@@ -35,6 +35,11 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
     {
         using var call = new S3Call(services, context, _ids.Next());
         call.UseOfDrives = endpoint.UsesDrives ? services.Store.Clients.Enter() : default;
+        if (endpoint.UsesDrives)
+        {
+            services.Store.Pace.NoteRequest();
+        }
+
         using RequestMeter.Use metered = services.Meter.Begin(call);
         using TracedCall? traced = services.Tracer?.Begin(call);
         call.ResetResponse();
