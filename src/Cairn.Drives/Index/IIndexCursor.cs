@@ -8,6 +8,9 @@ public interface IIndexCursor : IDisposable
 
     ReadOnlySpan<byte> Value { get; }
 
+    /// <summary>True if the value is stored apart from its key, so that reading it may cost a seek.</summary>
+    bool IsPacked => false;
+
     /// <summary>Goes to the first key, or the next one; false at the end.</summary>
     /// <exception cref="Os.DriveIoException">The device failed, or a block fails its checksum.</exception>
     bool MoveNext();

@@ -125,6 +125,9 @@ internal sealed record ShardRow
         }
     }
 
+    /// <summary>Whether the row names a file. This does not verify the row.</summary>
+    public static bool IsOfFile(ReadOnlySpan<byte> row) => row is [Layout, FileKind, ..];
+
     public bool IsReferredBy(ShardReferrer referrer) => Referrers.Contains(referrer);
 
     public ShardRow With(ShardReferrer referrer) => this with { Referrers = [.. Referrers, referrer] };

@@ -9,13 +9,17 @@ namespace Cairn.Drives.Shards;
 /// <remarks>
 /// Purpose: a crash leaves a file behind if it happens between a shard's seal and the accept that refers to it, or
 /// between the batch that drops a row and the removal of its file. Only an unclean shutdown can do that, so the sweep
-/// runs once after each.
+/// runs once after each. A large drive reads its rows in one ordered pass (<see cref="ShardDigest"/>), and looks up only
+/// the files that may have none.
 /// Concurrency: the sweep runs alongside other work. A file from this run counts as needed until its row is durable,
 /// and after that while a reader holds it. So a file that has no row, and is not needed after that was checked, is from
 /// an earlier run.
 /// </remarks>
 internal static class OrphanSweep
 {
+    // A few thousand lookups in all cost less than a pass over what may be millions of inline shards.
+    private const int MaxFilesWithoutDigest = 16;
+
     /// <returns>How many files were removed.</returns>
     public static async Task<int> RunAsync(
         IDriveIndex index,
@@ -25,14 +29,20 @@ internal static class OrphanSweep
         CancellationToken cancellationToken)
     {
         int removed = 0;
+        ShardDigest? digest = null;
         foreach (string directory in await files.ListAsync(ShardFiles.Root, cancellationToken))
         {
             string path = ShardFiles.Root + "/" + directory;
-            foreach (string name in await files.ListAsync(path, cancellationToken))
+            List<DataId> found = ParseNames(await files.ListAsync(path, cancellationToken));
+            if (found.Count > MaxFilesWithoutDigest)
+            {
+                digest ??= await ShardDigest.ReadAsync(index, found.Count, cancellationToken);
+            }
+
+            foreach (DataId data in digest?.FindSuspects(found) ?? found)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (ShardFiles.TryParseName(name, out DataId data)
-                    && kept?.Contains(data) != true
+                if (kept?.Contains(data) != true
                     && await shards.TryRemoveOrphanAsync(data, () => HasRowAsync(index, data)))
                 {
                     removed++;
@@ -58,5 +68,19 @@ internal static class OrphanSweep
         {
             return true;
         }
+    }
+
+    private static List<DataId> ParseNames(IReadOnlyList<string> names)
+    {
+        List<DataId> parsed = new(names.Count);
+        foreach (string name in names)
+        {
+            if (ShardFiles.TryParseName(name, out DataId data))
+            {
+                parsed.Add(data);
+            }
+        }
+
+        return parsed;
     }
 }

@@ -21,7 +21,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
 {
     public const string Root = "shards";
 
-    private const int DirectoryCount = 256;
+    public const int DirectoryCount = 256;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<DataId, ShardClaim> _unnamed = [];
@@ -453,7 +453,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     // The caller holds _gate.
     private void BeginRemoval(DataId data) => _removing[data] = _removing.GetValueOrDefault(data) + 1;
 
-    private static int DirectoryIndex(DataId data) => (int)(data.Random % DirectoryCount);
+    public static int DirectoryIndex(DataId data) => (int)(data.Random % DirectoryCount);
 
     private void Forget(DataId data)
     {

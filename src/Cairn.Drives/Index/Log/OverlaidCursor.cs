@@ -19,6 +19,8 @@ internal sealed class OverlaidCursor(
 
     public ReadOnlySpan<byte> Value => _isOnChange ? changes[_next].Value.Span : stored.Value;
 
+    public bool IsPacked => !_isOnChange && stored.IsPacked;
+
     public bool MoveNext()
     {
         if (!_hasPosition)

@@ -26,6 +26,8 @@ internal sealed class PackedCursor(IIndexCursor rows, PackStore packs) : IIndexC
         }
     }
 
+    public bool IsPacked => PackPlace.TryDecode(rows.Value, out _);
+
     public bool MoveNext() => Show(rows.MoveNext());
 
     public bool Seek(ReadOnlySpan<byte> key) => Show(rows.Seek(key));
