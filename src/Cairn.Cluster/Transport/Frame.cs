@@ -46,6 +46,16 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
     public CallStatus Status => (CallStatus)Buffer[7];
 
     /// <summary>
+    /// The percentage of disk time that a request of background work asks for, or else zero. It takes the place of the
+    /// status, from version 23 on.
+    /// </summary>
+    internal byte BackgroundShare
+    {
+        get => Buffer[7];
+        set => Buffer[7] = value;
+    }
+
+    /// <summary>
     /// The number that ties a request to its response and its cancellation. It is unique within a session.
     /// </summary>
     public ulong Call => BinaryPrimitives.ReadUInt64LittleEndian(Buffer[8..]);

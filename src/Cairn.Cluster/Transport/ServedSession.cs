@@ -240,6 +240,8 @@ internal sealed class ServedSession : IServicePeer
 
         try
         {
+            byte share = request.BackgroundShare;
+            using BackgroundScope? background = share == 0 ? null : BackgroundScope.Begin(share);
             return await service.CallAsync(request.Operation, request.Payload, cancellationToken);
         }
         catch (MessageFormatException e)

@@ -4,6 +4,7 @@ using Cairn.Drives.Format;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Local;
 using Cairn.Drives.Os;
+using Cairn.Drives.Os.Scheduling;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Mounting;
@@ -41,7 +42,8 @@ internal sealed class OsDriveMount : IAsyncDisposable
             byte[] token = new byte[TokenBytes];
             options.Entropy.Fill(token);
             _lock = DriveLock.Take(_folder.Path, token);
-            Threads = new DriveThreads("cairn-drive", options.ThreadsPerDrive, MaxWaitingCalls);
+            Threads = new DriveThreads(
+                "cairn-drive", options.ThreadsPerDrive, MaxWaitingCalls, DeviceScheduler.For(_folder.Path));
             Files = new OsDriveFiles(_folder.Path, Threads);
             _wal = new WalLocation(Files, IndexFolder, Convert.ToHexStringLower(token));
         }

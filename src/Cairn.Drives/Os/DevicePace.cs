@@ -42,12 +42,13 @@ internal sealed class DevicePace(int limit, Func<long> countSleeps)
     /// </summary>
     public static DevicePace ForReads() => new(Math.Max(2, Environment.ProcessorCount / 4));
 
-    /// <summary>Runs a call on the caller's thread if the device is fast, and otherwise on the drive's threads.</summary>
-    public ValueTask<T> RunAsync<T>(DriveThreads threads, Func<T> call)
+    /// <summary>Runs a read on the caller's thread if the device is fast, and otherwise on the drive's threads.</summary>
+    public ValueTask<T> RunAsync<T>(DriveThreads threads, Func<T> call, long bytes = 0)
     {
         if (!TryEnter())
         {
-            return new ValueTask<T>(RunOnThreadAsync(threads, call, static work => work()));
+            return new ValueTask<T>(
+                RunOnThreadAsync(threads, call, static work => work(), call: DeviceCall.Read(bytes)));
         }
 
         using InlineCall inline = BeginInline();
@@ -55,16 +56,20 @@ internal sealed class DevicePace(int limit, Func<long> countSleeps)
     }
 
     /// <summary>Runs work that consists of one or more calls on the drive's threads, and measures it there.</summary>
-    /// <remarks>The state spares the caller a closure of its own.</remarks>
+    /// <remarks>The state spares the caller a closure. Work without a DeviceCall bypasses the scheduler.</remarks>
     public Task<T> RunOnThreadAsync<TState, T>(
-        DriveThreads threads, TState state, Func<TState, T> work, int calls = 1) =>
-        threads.RunAsync(() =>
+        DriveThreads threads, TState state, Func<TState, T> work, int calls = 1, DeviceCall? call = null)
+    {
+        return call is { } scheduled ? threads.RunAsync(scheduled, Run) : threads.RunAsync(Run);
+
+        T Run()
         {
             CallStart dequeued = Begin();
             T result = work(state);
             Record(dequeued, calls);
             return result;
-        });
+        }
+    }
 
     /// <summary>Starts to measure the consecutive calls that <see cref="TryEnter"/> has admitted.</summary>
     public InlineCall BeginInline(int calls = 1) => new(this, Begin(), calls);

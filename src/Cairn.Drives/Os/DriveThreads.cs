@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Cairn.Drives.Os.Scheduling;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Os;
@@ -6,36 +7,30 @@ namespace Cairn.Drives.Os;
 /// <summary>The threads on which one drive waits for its device.</summary>
 /// <remarks>
 /// Purpose: a call to a device that hangs never returns. With dedicated threads, a drive can block only its own
-/// threads, and never the thread pool that all requests share.
-/// Concurrency: any caller. Work starts in the order of its arrival.
-/// Failure: work is refused as Busy when the queue is full, and as Offline after disposal.
+/// threads, and never the thread pool that all requests share. Each lane of the scheduler has its own threads, so that
+/// an admitted call never waits for a thread behind another lane.
+/// Concurrency: any caller. Calls may start in any order, except that those without a DeviceCall keep theirs.
+/// Failure: work is refused as Busy when its queue is full, and as Offline after disposal.
 /// </remarks>
 internal sealed class DriveThreads : IDisposable
 {
-    // The stack is small, so that hundreds of drives do not cost gigabytes. The deepest stack it must hold is
-    // RocksDB's.
-    private const int StackBytes = 512 << 10;
-
-    private readonly object _gate = new();
-    private readonly Queue<Action<DriveIoException?>> _queue = new();
-    private readonly int _limit;
-    private readonly string _name;
-    private readonly int _maxThreads;
-    private int _threads;
-    private int _idle;
-    private bool _isStopped;
+    private readonly ThreadQueue[] _lanes;
+    private readonly ThreadQueue _immediate;
+    private readonly DeviceScheduler? _device;
+    private readonly DeviceUser _user;
 
     /// <param name="name">Shown by debuggers and in traces.</param>
-    /// <param name="count">The maximum number of threads, and thus of concurrent device calls. All but the first are
-    /// started as needed.</param>
-    /// <param name="limit">The maximum number of queued calls.</param>
+    /// <param name="count">The maximum number of threads in each lane. All but one are started as needed.</param>
+    /// <param name="limit">The maximum number of calls in each queue.</param>
+    /// <param name="device">The scheduler of the device. Without one, all calls share one lane.</param>
     /// <exception cref="DriveIoException">Busy: the process cannot start another thread.</exception>
-    public DriveThreads(string name, int count, int limit)
+    public DriveThreads(string name, int count, int limit, DeviceScheduler? device = null)
     {
-        _limit = limit;
-        _name = name;
-        _maxThreads = count;
-        if (!TryStartThread())
+        _lanes = Array.ConvertAll(Enum.GetValues<DeviceLane>(), _ => new ThreadQueue(name, count, limit));
+        _immediate = _lanes[(int)DeviceLane.Immediate];
+        _device = device;
+        _user = new DeviceUser(limit);
+        if (!_immediate.TryEnsureThread())
         {
             throw new DriveIoException(DriveFault.Busy, "The process cannot start a thread; raise its limits on threads and open files.")
             {
@@ -44,12 +39,12 @@ internal sealed class DriveThreads : IDisposable
         }
     }
 
-    /// <summary>Whether the device has to seek.</summary>
-    public bool IsSlow { get; init; }
-
-    public Task<T> RunAsync<T>(DeviceCall call, Func<T> work) => RunAsync(work);
-
-    public Task RunAsync(DeviceCall call, Action work) => RunAsync(work);
+    /// <summary>Whether the device has to seek. It is measured if there is a scheduler.</summary>
+    public bool IsSlow
+    {
+        get => _device?.Seeks.IsSlow ?? field;
+        init;
+    }
 
     /// <summary>Runs a single call, which may hang, on a thread of its own.</summary>
     /// <returns>The call's result, or <paramref name="otherwise"/> if it timed out.</returns>
@@ -60,42 +55,57 @@ internal sealed class DriveThreads : IDisposable
         return await running.EndsWithinAsync(limit, time) ? await running : otherwise;
     }
 
+    /// <summary>Runs work without waiting for a turn, even if the caller is background work.</summary>
     /// <exception cref="DriveIoException">As thrown by the work; Busy; Offline.</exception>
     public Task<T> RunAsync<T>(Func<T> work)
     {
         TaskCompletionSource<T> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Enqueue(refusal =>
-        {
-            if (refusal is not null)
-            {
-                answer.SetException(refusal);
-            }
-            else
-            {
-                Answer(work, answer);
-            }
-        });
+        FailIfRefused(_immediate.Add(() => Answer(work, answer)), answer);
         return answer.Task;
     }
 
     /// <exception cref="DriveIoException">As thrown by the work; Busy; Offline.</exception>
-    public Task RunAsync(Action work) => RunAsync(() =>
+    public Task RunAsync(Action work) => RunAsync(WithResult(work));
+
+    /// <summary>Runs work when the scheduler admits it. The caller's BackgroundScope decides on its class.</summary>
+    /// <exception cref="DriveIoException">As thrown by the work; Busy; Offline.</exception>
+    public Task<T> RunAsync<T>(DeviceCall call, Func<T> work)
+    {
+        if (_device is not { } device)
+        {
+            return RunAsync(work);
+        }
+
+        int share = BackgroundScope.CurrentShare;
+        Func<T> measured = call.MovesData ? Measure(device, call, work) : work;
+        return share != 0 || device.IsNeeded ? ScheduleAsync(device, call, share, measured) : RunAsync(measured);
+    }
+
+    /// <exception cref="DriveIoException">As thrown by the work; Busy; Offline.</exception>
+    public Task RunAsync(DeviceCall call, Action work) => RunAsync(call, WithResult(work));
+
+    /// <inheritdoc cref="DeviceScheduler.NoteLogWrite"/>
+    public void NoteLogWrite() => _device?.NoteLogWrite();
+
+    /// <summary>
+    /// Ends the threads once the admitted work is done. It does not wait for them, because one may hang forever.
+    /// </summary>
+    public void Dispose() => Array.ForEach(_lanes, static lane => lane.Stop());
+
+    private static Func<bool> WithResult(Action work) => () =>
     {
         work();
         return true;
-    });
+    };
 
-    /// <summary>
-    /// Ends the threads once the queued work is done. It does not wait for them, because one may hang forever.
-    /// </summary>
-    public void Dispose()
+    private static Func<T> Measure<T>(DeviceScheduler device, DeviceCall call, Func<T> work) => () =>
     {
-        lock (_gate)
-        {
-            _isStopped = true;
-            Monitor.PulseAll(_gate);
-        }
-    }
+        long? sleeps = device.Seeks.IsAlert ? LinuxCalls.CountSleeps() : null;
+        double startMs = device.NowMs;
+        T result = work();
+        device.Seeks.Record(call, startMs, device.NowMs, sleeps is null || sleeps != LinuxCalls.CountSleeps());
+        return result;
+    };
 
     [SuppressMessage("Design", "CA1031", Justification = "The caller that awaits the work receives its exception.")]
     private static void Answer<T>(Func<T> work, TaskCompletionSource<T> answer)
@@ -110,82 +120,35 @@ internal sealed class DriveThreads : IDisposable
         }
     }
 
-    private void Enqueue(Action<DriveIoException?> work)
+    private static void FailIfRefused<T>(DriveFault fault, TaskCompletionSource<T> answer)
     {
-        DriveIoException? refusal = null;
-        lock (_gate)
+        if (fault != DriveFault.None)
         {
-            if (_isStopped)
-            {
-                refusal = new DriveIoException(DriveFault.Offline, "The drive is closed.");
-            }
-            else if (_queue.Count >= _limit)
-            {
-                refusal = new DriveIoException(DriveFault.Busy, "The drive is overloaded: its I/O queue is full.");
-            }
-            else
-            {
-                _queue.Enqueue(work);
-                if (_idle > 0)
-                {
-                    Monitor.Pulse(_gate);
-                }
-
-                if (_queue.Count > _idle && _threads < _maxThreads)
-                {
-                    // If that fails, the existing threads do the work.
-                    _ = TryStartThread();
-                }
-            }
-        }
-
-        if (refusal is not null)
-        {
-            work(refusal);
+            answer.SetException(new DriveIoException(
+                fault,
+                fault == DriveFault.Busy ? "The drive is overloaded: its I/O queue is full." : "The drive is closed."));
         }
     }
 
-    private bool TryStartThread()
+    // The closures are allocated here, where a lack of memory fails only the caller. Another call's thread
+    // may start this one, and an exception there would end the process.
+    private Task<T> ScheduleAsync<T>(DeviceScheduler device, DeviceCall call, int share, Func<T> work)
     {
-        try
+        TaskCompletionSource<T> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        ScheduledCall? scheduled = null;
+        Action run = () =>
         {
-            new Thread(Run, StackBytes) { IsBackground = true, Name = _name }.UnsafeStart();
-        }
-        catch (OutOfMemoryException)
+            Answer(work, answer);
+            device.End(scheduled!);
+        };
+        scheduled = new ScheduledCall(_user, call, share, admitted =>
         {
-            // The runtime reports a lack of threads or descriptors in this way.
-            return false;
-        }
-
-        _threads++;
-        return true;
-    }
-
-    private void Run()
-    {
-        while (TryTake(out Action<DriveIoException?>? work))
-        {
-            work(null);
-        }
-    }
-
-    private bool TryTake([NotNullWhen(true)] out Action<DriveIoException?>? work)
-    {
-        lock (_gate)
-        {
-            while (!_queue.TryDequeue(out work))
-            {
-                if (_isStopped)
-                {
-                    return false;
-                }
-
-                _idle++;
-                Monitor.Wait(_gate);
-                _idle--;
-            }
-
-            return true;
-        }
+            ThreadQueue lane = _lanes[(int)admitted.Lane];
+            DriveFault fault = (lane.TryEnsureThread() ? lane : _immediate).Add(run);
+            FailIfRefused(fault, answer);
+            return fault == DriveFault.None;
+        });
+        FailIfRefused(device.TrySubmit(scheduled) ? DriveFault.None : DriveFault.Busy, answer);
+        return answer.Task;
     }
 }

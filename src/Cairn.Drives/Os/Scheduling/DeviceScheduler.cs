@@ -1,0 +1,224 @@
+using System.Collections.Concurrent;
+
+namespace Cairn.Drives.Os.Scheduling;
+
+/// <summary>Decides when the calls of the drives on one device start.</summary>
+/// <remarks>
+/// Purpose: a call that has reached the kernel cannot be overtaken. So data waits here, which keeps the device's queue
+/// short for the log and the index, and lets reads, writes and background work share the device by time.
+/// Invariants: some call runs while any waits. The only call of a client never waits for background work that has not
+/// started yet. On a fast device, no call of a client waits.
+/// Concurrency: any thread. The scheduler owns no threads, and never waits for the device.
+/// Failure: an overdue call stops counting, and so do all calls of a drive that hangs. They block only the threads of
+/// their own drive.
+/// See: docs/design/disks.md.
+/// </remarks>
+internal sealed class DeviceScheduler
+{
+    // A call that runs longer than this is overdue. It is twenty times the target latency.
+    private const double OverdueMs = 1000;
+
+    // A lane that has had no call running for this long starts one, whatever its share, so that no caller times out.
+    private const double MaxPauseMs = 250;
+
+    // The log and background work are expected back for this long, and a client for a few of its round trips.
+    private const double RecentMs = 1000;
+    private const double ClientPauseMs = 100;
+
+    // A group of syncs, or clients that delay no log, may exceed the depth by this factor.
+    private const int DeepFactor = 4;
+
+    // Beside clients, the device has time to spare while it runs less than this part of its depth, and few calls.
+    private const int SpareDivisor = 8;
+    private const long MaxSpareLoad = 4 * ScheduledCall.SeekCost;
+
+    private static readonly ConcurrentDictionary<string, DeviceScheduler> Devices = new(StringComparer.Ordinal);
+
+    private readonly Lock _gate = new();
+    private readonly LaneQueue _immediate = new();
+    private readonly LaneQueue _reads = new();
+    private readonly LaneQueue _writes = new();
+    private readonly LaneQueue _background = new();
+    private readonly LinkedList<ScheduledCall> _running = [];
+    private readonly DiskTime _diskTime = new();
+    private readonly TimeProvider _time;
+    private readonly long _origin;
+    private readonly ITimer _timer;
+    private bool _isTimerSet;
+    private double _nowMs;
+    private double _loggedMs = double.NegativeInfinity;
+    private volatile bool _hasBackground;
+
+    public DeviceScheduler(TimeProvider time)
+    {
+        _time = time;
+        _origin = time.GetTimestamp();
+        _timer = time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    public SeekDetector Seeks { get; } = new();
+
+    /// <summary>False while there is nothing to decide, so that the calls of clients can bypass the scheduler.</summary>
+    public bool IsNeeded => _hasBackground || Seeks.IsSlow;
+
+    public double NowMs => _time.GetElapsedTime(_origin).TotalMilliseconds;
+
+    private long DataLoad => _reads.Load + _writes.Load + _background.Load;
+
+    /// <summary>Returns the scheduler of the disks below a folder. It blocks while the device hangs.</summary>
+    public static DeviceScheduler For(string folder) => BlockDevices.Find(folder) is { } location
+        ? Devices.GetOrAdd(string.Join(' ', location.Disks), static _ => new DeviceScheduler(TimeProvider.System))
+        : new DeviceScheduler(TimeProvider.System);
+
+    /// <summary>Reports a write to the log, which runs at once and needs a short queue in the device.</summary>
+    public void NoteLogWrite()
+    {
+        if (Seeks.IsSlow)
+        {
+            Volatile.Write(ref _loggedMs, NowMs);
+        }
+    }
+
+    /// <summary>Starts the call now or later. Once it has run, the caller must pass it to <see cref="End"/>.</summary>
+    /// <returns>False if too many calls of its drive wait in its lane.</returns>
+    public bool TrySubmit(ScheduledCall call)
+    {
+        lock (_gate)
+        {
+            if (!call.User.TryBeginWait(call.Lane))
+            {
+                return false;
+            }
+
+            Advance();
+            QueueOf(call).Add(call);
+            Dispatch();
+            return true;
+        }
+    }
+
+    public void End(ScheduledCall call)
+    {
+        lock (_gate)
+        {
+            Advance();
+            call.User.LastEndMs = _nowMs;
+            call.User.IsHung = false;
+            if (call.Place.List is not null)
+            {
+                _diskTime.Record(call);
+                Release(call);
+            }
+
+            Dispatch();
+        }
+    }
+
+    private void Tick()
+    {
+        lock (_gate)
+        {
+            _isTimerSet = false;
+            Advance();
+            Dispatch();
+        }
+    }
+
+    private void Advance()
+    {
+        _nowMs = NowMs;
+        _diskTime.Charge(_nowMs, _immediate, _reads, _writes, _background);
+        while (_running.First?.Value is { } oldest && _nowMs - oldest.StartMs >= OverdueMs)
+        {
+            oldest.User.IsHung = oldest.User.LastEndMs <= oldest.StartMs;
+            Release(oldest);
+        }
+    }
+
+    private void Dispatch()
+    {
+        while (Choose() is { } lane)
+        {
+            ScheduledCall call = lane.Take();
+            Start(call);
+
+            // Syncs that run together share the file system's commit and the device's flush.
+            while (call.Kind == DeviceCallKind.Sync
+                && lane.Load < DeepFactor * _diskTime.Depth
+                && lane.TryTakeAfter(call) is { } next)
+            {
+                Start(next);
+            }
+        }
+
+        _hasBackground = WasActive(_background, RecentMs);
+        if (!_isTimerSet && _reads.Waiting + _writes.Waiting + _background.Waiting != 0)
+        {
+            _isTimerSet = _timer.Change(TimeSpan.FromMilliseconds(MaxPauseMs), Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private LaneQueue? Choose()
+    {
+        if (_immediate.Waiting != 0)
+        {
+            return _immediate;
+        }
+
+        bool isBackgroundOwed = _background.IsActive && !_diskTime.IsBackgroundAhead;
+        if (isBackgroundOwed && HasRoom(_background, _background.Load, _diskTime.Depth))
+        {
+            return _background;
+        }
+
+        bool areWritesOwed = !_reads.IsActive || (_writes.IsActive && !_diskTime.AreWritesAhead);
+        LaneQueue first = areWritesOwed ? _writes : _reads;
+        LaneQueue second = areWritesOwed ? _reads : _writes;
+        long depth = Seeks.IsSlow ? _diskTime.Depth : long.MaxValue / DeepFactor;
+        bool hasRoom = isBackgroundOwed
+            ? HasRoom(first, first.Load == 0 ? 0 : DataLoad, depth)
+            : HasRoom(first, first.Load, _nowMs - Volatile.Read(ref _loggedMs) < RecentMs ? depth : DeepFactor * depth);
+        return hasRoom ? first
+            : HasRoom(second, DataLoad, depth) ? second
+            : HasRoom(_background, DataLoad + _immediate.Load, ComputeSpareDepth()) ? _background
+            : null;
+    }
+
+    /// <summary>The load below which background work may exceed its share.</summary>
+    private long ComputeSpareDepth() =>
+        WasActive(_immediate, ClientPauseMs) || WasActive(_reads, ClientPauseMs) || WasActive(_writes, ClientPauseMs)
+            ? Math.Min(_diskTime.Depth / SpareDivisor, MaxSpareLoad)
+            : _diskTime.Depth;
+
+    private bool HasRoom(LaneQueue lane, long load, long depth) =>
+        lane.Waiting != 0 && (load < depth || (lane.Load == 0 && _nowMs - lane.LastEndMs >= MaxPauseMs));
+
+    private bool WasActive(LaneQueue lane, double withinMs) => lane.IsActive || _nowMs - lane.LastEndMs < withinMs;
+
+    private void Start(ScheduledCall call)
+    {
+        call.User.EndWait(call.Lane);
+        if (call.TryStart() && !call.User.IsHung)
+        {
+            call.StartMs = _nowMs;
+            call.StartMsPerSeek = _diskTime.MsPerSeek;
+            call.Place.Value = call;
+            _running.AddLast(call.Place);
+            QueueOf(call).NoteStart(call);
+        }
+    }
+
+    private void Release(ScheduledCall call)
+    {
+        _running.Remove(call.Place);
+        QueueOf(call).NoteEnd(call, _nowMs);
+    }
+
+    private LaneQueue QueueOf(ScheduledCall call) => call.Lane switch
+    {
+        DeviceLane.Reads => _reads,
+        DeviceLane.Writes => _writes,
+        DeviceLane.Background => _background,
+        _ => _immediate,
+    };
+}
