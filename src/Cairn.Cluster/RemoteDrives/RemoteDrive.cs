@@ -4,6 +4,7 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.RemoteDrives;
 
@@ -444,6 +445,11 @@ public sealed partial class RemoteDrive : IDrive
         {
             request.Dispose();
             return new DriveReply(_isDisposed ? DriveFault.Offline : DriveFault.Io);
+        }
+
+        if (session.Version >= ProtocolRange.WithRecovery)
+        {
+            request.BackgroundShare = (byte)BackgroundScope.CurrentShare;
         }
 
         // The state in a response may be older than a state report that arrived meanwhile, because the two used

@@ -28,8 +28,9 @@ internal sealed class DeviceScheduler
     // A group of syncs, or clients that delay no log, may exceed the depth by this factor.
     private const int DeepFactor = 4;
 
-    // Beside clients, the device has time to spare while it runs less than this part of its depth, and few calls.
-    private const int SpareDivisor = 8;
+    // Beside clients, a single disk has time to spare only while it runs nothing. A device with more depth than a disk
+    // can have serves several calls at once, so a few more delay nobody.
+    private const long MaxDiskDepth = 9 * ScheduledCall.SeekCost;
     private const long MaxSpareLoad = 4 * ScheduledCall.SeekCost;
 
     private static readonly ConcurrentDictionary<string, DeviceScheduler> Devices = new(StringComparer.Ordinal);
@@ -165,33 +166,38 @@ internal sealed class DeviceScheduler
             return _immediate;
         }
 
-        bool isBackgroundOwed = _background.IsActive && !_diskTime.IsBackgroundAhead;
-        if (isBackgroundOwed && HasRoom(_background, _background.Load, _diskTime.Depth))
-        {
-            return _background;
-        }
-
+        // All lanes fill the same depth. If the load rose and fell with their turns, they would pay different prices.
+        bool isSlow = Seeks.IsSlow;
+        bool hasRoom = DataLoad < ComputeDepth();
+        bool isBackgroundOwed = !_diskTime.IsBackgroundAhead
+            && _background.Load < Math.Max(_diskTime.Depth, _reads.Load + _writes.Load);
         bool areWritesOwed = !_reads.IsActive || (_writes.IsActive && !_diskTime.AreWritesAhead);
         LaneQueue first = areWritesOwed ? _writes : _reads;
         LaneQueue second = areWritesOwed ? _reads : _writes;
-        long depth = Seeks.IsSlow ? _diskTime.Depth : long.MaxValue / DeepFactor;
-        bool hasRoom = isBackgroundOwed
-            ? HasRoom(first, first.Load == 0 ? 0 : DataLoad, depth)
-            : HasRoom(first, first.Load, _nowMs - Volatile.Read(ref _loggedMs) < RecentMs ? depth : DeepFactor * depth);
-        return hasRoom ? first
-            : HasRoom(second, DataLoad, depth) ? second
-            : HasRoom(_background, DataLoad + _immediate.Load, ComputeSpareDepth()) ? _background
+        return IsReady(_background, isBackgroundOwed && (hasRoom || !isSlow)) ? _background
+            : IsReady(first, hasRoom || !isSlow || first.Load == 0) ? first
+            : IsReady(second, hasRoom || !isSlow) ? second
+            : IsReady(_background, DataLoad + _immediate.Load < ComputeSpareDepth()) ? _background
             : null;
+    }
+
+    // A deep queue lets the disk reorder more. But it delays the log, and background work that has few calls.
+    private double ComputeDepth()
+    {
+        double urgency = _nowMs - Volatile.Read(ref _loggedMs) < RecentMs ? 1
+            : _background.IsActive ? _diskTime.BackgroundShortfall
+            : 0;
+        return _diskTime.Depth * double.Lerp(DeepFactor, 1, urgency);
     }
 
     /// <summary>The load below which background work may exceed its share.</summary>
     private long ComputeSpareDepth() =>
         WasActive(_immediate, ClientPauseMs) || WasActive(_reads, ClientPauseMs) || WasActive(_writes, ClientPauseMs)
-            ? Math.Min(_diskTime.Depth / SpareDivisor, MaxSpareLoad)
+            ? Math.Clamp(_diskTime.Depth - MaxDiskDepth, 1, MaxSpareLoad)
             : _diskTime.Depth;
 
-    private bool HasRoom(LaneQueue lane, long load, long depth) =>
-        lane.Waiting != 0 && (load < depth || (lane.Load == 0 && _nowMs - lane.LastEndMs >= MaxPauseMs));
+    private bool IsReady(LaneQueue lane, bool hasTurn) =>
+        lane.Waiting != 0 && (hasTurn || (lane.Load == 0 && _nowMs - lane.LastEndMs >= MaxPauseMs));
 
     private bool WasActive(LaneQueue lane, double withinMs) => lane.IsActive || _nowMs - lane.LastEndMs < withinMs;
 

@@ -38,6 +38,9 @@ internal sealed class DiskTime
 
     public bool IsBackgroundAhead => _backgroundLeadMs > 0;
 
+    /// <summary>How far background work is behind its share, from 0 to 1.</summary>
+    public double BackgroundShortfall => Math.Max(0, -_backgroundLeadMs / MaxLeadMs);
+
     public bool AreWritesAhead => _writeLeadMs > 0;
 
     /// <summary>Divides the time since the last charge. Call it before any load changes.</summary>
