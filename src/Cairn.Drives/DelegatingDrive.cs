@@ -21,6 +21,10 @@ public abstract class DelegatingDrive(IDrive inner) : IDrive
 
     public virtual IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => Inner.FindPending(age);
 
+    public virtual RebuildCheckpoint? Rebuild => Inner.Rebuild;
+
+    public virtual void SaveRebuild(RebuildCheckpoint checkpoint) => Inner.SaveRebuild(checkpoint);
+
     public virtual IDrive At(long epoch) => Inner.At(epoch);
 
     public virtual ValueTask<DriveResult<AcceptReply>> AcceptAsync(

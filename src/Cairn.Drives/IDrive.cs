@@ -38,6 +38,14 @@ public interface IDrive : IAsyncDisposable
     /// </remarks>
     IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => [];
 
+    /// <summary>How far the rebuild has come. It is null unless the drive is recovering and belongs to this node.</summary>
+    RebuildCheckpoint? Rebuild => null;
+
+    /// <summary>Starts to store a changed copy of <see cref="Rebuild"/>. After a failure, an earlier one stays.</summary>
+    void SaveRebuild(RebuildCheckpoint checkpoint)
+    {
+    }
+
     /// <summary>Returns a view of this drive whose calls carry the given layout epoch.</summary>
     /// <remarks>
     /// Behind a fence (EpochFence), accepts, prepares, reads, listings and evictions from an obsolete epoch return

@@ -64,6 +64,10 @@ public sealed class DriveBay : IDrive
 
     public IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => Served?.FindPending(age) ?? [];
 
+    public RebuildCheckpoint? Rebuild => Served?.Rebuild;
+
+    public void SaveRebuild(RebuildCheckpoint checkpoint) => Served?.SaveRebuild(checkpoint);
+
     /// <summary>Why no drive is in service, as a sentence for the user; null while there is one.</summary>
     public string? Problem
     {

@@ -10,6 +10,7 @@ internal sealed class EndRecoveryOperation(DriveStanding standing) : FaultOperat
     {
         if (!standing.IsVoting)
         {
+            scope.Delete(IndexFamily.System, RecoveryKeys.Rebuild);
             scope.Put(
                 IndexFamily.System,
                 SystemRow.IdentityKey,

@@ -8,6 +8,8 @@ namespace Cairn.Drives.Commit;
 /// </summary>
 internal sealed class RecallOperation(RegisterKey key) : FaultOperation
 {
+    public override RegisterKey? Register => key;
+
     public override async ValueTask EvaluateAsync(BatchScope scope)
     {
         // The value was found in a snapshot of the index, and may have been committed since.

@@ -9,6 +9,10 @@ namespace Cairn.Drives.Index;
 /// </remarks>
 public interface IDriveIndex : IAsyncDisposable
 {
+    /// <summary>The keys of the heads that were pending at the opening, or null if the index does not track them.</summary>
+    /// <remarks>Heads from before the tracking began may be missing; see <see cref="RecoveryKeys.Recalled"/>.</remarks>
+    IReadOnlyList<byte[]>? PendingAtOpening => null;
+
     /// <summary>The value, or null. The array belongs to the caller.</summary>
     /// <exception cref="Os.DriveIoException">The device failed, or the stored value fails its checksum.</exception>
     ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key);

@@ -10,6 +10,7 @@ using Cairn.Drives.Retention;
 using Cairn.Drives.Scrub;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Local;
 
@@ -23,6 +24,9 @@ namespace Cairn.Drives.Local;
 /// </remarks>
 public sealed class LocalDrive : IDrive
 {
+    // The percentage of a busy disk for the work after a crash. No client waits for it, and it restores no redundancy.
+    private const int SweepShare = 10;
+
     private readonly LocalDriveParts _parts;
     private readonly DriveStanding _standing;
     private readonly ShardFiles _files;
@@ -75,6 +79,10 @@ public sealed class LocalDrive : IDrive
 
     public IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => _committer.Pending.Find(age);
 
+    public RebuildCheckpoint? Rebuild => _standing.Rebuild;
+
+    public void SaveRebuild(RebuildCheckpoint checkpoint) => _committer.Submit(new SaveRebuildOperation(checkpoint));
+
     /// <summary>True once all values that were pending when the drive was opened have been found.</summary>
     public bool IsPendingKnown => _isPendingKnown;
 
@@ -92,6 +100,11 @@ public sealed class LocalDrive : IDrive
             {
                 batch.Delete(IndexFamily.System, SystemRow.CleanKey);
                 batch.Delete(IndexFamily.System, SystemRow.PendingKey);
+            }
+
+            if (!standing.MayHavePending && parts.Index.PendingAtOpening is not null)
+            {
+                batch.Put(IndexFamily.System, RecoveryKeys.Recalled, SystemRow.EncodeMark(RecoveryKeys.Recalled));
             }
 
             if (parts.LostWrites)
@@ -538,7 +551,9 @@ public sealed class LocalDrive : IDrive
     {
         try
         {
-            bool isRecalled = !_standing.MayHavePending || await TryRecallPendingAsync();
+            using BackgroundScope scope = BackgroundScope.Begin(SweepShare);
+            bool isRecalled = !_standing.MayHavePending
+                || await PendingRecall.TryRunAsync(_parts.Index, SubmitAsync, _closing.Token);
             _isPendingKnown = isRecalled;
             if (_standing.WasUnclean)
             {
@@ -565,24 +580,6 @@ public sealed class LocalDrive : IDrive
         {
             _sweepEnded.SetResult();
         }
-    }
-
-    /// <returns>False if some pending values were not registered. They wait for a reader, or until the drive is
-    /// reopened.</returns>
-    private async ValueTask<bool> TryRecallPendingAsync()
-    {
-        bool isRecalled = true;
-        PendingScan scan = new(_parts.Index);
-        while (!scan.IsEnd)
-        {
-            _closing.Token.ThrowIfCancellationRequested();
-            foreach (RegisterKey key in await scan.NextAsync())
-            {
-                isRecalled &= await SubmitAsync(new RecallOperation(key)) == DriveFault.None;
-            }
-        }
-
-        return isRecalled;
     }
 
     private async ValueTask TryMarkCleanAsync()

@@ -4,6 +4,7 @@ using Cairn.Drives.Format;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Local;
 using Cairn.Drives.Os;
+using Cairn.Drives.Records;
 using Cairn.Drives.Os.Scheduling;
 using Cairn.Primitives.Ids;
 
@@ -284,6 +285,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         Path = IndexFolder,
         WalDirectory = wal,
         Mode = mode,
+        IsPendingHead = RegisterHead.IsPending,
     };
 
     // RocksDB cannot distinguish a lost database from one that was never created.

@@ -7,7 +7,7 @@ namespace Cairn.Drives.Reading;
 
 /// <summary>Finds the registers that an earlier run left with a pending value.</summary>
 /// <remarks>
-/// It runs once after the drive is opened, if there may be any. It reads page by page, alongside other work.
+/// It reads all heads page by page, alongside other work. Only an index that has not tracked them needs that.
 /// </remarks>
 internal sealed class PendingScan(IDriveIndex index)
 {

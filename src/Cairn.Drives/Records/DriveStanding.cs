@@ -18,6 +18,7 @@ internal sealed class DriveStanding
     private readonly Dictionary<BucketId, BucketGate> _gates = [];
     private volatile Bound _floor = new(Ballot.Zero);
     private volatile Bound _forgotten = new(Ballot.Zero);
+    private volatile RebuildCheckpoint? _rebuild;
     private bool _isFloorChanged;
     private bool _isForgottenChanged;
     private bool _isHighestChanged;
@@ -57,7 +58,18 @@ internal sealed class DriveStanding
     public bool IsVoting
     {
         get => !_isRecovering;
-        set => _isRecovering = !value;
+        set
+        {
+            _rebuild = value ? null : new RebuildCheckpoint(Highest);
+            _isRecovering = !value;
+        }
+    }
+
+    /// <summary>Null while the drive votes. Setting <see cref="IsVoting"/> resets it, so delete its row then.</summary>
+    public RebuildCheckpoint? Rebuild
+    {
+        get => _rebuild;
+        set => _rebuild = value;
     }
 
     /// <summary>True if a shard without an entry must be kept, because the drive may have lost the entry.</summary>
@@ -118,6 +130,11 @@ internal sealed class DriveStanding
             _isRecovering = isRecovering,
             IsRetaining = await index.GetAsync(IndexFamily.System, SystemRow.RetainingKey) is not null,
         };
+        if (isRecovering)
+        {
+            standing.Rebuild = new RebuildCheckpoint(standing.Highest);
+        }
+
         await index.ScanAsync(() => standing.LoadGates(index));
         return standing;
     }
@@ -166,14 +183,15 @@ internal sealed class DriveStanding
     /// <summary>Marks the drive as recovering. Call this before its first response, so that it never votes.</summary>
     public void BeginRecovery(IndexBatch batch)
     {
-        _isRecovering = true;
+        IsVoting = false;
         _isRetaining = true;
+        batch.Delete(IndexFamily.System, RecoveryKeys.Rebuild);
         batch.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
         batch.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(Id, isRecovering: true));
     }
 
     /// <summary>Call this once the end of recovery is durable.</summary>
-    public void EndRecovery() => _isRecovering = false;
+    public void EndRecovery() => IsVoting = true;
 
     public void Poison() => _isPoisoned = true;
 

@@ -125,6 +125,22 @@ internal sealed record RegisterHead
         };
     }
 
+    /// <summary>Whether a row has a pending value. It allocates nothing, never throws, and does not verify the row.</summary>
+    public static bool IsPending(ReadOnlyMemory<byte> row)
+    {
+        ByteReader reader = new(row.Span, createException: null);
+        reader.Byte();
+        reader.Raw((reader.Byte() & NullBirthFlag) != 0 ? 2 * Ballot.Size : Ballot.Size);
+        reader.Number();
+        bool areCommitted = true;
+        for (int left = reader.Count(); left > 0 && areCommitted; left--)
+        {
+            areCommitted = StoredEntry.Skip(ref reader);
+        }
+
+        return !areCommitted && !reader.HasFailed;
+    }
+
     public byte[] Encode(ReadOnlySpan<byte> key)
     {
         bool hasNullBirth = NullBirth != Ballot.Zero;

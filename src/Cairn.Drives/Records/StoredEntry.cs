@@ -60,6 +60,15 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
         };
     }
 
+    /// <summary>Skips an encoded entry, and returns whether it is committed.</summary>
+    public static bool Skip(ref ByteReader reader)
+    {
+        byte flags = reader.Byte();
+        reader.Raw((flags & AloneFlag) != 0 ? 2 * Ballot.Size : Ballot.Size);
+        reader.Bytes();
+        return (flags & CommittedFlag) != 0;
+    }
+
     public void Write(ref ByteWriter writer)
     {
         writer.Byte((byte)(

@@ -41,7 +41,7 @@ internal sealed class DriveHealing
         _pace = pace;
         _job = engine.Jobs.Add("heal", target.Id.ToString());
         _run = new WantedJob(engine.Background, _job, HealAsync);
-        _rebuild = new DriveRebuild(engine, pace, _job);
+        _rebuild = new DriveRebuild(engine, _job);
         _catchUp = new JournalCatchUp(engine, new RegisterHealer(engine), _job);
         Progress = new HealProgress(engine.Environment.Time);
         _job.Measure = () => Progress.Activity == HealActivity.Idle

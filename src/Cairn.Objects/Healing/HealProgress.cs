@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Healing;
 
@@ -12,6 +13,7 @@ internal sealed class HealProgress(TimeProvider time)
     private const double MaxProgress = 0.99;
 
     private readonly ConcurrentDictionary<RegisterKey, bool> _failures = [];
+    private readonly RemainingTime _remaining = new(time);
     private long _objects;
     private long _bytes;
     private long _bytesOfAllRuns;
@@ -52,7 +54,7 @@ internal sealed class HealProgress(TimeProvider time)
 
     public TimeSpan Elapsed => Activity == HealActivity.Idle ? _lastRun : time.GetElapsedTime(_started);
 
-    /// <summary>Share of the registers seen so far; the number to come is known only once the first source was read.</summary>
+    /// <summary>The share of the work that is done. It is 0 until the work has been counted.</summary>
     public double Progress
     {
         get
@@ -80,7 +82,7 @@ internal sealed class HealProgress(TimeProvider time)
 
             // Nobody knows how many attempts a failure will take.
             bool isOnTrack = Activity != HealActivity.Waiting && Failed == 0;
-            return isOnTrack && Progress is > 0 and var progress ? Elapsed * ((1 - progress) / progress) : null;
+            return isOnTrack ? _remaining.Estimate(Interlocked.Read(ref _expected)) : null;
         }
     }
 
@@ -88,8 +90,7 @@ internal sealed class HealProgress(TimeProvider time)
     {
         Interlocked.Exchange(ref _objects, 0);
         Interlocked.Exchange(ref _bytes, 0);
-        Interlocked.Exchange(ref _seen, 0);
-        Interlocked.Exchange(ref _expected, 0);
+        Resume(done: 0, total: 0);
         _unhealed = null;
         _waitsFor = null;
         _failures.Clear();
@@ -103,13 +104,20 @@ internal sealed class HealProgress(TimeProvider time)
         _activity = (int)HealActivity.Rebuilding;
         _failures.Clear();
         _waitsFor = null;
-        Interlocked.Exchange(ref _seen, 0);
         _unhealed = null;
     }
 
-    public void Expect(long registers) => Interlocked.Exchange(ref _expected, registers);
+    public void Expect(long work) => Interlocked.Exchange(ref _expected, work);
 
-    public void See() => Interlocked.Increment(ref _seen);
+    /// <summary>Sets the work that earlier passes have done, and the work of the whole run, in any one unit.</summary>
+    public void Resume(long done, long total)
+    {
+        Interlocked.Exchange(ref _seen, done);
+        Expect(total);
+        _remaining.Begin(done);
+    }
+
+    public void See(long work = 1) => _remaining.Note(Interlocked.Add(ref _seen, work));
 
     public void Count(RegisterKey key, HealOutcome outcome)
     {

@@ -29,9 +29,6 @@ internal sealed class RegisterWalk(StoreEngine engine)
     /// <summary>Every entry keeps its value. The entries of a key with many versions are then spread over several pages.</summary>
     public bool AreValuesKept { get; init; }
 
-    /// <summary>Called with a drive whose page is corrupt or does not vote, so that it may lack rows.</summary>
-    public Action<DriveHandle>? Damaged { get; init; }
-
     /// <summary>Pages of rows with all their entries, tombstones included. An entry may lack its value, unless values are kept.</summary>
     /// <param name="source">The drive.</param>
     /// <param name="wanted">Partitions of interest: the drive leaves out most rows of others, but not all.</param>
@@ -125,11 +122,6 @@ internal sealed class RegisterWalk(StoreEngine engine)
     private async ValueTask<ListReply> ListAsync(DriveHandle source, ListRequest request)
     {
         DriveResult<ListReply> reply = await source.ListAsync(request, engine.EveryEpoch);
-        if (reply is { Fault: DriveFault.Corrupt } or { IsOk: true, Value.IsVoting: false })
-        {
-            Damaged?.Invoke(source);
-        }
-
         return reply.IsOk
             ? reply.Value
             : throw new HealInterruptedException($"drive {source.Id} cannot be listed: {reply.Fault}");

@@ -72,21 +72,4 @@ public sealed class ChangeNotesTests
         await index.WriteAsync(batch);
         notes.NoteWritten(written);
     }
-
-    private sealed class CountingIndex(IDriveIndex inner) : IDriveIndex
-    {
-        public int Scans { get; private set; }
-
-        public ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key) => inner.GetAsync(family, key);
-
-        public ValueTask WriteAsync(IndexBatch batch) => inner.WriteAsync(batch);
-
-        public IIndexCursor OpenCursor(IndexFamily family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
-        {
-            Scans++;
-            return inner.OpenCursor(family, lower, upper);
-        }
-
-        public ValueTask DisposeAsync() => inner.DisposeAsync();
-    }
 }

@@ -69,13 +69,15 @@ internal sealed class CopiedDrive : DriveFixture
     }
 
     /// <summary>Leaves the index of the stopped drive as a release without checkpoints does.</summary>
-    public void RemoveCheckpoint()
+    public void RemoveCheckpoint() => WriteToTables([new(IndexFamily.System, LogCheckpoint.Key, default, true)]);
+
+    /// <summary>Changes the index of the stopped drive without its log.</summary>
+    public void WriteToTables(IReadOnlyList<IndexChange> changes)
     {
         using RocksDbEnvironment environment = new(Sizes);
         RocksDbSettings settings = new() { Environment = environment, Path = Path.Combine(Folder, "index") };
         RocksDbHandle handle = RocksDbHandle.Open(settings, unused => unused.Close());
-        IndexChange removal = new(IndexFamily.System, LogCheckpoint.Key, default, true);
-        handle.Write(new WriteBatchEncoder(handle.FamilyIds()).Encode([removal]).Span);
+        handle.Write(new WriteBatchEncoder(handle.FamilyIds()).Encode(changes).Span);
         handle.Flush();
         handle.BeginClose();
     }

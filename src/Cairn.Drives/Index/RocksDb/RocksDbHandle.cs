@@ -276,6 +276,15 @@ internal sealed unsafe class RocksDbHandle
         }
     }
 
+    /// <summary>Returns RocksDB's sequence number, which each changed row raises by one.</summary>
+    public ulong GetSequence()
+    {
+        Enter();
+        ulong sequence = RocksDbNative.GetLatestSequence(Database);
+        Exit();
+        return sequence;
+    }
+
     /// <summary>Reads one of RocksDB's properties. The result is empty if RocksDB cannot compute it.</summary>
     /// <exception cref="DriveIoException">Offline.</exception>
     public string ReadProperty(IndexFamily family, string name)

@@ -175,6 +175,9 @@ internal static unsafe partial class RocksDbNative
     [LibraryImport(Library, EntryPoint = "rocksdb_flush_cf")]
     public static partial void Flush(nint db, nint options, nint family, byte** error);
 
+    [LibraryImport(Library, EntryPoint = "rocksdb_get_latest_sequence_number")]
+    public static partial ulong GetLatestSequence(nint db);
+
     [LibraryImport(Library, EntryPoint = "rocksdb_property_value_cf", StringMarshalling = StringMarshalling.Utf8)]
     public static partial byte* GetProperty(nint db, nint family, string name);
 

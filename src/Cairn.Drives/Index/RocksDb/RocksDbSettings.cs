@@ -17,4 +17,7 @@ public sealed record RocksDbSettings
     public string? LogDirectory { get; init; }
 
     public RocksDbMode Mode { get; init; }
+
+    /// <summary>Returns whether a row of Heads has a pending value. Without it, the index does not track such rows.</summary>
+    public Func<ReadOnlyMemory<byte>, bool>? IsPendingHead { get; init; }
 }

@@ -145,10 +145,10 @@ internal sealed class QuorumFixture : IAsyncDisposable
     }
 
     /// <summary>Closes a drive and opens it again.</summary>
-    public async Task ReopenAsync(int index)
+    public async Task ReopenAsync(int index, bool lostWrites = false)
     {
         await Drives[index].Inner.DisposeAsync();
-        Drives[index].Inner = await OpenAsync(index, Drives[index].Id);
+        Drives[index].Inner = await OpenAsync(index, Drives[index].Id, lostWrites);
     }
 
     /// <summary>The drives of a key's partition, by position.</summary>
@@ -214,7 +214,7 @@ internal sealed class QuorumFixture : IAsyncDisposable
         return await OpenAsync(index, id);
     }
 
-    private async Task<LocalDrive> OpenAsync(int index, DriveId id)
+    private async Task<LocalDrive> OpenAsync(int index, DriveId id, bool lostWrites = false)
     {
         SimMount mount = _disks[index].Mount();
         return await LocalDrive.OpenAsync(new LocalDriveParts
@@ -224,6 +224,7 @@ internal sealed class QuorumFixture : IAsyncDisposable
             Index = await SimIndex.OpenAsync(mount, World.Root),
             Time = World.Root.Time,
             Scheduler = World.Root.Work,
+            LostWrites = lostWrites,
             Options = new LocalDriveOptions { ReserveBytes = 0, ReservePercent = 0 },
         });
     }
