@@ -13,6 +13,9 @@ internal sealed class CommitOperation(CommitRequest request) : FaultOperation
 {
     public override RegisterKey? Register => request.Key;
 
+    // If drives have missed the value, healing waits for the journal, and readers may be unable to see its quorum.
+    public override Urgency Urgency => request.Missed.Count == 0 ? Urgency.Later : Urgency.Now;
+
     public override async ValueTask EvaluateAsync(BatchScope scope)
     {
         await JournalAsync(scope);

@@ -17,7 +17,7 @@ namespace Cairn.Drives.Commit;
 /// Purpose: all changes have a single order, so check-and-set needs no lock, and one fsync serves many callers.
 /// Steps: (1) take queued operations, up to a limit; (2) evaluate each operation against the index and the earlier
 /// changes in the batch; (3) write the batch durably; (4) release shard files that have no referrer; (5) respond to the
-/// callers.
+/// callers. On a slow device, a batch without urgent operations repeats (1) and (2) for a while, to share its sync.
 /// Concurrency: any thread may submit. One loop runs steps (1) to (4), and step (5) overlaps with the next batch.
 /// Failure: an operation that reads a bad row fails alone. A failed write poisons the drive, because the content of the
 /// index is then unknown. Every operation in the batch or queued behind it fails. A write that fails for lack of space
@@ -26,6 +26,12 @@ namespace Cairn.Drives.Commit;
 internal sealed class Committer : IAsyncDisposable
 {
     private const int MostTaken = 64;
+
+    // Half a revolution of a hard disk. A faster device has syncs to spare, and timers are too coarse for it.
+    private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(4);
+
+    // In this time, a client can write the shard files of its next object to a hard disk.
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly Channel<DriveOperation> _queue;
     private readonly Channel<List<DriveOperation>> _answers = Channel.CreateUnbounded<List<DriveOperation>>(
@@ -42,13 +48,16 @@ internal sealed class Committer : IAsyncDisposable
     private readonly List<DriveOperation> _taken = [];
     private List<DriveOperation> _gathered = [];
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TimeProvider _time;
     private long _queuedBytes;
+    private bool _isSlow;
 
     public Committer(
         LocalDriveParts parts, HeadCache heads, DriveStanding standing, ShardFiles files, SpaceGuard space, NoteBundles bundles)
     {
         _index = parts.Index;
         _scheduler = parts.Scheduler;
+        _time = parts.Time;
         _options = parts.Options;
         _standing = standing;
         _files = files;
@@ -76,6 +85,12 @@ internal sealed class Committer : IAsyncDisposable
     /// </summary>
     public long BatchCount { get; private set; }
 
+    /// <summary>Identifies the batch that is being gathered.</summary>
+    public long BatchNumber { get; private set; }
+
+    /// <summary>Adds rows to a batch that will raise <see cref="BatchCount"/>, if the device is slow.</summary>
+    public Action<BatchScope>? BeforeSlowWrite { get; set; }
+
     public void Start()
     {
         _scheduler.Start(RunAsync);
@@ -91,6 +106,7 @@ internal sealed class Committer : IAsyncDisposable
             return;
         }
 
+        operation.IsOfBackgroundWork = BackgroundScope.IsActive;
         int size = operation.SizeBytes;
         if (Interlocked.Add(ref _queuedBytes, size) > _options.MaxQueuedBytes || !_queue.Writer.TryWrite(operation))
         {
@@ -118,7 +134,14 @@ internal sealed class Committer : IAsyncDisposable
         {
             while (await _queue.Reader.WaitToReadAsync())
             {
+                _scope.Clear();
+                BatchNumber++;
                 await GatherAsync();
+                if (_isSlow)
+                {
+                    await GatherMoreAsync();
+                }
+
                 await CommitAsync();
             }
         }
@@ -131,7 +154,6 @@ internal sealed class Committer : IAsyncDisposable
     // (1) and (2)
     private async ValueTask GatherAsync()
     {
-        _scope.Clear();
         while (TryTake())
         {
             await _scope.PreloadAsync(_taken);
@@ -143,6 +165,48 @@ internal sealed class Committer : IAsyncDisposable
                 }
             }
         }
+    }
+
+    // Waits for further operations until one of the gathered ones is due, or the batch is worth a sync of its own.
+    private async ValueTask GatherMoreAsync()
+    {
+        long started = _time.GetTimestamp();
+        TimeSpan due = MaxDelay;
+        int seen = 0;
+        while (!_scope.IsEmpty
+            && _gathered.Count < Math.Min(MostTaken, _options.MaxBatchOperations)
+            && _scope.SizeBytes < _options.MaxBatchBytes)
+        {
+            TimeSpan waited = _time.GetElapsedTime(started);
+            for (; seen < _gathered.Count; seen++)
+            {
+                TimeSpan own = waited + DelayOf(_gathered[seen]);
+                due = own < due ? own : due;
+            }
+
+            if (due <= waited || !await WaitForOperationAsync(due - waited))
+            {
+                return;
+            }
+
+            await GatherAsync();
+        }
+    }
+
+    private static TimeSpan DelayOf(DriveOperation operation) => operation switch
+    {
+        { Urgency: Urgency.Later, IsOfBackgroundWork: false } => MaxDelay,
+        { Urgency: Urgency.Soon } => SlowSync,
+        _ => TimeSpan.Zero,
+    };
+
+    /// <returns>False if the drive is closing.</returns>
+    private async ValueTask<bool> WaitForOperationAsync(TimeSpan timeout)
+    {
+        // If the queue is full or closed, the wait ends without the timer's operation.
+        using ITimer timer = _time.CreateTimer(
+            _ => _queue.Writer.TryWrite(new WakeOperation()), null, timeout, Timeout.InfiniteTimeSpan);
+        return await _queue.Reader.WaitToReadAsync();
     }
 
     // Takes several operations at a time, so that their rows can be read together.
@@ -199,11 +263,19 @@ internal sealed class Committer : IAsyncDisposable
         {
             if (!_scope.IsEmpty)
             {
+                bool isCounted = _gathered.Exists(static operation => operation.IsCounted);
+                if (isCounted && _isSlow)
+                {
+                    BeforeSlowWrite?.Invoke(_scope);
+                }
+
                 _batch.Clear();
                 _scope.BeginWrite(_batch);
+                long started = _time.GetTimestamp();
                 await _index.WriteAsync(_batch);
+                _isSlow = _time.GetElapsedTime(started) >= SlowSync;
                 _scope.EndWrite();
-                BatchCount += _gathered.Exists(static operation => operation.IsCounted) ? 1 : 0;
+                BatchCount += isCounted ? 1 : 0;
             }
         }
         catch (DriveIoException e)

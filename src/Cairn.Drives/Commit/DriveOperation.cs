@@ -17,6 +17,13 @@ internal abstract class DriveOperation
     /// <summary>False for bookkeeping that must not make an idle drive look busy.</summary>
     public virtual bool IsCounted => true;
 
+    /// <summary>How long the operation may wait for others to share its sync.</summary>
+    public virtual Urgency Urgency =>
+        Register is { Space: RegisterSpace.Documents or RegisterSpace.Changes } ? Urgency.Soon : Urgency.Now;
+
+    /// <summary>True if background work awaits the response. A delay would then leave an idle device unused.</summary>
+    public bool IsOfBackgroundWork { get; set; }
+
     /// <summary>
     /// The register that the operation will read, if known in advance. It is preloaded with those of other operations.
     /// </summary>

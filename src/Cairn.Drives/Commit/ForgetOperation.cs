@@ -7,6 +7,8 @@ namespace Cairn.Drives.Commit;
 /// <summary>Purges a committed tombstone that every drive of the register holds.</summary>
 internal sealed class ForgetOperation(RegisterKey key, VersionId slot, Ballot ballot) : FaultOperation
 {
+    public override Urgency Urgency => Urgency.Later;
+
     public override async ValueTask EvaluateAsync(BatchScope scope)
     {
         RegisterEdit register = await RegisterEdit.OpenAsync(scope, key);

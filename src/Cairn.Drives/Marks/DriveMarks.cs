@@ -30,6 +30,7 @@ public sealed class DriveMarks
     private DriveMark[] _runs;
     private volatile bool _isAccepted;
     private long _coveredBatches = -1;
+    private long _raisedInBatch = -1;
     private long _announced;
     private volatile bool _isTrusted;
 
@@ -44,6 +45,7 @@ public sealed class DriveMarks
         _suspicion = stored.Suspicion;
         _isAccepted = stored.IsAccepted;
         _runs = stored.ListRuns(last);
+        committer.BeforeSlowWrite = CoverBatch;
         if (last.Count == 0)
         {
             _checked.SetResult();
@@ -242,7 +244,7 @@ public sealed class DriveMarks
     }
 
     /// <summary>Returns a durable mark of a trusted drive that covers all its writes. Writes nothing if the last mark does so.</summary>
-    public ValueTask<DriveResult<DriveMark>> AdvanceAsync() => ChangeAsync(scope =>
+    public ValueTask<DriveResult<DriveMark>> AdvanceAsync() => ChangeLaterAsync(scope =>
     {
         if (_coveredBatches != _committer.BatchCount)
         {
@@ -252,13 +254,12 @@ public sealed class DriveMarks
             }
 
             _coveredBatches = _committer.BatchCount;
-            _own = _own with { Count = _own.Count + 1 };
-            Put(scope, _own);
+            Raise(scope);
         }
     });
 
     /// <summary>Remembers the marks of other drives durably. A mark that contradicts a remembered one does not replace it.</summary>
-    public ValueTask<DriveResult<DriveMark>> RememberAsync(IReadOnlyList<DriveMark> marks) => ChangeAsync(scope =>
+    public ValueTask<DriveResult<DriveMark>> RememberAsync(IReadOnlyList<DriveMark> marks) => ChangeLaterAsync(scope =>
     {
         foreach (DriveMark mark in marks)
         {
@@ -280,6 +281,31 @@ public sealed class DriveMarks
         await using (closing.Register(() => _checked.TrySetCanceled(closing)))
         {
             await _checked.Task;
+        }
+    }
+
+    // A mark that is stored with the writes that it covers saves the next round a sync. The first mark of an opening
+    // is left to a round, which also records the earlier openings.
+    private void CoverBatch(BatchScope scope)
+    {
+        lock (_gate)
+        {
+            if (_isTrusted && _own.Count > _own.Opened)
+            {
+                _coveredBatches = _committer.BatchCount + 1;
+                Raise(scope);
+            }
+        }
+    }
+
+    // The count rises once in a batch, because a log that skips a count seems to belong to a later copy of the index.
+    private void Raise(BatchScope scope)
+    {
+        if (_raisedInBatch != _committer.BatchNumber || _own.Count == _own.Opened)
+        {
+            _raisedInBatch = _committer.BatchNumber;
+            _own = _own with { Count = _own.Count + 1 };
+            Put(scope, _own);
         }
     }
 
@@ -327,12 +353,17 @@ public sealed class DriveMarks
     private ValueTask<DriveResult<DriveMark>> ChangeAsync(Action<BatchScope> change) =>
         CreateOperation(change).SubmitTo(_committer, CancellationToken.None);
 
-    private MarkOperation CreateOperation(Action<BatchScope> change) => new(scope =>
-    {
-        lock (_gate)
+    private ValueTask<DriveResult<DriveMark>> ChangeLaterAsync(Action<BatchScope> change) =>
+        CreateOperation(change, Urgency.Later).SubmitTo(_committer, CancellationToken.None);
+
+    private MarkOperation CreateOperation(Action<BatchScope> change, Urgency urgency = Urgency.Now) => new(
+        scope =>
         {
-            change(scope);
-            return _own;
-        }
-    });
+            lock (_gate)
+            {
+                change(scope);
+                return _own;
+            }
+        },
+        urgency);
 }

@@ -10,6 +10,8 @@ namespace Cairn.Objects.Usage;
 /// somebody else has written it since (1); (5) write the summary, unless it is of a later table.
 /// Concurrency: another node may be counting a range while a key of it changes. So (4) happens even where all marks were set already:
 /// it makes that node's write fail.
+/// Syncs: (5) is tried together with (4) if only the log's changes make the table outdated. Should (4) then fail, those
+/// changes stay unconfirmed and are counted again. This early summary yields to that of the node whose table is stored.
 /// </remarks>
 internal sealed class BucketRecount(StoreEngine engine, DocumentCatalog documents, int smallestRange)
 {
@@ -24,6 +26,8 @@ internal sealed class BucketRecount(StoreEngine engine, DocumentCatalog document
 
     /// <summary>Whether clients are writing heavily. This does not slow down the first count of a bucket.</summary>
     public bool IsStoreBusy { get; init; }
+
+    private int Today => DayBytes.DayOf(engine.Environment.Time.GetUtcNow());
 
     /// <returns>What was written; null: another node came in between, and the changes are not recorded.</returns>
     /// <exception cref="IOException">Too few drives answer.</exception>
@@ -41,26 +45,41 @@ internal sealed class BucketRecount(StoreEngine engine, DocumentCatalog document
         long size = Math.Max(smallestRange, before.Totals.Entries / MostRanges);
         byte[] cursor = await CountAsync(new RangeCounter(engine, bucket, []), ranges, before.Cursor, size, stopping); // (3)
         RangeTable table = new RangeTable(before.Generation + 1, epoch, cursor, ranges).Compact(size);
-        ObjectResult<bool> written = await documents.UpdateQuietlyAsync( // (4)
-            RangeTable.NameOf(bucket), present => present?.Version == seen?.Version ? UsageCodec.Encode(table) : null, stopping);
-        if (!written.Demand())
+        Task<ObjectResult<bool>> writing = documents.UpdateQuietlyAsync( // (4)
+            RangeTable.NameOf(bucket),
+            present => present?.Version == seen?.Version ? UsageCodec.Encode(table) : null,
+            stopping).AsTask();
+        bool isEarly = touched.Count > 0 && before.Epoch == epoch && !before.Ranges.Any(range => range.IsStale);
+        Task<UsageSummary?> early = isEarly
+            ? WriteSummaryAsync(bucket, table, before.Generation, stopping)
+            : Task.FromResult<UsageSummary?>(null);
+        await Task.WhenAll(writing, early);
+        if (!(await writing).Demand())
         {
             return null;
         }
 
-        int today = DayBytes.DayOf(engine.Environment.Time.GetUtcNow());
+        return await early
+            ?? await WriteSummaryAsync(bucket, table, table.Generation, stopping)
+            ?? UsageSummary.Of(table, former: null, Today);
+    }
+
+    // (5) Returns null if the stored summary is of a generation above the given one.
+    private async Task<UsageSummary?> WriteSummaryAsync(
+        BucketId bucket, RangeTable table, long maxReplacedGeneration, CancellationToken stopping)
+    {
+        int today = Today;
         UsageSummary? summary = null;
-        written = await documents.UpdateQuietlyAsync( // (5)
+        ObjectResult<bool> written = await documents.UpdateQuietlyAsync(
             UsageSummary.NameOf(bucket),
             present =>
             {
                 UsageSummary? former = present?.Decode(UsageCodec.DecodeSummary);
                 summary = UsageSummary.Of(table, former, today);
-                return former?.Generation > table.Generation ? null : UsageCodec.Encode(summary);
+                return former?.Generation > maxReplacedGeneration ? null : UsageCodec.Encode(summary);
             },
             stopping);
-        written.Demand();
-        return summary;
+        return written.Demand() ? summary : null;
     }
 
     private async ValueTask<byte[]> CountAsync(

@@ -33,6 +33,12 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
     /// <summary>The factor while a bucket has no totals yet, because a user may be waiting for them.</summary>
     private const int FirstRest = 3;
 
+    /// <summary>
+    /// Confirming and removing segments costs more syncs than counting a change, so it waits for this many changes.
+    /// A node that takes over counts the unconfirmed ones again.
+    /// </summary>
+    private const int MaxUnconfirmed = 64;
+
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
 
     /// <summary>Even after a slow step, quotas must not work with outdated totals for long.</summary>
@@ -44,10 +50,14 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
     private readonly TimeProvider _time = engine.Environment.Time;
     private List<BucketId> _stale = [];
     private long _confirmed = -1;
+    private long _counted;
+    private int _unconfirmedChanges;
     private long _surveyed;
 
     public async ValueTask<TimeSpan?> TakeStepAsync(ChangeFollower follower, CancellationToken stopping)
     {
+        bool isFirstStep = _confirmed < 0;
+
         // A position that this worker did not confirm is another node's, which may have left stale ranges.
         if (follower.Position != _confirmed || _time.GetElapsedTime(_surveyed) > SurveyPeriod)
         {
@@ -56,10 +66,12 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
         }
 
         long started = _time.GetTimestamp();
-        ChangeCursor cursor = new(log, follower.Name, follower.Position);
+        long start = Math.Max(_counted, follower.Position);
+        ChangeCursor cursor = new(log, follower.Name, start);
         ILookup<BucketId, byte[]> changed = await ReadLogAsync(cursor, stopping);
         BucketId[] buckets = [.. changed.Select(keys => keys.Key).Union(_stale.Take(MostResumed))];
-        bool isBusy = changed.Sum(keys => keys.Count()) >= BusyChanges;
+        int changes = changed.Sum(keys => keys.Count());
+        bool isBusy = changes >= BusyChanges;
         BucketRecount recount = new(engine, documents, catalog.SmallestRange) { IsStoreBusy = isBusy };
         bool isFirstCount = false;
         foreach (BucketId bucket in buckets)
@@ -76,13 +88,19 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
 
         int rest = isBusy ? BusyRest : Rest;
         long pause = _time.GetElapsedTime(started).Ticks * (isFirstCount ? FirstRest : rest);
-        if (cursor.Position > follower.Position && await cursor.ConfirmAsync(stopping) == ObjectError.None)
+        _counted = cursor.Position;
+        _unconfirmedChanges += changes;
+
+        // The first step confirms at once, or each restart would count the same changes again.
+        bool isDue = isFirstStep || _unconfirmedChanges >= MaxUnconfirmed;
+        if (isDue && cursor.Position > follower.Position && await cursor.ConfirmAsync(stopping) == ObjectError.None)
         {
             _confirmed = cursor.Position;
+            _unconfirmedChanges = 0;
         }
 
         return buckets.Length == 0 ? null
-            : cursor.Position - follower.Position >= MostSegments ? ShortestPause
+            : cursor.Position - start >= MostSegments ? ShortestPause
             : TimeSpan.FromTicks(Math.Clamp(pause, isFirstCount ? 0 : ShortestPause.Ticks, LongestPause.Ticks));
     }
 

@@ -48,14 +48,15 @@ internal static class DriveSurgery
         return snapshot;
     }
 
-    /// <summary>Flips one bit in the middle of a file.</summary>
+    /// <summary>Flips one bit in the middle of a file, not counting the zeros at the end of a log.</summary>
     /// <returns>False if the file is empty, or if a running node has removed it since it was listed.</returns>
     public static bool TryFlipBit(string path)
     {
         try
         {
             using FileStream file = File.Open(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-            long middle = file.Length / 2;
+            bool isLog = Path.GetFileName(path).StartsWith("log-", StringComparison.Ordinal);
+            long middle = (isLog ? File.ReadAllBytes(path).AsSpan().TrimEnd((byte)0).Length : file.Length) / 2;
             file.Position = middle;
             int value = file.ReadByte();
             if (value < 0)

@@ -171,7 +171,11 @@ public sealed class IndexLogTests : IDisposable
     private void Append(int first, int count, long fileBytes, byte[] value)
     {
         NumberedFiles files = new(_folder, IndexLog.FilePrefix);
-        using IndexLog log = new(files, new LogReader(files).Run(files.List(), (_, _) => { }), fileBytes);
+        using IndexLog log = new(files, new LogReader(files).Run(files.List(), (_, _) => { }), fileBytes)
+        {
+            // ZeroedLogTests covers the logs that have zeros after their end.
+            Device = new WatchedLogDevice { FreeBytes = 0 },
+        };
         Append(log, first, count, value);
     }
 

@@ -33,6 +33,24 @@ public sealed class RocksDbIndexTests
     }
 
     [Fact]
+    public async Task Listing_writes_no_pack_and_a_crash_after_it_loses_no_shard()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        byte[] shard = DriveFixture.Bytes(2048);
+        IndexBatch batch = new();
+        batch.Put(IndexFamily.Heads, IndexFixture.Key("a"), IndexFixture.Key("value of a"));
+        batch.Put(IndexFamily.Shards, IndexFixture.Key("a"), shard);
+        await fixture.Index.WriteAsync(batch);
+        Assert.NotEmpty(fixture.Walk(IndexFamily.Heads, "a", "b"));
+        Assert.Empty(Directory.GetFiles(fixture.Folder, "pack-*"));
+        Assert.Equal(shard, await fixture.Index.GetAsync(IndexFamily.Shards, IndexFixture.Key("a")));
+
+        await fixture.CrashAsync(_ => { });
+        Assert.False(fixture.WasLossy);
+        Assert.Equal(shard, await fixture.Index.GetAsync(IndexFamily.Shards, IndexFixture.Key("a")));
+    }
+
+    [Fact]
     public async Task Missing_log_is_a_loss()
     {
         await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
@@ -66,8 +84,8 @@ public sealed class RocksDbIndexTests
         await fixture.PutAsync(IndexFamily.Heads, "b");
         await fixture.CrashAsync(folder =>
         {
-            using FileStream file = new(LogOf(folder), FileMode.Open);
-            file.SetLength(file.Length - 3);
+            byte[] bytes = File.ReadAllBytes(LogOf(folder));
+            File.WriteAllBytes(LogOf(folder), bytes.AsSpan().TrimEnd((byte)0)[..^3]);
         });
         Assert.False(fixture.WasLossy);
         Assert.Equal("value of a", await fixture.GetAsync(IndexFamily.Heads, "a"));
@@ -87,7 +105,7 @@ public sealed class RocksDbIndexTests
         {
             string log = LogOf(folder);
             byte[] bytes = File.ReadAllBytes(log);
-            bytes[bytes.Length / 2] ^= 0x10;
+            bytes[bytes.AsSpan().TrimEnd((byte)0).Length / 2] ^= 0x10;
             File.WriteAllBytes(log, bytes);
         });
         Assert.True(fixture.WasLossy);

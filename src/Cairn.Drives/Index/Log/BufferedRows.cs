@@ -12,6 +12,7 @@ internal sealed class BufferedRows
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<IndexKey, ReadOnlyMemory<byte>?> _rows = [];
+    private readonly Dictionary<IndexKey, ReadOnlyMemory<byte>?> _shardRows = [];
     private readonly List<PooledBuffer<byte>> _records = [];
     private volatile bool _hasRows;
     private bool _isClosed;
@@ -40,7 +41,7 @@ internal sealed class BufferedRows
                 // The cast is needed, because a bare null would become empty memory, which is a valid value. The
                 // dictionary keeps the key of an earlier change, which is safe because that change's record is kept
                 // too.
-                _rows[new IndexKey(change.Family, change.Key)] =
+                RowsOf(change.Family)[new IndexKey(change.Family, change.Key)] =
                     change.IsDelete ? (ReadOnlyMemory<byte>?)null : change.Value;
             }
 
@@ -72,7 +73,7 @@ internal sealed class BufferedRows
 
         lock (_gate)
         {
-            if (!_rows.TryGetValue(new IndexKey(family, key), out ReadOnlyMemory<byte>? row))
+            if (!RowsOf(family).TryGetValue(new IndexKey(family, key), out ReadOnlyMemory<byte>? row))
             {
                 return false;
             }
@@ -85,15 +86,16 @@ internal sealed class BufferedRows
     /// <summary>
     /// Returns one change for each row, sorted by family and key. The result is valid until the rows are released.
     /// </summary>
-    public List<IndexChange> Sort()
+    public List<IndexChange> Sort(bool withShards = true)
     {
         List<IndexChange> changes;
         lock (_gate)
         {
-            changes = new(_rows.Count);
-            foreach ((IndexKey key, ReadOnlyMemory<byte>? row) in _rows)
+            changes = new(_rows.Count + (withShards ? _shardRows.Count : 0));
+            AddChanges(_rows, changes);
+            if (withShards)
             {
-                changes.Add(new IndexChange(key.Family, key.Bytes, row ?? default, row is null));
+                AddChanges(_shardRows, changes);
             }
         }
 
@@ -103,6 +105,24 @@ internal sealed class BufferedRows
         return changes;
     }
 
+    /// <summary>Removes rows that are now in RocksDB, unless they have changed since they were sorted.</summary>
+    public void Remove(List<IndexChange> stored)
+    {
+        lock (_gate)
+        {
+            foreach (IndexChange change in stored)
+            {
+                // Values are equal only if they are the same slice of the same record.
+                IndexKey key = new(change.Family, change.Key);
+                if (RowsOf(change.Family).Remove(key, out ReadOnlyMemory<byte>? row)
+                    && !(row is { } value ? !change.IsDelete && value.Equals(change.Value) : change.IsDelete))
+                {
+                    RowsOf(change.Family)[key] = row;
+                }
+            }
+        }
+    }
+
     /// <summary>Returns the records to the pool. Call it once the rows are in RocksDB.</summary>
     public void Release()
     {
@@ -110,6 +130,7 @@ internal sealed class BufferedRows
         {
             _hasRows = false;
             _rows.Clear();
+            _shardRows.Clear();
             foreach (PooledBuffer<byte> record in _records)
             {
                 record.Dispose();
@@ -118,4 +139,15 @@ internal sealed class BufferedRows
             _records.Clear();
         }
     }
+
+    private static void AddChanges(Dictionary<IndexKey, ReadOnlyMemory<byte>?> rows, List<IndexChange> changes)
+    {
+        foreach ((IndexKey key, ReadOnlyMemory<byte>? row) in rows)
+        {
+            changes.Add(new IndexChange(key.Family, key.Bytes, row ?? default, row is null));
+        }
+    }
+
+    private Dictionary<IndexKey, ReadOnlyMemory<byte>?> RowsOf(IndexFamily family) =>
+        family == IndexFamily.Shards ? _shardRows : _rows;
 }

@@ -1,12 +1,11 @@
 using Cairn.Drives.Os;
-using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Index.Log;
 
 /// <summary>The write-ahead log, which makes batches durable before they are in RocksDB.</summary>
 /// <remarks>
 /// Invariants: a record is durable before the next one is written, so only the last one can be torn. Sequence numbers
-/// have no gaps, from the oldest file to the newest.
+/// have no gaps, from the oldest file to the newest. Only the newest file may end in zeros, and no file is reused.
 /// Concurrency: one writer. Full files may be dropped while it appends.
 /// Failure: nothing may be appended after a failed append, because the file's content is then unknown.
 /// </remarks>
@@ -17,8 +16,8 @@ internal sealed class IndexLog : IDisposable
 
     private readonly NumberedFiles _files;
     private readonly long _fileBytes;
-    private SafeFileHandle? _file;
-    private long _offset;
+    private readonly ZeroPolicy _zeros = new();
+    private LogFile? _file;
     private long _oldest;
     private long _sequence;
 
@@ -37,6 +36,8 @@ internal sealed class IndexLog : IDisposable
     /// <summary>The stamp of new files. It is null if the index has no checkpoint, and no space to write one.</summary>
     public Guid? Opening { get; init; }
 
+    public LogDevice Device { get; init; } = new();
+
     /// <summary>The sequence number of the next batch, which follows the stamp if it begins a file.</summary>
     public long NextSequence => NeedsFile && Opening is not null ? _sequence + 1 : _sequence;
 
@@ -47,34 +48,45 @@ internal sealed class IndexLog : IDisposable
     public bool HasOlder => Volatile.Read(ref _oldest) < Newest;
 
     /// <summary>The size of the file that records go to.</summary>
-    public long OpenBytes => _file is null ? 0 : _offset;
+    public long OpenBytes => _file?.Offset ?? 0;
 
-    private bool NeedsFile => _file is null || _offset >= _fileBytes;
+    private bool NeedsFile => _file is null || _file.Offset >= _fileBytes;
 
     /// <summary>Continues the newest existing file, because that needs no free inode.</summary>
     /// <param name="intactBytes">Where its last intact record ends. A torn record after it is cut off.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public void Resume(long intactBytes)
     {
-        SafeFileHandle file = _files.Open(Newest, FileAccess.ReadWrite);
-        _file = file;
-        _offset = intactBytes;
-        OsFault.Guard(() => RandomAccess.SetLength(file, intactBytes));
-        LinuxCalls.SyncContent(file);
+        _file = new LogFile(_files.Open(Newest, FileAccess.ReadWrite), Device, _zeros);
+        _file.Truncate(intactBytes);
+    }
+
+    /// <summary>Cuts off what follows the last record of an earlier log, before another file follows that log.</summary>
+    /// <remarks>Releases without stamps read all files as one log, and would take the zeros for damage.</remarks>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public void Trim(LogEnd end)
+    {
+        using LogFile file = new(_files.Open(end.NewestFile, FileAccess.ReadWrite), Device, _zeros);
+        file.Truncate(end.IntactBytes);
     }
 
     /// <summary>Begins another file, so that the earlier ones can be dropped. It is durable on return.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public void BeginFile()
     {
+        if (_file is { HasZeros: true })
+        {
+            _file.Truncate(_file.Offset);
+        }
+
         Dispose();
-        _file = _files.Create(Newest + 1);
-        _offset = 0;
+        _file = new LogFile(_files.Create(Newest + 1), Device, _zeros);
         if (Opening is { } opening)
         {
             Write(LogStamp.Encode(opening, _sequence));
         }
 
+        _file.ZeroLimit = _fileBytes;
         Newest++;
     }
 
@@ -88,6 +100,11 @@ internal sealed class IndexLog : IDisposable
         }
 
         Write(record);
+        if (_file!.EndsAmbiguously)
+        {
+            // A record that has a successor is never taken for a torn one.
+            Write(LogRecord.EncodePadding(_sequence));
+        }
     }
 
     /// <summary>Removes the files below a number. Their rows must already be durable in RocksDB.</summary>
@@ -110,17 +127,7 @@ internal sealed class IndexLog : IDisposable
 
     private void Write(ReadOnlySpan<byte> record)
     {
-        try
-        {
-            RandomAccess.Write(_file!, record, _offset);
-        }
-        catch (Exception e) when (e is IOException or ObjectDisposedException)
-        {
-            throw OsFault.ToDriveException(e);
-        }
-
-        LinuxCalls.SyncContent(_file!);
-        _offset += record.Length;
+        _file!.Write(record);
         _sequence++;
     }
 }

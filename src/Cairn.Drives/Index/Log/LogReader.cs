@@ -8,14 +8,11 @@ namespace Cairn.Drives.Index.Log;
 /// <remarks>
 /// Purpose: distinguishes a torn last record, which a crash interrupted before it was acknowledged, from damage, which
 /// loses acknowledged writes. A record is torn if no record follows it, and either the file ends within it or it has a
-/// sector of zeros that the device never wrote. Anything else is damage.
+/// sector of zeros that the device never wrote. Zeros after the last record end the log in the same way. Anything else
+/// is damage.
 /// </remarks>
 internal sealed class LogReader(NumberedFiles files)
 {
-    private const int SectorSize = 512;
-
-    // A shorter run of zeros can occur at the end of any valid record.
-    private const int LeastZeros = 16;
     private const long NoSequence = -1;
 
     private long _nextSequence = NoSequence;
@@ -62,9 +59,10 @@ internal sealed class LogReader(NumberedFiles files)
             int found = FileReading.Fill(file, offset, bytes.Span[..size]);
             if (!isHeader || !record.IsIntact(bytes.Span[LogRecord.HeaderSize..found]))
             {
+                bool isShort = found < size || read < LogRecord.HeaderSize;
                 bool isTorn = isLast
-                    && (found < size || read < LogRecord.HeaderSize || HasEmptySector(bytes.Span[..found], offset))
-                    && !HasRecordBehind(file, offset + (isHeader ? size : 1), length);
+                    && (isShort || LogSectors.HasEmptySector(bytes.Span[..found], offset))
+                    && !HasRecordBehind(file, offset + (isHeader ? size : 1), length, isHeader);
                 bytes.Dispose();
                 return isTorn;
             }
@@ -86,30 +84,18 @@ internal sealed class LogReader(NumberedFiles files)
         return true;
     }
 
-    // Devices write whole sectors, so the record's part of a sector is either fully written or not written at all.
-    private static bool HasEmptySector(ReadOnlySpan<byte> bytes, long offset)
-    {
-        while (!bytes.IsEmpty)
-        {
-            int inSector = (int)Math.Min(bytes.Length, SectorSize - offset % SectorSize);
-            if (inSector >= LeastZeros && !bytes[..inSector].ContainsAnyExcept((byte)0))
-            {
-                return true;
-            }
-
-            bytes = bytes[inSector..];
-            offset += inSector;
-        }
-
-        return false;
-    }
-
     // If the bad record's size is known, the search starts after it, because its values may contain log records.
-    private static bool HasRecordBehind(SafeFileHandle file, long from, long length)
+    // Any byte there shows that a later record was written, even if the damage has erased its header.
+    private static bool HasRecordBehind(SafeFileHandle file, long from, long length, bool isSizeKnown)
     {
         byte[] rest = new byte[Math.Max(0, length - from)];
         int filled = FileReading.Fill(file, from, rest);
         ReadOnlySpan<byte> bytes = rest.AsSpan(0, filled);
+        if (isSizeKnown)
+        {
+            return bytes.ContainsAnyExcept((byte)0);
+        }
+
         while (bytes.IndexOf(LogRecord.Magic) is var next && next >= 0)
         {
             bytes = bytes[next..];

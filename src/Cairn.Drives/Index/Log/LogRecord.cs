@@ -52,13 +52,29 @@ internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulon
             }
         }
 
-        Magic.CopyTo(record);
-        BinaryPrimitives.WriteInt64LittleEndian(record[SequenceOffset..], sequence);
-        BinaryPrimitives.WriteInt32LittleEndian(record[LengthOffset..], payload.Length);
-        BinaryPrimitives.WriteUInt32LittleEndian(
-            record[HeaderChecksumOffset..], Crc32C.Compute(record[..HeaderChecksumOffset]));
-        BinaryPrimitives.WriteUInt64LittleEndian(
-            record[PayloadChecksumOffset..], Crc64Nvme.Compute(record.Slice(HeaderSize, payload.Length)));
+        WriteHeader(record[..(HeaderSize + payload.Length)], sequence);
+    }
+
+    /// <summary>Lengthens a record with the removal of a key that never exists, which every release can replay.</summary>
+    /// <param name="padded">The record, followed by 6 to 129 bytes of space.</param>
+    /// <param name="size">The size of the record before the call.</param>
+    public static void Pad(Span<byte> padded, int size)
+    {
+        Span<byte> key = padded[(size + 2)..];
+        padded[size] = (byte)IndexFamily.System | RemovedFlag;
+        padded[size + 1] = (byte)key.Length;
+        key.Fill((byte)'-');
+        LogCheckpoint.Key.CopyTo(key);
+        WriteHeader(padded, BinaryPrimitives.ReadInt64LittleEndian(padded[SequenceOffset..]));
+    }
+
+    /// <summary>Returns a record that consists of padding, and so changes nothing.</summary>
+    public static byte[] EncodePadding(long sequence)
+    {
+        byte[] record = new byte[HeaderSize + LogSectors.PaddingBytes];
+        WriteHeader(record, sequence);
+        Pad(record, HeaderSize);
+        return record;
     }
 
     /// <returns>False if the bytes are not a valid header.</returns>
@@ -91,6 +107,17 @@ internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulon
         {
             yield return DecodeChange(payload, ref offset);
         }
+    }
+
+    private static void WriteHeader(Span<byte> record, long sequence)
+    {
+        Span<byte> payload = record[HeaderSize..];
+        Magic.CopyTo(record);
+        BinaryPrimitives.WriteInt64LittleEndian(record[SequenceOffset..], sequence);
+        BinaryPrimitives.WriteInt32LittleEndian(record[LengthOffset..], payload.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(
+            record[HeaderChecksumOffset..], Crc32C.Compute(record[..HeaderChecksumOffset]));
+        BinaryPrimitives.WriteUInt64LittleEndian(record[PayloadChecksumOffset..], Crc64Nvme.Compute(payload));
     }
 
     private static IndexChange DecodeChange(ReadOnlyMemory<byte> payload, ref int offset)

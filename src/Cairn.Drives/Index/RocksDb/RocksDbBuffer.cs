@@ -66,6 +66,18 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
         }
     });
 
+    /// <summary>Drains all families but Shards, whose values would have to be synced in a pack first.</summary>
+    /// <exception cref="DriveIoException">RocksDB or the device has failed, now or before.</exception>
+    public void DrainExceptShards() => RunUnlessFailed(() =>
+    {
+        List<IndexChange> changes = _filling.Sort(withShards: false);
+        if (changes.Count != 0)
+        {
+            WriteRows(changes);
+            _filling.Remove(changes);
+        }
+    });
+
     /// <summary>Stores a checkpoint durably. The rows that it declares durable must have been flushed.</summary>
     /// <exception cref="DriveIoException">RocksDB or the device has failed, now or before.</exception>
     public void Store(LogCheckpoint checkpoint, params IndexChange[] systemChanges)
@@ -133,9 +145,11 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     {
         List<IndexChange> changes = rows.Sort();
         packs.Stow(changes, IsReplay);
-        handle.Write(_encoder.Encode(changes).Span);
+        WriteRows(changes);
         packs.Settle(changes);
         _draining = null;
         rows.Release();
     }
+
+    private void WriteRows(List<IndexChange> changes) => handle.Write(_encoder.Encode(changes).Span);
 }

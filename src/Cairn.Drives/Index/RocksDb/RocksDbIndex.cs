@@ -243,13 +243,14 @@ internal sealed class RocksDbIndex : IDriveIndex
     public IIndexCursor OpenCursor(IndexFamily family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
         DemandOpen();
-        return OpenOverlaid(DrainForCursor(), null, family, lower, upper);
+        return OpenOverlaid(DrainForCursor(family == IndexFamily.Shards), null, family, lower, upper);
     }
 
     public (IIndexCursor First, IIndexCursor Second) OpenCursors(IndexRange first, IndexRange second)
     {
         DemandOpen();
-        List<IndexChange>[] unstored = DrainForCursor();
+        bool withShards = first.Family == IndexFamily.Shards || second.Family == IndexFamily.Shards;
+        List<IndexChange>[] unstored = DrainForCursor(withShards);
         _handle.Enter();
         try
         {
@@ -542,7 +543,7 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     /// <summary>Drains the buffer into RocksDB, so that cursors need to read only RocksDB.</summary>
     /// <returns>The rows that could not be drained, as on a full device. The cursor must overlay them.</returns>
-    private List<IndexChange>[] DrainForCursor()
+    private List<IndexChange>[] DrainForCursor(bool withShards)
     {
         if (_unstored is not null)
         {
@@ -556,7 +557,15 @@ internal sealed class RocksDbIndex : IDriveIndex
 
         try
         {
-            _buffer.Drain();
+            if (withShards)
+            {
+                _buffer.Drain();
+            }
+            else
+            {
+                _buffer.DrainExceptShards();
+            }
+
             return [];
         }
         catch (DriveIoException e) when (e.Fault != DriveFault.Offline)

@@ -98,11 +98,7 @@ internal sealed class RocksDbOpening
             }
 
             log = CreateLog(files, selection, end, settings);
-            if (isLogOnly && selection.Replayed.Length > 0)
-            {
-                log.Resume(end.IntactBytes);
-            }
-
+            CutEnd(log, selection, end, settings.Mode);
             if (!isReadOnly)
             {
                 buffer.Drain();
@@ -178,6 +174,23 @@ internal sealed class RocksDbOpening
         long newest = files.List().Append(lastDropped).Max();
         end = end with { OldestFile = newest + 1, NewestFile = newest };
         return new IndexLog(files, end, settings.Environment.Sizes.LogFileBytes) { Opening = Guid.NewGuid() };
+    }
+
+    private static void CutEnd(IndexLog log, LogSelection selection, LogEnd end, RocksDbMode mode)
+    {
+        if (mode == RocksDbMode.ReadOnly || end.IsLossy || selection.Replayed.Length == 0)
+        {
+            return;
+        }
+
+        if (mode == RocksDbMode.LogOnly)
+        {
+            log.Resume(end.IntactBytes);
+        }
+        else
+        {
+            log.Trim(end);
+        }
     }
 
     private static void Restart(IndexLog log, NumberedFiles files, RocksDbBuffer buffer, bool isLossy, bool hadStaleFiles)

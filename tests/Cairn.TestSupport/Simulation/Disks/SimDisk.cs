@@ -39,6 +39,9 @@ internal sealed class SimDisk
     /// <summary>A lying disk: index batches are acknowledged and visible before they are durable.</summary>
     public bool AcknowledgesEarly { get; set; }
 
+    /// <summary>If set, each index batch takes this long, and no operation has a random duration.</summary>
+    public TimeSpan? SteadyBatchTime { get; set; }
+
     public long CapacityBytes { get; set; } = Unlimited;
 
     public bool IsPresent { get; private set; } = true;
@@ -295,6 +298,11 @@ internal sealed class SimDisk
 
     private TimeSpan Duration(SimOperation operation)
     {
+        if (SteadyBatchTime is { } steady)
+        {
+            return operation == SimOperation.IndexWrite ? steady : TimeSpan.FromMicroseconds(20);
+        }
+
         (int low, int high) = operation switch
         {
             SimOperation.Read or SimOperation.IndexRead => (20, 200),
