@@ -25,6 +25,9 @@ internal sealed class DeviceScheduler
     private const double RecentMs = 1000;
     private const double ClientPauseMs = 100;
 
+    // A sync may join one that started this recently, as the disk has not completed a seek since.
+    private const double JoinMs = 3;
+
     // A group of syncs, or clients that delay no log, may exceed the depth by this factor.
     private const int DeepFactor = 4;
 
@@ -93,6 +96,11 @@ internal sealed class DeviceScheduler
 
             Advance();
             QueueOf(call).Add(call);
+            if (call.Kind == DeviceCallKind.Sync && _nowMs - QueueOf(call).LastSyncTurnMs < JoinMs)
+            {
+                StartSyncsLike(call);
+            }
+
             Dispatch();
             return true;
         }
@@ -142,13 +150,10 @@ internal sealed class DeviceScheduler
         {
             ScheduledCall call = lane.Take();
             Start(call);
-
-            // Syncs that run together share the file system's commit and the device's flush.
-            while (call.Kind == DeviceCallKind.Sync
-                && lane.Load < DeepFactor * _diskTime.Depth
-                && lane.TryTakeAfter(call) is { } next)
+            if (call.Kind == DeviceCallKind.Sync)
             {
-                Start(next);
+                lane.LastSyncTurnMs = _nowMs;
+                StartSyncsLike(call);
             }
         }
 
@@ -156,6 +161,16 @@ internal sealed class DeviceScheduler
         if (!_isTimerSet && _reads.Waiting + _writes.Waiting + _background.Waiting != 0)
         {
             _isTimerSet = _timer.Change(TimeSpan.FromMilliseconds(MaxPauseMs), Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    // Syncs that run together share the file system's commit and the device's flush.
+    private void StartSyncsLike(ScheduledCall sync)
+    {
+        LaneQueue lane = QueueOf(sync);
+        while (lane.Load < DeepFactor * _diskTime.Depth && lane.TryTakeLike(sync) is { } next)
+        {
+            Start(next);
         }
     }
 

@@ -22,6 +22,8 @@ internal sealed class LaneQueue
 
     public double LastEndMs { get; private set; } = double.NegativeInfinity;
 
+    public double LastSyncTurnMs { get; set; } = double.NegativeInfinity;
+
     /// <summary>The highest share among the waiting and running calls.</summary>
     public int Share
     {
@@ -62,7 +64,7 @@ internal sealed class LaneQueue
     }
 
     /// <summary>Removes the next call of the same flow out of turn, if there is one.</summary>
-    public ScheduledCall? TryTakeAfter(ScheduledCall call) =>
+    public ScheduledCall? TryTakeLike(ScheduledCall call) =>
         EnsureFlow(call) is { Calls.Count: not 0 } flow ? Take(flow) : null;
 
     public void NoteStart(ScheduledCall call)

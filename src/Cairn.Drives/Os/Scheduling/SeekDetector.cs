@@ -45,7 +45,9 @@ internal sealed class SeekDetector
     public void Record(DeviceCall call, double startMs, double endMs, bool hasSlept)
     {
         bool isQuick = endMs - startMs < (call.Kind == DeviceCallKind.Sync ? SyncMs : SeekMs);
-        if (isQuick && !IsAlert)
+
+        // Many syncs of files that are written out already end with one flush, which does not make the device fast.
+        if ((isQuick && !IsAlert) || (_isSlow && call == DeviceCall.Sync(0)))
         {
             return;
         }

@@ -159,6 +159,8 @@ public sealed class DeviceSchedulerTests
         scheduler.End(started[0]);
 
         Assert.Equal(26, started.Count);
+        Assert.True(Submit(DeviceCall.Sync(0), 20));
+        Assert.Equal(27, started.Count);
     }
 
     [Fact]

@@ -19,6 +19,7 @@ public sealed class SeekDetectorTests
 
         Repeat(100, Read, 8);
         Repeat(2000, Read, 0.01, hasSlept: false);
+        Repeat(1000, DeviceCall.Sync(0), 0.1);
         Assert.True(_detector.IsSlow);
 
         Repeat(256, Read, 0.1);
