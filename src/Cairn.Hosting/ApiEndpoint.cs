@@ -240,6 +240,7 @@ public sealed class ApiEndpoint
     private static S3Services CreateServices(ApiParts parts, SignatureClock clock) => new(
         parts.Options,
         parts.Store,
+        parts.Store.Sizing,
         parts.Time,
         new Authenticator(parts.Options, parts.Credentials, clock),
         new HostStyle(parts.Options.Domains))

@@ -35,7 +35,8 @@ public sealed record RecoveryNode(ObjectStore Store, string Deployment, string N
     internal DateTimeOffset Now => Environment.Time.GetUtcNow();
 
     /// <summary>How many workers fit into the backup's share of the memory budget.</summary>
-    internal int Workers => (int)Math.Clamp(Environment.Memory.BackupBytes / BytesPerWorker, 1, BackupWorkers.MaxCount);
+    internal int Workers => (int)Math.Clamp(
+        Environment.Memory.BackupBytes / BytesPerWorker, 1, Environment.Sizing.ScaleWorkers(BackupWorkers.MaxCount));
 
     internal ParallelOptions InParallel(CancellationToken cancellationToken) => BackupWorkers.InParallel(Workers, cancellationToken);
 

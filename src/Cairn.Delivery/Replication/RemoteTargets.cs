@@ -236,7 +236,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         SecretKey = secretKey,
         Region = target.Region,
         IsPathStyle = !target.IsVirtualHost,
-        MaxConnections = ReplicaSender.MaxKeys,
+        MaxConnections = store.Sizing.ScaleWorkers(ReplicaSender.MaxKeys),
         Time = time,
     });
 

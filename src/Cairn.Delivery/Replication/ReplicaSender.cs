@@ -12,6 +12,7 @@ using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
 using Cairn.Telemetry;
 
 namespace Cairn.Delivery.Replication;
@@ -26,10 +27,12 @@ namespace Cairn.Delivery.Replication;
 /// </remarks>
 internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Client client, TimeProvider time)
 {
-    /// <summary>The keys that a node has in flight for one target. Each takes two round trips, so 50 ms allow 640 a second.</summary>
+    /// <summary>
+    /// The keys that a small node has in flight for one target. Each takes two round trips, so 50 ms allow 640 a second.
+    /// </summary>
     public const int MaxKeys = 64;
 
-    /// <summary>The number of large objects that fill the memory of a sender.</summary>
+    /// <summary>The number of large objects that fill the memory of a sender on a small node.</summary>
     public const int MaxLargeKeys = 8;
 
     /// <summary>Under a bandwidth limit, small objects are in flight only up to what the limit allows in this time.</summary>
@@ -48,10 +51,12 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     /// <summary>After a longer wait for memory, the key, the rules or the responsible node may have changed.</summary>
     private static readonly TimeSpan MaxMemoryWait = TimeSpan.FromSeconds(5);
 
-    private readonly MemoryShare _memory = new(ComputeMemoryBytes(target.BytesPerSecond), int.MaxValue, time);
+    private readonly MemoryShare _memory =
+        new(ComputeMemoryBytes(target.BytesPerSecond, store.Sizing), int.MaxValue, time);
 
     /// <summary>The worker waits for its retries of quarantined keys, so they must not queue behind transfers that take hours.</summary>
-    private readonly MemoryShare _retryMemory = new(ComputeMemoryBytes(target.BytesPerSecond) / MaxLargeKeys, int.MaxValue, time);
+    private readonly MemoryShare _retryMemory =
+        new(ComputeMemoryBytes(target.BytesPerSecond, store.Sizing) / MaxLargeKeys, int.MaxValue, time);
 
     /// <summary>Cancellation means that the worker is stopping, which must not wait for the target.</summary>
     private readonly Transfer _transfer = new(client, target.TargetBucket, GetTimeout) { AbortsWhenCanceled = false };
@@ -154,10 +159,11 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         return IsAbsent(found.Error) ? found.Value : found.Demand();
     }
 
-    private static long ComputeMemoryBytes(long bytesPerSecond) =>
-        bytesPerSecond is > 0 and < MaxLargeKeys * PartBytes / MaxQueuedSeconds
-            ? bytesPerSecond * MaxQueuedSeconds
-            : MaxLargeKeys * PartBytes;
+    private static long ComputeMemoryBytes(long bytesPerSecond, NodeSizing sizing)
+    {
+        long full = (long)sizing.ScaleWorkers(MaxLargeKeys) * PartBytes;
+        return bytesPerSecond > 0 && bytesPerSecond < full / MaxQueuedSeconds ? bytesPerSecond * MaxQueuedSeconds : full;
+    }
 
     private static bool IsAbsent(ObjectError error) =>
         error is ObjectError.NoSuchKey or ObjectError.NoSuchVersion or ObjectError.VersionIsDeleteMarker;

@@ -50,7 +50,9 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     private string? _listAfter;
     private string? _listTargetAfter;
 
-    public int MaxInFlight => IsShared ? _nodes.GetCapacity(ReplicaSender.MaxKeys) : ReplicaSender.MaxKeys;
+    public int MaxInFlight => IsShared ? _nodes.GetCapacity(KeysPerNode) : KeysPerNode;
+
+    private int KeysPerNode => store.Sizing.ScaleWorkers(ReplicaSender.MaxKeys);
 
     /// <summary>A target with a bandwidth limit is served by this node alone, so that one sender sees all its bytes.</summary>
     private bool IsShared => _target.BytesPerSecond == 0;

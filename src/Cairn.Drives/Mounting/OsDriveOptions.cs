@@ -53,12 +53,15 @@ public sealed record OsDriveOptions
         ArgumentNullException.ThrowIfNull(memory);
         long writeBuffer = Math.Clamp(memory.IndexBytes / 2 / driveCount, MinWriteBufferBytes, Index.WriteBufferBytes);
         long heads = memory.ScaleCache(Drive.CachedHeads);
+
+        // A write buffer that is being flushed stays in memory beside its successor.
+        long maxCache = Math.Max(memory.IndexBytes / 2, memory.IndexBytes - (2 * driveCount * writeBuffer));
         return this with
         {
             Index = Index with
             {
-                CacheBytes = Math.Min(memory.IndexBytes / 2, Index.CacheBytes),
-                MaxCacheBytes = Math.Min(memory.IndexBytes / 2, Index.MaxCacheBytes),
+                CacheBytes = Math.Clamp(Index.CacheBytes, memory.IndexBytes / 6, memory.IndexBytes / 2),
+                MaxCacheBytes = maxCache,
                 WriteBufferBytes = writeBuffer,
                 BufferBytes = Math.Min(writeBuffer / 4, Index.BufferBytes),
             },
@@ -66,7 +69,7 @@ public sealed record OsDriveOptions
         };
     }
 
-    /// <summary>The same options, with indexes that keep no more files open than the process can spare.</summary>
+    /// <summary>The same options, with indexes that keep as many files open as the process can spare.</summary>
     public OsDriveOptions FitInto(DescriptorBudget descriptors, int driveCount) =>
-        this with { Index = Index with { OpenFiles = Math.Min(Index.OpenFiles, descriptors.CountIndexFiles(driveCount)) } };
+        this with { Index = Index with { OpenFiles = descriptors.CountIndexFiles(driveCount) } };
 }

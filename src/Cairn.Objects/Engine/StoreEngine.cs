@@ -7,6 +7,7 @@ using Cairn.Objects.Layout;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
+using Cairn.Primitives.Resources;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -23,6 +24,7 @@ namespace Cairn.Objects.Engine;
 internal sealed class StoreEngine : IAsyncDisposable
 {
     private readonly Lock _gate = new();
+    private readonly RoundWatch[] _watches;
     private volatile StorePlacement _placement;
     private TaskCompletionSource _taken = NewSignal();
 
@@ -52,9 +54,14 @@ internal sealed class StoreEngine : IAsyncDisposable
         Absences = new DriveAbsences(environment.Time);
         Jobs = new JobList(environment.Time, logger ?? NullLogger.Instance);
         Background = new BackgroundWork(environment.Work, Jobs.Add("calls").NoteFailure);
-        Watch = new RoundWatch(environment.Time, options.StragglerDelay);
+        _watches =
+        [
+            .. Enumerable.Range(0, environment.Sizing.CoreGroups)
+                .Select(_ => new RoundWatch(environment.Time, options.StragglerDelay)),
+        ];
         Tombstones = new TombstoneQueue(this);
-        Commits = new CommitSender(Background, options, Tombstones) { Outdated = new LateWrites(this).Queue };
+        int backlog = environment.Sizing.ScaleWrites(options.CommitBacklog, layout.Drives.Count);
+        Commits = new CommitSender(Background, backlog, Tombstones) { Outdated = new LateWrites(this).Queue };
         _placement = new StorePlacement(layout, [.. layout.Drives.Select((drive, index) => NewHandle(index, drive.Id))]);
         foreach (IDrive drive in drives)
         {
@@ -62,7 +69,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
 
         Data = new DataStore(this);
-        Hashes = new HashGroups(environment.Work);
+        Hashes = new HashGroups(environment.Work, environment.Sizing.CoreGroups);
         Usages = new UsageSurvey(this);
         Jobs.FindOutage = new QuorumWait(this).FindOutage;
         Jobs.CanOutageCause = QuorumWait.CanCause;
@@ -99,7 +106,8 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <summary>The background jobs and their status.</summary>
     public JobList Jobs { get; }
 
-    public RoundWatch Watch { get; }
+    /// <summary>The calling thread's watch. A round must keep the one that it got.</summary>
+    public RoundWatch Watch => NodeSizing.PickForThread(_watches);
 
     public CommitSender Commits { get; }
 
@@ -322,7 +330,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Background.DisposeAsync();
-        Watch.Dispose();
+        Array.ForEach(_watches, static watch => watch.Dispose());
         foreach (DriveHandle handle in Drives)
         {
             try

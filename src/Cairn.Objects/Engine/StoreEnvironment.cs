@@ -16,6 +16,9 @@ public sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, IWork
     /// <summary>What background work may take from clients.</summary>
     public ShareSetting BackgroundShare { get; init; } = new(ShareSetting.Default);
 
+    /// <summary>The numbers of workers and connections that suit the machine.</summary>
+    public NodeSizing Sizing { get; init; } = NodeSizing.Small;
+
     /// <summary>The limit that all ports of the node share.</summary>
     public ConnectionLimit Connections { get; init; } = new(static _ => int.MaxValue / 2, Time);
 

@@ -6,6 +6,7 @@ using Cairn.Drives;
 using Cairn.Objects.Layout;
 using Cairn.Primitives;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Formation;
@@ -64,10 +65,20 @@ public sealed class ClusterConnections : IAsyncDisposable
             port.Listener,
             [new DriveService(new ServedDrives(drives, memory.LargeRequests.CapacityBytes), time), membership.Links, .. services],
             port.Refusals);
-        RemoteNode Connect(string other) => new(
-            new NodeLink(formation.Topology.AddressOf(other), port.Transport, parts) { Name = other },
-            time,
-            new RemoteDriveOptions { WindowBytes = memory.ShardWindowBytes });
+        int links = 0;
+        RemoteNode Connect(string other)
+        {
+            // The cluster may have grown beyond the nodes that the arguments name.
+            int peers = Math.Max(formation.Topology.Nodes.Count - 1, ++links);
+            NodeSizing sizing = formation.Environment.Sizing;
+            TransportParts sized = parts with
+            {
+                Options = new() { CallLanes = sizing.CountCallLanes(peers), BulkLanes = sizing.CountBulkLanes(peers) },
+            };
+            NodeLink link = new(formation.Topology.AddressOf(other), port.Transport, sized) { Name = other };
+            return new RemoteNode(link, time, new RemoteDriveOptions { WindowBytes = memory.ShardWindowBytes });
+        }
+
         RemoteNode?[] others =
             [.. formation.Topology.Nodes.Select(node => node == formation.Own ? null : Connect(node.Name))];
         ClusterConnections connections = new(server, Connect, membership)

@@ -27,6 +27,7 @@ using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
 using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Resources;
 
 namespace Cairn.Objects.Store;
 
@@ -160,6 +161,9 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>Hold this during a client request: rebuilds slow down while any is active.</summary>
     public ClientTime Clients => _engine.Clients;
+
+    /// <inheritdoc cref="StoreEnvironment.Sizing"/>
+    public NodeSizing Sizing => _engine.Environment.Sizing;
 
     /// <summary>Paces background work by the progress of clients.</summary>
     public WorkPace Pace => _engine.Pace;

@@ -3,18 +3,18 @@ using Cairn.Primitives.Checksums.Lanes;
 
 namespace Cairn.Primitives.Checksums;
 
-/// <summary>Lets concurrent hash streams share the lanes of one core.</summary>
+/// <summary>Lets concurrent hash streams share the lanes of one or more cores.</summary>
 /// <remarks>
 /// <para>Purpose: each upload hashes its own bytes, and the hash of one stream leaves most of a core idle. Streams that have
 /// bytes at the same time are hashed together, for about the price of one.</para>
 /// <para>This is flat combining (Hendler, Incze, Shavit, Tzafrir, 2010), with awaiting in place of spinning: (1) a
-/// stream that has bytes enters the queue; (2) if nobody leads, it leads: it steps back once, so that other streams
-/// that are ready can enter, and then takes as many from the front as there are lanes; (3) it hashes them all;
-/// (4) it hands the lead to the front of the queue, if there is one, and wakes the others. No thread and no timer
-/// waits for company: while one batch is hashed the next one gathers, so batches grow with the load, and a stream that
-/// is the only open one hashes at once.</para>
-/// <para>Invariants: there is a leader if and only if the queue is not empty or a batch is being hashed; the leader is
-/// at the front of the queue until it takes its batch, so it is always part of it.</para>
+/// stream that has bytes enters the queue; (2) if nobody leads and a core is free, it leads: it steps back once, so
+/// that other streams that are ready can enter, and then takes as many from the front as there are lanes; (3) it hashes
+/// them all; (4) it wakes the others. Unlike in the paper, the lead passes to the front of the queue as soon as a core
+/// is free, which may be before (3). No thread and no timer waits for company: while all cores hash, the next batch
+/// gathers, so batches grow with the load, and a stream that is the only open one hashes at once.</para>
+/// <para>Invariants: there is a leader if and only if the queue is not empty and fewer than <see cref="MaxCores"/>
+/// batches are being hashed. The leader is at the front of the queue, so it is always part of its batch.</para>
 /// <para>Concurrency: any number of streams; the lock covers queue operations only.</para>
 /// </remarks>
 public abstract class HashCombiner
@@ -24,6 +24,7 @@ public abstract class HashCombiner
     private bool _hasLeader;
     private readonly int _laneCount;
     private int _openCount;
+    private int _busyCores;
 
     private protected HashCombiner(int laneCount) => _laneCount = laneCount;
 
@@ -32,6 +33,9 @@ public abstract class HashCombiner
     /// for one hashes them alone.
     /// </summary>
     public bool IsForBulk { get; init; }
+
+    /// <summary>The number of batches that may be hashed at once.</summary>
+    public int MaxCores { get; init; } = 1;
 
     /// <summary>The number of streams that are open.</summary>
     public int OpenCount => Volatile.Read(ref _openCount);
@@ -57,9 +61,7 @@ public abstract class HashCombiner
         lock (_lock)
         {
             _waiting.Enqueue(stream);
-            var leads = !_hasLeader;
-            _hasLeader = true;
-            return leads;
+            return AppointLeader() is not null;
         }
     }
 
@@ -68,7 +70,8 @@ public abstract class HashCombiner
     {
         Lanes<HashStream> streamLanes = default;
         Span<HashStream> streams = streamLanes;
-        streams = streams[..TakeBatch(streams)];
+        streams = streams[..TakeBatch(streams, out HashStream? nextLeader)];
+        nextLeader?.Wake(leads: true, null);
         Exception? failure = null;
         try
         {
@@ -82,7 +85,7 @@ public abstract class HashCombiner
 
         // (4) First the next leader: on a pool thread's own queue it then runs after the streams woken here, and their
         // next pieces join its batch.
-        PassLead()?.Wake(leads: true, null);
+        EndBatch()?.Wake(leads: true, null);
         foreach (var follower in streams[1..])
         {
             follower.Wake(leads: false, failure);
@@ -112,7 +115,7 @@ public abstract class HashCombiner
         }
     }
 
-    private int TakeBatch(Span<HashStream> batch)
+    private int TakeBatch(Span<HashStream> batch, out HashStream? nextLeader)
     {
         lock (_lock)
         {
@@ -122,17 +125,32 @@ public abstract class HashCombiner
                 batch[lane] = _waiting.Dequeue();
             }
 
+            _busyCores++;
+            _hasLeader = false;
+            nextLeader = AppointLeader();
             return count;
         }
     }
 
-    private HashStream? PassLead()
+    private HashStream? EndBatch()
     {
         lock (_lock)
         {
-            _hasLeader = _waiting.TryPeek(out var next);
-            return next;
+            _busyCores--;
+            return AppointLeader();
         }
+    }
+
+    // The caller holds the lock.
+    private HashStream? AppointLeader()
+    {
+        if (_hasLeader || _busyCores == MaxCores)
+        {
+            return null;
+        }
+
+        _hasLeader = _waiting.TryPeek(out var next);
+        return next;
     }
 
     [InlineArray(Md5Kernel.MaxLanes)]

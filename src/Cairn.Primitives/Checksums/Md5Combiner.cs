@@ -1,6 +1,6 @@
 namespace Cairn.Primitives.Checksums;
 
-/// <summary>Lets concurrent MD5 streams share the lanes of one core.</summary>
+/// <summary>Lets concurrent MD5 streams share the lanes of a core.</summary>
 public sealed class Md5Combiner() : HashCombiner(Md5Lanes.LaneCount)
 {
     private protected override BlockHash CreateMessage() => new Md5();

@@ -3,7 +3,7 @@ using Cairn.Primitives.Checksums.Lanes;
 
 namespace Cairn.Primitives.Checksums;
 
-/// <summary>Lets concurrent SHA-256 streams share the lanes of one core.</summary>
+/// <summary>Lets concurrent SHA-256 streams share the lanes of a core.</summary>
 /// <remarks>Use it only if <see cref="IsFaster"/> is true. Otherwise the platform's SHA-256 is faster.</remarks>
 public sealed class Sha256Combiner() : HashCombiner(Sha256Kernel.LaneCount)
 {

@@ -12,11 +12,13 @@ namespace Cairn.Primitives.Jobs;
 /// <param name="failed">Receives the exceptions that escape.</param>
 public sealed class BackgroundWork(IWorkScheduler work, Action<Exception> failed) : IAsyncDisposable
 {
-    private readonly Lock _gate = new();
+    private const int Stopped = 1 << 30;
+
     private readonly CancellationTokenSource _stopping = new();
-    private int _running;
-    private TaskCompletionSource? _drained;
-    private bool _isStopped;
+    private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // The amount of running work, plus Stopped once disposal has begun. Every write passes here, so there is no lock.
+    private int _state;
 
     /// <summary>Is cancelled when disposal begins. Loops must then end, while short work may finish.</summary>
     public CancellationToken Stopping => _stopping.Token;
@@ -56,30 +58,21 @@ public sealed class BackgroundWork(IWorkScheduler work, Action<Exception> failed
     /// <summary>Registers work that the caller runs itself. If this returns true, the caller must call End afterwards.</summary>
     public bool TryBegin()
     {
-        lock (_gate)
+        if (Interlocked.Increment(ref _state) < Stopped)
         {
-            if (_drained is not null)
-            {
-                return false;
-            }
-
-            _running++;
             return true;
         }
+
+        End();
+        return false;
     }
 
     public void End()
     {
-        TaskCompletionSource? drained = null;
-        lock (_gate)
+        if (Interlocked.Decrement(ref _state) == Stopped)
         {
-            if (--_running == 0)
-            {
-                drained = _drained;
-            }
+            _drained.TrySetResult();
         }
-
-        drained?.TrySetResult();
     }
 
     /// <summary>Reports an exception of work that nobody awaits.</summary>
@@ -88,25 +81,20 @@ public sealed class BackgroundWork(IWorkScheduler work, Action<Exception> failed
     /// <summary>Refuses new work, cancels Stopping, and waits until all work has ended. It may be called more than once.</summary>
     public async ValueTask DisposeAsync()
     {
-        TaskCompletionSource drained;
-        lock (_gate)
+        int before = Interlocked.Or(ref _state, Stopped);
+        if (before == 0)
         {
-            _drained ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            drained = _drained;
-            if (_running == 0)
-            {
-                drained.TrySetResult();
-            }
+            _drained.TrySetResult();
         }
 
-        if (Interlocked.Exchange(ref _isStopped, true))
+        if (before >= Stopped)
         {
-            await drained.Task;
+            await _drained.Task;
             return;
         }
 
         _stopping.Cancel();
-        await drained.Task;
+        await _drained.Task;
         _stopping.Dispose();
     }
 

@@ -22,10 +22,7 @@ public sealed class MemoryBudget
     /// <summary>The sum of all caches and queues on the managed heap at their full sizes.</summary>
     private const long FullCacheBytes = 1024L << 20;
 
-    /// <summary>Enough for the block cache and for the write buffers of 32 drives at their full sizes.</summary>
-    private const long MaxIndexBytes = 1536L << 20;
-
-    /// <summary>Every part has its full size under this limit.</summary>
+    /// <summary>Every cache on the managed heap has its full size under this limit.</summary>
     private const long AmpleBytes = 16L << 30;
 
     private const int MinStepBytes = 512 << 10;
@@ -44,7 +41,7 @@ public sealed class MemoryBudget
         long shared = total - RuntimeBytes;
         long queries = hasTables ? shared / 3 : 0;
         long rest = shared - queries;
-        IndexBytes = Math.Min(rest / 7, MaxIndexBytes);
+        IndexBytes = rest / 7;
         HeapBytes = rest - IndexBytes;
 
         // The heap also holds the buffers of connections, background work, and garbage that is not collected yet.

@@ -6,7 +6,8 @@ namespace Cairn.Primitives.Memory;
 /// <remarks>
 /// Invariants: the leases never add up to more than the capacity. Nobody overtakes a waiter, so a large reservation cannot starve.
 /// The exception is a waiter of low priority, which all others overtake.
-/// Concurrency: any thread. A waiter resumes asynchronously on its own context.
+/// Concurrency: any thread. A waiter resumes asynchronously on its own context. Every request reserves memory, so a
+/// share that limits only bytes takes no lock while nobody waits.
 /// </remarks>
 /// <param name="capacityBytes">The size of the share.</param>
 /// <param name="maxWaiting">Further reservations are refused at once, because a waiting request holds memory too.</param>
@@ -46,6 +47,8 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
     /// <summary>How many reservations that were willing to wait got no memory.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
+    private bool CountsLeases => MaxLeases != int.MaxValue;
+
     /// <summary>Creates a share for one of several competing users, who must reserve in it first and then in this share.</summary>
     /// <remarks>
     /// A part may hold half as much as this share has free: a third of the share if it is alone, and less the more the others hold. Some
@@ -73,6 +76,11 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
     /// <summary>The same with a priority. Waiters of low priority stay behind all others, and may fill only half of the queue.</summary>
     public ValueTask<MemoryLease?> TryReserveAsync(long bytes, TimeSpan timeout, bool isLowPriority, CancellationToken cancellationToken)
     {
+        if (!CountsLeases && Waiting == 0 && TryTake(bytes) is { } free)
+        {
+            return new ValueTask<MemoryLease?>(free);
+        }
+
         LinkedListNode<Waiter> node;
         lock (_gate)
         {
@@ -95,6 +103,12 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
 
             Waiter waiter = new(bytes, isLowPriority);
             node = ahead is null ? _waiters.AddFirst(waiter) : _waiters.AddAfter(ahead, waiter);
+            if (!CountsLeases)
+            {
+                // A lease may have ended without the lock, and too early to see this waiter.
+                Interlocked.MemoryBarrier();
+                AdmitWaiters();
+            }
         }
 
         return WaitAsync(node, timeout, cancellationToken);
@@ -102,10 +116,19 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
 
     internal void Release(long bytes)
     {
+        Interlocked.Add(ref _usedBytes, -bytes);
+        if (!CountsLeases && Waiting == 0)
+        {
+            return;
+        }
+
         lock (_gate)
         {
-            _usedBytes -= bytes;
-            _leases--;
+            if (CountsLeases)
+            {
+                _leases--;
+            }
+
             AdmitWaiters();
         }
     }
@@ -156,21 +179,27 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
     private MemoryLease? TryTake(long bytes)
     {
         bytes = Math.Min(bytes, capacityBytes);
-        if (_usedBytes + bytes > capacityBytes || IsOutOfLeases)
+        for (long used = UsedBytes; Fits(bytes, used); used = UsedBytes)
         {
-            return null;
+            // The allocation comes first, so that its failure leaves nothing reserved.
+            MemoryLease lease = new(this, bytes);
+            if (Interlocked.CompareExchange(ref _usedBytes, used + bytes, used) == used)
+            {
+                if (CountsLeases)
+                {
+                    _leases++;
+                }
+
+                return lease;
+            }
         }
 
-        if (_whole is not null && _usedBytes > 0 && _usedBytes + bytes > (_whole.CapacityBytes - _whole.UsedBytes) / 2)
-        {
-            return null;
-        }
-
-        MemoryLease lease = new(this, bytes);
-        _usedBytes += bytes;
-        _leases++;
-        return lease;
+        return null;
     }
+
+    private bool Fits(long bytes, long usedBytes) => usedBytes + bytes <= capacityBytes
+        && !IsOutOfLeases
+        && (_whole is null || usedBytes == 0 || usedBytes + bytes <= (_whole.CapacityBytes - _whole.UsedBytes) / 2);
 
     private sealed class Waiter(long bytes, bool isLowPriority)
         : TaskCompletionSource<MemoryLease?>(TaskCreationOptions.RunContinuationsAsynchronously)

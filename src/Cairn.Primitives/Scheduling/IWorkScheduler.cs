@@ -5,9 +5,6 @@ namespace Cairn.Primitives.Scheduling;
 /// </summary>
 public interface IWorkScheduler
 {
-    /// <summary>How many groups of bodies may be hashed at once. Fewer groups are larger, and so fill more lanes.</summary>
-    int HashGroupLimit => 1;
-
     /// <summary>
     /// Runs <paramref name="work"/> when requests leave room for it; the task ends when it has, with its exception if it threw.
     /// </summary>

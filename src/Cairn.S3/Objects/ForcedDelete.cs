@@ -132,7 +132,11 @@ internal static class ForcedDelete
 
     private static Task RemoveAsync(S3Call call, IEnumerable<ObjectDescription> versions) => Parallel.ForEachAsync(
         versions,
-        new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = call.Cancellation },
+        new ParallelOptions
+        {
+            MaxDegreeOfParallelism = call.Store.Sizing.ScaleWorkers(Concurrency),
+            CancellationToken = call.Cancellation,
+        },
         async (version, _) =>
         {
             S3Error? error = call.AuthorizeOther("s3:DeleteObjectVersion", call.Bucket, version.Key, version.VersionName);

@@ -47,7 +47,11 @@ internal static class DeleteObjects
         call.Audit?.Objects = entries.Select(static entry => entry.ToAudited());
         await Parallel.ForEachAsync(
             entries,
-            new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = call.Cancellation },
+            new ParallelOptions
+            {
+                MaxDegreeOfParallelism = call.Store.Sizing.ScaleWorkers(Concurrency),
+                CancellationToken = call.Cancellation,
+            },
             async (entry, _) => await DeleteAsync(call, entry));
 
         using var xml = new XmlOutput();

@@ -7,6 +7,7 @@ using Cairn.Http.Tracing;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
 using Cairn.S3.Settings;
 using Cairn.Security.Limits;
 
@@ -14,40 +15,32 @@ namespace Cairn.S3.Requests;
 
 /// <summary>What every request needs and none owns.</summary>
 public sealed record S3Services(
-    S3Options Options, ObjectStore Store, TimeProvider Time, Authenticator Authenticator, HostStyle Hosts)
+    S3Options Options,
+    ObjectStore Store,
+    NodeSizing Sizing,
+    TimeProvider Time,
+    Authenticator Authenticator,
+    HostStyle Hosts)
 {
     /// <summary>Up to this size in bytes, a body is hashed by the thread of its request, and not by those for large ones.</summary>
     private const int SmallBody = 128 << 10;
 
-    /// <summary>Streams wait for each other in a combiner, so a machine with many processors gets several.</summary>
-    private const int ProcessorsPerCombiner = 4;
+    // Small bodies are so many that the lock of a single combiner would limit them.
+    private readonly Md5Combiner[] _small =
+        [.. Enumerable.Range(0, Sizing.CoreGroups).Select(_ => new Md5Combiner())];
 
-    private readonly Md5Combiner _small = new();
-    private readonly Md5Combiner _large = new() { IsForBulk = true };
-    private readonly Sha256Combiner[] _sha256 =
-    [
-        .. Enumerable.Range(0, Math.Max(1, Environment.ProcessorCount / ProcessorsPerCombiner))
-            .Select(_ => new Sha256Combiner { IsForBulk = true }),
-    ];
-
-    private uint _largeBodies;
+    private readonly Md5Combiner _large = new() { IsForBulk = true, MaxCores = Sizing.CoreGroups };
+    private readonly Sha256Combiner _sha256 = new() { IsForBulk = true, MaxCores = Sizing.CoreGroups };
 
     /// <summary>
     /// All bodies that come in at a time share the lanes of the processor's vector registers; but no small one waits for the
     /// pieces of large ones, which are hashed when nobody else needs the processor.
     /// </summary>
-    public Md5Combiner GetMd5(long? length) => length <= SmallBody ? _small : _large;
+    public Md5Combiner GetMd5(long? length) => length <= SmallBody ? NodeSizing.PickForThread(_small) : _large;
 
     /// <summary>Returns a combiner if processors are short. A body that is alone in one is hashed more slowly.</summary>
-    public Sha256Combiner? FindSha256(long length)
-    {
-        if (length <= SmallBody || !Sha256Combiner.IsFaster || _large.OpenCount < Environment.ProcessorCount)
-        {
-            return null;
-        }
-
-        return _sha256[Interlocked.Increment(ref _largeBodies) % _sha256.Length];
-    }
+    public Sha256Combiner? FindSha256(long length) =>
+        length > SmallBody && Sha256Combiner.IsFaster && _large.OpenCount >= Sizing.Cores ? _sha256 : null;
 
     public BucketListeners Listeners { get; init; } = new(new ServingState(), identities: null);
 

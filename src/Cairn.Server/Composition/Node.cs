@@ -262,6 +262,7 @@ internal sealed class Node : IAsyncDisposable
         StoreEnvironment environment = new(clock, new SystemEntropy(), new ThreadPoolScheduler())
         {
             Memory = memory,
+            Sizing = new NodeSizing(Environment.ProcessorCount, memory.Limit.Bytes),
             Connections = limits.Connections,
         };
         limits.ReportTo(environment.Resources);

@@ -7,12 +7,7 @@ namespace Cairn.Server.Composition;
 /// <remarks>Failure: background work that throws is a bug and ends the process, like any unhandled exception.</remarks>
 internal sealed class ThreadPoolScheduler : IWorkScheduler
 {
-    /// <summary>A group can keep this many processors busy: one for each kind of lanes, and two for other digests.</summary>
-    private const int ProcessorsPerGroup = 4;
-
     private readonly BulkWork _bulk = new();
-
-    public int HashGroupLimit { get; } = Math.Max(1, Environment.ProcessorCount / ProcessorsPerGroup);
 
     public Task RunAsync(Action work) => _bulk.RunAsync(() =>
     {

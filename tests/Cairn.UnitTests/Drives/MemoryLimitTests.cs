@@ -54,6 +54,8 @@ public sealed class MemoryLimitTests : IDisposable
     [InlineData(512, 4, true)]
     [InlineData(512, 16, true)]
     [InlineData(4096, 60, true)]
+    [InlineData(32 << 10, 60, false)]
+    [InlineData(512 << 10, 60, true)]
     public void All_parts_together_stay_below_the_limit(long mebibytes, int drives, bool hasTables)
     {
         MemoryBudget budget = new(Cgroup(mebibytes), hasTables, TimeProvider.System);
@@ -74,11 +76,17 @@ public sealed class MemoryLimitTests : IDisposable
     public void Steps_of_transfers_grow_with_the_limit(long mebibytes, int kibibytes) =>
         Assert.Equal(kibibytes << 10, new MemoryBudget(Cgroup(mebibytes), hasTables: false, TimeProvider.System).StepBytes);
 
-    [Fact]
-    public void Ample_memory_leaves_every_size_as_it_is()
+    [Theory]
+    [InlineData(4, 4, 190, 190)]
+    [InlineData(64, 12, 1038, 5656)]
+    [InlineData(512, 60, 8320, 47_043)]
+    public void The_index_cache_grows_with_the_limit(long gibibytes, int drives, long firstMebibytes, long maxMebibytes)
     {
-        OsDriveOptions full = Options();
-        Assert.Equal(full, full.FitInto(MemoryBudget.CreateAmple(TimeProvider.System), driveCount: 16));
+        MemoryBudget budget = new(Cgroup(gibibytes << 10), hasTables: true, TimeProvider.System);
+        OsDriveOptions options = Options().FitInto(budget, drives);
+        Assert.Equal(firstMebibytes, options.Index.CacheBytes / MiB);
+        Assert.Equal(maxMebibytes, options.Index.MaxCacheBytes / MiB);
+        Assert.Equal(Options().Index.WriteBufferBytes, options.Index.WriteBufferBytes);
     }
 
     public void Dispose() => Directory.Delete(_root, recursive: true);

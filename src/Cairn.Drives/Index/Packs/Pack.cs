@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Cairn.Drives.Index.Packs;
 
 /// <summary>One file of values. One writer appends to it, and any thread may read it.</summary>
-internal sealed class Pack(long number, SafeFileHandle file, long length, long live) : IDisposable
+internal sealed class Pack(long number, PackFile file, long length, long live) : IDisposable
 {
     public long Number => number;
 
@@ -33,34 +33,52 @@ internal sealed class Pack(long number, SafeFileHandle file, long length, long l
     /// harmless.</exception>
     public void Append(IReadOnlyList<ReadOnlyMemory<byte>> parts)
     {
-        OsFault.Guard(() => RandomAccess.Write(file, parts, Length));
+        OsFault.Guard(() => RandomAccess.Write(file.Writable!, parts, Length));
         foreach (ReadOnlyMemory<byte> part in parts)
         {
             Length += part.Length;
         }
     }
 
-    public void Sync() => LinuxCalls.SyncContent(file);
+    public void Sync() => LinuxCalls.SyncContent(file.Writable!);
+
+    /// <inheritdoc cref="PackFile.Finish"/>
+    public void Finish() => file.Finish();
 
     /// <returns>The number of bytes read, which is less than requested only at the end of the file.</returns>
-    /// <exception cref="DriveIoException">Offline when it is closed, or the device failed.</exception>
+    /// <exception cref="DriveIoException">Offline if the pack is gone, or the device failed.</exception>
     public int Read(long offset, Span<byte> destination)
     {
+        SafeFileHandle handle = file.Hold();
         try
         {
-            return FileReading.Fill(file, offset, destination);
+            return FileReading.Fill(handle, offset, destination);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
             throw OsFault.ToDriveException(e);
         }
+        finally
+        {
+            handle.DangerousRelease();
+        }
     }
 
     /// <summary>Reads from the page cache without waiting for the device.</summary>
-    /// <returns>False if the range is not fully cached, or the file system cannot tell.</returns>
-    /// <exception cref="DriveIoException">Offline when it is closed, or the device failed.</exception>
-    public bool TryReadCached(long offset, Span<byte> destination) =>
-        LinuxCalls.ReadCached(file, offset, destination) == destination.Length;
+    /// <returns>False if the file is closed, the range is not cached, or the file system cannot tell.</returns>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public bool TryReadCached(long offset, Span<byte> destination)
+    {
+        SafeFileHandle? handle = file.TryHold();
+        try
+        {
+            return handle is not null && LinuxCalls.ReadCached(handle, offset, destination) == destination.Length;
+        }
+        finally
+        {
+            handle?.DangerousRelease();
+        }
+    }
 
     public void Dispose() => file.Dispose();
 }

@@ -95,15 +95,15 @@ internal sealed class PackCollector(PackWriter writer)
         return true;
     }
 
-    /// <returns>The number of bytes read. A bad sector yields 0, because throwing would fail the index again each time
-    /// it is opened.</returns>
+    /// <returns>The number of bytes read. A bad sector or a missing file yields 0, because throwing would fail the
+    /// index again each time it is opened.</returns>
     private static int Read(Pack victim, long offset, Span<byte> destination)
     {
         try
         {
             return victim.Read(offset, destination);
         }
-        catch (DriveIoException e) when (e.Fault == DriveFault.Io)
+        catch (DriveIoException e) when (e.Fault is DriveFault.Io or DriveFault.Offline)
         {
             return 0;
         }

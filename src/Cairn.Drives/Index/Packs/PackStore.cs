@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Cairn.Drives.Os;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Index.Packs;
 
@@ -14,6 +15,7 @@ internal sealed class PackStore : IDisposable
     private const string Prefix = "pack-";
 
     private readonly NumberedFiles _files;
+    private readonly OpenPacks _open;
     private readonly bool _isInMemory;
     private readonly ConcurrentDictionary<long, Pack> _packs = new();
     private readonly List<long> _emptied = [];
@@ -21,9 +23,10 @@ internal sealed class PackStore : IDisposable
     private long _lastNumber;
     private int _pins;
 
-    private PackStore(string folder)
+    private PackStore(string folder, int maxOpen)
     {
         _files = new NumberedFiles(folder, Prefix);
+        _open = new OpenPacks(maxOpen);
 
         // In-memory file systems do not support nonblocking reads, but they never block either.
         _isInMemory = OsFault.Guard(() => new DriveInfo(folder).DriveFormat) is "tmpfs" or "ramfs";
@@ -52,19 +55,24 @@ internal sealed class PackStore : IDisposable
     /// <param name="rows">Number, length and live bytes of each pack that rows may point to.</param>
     /// <param name="isReadOnly">If true, nothing may change. Otherwise, files that no row points to are
     /// removed.</param>
+    /// <param name="maxOpen">How many packs may stay open beside the last one.</param>
     /// <exception cref="DriveIoException">The device failed. A missing pack is reported only when it is
     /// read.</exception>
-    public static PackStore Open(string folder, IEnumerable<(long Number, long Length, long Live)> rows, bool isReadOnly)
+    public static PackStore Open(
+        string folder, IEnumerable<(long Number, long Length, long Live)> rows, bool isReadOnly, int maxOpen = int.MaxValue)
     {
-        PackStore store = new(folder);
+        PackStore store = new(folder, maxOpen);
         HashSet<long> files = [.. store._files.List()];
-        foreach ((long number, long length, long live) in rows)
+        int found = 0;
+        foreach ((long number, long length, long live) in rows.OrderByDescending(row => row.Number))
         {
             store._lastNumber = Math.Max(store._lastNumber, number);
             if (files.Remove(number))
             {
+                // The newest packs are opened now, so that their first reads need not wait for that.
                 FileAccess access = isReadOnly ? FileAccess.Read : FileAccess.ReadWrite;
-                store.Add(new Pack(number, store._files.Open(number, access), length, live));
+                SafeFileHandle? handle = found++ <= maxOpen ? store._files.Open(number, access) : null;
+                store.Add(number, handle, length, live);
             }
         }
 
@@ -77,14 +85,20 @@ internal sealed class PackStore : IDisposable
             }
         }
 
+        foreach (Pack pack in store.Packs.Where(pack => pack != store.Last))
+        {
+            pack.Finish();
+        }
+
         return store;
     }
 
-    /// <summary>Creates a pack. Its file exists durably on return.</summary>
+    /// <summary>Creates a pack, whose file exists durably on return. Earlier packs take no more appends.</summary>
     public Pack Create()
     {
+        Last?.Finish();
         long number = ++_lastNumber;
-        return Add(new Pack(number, _files.Create(number), length: 0, live: 0));
+        return Add(number, _files.Create(number), length: 0, live: 0);
     }
 
     public Pack? Find(long number) => _packs.GetValueOrDefault(number);
@@ -101,14 +115,7 @@ internal sealed class PackStore : IDisposable
         }
 
         value = GC.AllocateUninitializedArray<byte>(place.Length);
-        try
-        {
-            return pack.TryReadCached(place.Offset, value);
-        }
-        catch (DriveIoException e) when (e.Fault == DriveFault.Offline)
-        {
-            return false;
-        }
+        return pack.TryReadCached(place.Offset, value);
     }
 
     /// <returns>The value, or null if the pack is gone. In that case the value has moved, and its row points
@@ -204,8 +211,9 @@ internal sealed class PackStore : IDisposable
         }
     }
 
-    private Pack Add(Pack pack)
+    private Pack Add(long number, SafeFileHandle? handle, long length, long live)
     {
+        Pack pack = new(number, new PackFile(number, handle, _files, _open), length, live);
         _packs[pack.Number] = pack;
         return pack;
     }

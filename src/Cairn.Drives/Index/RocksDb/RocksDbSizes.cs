@@ -1,7 +1,7 @@
 namespace Cairn.Drives.Index.RocksDb;
 
 /// <summary>How much indexes hold in memory and in files. The defaults suit production; tests make them small.</summary>
-/// <remarks>The defaults are the full sizes. A node with little memory lowers them to fit its budget.</remarks>
+/// <remarks>A node fits the caches, the buffers and the open files to its budgets.</remarks>
 public sealed record RocksDbSizes
 {
     /// <summary>The size of the block cache that all drives share, while their indexes are small.</summary>
@@ -24,7 +24,7 @@ public sealed record RocksDbSizes
     /// </summary>
     public long LogFileBytes { get; init; } = 64L << 20;
 
-    /// <summary>How many sorted files the index of a drive keeps open. RocksDB raises a value below 20.</summary>
+    /// <summary>How many sorted files an index keeps open, and how many packs. RocksDB keeps at least 20.</summary>
     public int OpenFiles { get; init; } = 512;
 
     /// <summary>The size at which a drive starts a new pack.</summary>

@@ -20,7 +20,7 @@ namespace Cairn.Objects.Engine.Commit;
 /// misses a tombstone, the tombstone stays until healing has copied it to that drive.
 /// Concurrency: any caller. AdmitAsync delays new writes while too many commits are in flight.
 /// </remarks>
-internal sealed class CommitSender(BackgroundWork background, QuorumOptions options, TombstoneQueue tombstones)
+internal sealed class CommitSender(BackgroundWork background, int maxBacklog, TombstoneQueue tombstones)
 {
     private readonly Lock _gate = new();
     private readonly Queue<TaskCompletionSource> _waiting = [];
@@ -44,6 +44,8 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     /// </summary>
     public Func<ValueTask<bool>> IsFollowed { get; set; } = static () => ValueTask.FromResult(false);
 
+    private bool HasSpace => Volatile.Read(ref _underWay) < maxBacklog;
+
     /// <summary>
     /// Waits while the backlog of commits is full. Dispose the result when the write ends, whatever its outcome.
     /// </summary>
@@ -53,24 +55,22 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     /// </remarks>
     public async ValueTask<Admission> AdmitAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        while (!HasSpace)
         {
-            TaskCompletionSource waiter;
+            TaskCompletionSource waiter = new(TaskCreationOptions.RunContinuationsAsynchronously);
             lock (_gate)
             {
-                if (_underWay < options.CommitBacklog)
-                {
-                    return new Admission(this);
-                }
-
-                waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 _waiting.Enqueue(waiter);
             }
 
+            // The last commit may have ended just before this writer entered the queue.
+            PassOn();
             await using CancellationTokenRegistration registration =
                 cancellationToken.Register(() => waiter.TrySetCanceled(cancellationToken));
             await waiter.Task;
         }
+
+        return new Admission(this);
     }
 
     /// <summary>
@@ -182,11 +182,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
             return;
         }
 
-        lock (_gate)
-        {
-            _underWay++;
-        }
-
+        Interlocked.Increment(ref _underWay);
         _ = SendAsync(partition, request, change, holders, isForgotten);
     }
 
@@ -258,18 +254,16 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
 
     private void Done()
     {
-        lock (_gate)
-        {
-            _underWay--;
-            WakeNext();
-        }
-
+        Interlocked.Decrement(ref _underWay);
+        PassOn();
         background.End();
     }
 
     private void PassOn()
     {
-        // A waiting writer entered the queue before the writer that hands over its turn was woken.
+        // A writer enters the queue and then reads the backlog, and a commit leaves the backlog and then reads the
+        // queue. With the barrier, at least one of them sees the other, so writes need no lock while nobody waits.
+        Interlocked.MemoryBarrier();
         if (_waiting.Count == 0)
         {
             return;
@@ -277,7 +271,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
 
         lock (_gate)
         {
-            if (_underWay < options.CommitBacklog)
+            if (HasSpace)
             {
                 WakeNext();
             }

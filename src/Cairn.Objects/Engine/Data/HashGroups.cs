@@ -10,7 +10,9 @@ namespace Cairn.Objects.Engine.Data;
 /// Invariants: the batches of a body are hashed one at a time, in order.
 /// Concurrency: any caller.
 /// </remarks>
-internal sealed class HashGroups(IWorkScheduler work)
+/// <param name="work">Runs the groups.</param>
+/// <param name="maxGroups">How many are hashed at once. Fewer groups are larger, and so fill more lanes.</param>
+internal sealed class HashGroups(IWorkScheduler work, int maxGroups)
 {
     private readonly Lock _gate = new();
 
@@ -41,7 +43,7 @@ internal sealed class HashGroups(IWorkScheduler work)
         Batch[] group;
         lock (_gate)
         {
-            if (_running >= work.HashGroupLimit || !_ready.Exists(static queue => queue.Batches.Peek().IsDue))
+            if (_running >= maxGroups || !_ready.Exists(static queue => queue.Batches.Peek().IsDue))
             {
                 return;
             }

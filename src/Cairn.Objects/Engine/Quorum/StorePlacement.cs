@@ -12,6 +12,7 @@ internal sealed class StorePlacement
     private readonly PartitionList _partitions;
     private readonly Lazy<DriveGroups> _groups;
     private int _users;
+    private bool _isAwaited;
     private TaskCompletionSource? _left;
 
     /// <param name="layout">The layout.</param>
@@ -38,11 +39,7 @@ internal sealed class StorePlacement
     /// <summary>Registers an operation that uses this layout until the result is disposed.</summary>
     public Use Enter()
     {
-        lock (_gate)
-        {
-            _users++;
-        }
-
+        Interlocked.Increment(ref _users);
         return new Use(this);
     }
 
@@ -54,7 +51,9 @@ internal sealed class StorePlacement
     {
         lock (_gate)
         {
-            if (_users == 0)
+            // Either this sees that the last operation has ended, or that operation sees the flag.
+            Interlocked.Exchange(ref _isAwaited, true);
+            if (Volatile.Read(ref _users) == 0)
             {
                 return Task.CompletedTask;
             }
@@ -68,10 +67,16 @@ internal sealed class StorePlacement
 
     private void Exit()
     {
+        // Every request passes here, so the lock is taken only for a layout that is being replaced.
+        if (Interlocked.Decrement(ref _users) != 0 || !Volatile.Read(ref _isAwaited))
+        {
+            return;
+        }
+
         TaskCompletionSource? left = null;
         lock (_gate)
         {
-            if (--_users == 0)
+            if (Volatile.Read(ref _users) == 0)
             {
                 (left, _left) = (_left, null);
             }

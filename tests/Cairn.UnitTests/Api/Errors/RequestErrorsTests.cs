@@ -1,6 +1,7 @@
 using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.Objects;
+using Cairn.Primitives.Resources;
 using Cairn.S3.Requests;
 using Cairn.S3.Settings;
 using Microsoft.AspNetCore.Http;
@@ -48,6 +49,7 @@ public sealed class RequestErrorsTests
         context.Request.Method = method;
         Array.ForEach(headers, header => context.Request.Headers[header] = "*");
         Assert.True(S3Query.TryParse(query, out S3Query parsed));
-        return new S3Call(new S3Services(new S3Options(), null!, TimeProvider.System, null!, null!), context, "") { Query = parsed };
+        S3Services services = new(new S3Options(), null!, NodeSizing.Small, TimeProvider.System, null!, null!);
+        return new S3Call(services, context, "") { Query = parsed };
     }
 }

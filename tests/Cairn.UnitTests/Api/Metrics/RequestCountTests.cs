@@ -1,6 +1,7 @@
 using Cairn.Http.Calls;
 using Cairn.Http.Targets;
 using Cairn.Http.Tracing;
+using Cairn.Primitives.Resources;
 using Cairn.S3.Requests;
 using Cairn.S3.Routing;
 using Cairn.S3.Settings;
@@ -51,7 +52,7 @@ public sealed class RequestCountTests
     public void Counting_a_request_allocates_nothing()
     {
         const int Requests = 1_000;
-        S3Services services = new(new S3Options(), null!, TimeProvider.System, null!, null!)
+        S3Services services = new(new S3Options(), null!, NodeSizing.Small, TimeProvider.System, null!, null!)
         {
             Meter = new RequestMeter(TimeProvider.System, [.. OperationTable.Rows.Select(row => ("s3", (IApiOperation)row))]),
         };

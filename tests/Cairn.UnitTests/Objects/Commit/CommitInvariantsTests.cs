@@ -51,7 +51,7 @@ public sealed class CommitInvariantsTests
         {
             List<Exception> failures = [];
             await using BackgroundWork background = new(store.World.Root.Work, failures.Add);
-            CommitSender commits = new(background, store.Engine.Options, store.Engine.Tombstones);
+            CommitSender commits = new(background, store.Engine.Options.CommitBacklog, store.Engine.Tombstones);
             Proposal proposal = Proposal.Of(Key, Draft with { DataShards = dataShards }, store.Engine.Clock.Next());
             commits.Send(store.Engine.PartitionOf(Key), proposal, PositionSet.First(holders));
             await store.SettleAsync();

@@ -11,10 +11,12 @@ public sealed class Md5CombinerTests
 {
     private const int PieceSize = 4096;
 
-    [Fact]
-    public async Task Streams_on_real_threads_get_their_own_digests()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task Streams_on_real_threads_get_their_own_digests(int cores)
     {
-        var combiner = new Md5Combiner();
+        var combiner = new Md5Combiner { MaxCores = cores };
         await Task.WhenAll(Enumerable.Range(0, 50).Select(seed => Task.Run(async () =>
         {
             var random = new Random(seed);
@@ -80,6 +82,34 @@ public sealed class Md5CombinerTests
         }
     }
 
+    // While a piece is being read, everything else that is ready runs, as it would on other cores.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    [InlineData(16)]
+    public void Streams_that_are_ready_together_are_hashed_on_all_allowed_cores_at_once(int cores)
+    {
+        Assert.SkipUnless(Md5Lanes.LaneCount > 1, "This processor hashes one message at a time.");
+        var turns = new HandTurnedContext();
+        var combiner = new Md5Combiner { MaxCores = cores };
+        var message = RandomBytes(new Random(4), PieceSize);
+        int busy = 0;
+        int mostBusy = 0;
+        using var piece = new WatchedMemory(message, () =>
+        {
+            mostBusy = Math.Max(mostBusy, ++busy);
+            turns.RunAll();
+            busy--;
+        });
+        var streams = Enumerable.Range(0, 20 * Md5Lanes.LaneCount).Select(_ => combiner.OpenStream()).ToArray();
+        var tasks = turns.Run(() => streams.Select(stream => stream.AppendAsync(piece.Memory).AsTask()).ToArray());
+        turns.RunAll();
+
+        Assert.Equal(cores, mostBusy);
+        Assert.All(tasks, task => Assert.True(task.IsCompletedSuccessfully));
+        Assert.All(streams, stream => AssertDigest(message, stream));
+    }
+
     [Fact]
     public void Random_interleavings_on_one_thread_keep_every_stream_intact()
     {
@@ -87,7 +117,7 @@ public sealed class Md5CombinerTests
         {
             var random = new Random(seed);
             var turns = new HandTurnedContext(random);
-            var combiner = new Md5Combiner();
+            var combiner = new Md5Combiner { MaxCores = 1 + (seed % 4) };
             var messages = Enumerable.Range(0, random.Next(1, 45)).Select(_ => RandomBytes(random, random.Next(30_000))).ToArray();
             var tasks = turns.Run(() => messages.Select(message => HashAsync(combiner, message, new Random(message.Length))).ToArray());
             turns.RunAll();
@@ -106,7 +136,8 @@ public sealed class Md5CombinerTests
         using var later = combiner.OpenStream();
         var message = RandomBytes(new Random(3), PieceSize);
         var first = turns.Run(() => leader.AppendAsync(message).AsTask());
-        var second = turns.Run(() => broken.AppendAsync(new FreedMemory().Memory).AsTask());
+        using var freed = new WatchedMemory(message, () => throw new ObjectDisposedException("piece"));
+        var second = turns.Run(() => broken.AppendAsync(freed.Memory).AsTask());
         turns.RunAll();
         Assert.IsType<InvalidOperationException>(first.Exception!.InnerException);
         Assert.IsType<InvalidOperationException>(second.Exception!.InnerException);
@@ -188,13 +219,17 @@ public sealed class Md5CombinerTests
         }
     }
 
-    private sealed class FreedMemory : MemoryManager<byte>
+    private sealed class WatchedMemory(byte[] bytes, Action onRead) : MemoryManager<byte>
     {
         public override Memory<byte> Memory => CreateMemory(PieceSize);
 
-        public override Span<byte> GetSpan() => throw new ObjectDisposedException(nameof(FreedMemory));
+        public override Span<byte> GetSpan()
+        {
+            onRead();
+            return bytes;
+        }
 
-        public override MemoryHandle Pin(int elementIndex = 0) => throw new ObjectDisposedException(nameof(FreedMemory));
+        public override MemoryHandle Pin(int elementIndex = 0) => throw new NotSupportedException();
 
         public override void Unpin()
         {

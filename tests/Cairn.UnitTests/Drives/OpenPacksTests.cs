@@ -1,0 +1,97 @@
+using Cairn.Drives.Index.Packs;
+using Xunit;
+
+namespace Cairn.UnitTests.Drives;
+
+// Each pack holds one value. The open files are counted in the kernel's list of this process.
+public sealed class OpenPacksTests : IDisposable
+{
+    private const int Packs = 40;
+    private const int MaxOpen = 4;
+    private const int ValueBytes = 8;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("cairn-packs-").FullName;
+    private readonly PackStore _store;
+
+    public OpenPacksTests()
+    {
+        long[] numbers = [.. Enumerable.Range(1, Packs).Select(number => (long)number)];
+        Array.ForEach(numbers, number => File.WriteAllBytes(PathOf(number), BitConverter.GetBytes(number)));
+        _store = PackStore.Open(
+            _folder, numbers.Select(number => (number, (long)ValueBytes, 0L)), isReadOnly: false, MaxOpen);
+    }
+
+    [Fact]
+    public async Task Readers_that_close_each_others_packs_get_their_values_and_leave_few_files_open()
+    {
+        Assert.Equal(MaxOpen + 1, ListOpen().Length);
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(seed => Task.Run(() =>
+        {
+            Random random = new(seed);
+            for (int i = 0; i < 2000; i++)
+            {
+                AssertValue(random.Next(1, Packs + 1));
+            }
+        })));
+
+        Assert.Equal(MaxOpen + 1, ListOpen().Length);
+        _store.Dispose();
+        Assert.Null(_store.TryRead(PlaceOf(1)));
+        Assert.Empty(ListOpen());
+    }
+
+    [Fact]
+    public void The_last_pack_stays_writable_until_the_next_one_is_created()
+    {
+        for (int i = 0; i < 2 * MaxOpen; i++)
+        {
+            Pack pack = _store.Create();
+            pack.Append([BitConverter.GetBytes(pack.Number)]);
+            for (long number = 1; number <= pack.Number; number++)
+            {
+                AssertValue(number);
+            }
+
+            pack.Sync();
+        }
+
+        Assert.Equal(MaxOpen + 1, ListOpen().Length);
+    }
+
+    [Fact]
+    public void A_read_that_must_not_wait_opens_no_file()
+    {
+        Assert.False(_store.Find(1)!.TryReadCached(0, new byte[ValueBytes]));
+        Assert.DoesNotContain(PathOf(1), ListOpen());
+    }
+
+    [Fact]
+    public void A_closed_pack_whose_file_has_vanished_is_neither_read_nor_counted_as_emptied()
+    {
+        File.Delete(PathOf(1));
+        Assert.Null(_store.TryRead(PlaceOf(1)));
+
+        Assert.All(_store.Packs, pack => pack.Live = pack.Number == 1 ? 0 : ValueBytes);
+        Assert.Empty(new PackCollector(new PackWriter(_store, _ => null, packBytes: 1 << 20)).Step());
+        Assert.True(_store.Find(1) is { IsDamaged: true, IsEmptied: false });
+    }
+
+    public void Dispose()
+    {
+        _store.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private static PackPlace PlaceOf(long number) => new(number, 0, ValueBytes);
+
+    private void AssertValue(long number) => Assert.Equal(number, BitConverter.ToInt64(_store.TryRead(PlaceOf(number))));
+
+    private string PathOf(long number) => Path.Join(_folder, $"pack-{number:x16}");
+
+    private string[] ListOpen() =>
+    [
+        .. Directory.GetFiles("/proc/self/fd")
+            .Select(path => new FileInfo(path).LinkTarget ?? "")
+            .Where(target => target.Contains(Path.GetFileName(_folder) + "/pack-", StringComparison.Ordinal)),
+    ];
+}
