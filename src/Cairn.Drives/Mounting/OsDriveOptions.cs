@@ -60,7 +60,7 @@ public sealed record OsDriveOptions
         {
             Index = Index with
             {
-                CacheBytes = Math.Clamp(Index.CacheBytes, memory.IndexBytes / 6, memory.IndexBytes / 2),
+                CacheBytes = Math.Clamp(Index.CacheBytes, memory.IndexBytes / 16, memory.IndexBytes / 2),
                 MaxCacheBytes = maxCache,
                 WriteBufferBytes = writeBuffer,
                 BufferBytes = Math.Min(writeBuffer / 4, Index.BufferBytes),

@@ -26,7 +26,7 @@ public readonly record struct DescriptorBudget(int Limit)
     /// <param name="storeDrives">The drives of all nodes. A node opens about as many shards for others as they open for it.</param>
     public int CountTransfers(int storeDrives) => SharedFiles / 8 / Math.Clamp(storeDrives, 1, MaxShards);
 
-    /// <summary>How many files the index of one drive may keep open. As many again are left for its packs and logs.</summary>
+    /// <summary>How many sorted files the index of one drive may keep open, and how many packs.</summary>
     public int CountIndexFiles(int ownDrives) => SharedFiles / 8 / Math.Max(1, ownDrives);
 
     /// <summary>How many connections fit beside the files that are open now, which grow with the stored data.</summary>

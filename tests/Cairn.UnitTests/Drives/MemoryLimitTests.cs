@@ -78,8 +78,8 @@ public sealed class MemoryLimitTests : IDisposable
 
     [Theory]
     [InlineData(4, 4, 190, 190)]
-    [InlineData(64, 12, 1038, 5656)]
-    [InlineData(512, 60, 8320, 47_043)]
+    [InlineData(64, 12, 389, 5656)]
+    [InlineData(512, 60, 3120, 47_043)]
     public void The_index_cache_grows_with_the_limit(long gibibytes, int drives, long firstMebibytes, long maxMebibytes)
     {
         MemoryBudget budget = new(Cgroup(gibibytes << 10), hasTables: true, TimeProvider.System);

@@ -59,7 +59,7 @@ internal sealed class PackStore : IDisposable
     /// <exception cref="DriveIoException">The device failed. A missing pack is reported only when it is
     /// read.</exception>
     public static PackStore Open(
-        string folder, IEnumerable<(long Number, long Length, long Live)> rows, bool isReadOnly, int maxOpen = int.MaxValue)
+        string folder, IEnumerable<(long Number, long Length, long Live)> rows, bool isReadOnly, int maxOpen)
     {
         PackStore store = new(folder, maxOpen);
         HashSet<long> files = [.. store._files.List()];

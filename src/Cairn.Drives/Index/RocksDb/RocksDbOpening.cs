@@ -79,7 +79,7 @@ internal sealed class RocksDbOpening
         {
             bool isLogOnly = settings.Mode == RocksDbMode.LogOnly;
             bool isReadOnly = isLogOnly || settings.Mode == RocksDbMode.ReadOnly;
-            packs = PackStore.Open(settings.Path, ReadPacks(handle), isReadOnly);
+            packs = PackStore.Open(settings.Path, ReadPacks(handle), isReadOnly, sizes.OpenFiles);
             RocksDbBuffer buffer = new(handle, new PackWriter(packs, handle.FindShard, sizes.PackBytes)) { IsReplay = true };
             LogSelection selection = Select(files, handle, settings); // (1)
             string[] stale = [.. selection.Ignored.Select(files.NameOf), .. manifests];
