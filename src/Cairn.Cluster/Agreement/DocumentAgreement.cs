@@ -32,10 +32,16 @@ public sealed class DocumentAgreement(
     IAgreementPeers peers, HybridClock clock, TimeProvider time, IEntropy entropy, DeploymentId deployment = default)
 {
     private const int MaxRounds = 16;
+
+    // A round takes two votes, and each may wait for another proposer's.
+    private const int VotesPerRound = 4;
+
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _gate = new();
+    private readonly VoteTime _votes = new(time);
+    private int _refusals;
     private DeploymentId _deployment = deployment;
     private volatile Electorate _electorate = peers.ElectorateOf(AgreedDocument.None);
     private volatile AcceptorState _agreed = AcceptorState.Empty;
@@ -84,7 +90,7 @@ public sealed class DocumentAgreement(
                 underWay = newest.Accepted;
                 since = time.GetTimestamp();
             }
-            else if (time.GetElapsedTime(since) > LongestPause)
+            else if (time.GetElapsedTime(since) > _votes.Stretch(LongestPause, VotesPerRound))
             {
                 break;
             }
@@ -133,6 +139,7 @@ public sealed class DocumentAgreement(
         {
             Electorate electorate = next is null ? _electorate : _electorate.With(peers.ElectorateOf(next));
             Ballot ballot = clock.Next();
+            int refusals = Volatile.Read(ref _refusals);
             AgreedDocument? newest = await PrepareAsync(electorate, ballot, cancellationToken); // (1)
             if (newest is not null && !electorate.Covers(peers.ElectorateOf(newest)))
             {
@@ -159,9 +166,12 @@ public sealed class DocumentAgreement(
                 wasOffered |= isOffer;
             }
 
-            // A random backoff keeps competing proposers from blocking each other.
+            // A random backoff keeps competing proposers from blocking each other, provided that a whole round
+            // fits into it.
             double share = (entropy.NextUInt64() >> 11) / (double)(1UL << 53);
-            await Task.Delay(LongestPause * share * round / MaxRounds, time, cancellationToken);
+            bool isOutbid = Volatile.Read(ref _refusals) != refusals;
+            TimeSpan window = _votes.Stretch(LongestPause * round / MaxRounds, isOutbid ? VotesPerRound * round : 0);
+            await Task.Delay(window * share, time, cancellationToken);
         }
 
         return (Ballot.Zero, new ChangeResult(ChangeOutcome.Unknown, AgreedDocument.None));
@@ -195,6 +205,7 @@ public sealed class DocumentAgreement(
     private async ValueTask<List<AcceptorState>?> AskAsync(
         Electorate electorate, AgreementRequest request, AcceptorVote wanted, CancellationToken cancellationToken)
     {
+        long started = time.GetTimestamp();
         HashSet<string> possible = [.. electorate.Voters];
         List<Task<(string Voter, AgreementReply? Reply)>> waiting = [.. electorate.Voters.Select(AskOneAsync)];
         Dictionary<string, AcceptorState> states = [];
@@ -213,10 +224,15 @@ public sealed class DocumentAgreement(
                 continue;
             }
 
+            _votes.Note(started);
             clock.Observe(reply.Promised);
             if (reply.Vote == wanted)
             {
                 states.Add(voter, reply.State);
+            }
+            else if (reply.Vote == AcceptorVote.Refused)
+            {
+                Interlocked.Increment(ref _refusals);
             }
         }
 

@@ -17,9 +17,13 @@ public sealed class LinkedNodes(
     IReadOnlyList<string> names, IReadOnlyList<NodeLink?> links, FormationService own, TimeProvider time)
     : IFormationNodes, ICachePeers
 {
+    // A node casts its votes one at a time, so a request may wait for the syncs of several others.
+    private const int VotesPerDeadline = 4;
+
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
+    private readonly VoteTime _votes = new(time);
     private volatile string[] _names = [.. names];
     private volatile NodeLink?[] _links = [.. links];
 
@@ -59,6 +63,19 @@ public sealed class LinkedNodes(
     public async ValueTask<AgreementReply?> AskAsync(
         int node, AgreementRequest request, CancellationToken cancellationToken)
     {
+        long started = time.GetTimestamp();
+        AgreementReply? reply = await RequestVoteAsync(node, request, cancellationToken);
+        if (reply is not null)
+        {
+            _votes.Note(started);
+        }
+
+        return reply;
+    }
+
+    private async ValueTask<AgreementReply?> RequestVoteAsync(
+        int node, AgreementRequest request, CancellationToken cancellationToken)
+    {
         if (_links[node] is not { } link)
         {
             return await AskSelfAsync(request, cancellationToken);
@@ -74,7 +91,8 @@ public sealed class LinkedNodes(
             Frame frame = !request.NeedsContent && link.Peer?.Versions.Newest >= ProtocolRange.WithVersionPeek
                 ? FormationMessages.EncodeVersionRequest(request)
                 : FormationMessages.EncodeRequest(request);
-            using CallReply reply = await CallAsync(link, frame, cancellationToken);
+            TimeSpan timeout = _votes.Stretch(Deadline, VotesPerDeadline);
+            using CallReply reply = await CallAsync(link, frame, timeout, cancellationToken);
             return reply.IsOk ? AgreementCodec.DecodeReply(reply.Payload.Span) : null;
         }
         catch (InvalidDataException)
@@ -235,9 +253,13 @@ public sealed class LinkedNodes(
         }
     }
 
-    private async ValueTask<CallReply> CallAsync(NodeLink link, Frame request, CancellationToken cancellationToken)
+    private ValueTask<CallReply> CallAsync(NodeLink link, Frame request, CancellationToken cancellationToken) =>
+        CallAsync(link, request, Deadline, cancellationToken);
+
+    private async ValueTask<CallReply> CallAsync(
+        NodeLink link, Frame request, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deadline = new(Deadline, time);
+        using CancellationTokenSource deadline = new(timeout, time);
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
