@@ -37,7 +37,8 @@ internal sealed class PendingWatch(StoreEngine engine)
     /// <summary>Whether this is a drive of this node that holds an abandoned write. Reading its key may need a write quorum.</summary>
     /// <remarks>Any thread may call this method.</remarks>
     public bool HasAbandonedWrites(DriveHandle drive) =>
-        FindPending(drive).Any(pending => engine.PartitionOf(pending.Key).PositionOf(drive) >= 0);
+        drive is { IsOwn: true, Drive: { } own }
+        && own.FindPending(OrphanAge).Any(pending => engine.PartitionOf(pending.Key).PositionOf(drive) >= 0);
 
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -77,8 +78,17 @@ internal sealed class PendingWatch(StoreEngine engine)
         }
     }
 
-    private static IReadOnlyList<PendingSlot> FindPending(DriveHandle drive) =>
-        drive is { IsOwn: true, Drive: { } own } ? own.FindPending(OrphanAge) : [];
+    // While writes wait in a queue that moves, their commits do too. Settling them would only lengthen that queue.
+    private IReadOnlyList<PendingSlot> FindPending(DriveHandle drive)
+    {
+        if (drive is not { IsOwn: true, Drive: { } own })
+        {
+            return [];
+        }
+
+        bool isQueued = drive.Timing.QueueOf(DriveCall.Write).HasCompleted(OrphanAge / 2, within: OrphanAge);
+        return own.FindPending(isQueued ? engine.Options.DriveDeadline : OrphanAge);
+    }
 
     // (2)
     private async ValueTask SettleAsync(DriveHandle drive, PendingSlot pending, CancellationToken stopping)

@@ -15,6 +15,9 @@ namespace Cairn.Objects.Engine.Commit;
 /// </remarks>
 internal sealed class AcceptRound : DriveRound<AcceptReply>
 {
+    // How long a commit waits for drives that are merely busy. After two seconds, the value would look abandoned.
+    private static readonly TimeSpan MaxCommitDelay = TimeSpan.FromSeconds(1);
+
     private readonly CommitSender _commits;
     private readonly long _began;
     private bool _isCommitSent;
@@ -191,7 +194,14 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     protected override void OnFinished() => CommitIfChosen();
 
-    protected override void OnStraggling() => CommitIfChosen();
+    // A drive that is reported as missing costs all others a journal line, and its healing costs further syncs.
+    protected override void OnStraggling(TimeSpan age)
+    {
+        if (age >= MaxCommitDelay || FindBusy(age) != Outstanding)
+        {
+            CommitIfChosen();
+        }
+    }
 
     protected override void OnLateAnswer(int position, DriveResult<AcceptReply> reply) =>
         TellLate(position, reply);

@@ -8,21 +8,19 @@ namespace Cairn.Objects.Engine.Commit;
 /// <summary>Asks as many drives as a read needs, and asks others if one fails, does not vote, or is late.</summary>
 internal sealed class ReadRound(
     Partition partition, RegisterKey key, VersionId? slot, bool withInline, StoreEngine engine)
-    : DriveRound<RegisterView>(partition, engine)
+    : HedgedRound<RegisterView>(partition, engine)
 {
-    private readonly StoreEngine _engine = engine;
     private PositionSet _others;
-    private PositionSet _late;
 
-    // If this is set, the round waits for so many votes, and only for the straggler delay. Otherwise it waits for a read
-    // quorum, up to the deadline.
+    // If this is set, the round waits for so many votes, and beyond the straggler delay only for busy drives. Otherwise
+    // it waits for a read quorum, up to the deadline.
     private int? Wanted { get; init; }
 
     /// <summary>Enough voting drives have responded.</summary>
     public bool HasVotes { get; private set; }
 
-    /// <summary>Creates a round for the same read that waits only for the straggler delay.</summary>
-    public ReadRound Again(int wanted) => new(Partition, key, slot, withInline, _engine) { Wanted = wanted };
+    /// <summary>Creates a round for the same read that does not wait for drives that hang.</summary>
+    public ReadRound Again(int wanted) => new(Partition, key, slot, withInline, Engine) { Wanted = wanted };
 
     /// <param name="first">The drives to ask at once.</param>
     /// <param name="others">The drives that may be asked as substitutes.</param>
@@ -32,36 +30,10 @@ internal sealed class ReadRound(
         Ask(first);
     }
 
-    /// <summary>
-    /// Marks the outstanding drives as late, and asks one more drive for each missing vote. Call this repeatedly,
-    /// because the substitutes may also be late or fail.
-    /// </summary>
-    public void Hedge()
-    {
-        PositionSet more = default;
-        lock (Gate)
-        {
-            if (IsDecided)
-            {
-                return;
-            }
+    protected override PositionSet Spare => _others - Asked;
 
-            PositionSet late = Outstanding - _late;
-            _late |= late;
-            foreach (int position in late)
-            {
-                Partition.Drives[position].Timing.NoteLate();
-            }
-
-            int missing = CountMissing(FindVotes());
-            foreach (int position in _others - Asked)
-            {
-                more = more.Count < missing ? more.With(position) : more;
-            }
-        }
-
-        Ask(more);
-    }
+    protected override PositionSet ReplaceLate() =>
+        new ReadBalance(Partition, Call).SelectQuickest(Spare, CountMissing(FindVotes() | (Outstanding - Late)));
 
     protected override DriveStep Step => DriveStep.ReadRecord;
 
@@ -76,7 +48,7 @@ internal sealed class ReadRound(
 
     protected override PositionSet NextToAsk() => CountMissing(FindVotes() | Outstanding) > 0 ? _others : default;
 
-    protected override bool AssessLate(TimeSpan age) => Wanted is not null;
+    protected override bool AssessLate(TimeSpan age) => Wanted is not null && FindBusy(age).IsEmpty;
 
     private int CountMissing(PositionSet votes) => Wanted - votes.Count ?? Partition.Quorums.CountMissingToRead(votes);
 

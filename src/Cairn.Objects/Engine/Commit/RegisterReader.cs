@@ -42,7 +42,7 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         round.Start(first, others);
         if (!round.IsDecided)
         {
-            await WaitHedgedAsync(round, cancellationToken);
+            await round.WaitHedgedAsync(isOpening: false, cancellationToken);
         }
 
         if (!round.HasVotes)
@@ -134,7 +134,7 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         return views;
     }
 
-    /// <summary>Selects the drives to ask: the nearest ones first, and late ones last.</summary>
+    /// <summary>Selects the drives to ask: the nearest ones first, and late or overloaded ones last.</summary>
     /// <remarks>
     /// A call to another node costs more than computing a small data shard from a local parity shard. Several calls to
     /// one node cost less than the same number of calls to different nodes.
@@ -162,6 +162,12 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
             AddNearest(partition.All, SmallPieces.GetDataShards(partition.Layout));
         }
 
+        // While the code changes, not every position can take the place of another.
+        if (partition.Layout.CodeChange is null)
+        {
+            first = new ReadBalance(partition, DriveCall.Read).Apply(first, prompt - first);
+        }
+
         return (first, all - first);
 
         void AddNearest(PositionSet among, int wanted)
@@ -169,20 +175,6 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
             first |= partition.NearestOf((prompt & among) - first, wanted - (first & among).Count);
             first |= partition.NearestOf((reachable & among) - first, wanted - (first & among).Count);
         }
-    }
-
-    private async ValueTask WaitHedgedAsync(ReadRound round, CancellationToken cancellationToken)
-    {
-        TimeSpan delay = TimeSpan.Zero;
-        foreach (int position in round.Outstanding)
-        {
-            TimeSpan hedge = round.Partition.Drives[position].Timing.HedgeDelayOf(DriveCall.Read);
-            delay = hedge > delay ? hedge : delay;
-        }
-
-        using ITimer timer = engine.Environment.Time.CreateTimer(
-            static state => ((ReadRound)state!).Hedge(), round, delay, delay);
-        await round.WaitAsync(cancellationToken);
     }
 
     private static void AddTo(ReplicaViews views, ReadRound round)

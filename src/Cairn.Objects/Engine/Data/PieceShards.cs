@@ -17,6 +17,9 @@ namespace Cairn.Objects.Engine.Data;
 /// </remarks>
 internal sealed class PieceShards : IAsyncDisposable
 {
+    // A long read stays with its drives for this many bytes of a shard, because a change wastes what they read ahead.
+    private const long ChoiceSpan = 64 << 20;
+
     private readonly StoreEngine _engine;
     private readonly Partition _partition;
     private readonly IReadOnlyList<ReadOnlyMemory<byte>?> _inline;
@@ -24,6 +27,8 @@ internal sealed class PieceShards : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly long _shardLength;
     private PositionSet _failed;
+    private PositionSet _previous;
+    private long _previousOffset;
     private readonly HolderCount _holders = new();
 
     /// <param name="engine">The store.</param>
@@ -92,13 +97,15 @@ internal sealed class PieceShards : IAsyncDisposable
         {
             ShardReadRound round = new(
                 _partition, _engine, this, run, wanted, PositionSet.First(sources) - _failed - Excluded);
-            round.Start();
+            round.Start(offset / ChoiceSpan == _previousOffset / ChoiceSpan ? _previous : default);
             if (!round.IsDecided)
             {
-                await WaitHedgedAsync(round, cancellationToken);
+                await round.WaitHedgedAsync(IsOpening(round.Outstanding), cancellationToken);
             }
 
             _failed |= round.Failed;
+            _previous = round.Present;
+            _previousOffset = offset;
             if (round.IsServed && length > 0 && !(wanted - round.Present).IsEmpty)
             {
                 Compute(run, round.Present, wanted);
@@ -187,6 +194,14 @@ internal sealed class PieceShards : IAsyncDisposable
             }
         }
 
+        DriveCall call = DriveCall.ReadShard.InScope();
+        PositionSet spare = PositionSet.First(Piece.Code.Total) - positions - _failed;
+        if (new ReadBalance(_partition, call).Apply(positions, spare & _partition.All) != positions)
+        {
+            return null;
+        }
+
+        _previous = positions;
         foreach (int position in positions)
         {
             _ = OpenAsync(position);
@@ -196,7 +211,7 @@ internal sealed class PieceShards : IAsyncDisposable
         foreach (int position in positions)
         {
             Task<DriveResult<IShardReader>> opening = OpenAsync(position);
-            TimeSpan limit = _partition.Drives[position].Timing.HedgeDelayOf(DriveCall.ReadShard);
+            TimeSpan limit = _partition.Drives[position].Timing.HedgeDelayOf(call);
             bool hasEnded = opening.IsCompleted || await opening.EndsWithinAsync(limit, _engine.Environment.Time);
             if (!hasEnded || await opening is not { IsOk: true } opened || opened.Value.Length != _shardLength)
             {
@@ -212,19 +227,17 @@ internal sealed class PieceShards : IAsyncDisposable
 
     public ValueTask DisposeAsync() => ReleaseAsync();
 
-    private async ValueTask WaitHedgedAsync(ShardReadRound round, CancellationToken cancellationToken)
+    private bool IsOpening(PositionSet positions)
     {
-        TimeSpan delay = TimeSpan.Zero;
-        foreach (int position in round.Outstanding)
+        foreach (int position in positions)
         {
-            TimeSpan late = _partition.Drives[position].Timing.HedgeDelayOf(DriveCall.ReadShard);
-            delay = late > delay ? late : delay;
+            if (_readers[position] is not { IsCompleted: true })
+            {
+                return true;
+            }
         }
 
-        // The timer repeats, because the substitute may be late too.
-        using ITimer timer = _engine.Environment.Time.CreateTimer(
-            static state => ((ShardReadRound)state!).Hedge(), round, delay, delay);
-        await round.WaitAsync(cancellationToken);
+        return false;
     }
 
     private void Compute(StripeRun run, PositionSet present, PositionSet wanted)

@@ -4,8 +4,8 @@ using Cairn.Objects.Engine.Quorum;
 namespace Cairn.Objects.Engine.Data;
 
 /// <summary>
-/// Runs one step of a shard write on several drives. It waits for all of them, but only for a limited time for slow
-/// ones.
+/// Runs one step of a shard write on several drives. It waits for all of them, but only for a limited time for those
+/// that hang or crawl.
 /// </summary>
 internal sealed class ShardCallRound(
     Partition partition,
@@ -18,6 +18,7 @@ internal sealed class ShardCallRound(
 
     // Set when the round stops waiting for slow drives. Succeeded must not grow after the caller has seen it.
     private bool _isClosed;
+    private TimeSpan? _enoughAt;
 
     /// <summary>The drives that completed the step in time.</summary>
     public PositionSet Succeeded { get; private set; }
@@ -52,11 +53,33 @@ internal sealed class ShardCallRound(
     {
         // A drive that is being rebuilt cannot take the place of a slow drive in the quorum.
         bool isRestNeeded = !IsEnough(Partition.Acceptors(Succeeded)) && !Partition.Acceptors(Outstanding).IsEmpty;
-        _isClosed = IsEnough(Succeeded) && !isRestNeeded && (age >= _patience || IsRestAside());
+        if (!IsEnough(Succeeded) || isRestNeeded)
+        {
+            return false;
+        }
+
+        // If the others took long too, the last drive is not at fault.
+        _enoughAt ??= age;
+        _isClosed = IsRestAside() || (age >= _patience && age >= 2 * _enoughAt && !IsAnyQueued(age));
         return _isClosed;
     }
 
     private bool IsEnough(PositionSet holders) => Partition.Quorums.CanWrite(holders, leastHolders);
+
+    // A dropped shard must be restored later, which costs the busy drives far more than writing it now.
+    private bool IsAnyQueued(TimeSpan age)
+    {
+        foreach (int position in Outstanding)
+        {
+            if (Partition.Drives[position].Timing.QueueOf(Call).IsMoving(age)
+                && !CrawlRule.IsCrawling(Partition, position, Succeeded, Call))
+            {
+                return true;
+            }
+        }
+
+        return !FindBusy(age).IsEmpty;
+    }
 
     // Do not wait for a quarantined drive, because the next write skips it anyway.
     private bool IsRestAside()

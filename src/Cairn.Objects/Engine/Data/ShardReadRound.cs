@@ -11,13 +11,13 @@ namespace Cairn.Objects.Engine.Data;
 /// Invariants: substitutes are requested only until k shards are present or expected in time. The round is decided when
 /// the wanted shards or any k shards have arrived, or when no drive is left to ask.
 /// </remarks>
-internal sealed class ShardReadRound : DriveRound<bool>
+internal sealed class ShardReadRound : HedgedRound<bool>
 {
     private readonly PieceShards _shards;
     private readonly StripeRun _run;
     private readonly PositionSet _wanted;
     private readonly PositionSet _usable;
-    private PositionSet _late;
+    private readonly ReadBalance _balance;
 
     public ShardReadRound(
         Partition partition, StoreEngine engine, PieceShards shards, StripeRun run, PositionSet wanted, PositionSet usable)
@@ -27,6 +27,7 @@ internal sealed class ShardReadRound : DriveRound<bool>
         _run = run;
         _wanted = wanted;
         _usable = usable;
+        _balance = new ReadBalance(partition, DriveCall.ReadShard.InScope());
     }
 
     /// <summary>
@@ -40,40 +41,32 @@ internal sealed class ShardReadRound : DriveRound<bool>
 
     public bool IsServed => (_wanted - Present).IsEmpty || Present.Count >= _shards.Code.DataShards;
 
-    public void Start()
+    /// <param name="previous">The shards that served the preceding range. Their drives have read ahead.</param>
+    public void Start(PositionSet previous = default)
     {
-        PositionSet first = (_wanted & _usable) - Avoided();
-        if (first.Count == _shards.Code.DataShards && first == _wanted)
+        int needed = _shards.Code.DataShards;
+        PositionSet prompt = _usable - Avoided();
+        PositionSet first = _wanted & prompt;
+        bool isContinued = previous.Count == needed
+            && (previous - prompt).IsEmpty
+            && (_wanted.Count >= needed || !(_wanted - previous).IsEmpty);
+        if (isContinued)
         {
-            Ask(PreferLocal());
-            return;
+            first = previous;
+        }
+        else if (first.Count == needed && first == _wanted)
+        {
+            first = PreferLocal();
         }
 
-        Ask(first | Substitutes(_wanted.Count - first.Count == 0 ? 0 : _shards.Code.DataShards - first.Count, first));
+        // A range within a few shards costs k reads if one of them is replaced.
+        first = _balance.Apply(first, prompt - first, isCostly: isContinued || first.Count < needed);
+        Ask((_wanted - first).IsEmpty ? first : first | Substitutes(needed - first.Count, first));
     }
 
-    /// <summary>Marks the outstanding shards as late, and requests substitutes for them.</summary>
-    public void Hedge()
-    {
-        PositionSet more;
-        lock (Gate)
-        {
-            if (IsDecided)
-            {
-                return;
-            }
+    protected override PositionSet Spare => _usable - Asked;
 
-            _late |= Outstanding;
-            foreach (int position in Outstanding)
-            {
-                Partition.Drives[position].Timing.NoteLate();
-            }
-
-            more = NextToAsk();
-        }
-
-        Ask(more);
-    }
+    protected override PositionSet ReplaceLate() => NextToAsk();
 
     protected override DriveStep Step => DriveStep.ReadShard;
 
@@ -106,7 +99,7 @@ internal sealed class ShardReadRound : DriveRound<bool>
     // needed.
     protected override PositionSet NextToAsk()
     {
-        PositionSet hoped = Present | (Outstanding - _late);
+        PositionSet hoped = Present | (Outstanding - Late);
         return (_wanted - hoped).IsEmpty ? default : Substitutes(_shards.Code.DataShards - hoped.Count, Asked);
     }
 
@@ -127,19 +120,18 @@ internal sealed class ShardReadRound : DriveRound<bool>
         return Partition.NearestOf(candidates, _wanted.Count);
     }
 
+    // Restores start at a different position for each piece, so that a rebuild loads all its sources evenly.
     private PositionSet Substitutes(int count, PositionSet excluded)
     {
-        PositionSet chosen = default;
-        PositionSet avoided = Avoided();
-        foreach (PositionSet choice in (ReadOnlySpan<PositionSet>)[_usable - excluded - avoided, (_usable - excluded) & avoided])
+        PositionSet among = _usable - excluded;
+        int turn = _shards.IsChecked && !among.IsEmpty ? (int)((_shards.Piece.Id.Random >> 8) % (uint)among.Count) : 0;
+        int start = 0;
+        foreach (int position in among)
         {
-            foreach (int position in choice)
-            {
-                chosen = chosen.Count < count ? chosen.With(position) : chosen;
-            }
+            start = turn-- == 0 ? position : start;
         }
 
-        return chosen;
+        return _balance.SelectQuickest(among, count, start);
     }
 
     private PositionSet Avoided()

@@ -14,7 +14,7 @@ public enum AsideReason
     /// <summary>A call to the drive got no response before its deadline.</summary>
     Silent,
 
-    /// <summary>The drive did not respond for a while, although the other drives did.</summary>
+    /// <summary>The drive made no progress for a while, or hardly any, although the other drives did.</summary>
     Lagging,
 
     /// <summary>

@@ -10,7 +10,8 @@ namespace Cairn.Objects.Engine.Quorum;
 /// asked. No operation waits for it if the others are enough, and healing its missed writes later would make a busy
 /// node even busier.
 /// Steps:
-/// (1) Observe five separate silences with no response between them.
+/// (1) Observe five separate silences with no response between them, and no progress with other calls either.
+/// Alternatively, observe five times in a row that the drive crawls (CrawlRule), because uploads do wait for it.
 /// (2) Quarantine the drive for half a minute.
 /// (3) If the drive is late again soon afterward, double the quarantine, up to ten minutes.
 /// (4) After the quarantine, the drive is healthy again once it responds in time to the kind of call with which it was
@@ -41,6 +42,7 @@ internal sealed class DriveEjection(TimeProvider time)
     private readonly Lock _gate = new();
     private readonly Streak _reads = new();
     private readonly Streak _writes = new();
+    private readonly Streak _crawls = new();
     private long _asideUntil;
     private long _coldUntil;
     private long _busyUntil;
@@ -82,22 +84,37 @@ internal sealed class DriveEjection(TimeProvider time)
     public void NoteShardData() => Volatile.Write(ref _busyUntil, After(time.GetTimestamp(), BusyTime));
 
     /// <summary>Records that the drive has not responded yet, although others did long ago.</summary>
-    public void NoteLate(bool isWrite)
+    /// <param name="isWrite">Whether the drive is late with a write or with a read.</param>
+    /// <param name="hasProgress">The drive completes other calls, so it is not quarantined for now.</param>
+    public void NoteLate(bool isWrite, bool hasProgress = false)
+    {
+        bool isBusy = isWrite && time.GetTimestamp() < Volatile.Read(ref _busyUntil);
+        Observe(isWrite ? _writes : _reads, isBusy ? BusyObservationGap : ObservationGap, isWrite, hasProgress);
+    }
+
+    /// <summary>Records that the drive has held up an upload because it crawls.</summary>
+    public void NoteCrawl() => Observe(_crawls, BusyObservationGap, isWrite: true, hasProgress: false);
+
+    /// <summary>Records that the drive writes shards at an acceptable pace.</summary>
+    public void EndCrawl() => _crawls.End();
+
+    private void Observe(Streak streak, TimeSpan gap, bool isWrite, bool hasProgress)
     {
         long now = time.GetTimestamp();
-        Streak streak = isWrite ? _writes : _reads;
-        TimeSpan gap = isWrite && now < Volatile.Read(ref _busyUntil) ? BusyObservationGap : ObservationGap;
         bool isNews = false;
         lock (_gate)
         {
-            if (now < _asideUntil || now < _coldUntil
-                || (streak.Lates > 0 && time.GetElapsedTime(streak.LastLate, now) < gap))
+            if (now < _asideUntil || now < _coldUntil)
             {
                 return;
             }
 
-            streak.Add(now);
-            if (streak.Lates >= LatesBeforeAside) // (1)
+            if (streak.Lates == 0 || time.GetElapsedTime(streak.LastLate, now) >= gap)
+            {
+                streak.Add(now);
+            }
+
+            if (streak.Lates >= LatesBeforeAside && !hasProgress) // (1)
             {
                 SetAside(now);
                 isNews = !_isOut;
@@ -127,6 +144,7 @@ internal sealed class DriveEjection(TimeProvider time)
         {
             _reads.End();
             _writes.End();
+            _crawls.End();
             _asideUntil = 0;
             _pause = TimeSpan.Zero;
             _isOut = false;
@@ -156,6 +174,7 @@ internal sealed class DriveEjection(TimeProvider time)
         _pause = isRelapse ? Ejections.Next(_pause) : Ejections.First;
         _reads.End();
         _writes.End();
+        _crawls.End();
         Volatile.Write(ref _asideUntil, After(now, _pause)); // (2)
     }
 

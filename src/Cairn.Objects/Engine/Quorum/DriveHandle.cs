@@ -130,12 +130,12 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(DataId data, long sizeHint) =>
         _drive is { } drive
-            ? Guard(drive.CreateShardAsync(data, sizeHint, timing.Deadline()), DriveCall.Write)
+            ? Guard(drive.CreateShardAsync(data, sizeHint, timing.Deadline()), DriveCall.WriteShard)
             : Absent<IShardWriter>();
 
     public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(DataId data, long size) =>
         _drive is { } drive
-            ? Guard(drive.ReplaceShardAsync(data, size, timing.Deadline()), DriveCall.Write)
+            ? Guard(drive.ReplaceShardAsync(data, size, timing.Deadline()), DriveCall.WriteShard)
             : Absent<IShardWriter>();
 
     public ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size) =>
@@ -143,7 +143,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     public ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data) =>
         _drive is { } drive
-            ? Guard(drive.OpenShardAsync(data, timing.Deadline()), DriveCall.List)
+            ? Guard(drive.OpenShardAsync(data, timing.Deadline()), DriveCall.ReadShard)
             : Absent<IShardReader>();
 
     public ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data) =>
@@ -157,14 +157,14 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     public ValueTask<DriveFault> WriteShardAsync(IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs)
     {
         timing.Ejection.NoteShardData();
-        return Guard(writer.WriteAsync(runs, timing.Deadline()), DriveCall.Write);
+        return Guard(writer.WriteAsync(runs, timing.Deadline()), DriveCall.WriteShard);
     }
 
     public ValueTask<DriveFault> SealShardAsync(IShardWriter writer, ulong? checksum) =>
-        Guard(writer.SealAsync(checksum, timing.Deadline()), DriveCall.Seal);
+        Guard(writer.SealAsync(checksum, timing.Deadline()), DriveCall.WriteShard);
 
     public ValueTask<DriveFault> DropShardAsync(DataId data) =>
-        _drive is { } drive ? Guard(drive.DropShardAsync(data, timing.Deadline()), DriveCall.Write) : Absent();
+        _drive is { } drive ? Guard(drive.DropShardAsync(data, timing.Deadline()), DriveCall.WriteShard) : Absent();
 
     public ValueTask<DriveFault> SetBucketGateAsync(BucketGate gate) =>
         _drive is { } drive
@@ -240,7 +240,8 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     private async ValueTask<DriveResult<T>> AwaitAsync<T>(ValueTask<DriveResult<T>> call, DriveCall kind)
     {
-        long started = timing.Begin();
+        kind = kind.InScope();
+        long started = timing.Begin(kind);
         DriveResult<T> result;
         try
         {
@@ -257,7 +258,8 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     private async ValueTask<DriveFault> AwaitAsync(ValueTask<DriveFault> call, DriveCall kind)
     {
-        long started = timing.Begin();
+        kind = kind.InScope();
+        long started = timing.Begin(kind);
         DriveFault fault;
         try
         {

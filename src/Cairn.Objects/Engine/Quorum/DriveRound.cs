@@ -65,7 +65,8 @@ internal abstract class DriveRound<TReply> : WatchedRound
             Asked |= fresh;
             if (isFirst)
             {
-                _pace.Begin(fresh, IsWrite);
+                Call = DriveCalls.Of(Step).InScope();
+                _pace.Begin(fresh, Call);
             }
         }
 
@@ -129,8 +130,21 @@ internal abstract class DriveRound<TReply> : WatchedRound
         }
     }
 
-    /// <summary>The drive must make something durable before it responds.</summary>
-    private bool IsWrite => Step is DriveStep.Prepare or DriveStep.WriteRecord or DriveStep.WriteShard;
+    /// <summary>The kind of the round's calls. It is set when the first drives are asked.</summary>
+    protected DriveCall Call { get; private set; }
+
+    /// <summary>Returns the outstanding drives that are merely busy, so that their responses will come.</summary>
+    protected PositionSet FindBusy(TimeSpan age)
+    {
+        PositionSet busy = default;
+        foreach (int position in Outstanding)
+        {
+            Replica drive = Partition.Drives[position];
+            busy = !drive.IsAside && drive.Timing.IsBusy(Call, age) ? busy.With(position) : busy;
+        }
+
+        return busy;
+    }
 
     protected abstract DriveStep Step { get; }
 
@@ -161,7 +175,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
     /// <summary>
     /// Called outside the lock when the round is decided and drives are still outstanding after the straggler delay.
     /// </summary>
-    protected virtual void OnStraggling()
+    protected virtual void OnStraggling(TimeSpan age)
     {
     }
 
@@ -279,7 +293,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
         waiter?.TrySetResult();
         if (isDecided)
         {
-            OnStraggling();
+            OnStraggling(age);
         }
     }
 

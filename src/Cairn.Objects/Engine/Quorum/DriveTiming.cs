@@ -11,15 +11,20 @@ namespace Cairn.Objects.Engine.Quorum;
 /// Invariants: HedgeDelayOf lies in [MinHedgeDelay, MaxHedgeDelay]. A drive is silent after a call has timed out, until
 /// any call gets a response or the backoff expires. Each further timeout doubles the backoff.
 /// Concurrency: any caller.
-/// See: Dean and Barroso, "The Tail at Scale", 2013.
 /// </remarks>
 internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
 {
     // The threads of a busy node stall for about this long. All its responses are then late together, and the
     // substitute node has other work too. With 2 ms, a sixth of all small reads were sent twice for no gain
     // (docs/internals/hot-code.md).
-    private static readonly TimeSpan MinHedgeDelay = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan MaxHedgeDelay = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan MinHedgeDelay = TimeSpan.FromMilliseconds(20);
+    public static readonly TimeSpan MaxHedgeDelay = TimeSpan.FromSeconds(1);
+
+    /// <summary>A healthy hard disk completes calls at shorter intervals than this, even large ones.</summary>
+    public static readonly TimeSpan SlowPace = TimeSpan.FromMilliseconds(100);
+
+    // A disk that flushes its cache completes nothing else for a while.
+    private static readonly TimeSpan ProgressGap = TimeSpan.FromMilliseconds(500);
     private static readonly Backoff Silences = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan AvoidanceTime = TimeSpan.FromSeconds(5);
 
@@ -32,8 +37,7 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
     private const int LatesBeforeAvoided = 3;
 
     private SharedDeadline? _shared;
-    private readonly LatencyEstimate _read = new(MinHedgeDelay / 4);
-    private readonly LatencyEstimate _readShard = new(MinHedgeDelay / 4);
+    private readonly CallQueue?[] _queues = new CallQueue?[DriveCalls.KindCount];
     private long _silentUntil;
     private int _silences;
     private int _lates;
@@ -122,10 +126,45 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
     /// <summary>
     /// Returns the time after which a read of this kind is late, based on the drive's past latencies.
     /// </summary>
-    public TimeSpan HedgeDelayOf(DriveCall call)
+    /// <param name="call">The kind of the read.</param>
+    /// <param name="isOpening">The shard must be opened first, so the read waits in the queue twice.</param>
+    public TimeSpan HedgeDelayOf(DriveCall call, bool isOpening = false)
     {
-        TimeSpan late = (call == DriveCall.ReadShard ? _readShard : _read).Late;
+        LatencyEstimate latency = QueueOf(call).Latency;
+        TimeSpan late = isOpening ? latency.Mean + latency.Late : latency.Late;
         return late < MinHedgeDelay ? MinHedgeDelay : late > MaxHedgeDelay ? MaxHedgeDelay : late;
+    }
+
+    public CallQueue QueueOf(DriveCall call)
+    {
+        ref CallQueue? queue = ref _queues[(int)call];
+        return queue ?? Interlocked.CompareExchange(ref queue, new CallQueue(time), null) ?? queue;
+    }
+
+    /// <summary>Whether the drive still completes calls of any kind that have waited about this long.</summary>
+    /// <remarks>Quick responses prove nothing, because a device that hangs may still respond from memory.</remarks>
+    public bool HasProgress(TimeSpan age)
+    {
+        TimeSpan within = age / 2 > ProgressGap ? age / 2 : ProgressGap;
+        return Array.Exists(_queues, queue => queue is not null && queue.HasCompleted(age / 4, within));
+    }
+
+    /// <summary>Whether a queue that moves at a healthy pace explains why a call has waited this long.</summary>
+    public bool IsBusy(DriveCall call, TimeSpan age)
+    {
+        for (int kind = 0; kind < _queues.Length; kind++)
+        {
+            // One sync completes many records, so their pace looks healthy even on a drive that crawls.
+            if ((kind != (int)DriveCall.Write || call == DriveCall.Write)
+                && _queues[kind] is { } queue
+                && queue.Pace < SlowPace
+                && queue.IsMoving(age))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>
@@ -147,13 +186,19 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
     public DriveCallCounts Counts => new(
         Volatile.Read(ref _reads), Volatile.Read(ref _writes), Volatile.Read(ref _errors), new TimeSpan(Volatile.Read(ref _waitedTicks)));
 
-    public long Begin() => time.GetTimestamp();
+    public long Begin(DriveCall call) => QueueOf(call).Begin();
 
     public void End(DriveCall call, long started, DriveFault fault)
     {
-        TimeSpan waited = time.GetElapsedTime(started);
-        Interlocked.Increment(ref call is DriveCall.Write or DriveCall.Seal ? ref _writes : ref _reads);
+        TimeSpan waited = QueueOf(call).End(started, isCompleted: fault == DriveFault.None);
+        Interlocked.Increment(ref call.IsWrite() ? ref _writes : ref _reads);
         Interlocked.Add(ref _waitedTicks, waited.Ticks);
+        if (fault == DriveFault.Timeout && call.IsBackground() && QueueOf(call).IsMoving(waited))
+        {
+            // The drive has let clients go first, as it should.
+            return;
+        }
+
         CountIfError(fault);
         if (fault == DriveFault.Timeout)
         {
@@ -171,10 +216,6 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         }
 
         Volatile.Write(ref _lates, 0);
-        if (call is DriveCall.Read or DriveCall.ReadShard)
-        {
-            (call == DriveCall.Read ? _read : _readShard).Add(waited);
-        }
     }
 
     public void CountIfError(DriveFault fault)

@@ -10,6 +10,8 @@ internal sealed class LatencyEstimate(TimeSpan initial)
     private double _mean = initial.TotalSeconds;
     private double _deviation = initial.TotalSeconds / 2;
 
+    public TimeSpan Mean => TimeSpan.FromSeconds(Volatile.Read(ref _mean));
+
     /// <summary>A time that hardly any sample exceeds.</summary>
     public TimeSpan Late => TimeSpan.FromSeconds(Volatile.Read(ref _mean) + (4 * Volatile.Read(ref _deviation)));
 

@@ -34,7 +34,8 @@ public sealed record QuorumOptions
 
     /// <summary>
     /// How long an upload waits for a drive to write a batch of stripes or to make a shard durable, if enough other
-    /// drives have done so. It is longer than the stalls of a disk that is writing back its cache.
+    /// drives have done so. It is longer than the stalls of a disk that is writing back its cache. An upload waits
+    /// longer for a drive that is merely busy.
     /// </summary>
     public TimeSpan ShardWritePatience { get; init; } = TimeSpan.FromSeconds(5);
 

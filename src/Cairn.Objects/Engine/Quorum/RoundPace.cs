@@ -5,7 +5,8 @@ namespace Cairn.Objects.Engine.Quorum;
 /// </summary>
 /// <remarks>
 /// Only the drives that were asked at the start take part. Only successful responses count, because a call to an
-/// offline drive fails at once. If all drives are slow, none is late.
+/// offline drive fails at once. If all drives are slow, none is late. Background calls wait by design, so they are
+/// never late.
 /// Concurrency: all methods except NoteWaiting run under the round's lock.
 /// </remarks>
 internal struct RoundPace(Partition partition, TimeProvider time)
@@ -16,16 +17,16 @@ internal struct RoundPace(Partition partition, TimeProvider time)
     private static readonly TimeSpan LateFloor = TimeSpan.FromMilliseconds(20);
 
     private PositionSet _asked;
-    private bool _isWrite;
+    private DriveCall _call;
     private int _answers;
     private long _started;
     private long _boundTicks;
 
     /// <param name="asked">The drives that are asked at the start.</param>
-    /// <param name="isWrite">Whether the round writes. A drive may be late only with writes.</param>
-    public void Begin(PositionSet asked, bool isWrite)
+    /// <param name="call">The kind of the calls. A drive may be late only with writes.</param>
+    public void Begin(PositionSet asked, DriveCall call)
     {
-        _isWrite = isWrite;
+        _call = call;
         _asked = asked;
         _started = time.GetTimestamp();
     }
@@ -45,21 +46,36 @@ internal struct RoundPace(Partition partition, TimeProvider time)
             Volatile.Write(ref _boundTicks, Math.Max(LateFloor.Ticks, age.Ticks * LateFactor));
         }
 
-        partition.Drives[position].Timing.Ejection.NoteAnswer(_isWrite, isLate);
+        DriveTiming timing = partition.Drives[position].Timing;
+        timing.Ejection.NoteAnswer(_call.IsWrite(), isLate);
+        if (_call != DriveCall.WriteShard)
+        {
+            return;
+        }
+
+        if (!CrawlRule.IsCrawling(partition, position, _asked.Without(position), _call))
+        {
+            timing.Ejection.EndCrawl();
+        }
+        else if (isLate && age > DriveTiming.SlowPace && !timing.IsBusy(_call, age))
+        {
+            timing.Ejection.NoteCrawl();
+        }
     }
 
     /// <summary>Reports the outstanding drives as late if the round has waited too long for them.</summary>
     public void NoteWaiting(PositionSet outstanding, TimeSpan age)
     {
         long bound = Volatile.Read(ref _boundTicks);
-        if (bound == 0 || age.Ticks <= bound)
+        if (bound == 0 || age.Ticks <= bound || _call.IsBackground())
         {
             return;
         }
 
         foreach (int position in outstanding & _asked)
         {
-            partition.Drives[position].Timing.Ejection.NoteLate(_isWrite);
+            DriveTiming timing = partition.Drives[position].Timing;
+            timing.Ejection.NoteLate(_call.IsWrite(), timing.HasProgress(age));
         }
     }
 }

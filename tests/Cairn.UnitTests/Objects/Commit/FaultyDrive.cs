@@ -43,6 +43,9 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
     /// <summary>The way to the drive, and back.</summary>
     public Func<Task>? Travel { get; set; }
 
+    /// <summary>Waits for the device before an operation, which it gets by name.</summary>
+    public Func<string, Task>? Device { get; set; }
+
     public Dictionary<string, int> Calls { get; } = [];
 
     public List<string> Log { get; } = [];
@@ -212,7 +215,7 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
         }
 
         await (Travel?.Invoke() ?? Task.CompletedTask);
-
+        await (Device?.Invoke(operation).WaitAsync(cancellationToken) ?? Task.CompletedTask);
         return Refuse?.Invoke(operation) ?? DriveFault.None;
     }
 
@@ -249,6 +252,8 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
         }
 
         public long Length => _inner.Length;
+
+        public void LimitReadAhead(long offset) => _inner.LimitReadAhead(offset);
 
         public ValueTask<DriveResult<int>> ReadAsync(
             long offset, Memory<byte> destination, CancellationToken cancellationToken) => _drive.CallAsync(

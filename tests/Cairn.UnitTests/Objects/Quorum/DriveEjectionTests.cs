@@ -147,12 +147,12 @@ public sealed class DriveEjectionTests
     {
         List<AsideReason> told = [];
         DriveTiming timing = new(store.Engine.Environment.Time, TimeSpan.FromSeconds(30)) { AsideChanged = told.Add };
-        timing.End(DriveCall.Read, timing.Begin(), DriveFault.Timeout);
-        timing.End(DriveCall.Read, timing.Begin(), DriveFault.Timeout);
+        timing.End(DriveCall.Read, timing.Begin(DriveCall.Read), DriveFault.Timeout);
+        timing.End(DriveCall.Read, timing.Begin(DriveCall.Read), DriveFault.Timeout);
         Assert.Equal(AsideReason.Silent, timing.AsideReason);
         await NoteLateAsync(store, timing.Ejection, 5);
         Assert.Equal([AsideReason.Silent], told);
-        timing.End(DriveCall.Read, timing.Begin(), DriveFault.None);
+        timing.End(DriveCall.Read, timing.Begin(DriveCall.Read), DriveFault.None);
         Assert.Equal([AsideReason.Silent], told);
         await store.DelayAsync(timing.Ejection.Rest);
         Assert.Equal(AsideReason.OnTrial, timing.AsideReason);

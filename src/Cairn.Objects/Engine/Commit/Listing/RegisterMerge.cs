@@ -278,23 +278,45 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
 
     private async ValueTask WaitForTimelyAsync(List<Task> calls, CancellationToken cancellationToken)
     {
-        try
+        Task all = Task.WhenAll(calls);
+        TimeSpan delay = engine.Options.StragglerDelay;
+        for (TimeSpan age = delay; ; age += delay)
         {
-            await Task.WhenAll(calls).WaitAsync(
-                engine.Options.StragglerDelay, engine.Environment.Time, cancellationToken);
-        }
-        catch (TimeoutException)
-        {
-            foreach (DriveStream stream in _streams)
+            try
             {
-                if (stream is { Call.IsCompleted: false, IsLate: false })
+                await all.WaitAsync(delay, engine.Environment.Time, cancellationToken);
+                return;
+            }
+            catch (TimeoutException)
+            {
+                if (TryMarkLate(age) || all.IsCompleted)
                 {
-                    stream.IsLate = true;
-                    stream.Drive.Timing.NoteLate();
-                    _coverage.Remove(stream.Drive.Index);
+                    return;
                 }
             }
         }
+    }
+
+    // A busy drive is not replaced, because reading the page a second time would add to the load.
+    private bool TryMarkLate(TimeSpan age)
+    {
+        DriveCall call = DriveCall.List.InScope();
+        bool isAnyLate = false;
+        foreach (DriveStream stream in _streams)
+        {
+            if (stream is { Call.IsCompleted: false, IsLate: false } && !stream.Drive.Timing.IsBusy(call, age))
+            {
+                isAnyLate = true;
+                stream.IsLate = true;
+                _coverage.Remove(stream.Drive.Index);
+                if (!call.IsBackground())
+                {
+                    stream.Drive.Timing.NoteLate();
+                }
+            }
+        }
+
+        return isAnyLate;
     }
 
     private async ValueTask TakeAnswersAsync()
