@@ -41,6 +41,7 @@ internal sealed class Healer
         _losses = new LossWatch(engine);
         engine.Repairs.Added = OnDamaged;
         engine.Commits.Missed = OnMissed;
+        engine.Tombstones.IsCatchingUp = IsCatchingUp;
     }
 
     /// <summary>Called when healing of a drive begins and ends; must return at once.</summary>
@@ -128,6 +129,12 @@ internal sealed class Healer
         DriveState.Poisoned => "poisoned",
         _ => "offline",
     };
+
+    // A run that only retries a few keys may go on for long, so it does not count.
+    private bool IsCatchingUp(DriveHandle drive) =>
+        drive.State == DriveState.Online
+        && _drives.ElementAtOrDefault(drive.Index)
+            is { IsExpected: true } or { IsBusy: true, Progress.Activity: not HealActivity.Waiting };
 
     private void Tell(DriveHealing drive) => Changed?.Invoke(StatusOf(drive));
 

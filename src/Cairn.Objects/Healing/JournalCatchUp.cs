@@ -4,13 +4,14 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Healing;
 
 /// <summary>Brings a drive the writes it missed, as the journals tell, and the rows that it found damaged itself.</summary>
 /// <remarks>
 /// Steps: (1) read a page of a journal; (2) heal its lines, several registers at a time, and read them back;
-/// (3) strike those that are done.
+/// (3) strike those that are done, in all journals that may have them, so that each write is visited once.
 /// A drive that took another one's place answers for its lines as well: nodes that had not heard of that yet have noted
 /// there what the new one missed.
 /// Restart: a line is struck only after its value was read back, so beginning again repeats little and loses nothing.
@@ -19,29 +20,51 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
 {
     private const int PageSize = 256;
 
-    // They do not rest while clients are served, so few: clients are to get most of the drives and processors.
-    private readonly Workers<RegisterHealer> _workers = new([.. Enumerable.Repeat(healer, 8)]);
-
     /// <summary>One pass over all journals.</summary>
     /// <returns>Whether everything they held for the drive is there now.</returns>
     public async ValueTask<bool> RunAsync(
         DriveHandle target, HealProgress progress, CancellationToken cancellationToken)
     {
         bool isWhole = true;
-        DriveId[] names =
-            [target.Id, .. engine.Layout.Former.Where(former => former.Index == target.Index).Select(former => former.Id)];
-        foreach (DriveHandle source in engine.Drives)
+        foreach ((DriveHandle source, DriveId name) in FindJournals(target))
         {
-            if (source.State is DriveState.Online or DriveState.Recovering)
-            {
-                foreach (DriveId name in names)
-                {
-                    isWhole &= await CatchUpAsync(source, target, name, progress, cancellationToken);
-                }
-            }
+            isWhole &= await CatchUpAsync(source, target, name, progress, cancellationToken);
         }
 
         return isWhole;
+    }
+
+    private IEnumerable<(DriveHandle Source, DriveId Name)> FindJournals(DriveHandle target)
+    {
+        DriveId[] names =
+            [target.Id, .. engine.Layout.Former.Where(former => former.Index == target.Index).Select(former => former.Id)];
+        return engine.Drives
+            .Where(source => source.State is DriveState.Online or DriveState.Recovering)
+            .SelectMany(source => names.Select(name => (source, name)));
+    }
+
+    // The count only serves the progress, so a journal that cannot be read is left out.
+    private async Task<long> CountAsync(DriveHandle target, CancellationToken cancellationToken)
+    {
+        using BackgroundScope scope = engine.Pace.Begin(BackgroundKind.Repair);
+        MissedCount count = new();
+        foreach ((DriveHandle source, DriveId name) in FindJournals(target))
+        {
+            RegisterKey? after = null;
+            while (!source.Timing.IsAside
+                && await source.ListMissedAsync(name, after, PageSize) is { IsOk: true, Value: [.., var last] page })
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                foreach (MissedWrite line in page)
+                {
+                    count.Add(line);
+                }
+
+                after = last.Key;
+            }
+        }
+
+        return count.Value;
     }
 
     private async ValueTask<bool> CatchUpAsync(
@@ -68,6 +91,7 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
             if (progress.Activity == HealActivity.Idle)
             {
                 progress.Begin(HealActivity.Catching);
+                progress.Expect(await CountAsync(target, cancellationToken));
             }
 
             // (2)
@@ -75,7 +99,9 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
             MissedWrite[] repaired = await HealPageAsync(page.Value, target, isDamage, progress, cancellationToken);
 
             // (3)
+            Task copies = isDamage ? Task.CompletedTask : StrikeCopiesAsync(repaired, source, target);
             bool isStruck = repaired.Length > 0 && await source.ClearMissedAsync(repaired) == DriveFault.None;
+            await copies;
             bool isPageDone = isStruck && repaired.Length == page.Value.Count;
             isWhole &= isPageDone;
 
@@ -86,6 +112,19 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
             }
         }
     }
+
+    // A copy that stays is found when its own journal is read. The target's own lines mean damage, so they stay. An
+    // unreadable line has the highest ballot, which would also strike newer lines.
+    private async Task StrikeCopiesAsync(MissedWrite[] repaired, DriveHandle source, DriveHandle target) =>
+        await Task.WhenAll(repaired
+            .Where(line => line.Ballot != new Ballot(ulong.MaxValue, ulong.MaxValue))
+            .SelectMany(line => engine.PartitionOf(line.Key).Drives
+                .SelectMany(replica => replica.Members)
+                .Select(member => (member.Drive, Line: line)))
+            .Where(copy => copy.Drive != source && copy.Drive != target && copy.Drive.Id != copy.Line.Drive)
+            .Where(copy => copy.Drive is { State: DriveState.Online, Timing.AsideReason: AsideReason.None })
+            .GroupBy(copy => copy.Drive, copy => copy.Line)
+            .Select(lines => lines.Key.ClearMissedAsync([.. lines]).AsTask()));
 
     // One worker heals all lines of a register, by ballot. A drive that has accepted a value refuses all lower ballots,
     // and each refused version would have to be written again on every drive.
@@ -99,23 +138,29 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
         bool[] isThere = new bool[lines.Count];
         IGrouping<RegisterKey, int>[] registers =
             [.. Enumerable.Range(0, lines.Count).GroupBy(line => lines[line].Key)];
-        await _workers.RunAsync(registers.Length, async (own, register) =>
+        await engine.Pace.RunAsync(
+            BackgroundKind.Repair, registers.Length, HealRegisterAsync, cancellationToken, drives: 1);
+        return [.. lines.Where((_, line) => isThere[line])];
+
+        async ValueTask HealRegisterAsync(int register)
         {
             foreach (int line in registers[register].OrderBy(line => lines[line].Ballot))
             {
                 await job.TryAsync(
                     lines[line].Key,
                     async () => isThere[line] = await HealAsync(
-                        own, lines[line], target, isDamage, progress, cancellationToken),
+                        lines[line], target, isDamage, progress, cancellationToken),
                     cancellationToken);
+                if (isThere[line] && target.State == DriveState.Online)
+                {
+                    progress.See();
+                }
             }
-        });
-        return [.. lines.Where((_, line) => isThere[line])];
+        }
     }
 
     // A line of the drive against itself means that the row is damaged: any of its slots may lack.
     private async ValueTask<bool> HealAsync(
-        RegisterHealer healer,
         MissedWrite missed,
         DriveHandle target,
         bool isDamage,

@@ -13,6 +13,8 @@ namespace Cairn.Objects.Engine.Commit;
 /// collected the tombstone, only their memory of the drive's mark keeps that value from coming back.
 /// Steps: (1) queue tombstones that all drives have committed; (2) exchange marks, once for all queued tombstones; (3) collect those
 /// whose drives all took part, and queue the others again.
+/// A tombstone also waits while one of its drives catches up. Collecting it would raise that drive's floor above the
+/// writes that it has missed, and each of them would have to be proposed again on every drive.
 /// Failure: a tombstone that is dropped from the queue, or lost in a crash, stays on its drives; nothing is lost.
 /// Concurrency: any caller; one worker runs while the queue is not empty.
 /// </remarks>
@@ -27,6 +29,10 @@ internal sealed class TombstoneQueue(StoreEngine engine)
     // Stop waiting for a drive that fails this many rounds without going offline.
     private const int MaxRounds = 60;
 
+    // Waiting for a catch-up only saves work, so it ends long before the queue would drop tombstones.
+    private const int MaxHeld = MaxQueued / 4;
+    private static readonly TimeSpan MaxHoldTime = TimeSpan.FromMinutes(30);
+
     private readonly Lock _gate = new();
     private List<Tombstone> _queued = [];
     private bool _isRunning;
@@ -36,6 +42,9 @@ internal sealed class TombstoneQueue(StoreEngine engine)
 
     /// <summary>Returns the time between two exchanges.</summary>
     public Func<TimeSpan> GetPeriod { get; set; } = static () => TimeSpan.Zero;
+
+    /// <summary>Returns whether a drive is about to receive writes that it has missed.</summary>
+    public Func<DriveHandle, bool> IsCatchingUp { get; set; } = static _ => false;
 
     private bool IsClosing => engine.Background.Stopping.IsCancellationRequested;
 
@@ -48,7 +57,7 @@ internal sealed class TombstoneQueue(StoreEngine engine)
         }
 
         // A store that is closing starts no worker, but waits for its last commits.
-        Tombstone tombstone = new(partition, key, slot, ballot, Rounds: 0);
+        Tombstone tombstone = new(partition, key, slot, ballot, engine.Environment.Time.GetTimestamp(), Rounds: 0);
         if (IsClosing)
         {
             return new ValueTask(CollectAsync([tombstone]));
@@ -86,7 +95,11 @@ internal sealed class TombstoneQueue(StoreEngine engine)
             while (!isDone)
             {
                 await PauseAsync(stopping);
-                await CollectAsync(Take());
+                if (HoldBack(Take()) is { Count: > 0 } due)
+                {
+                    await CollectAsync(due);
+                }
+
                 lock (_gate)
                 {
                     isDone = _queued.Count == 0;
@@ -123,6 +136,34 @@ internal sealed class TombstoneQueue(StoreEngine engine)
         }
     }
 
+    /// <summary>Queues the tombstones again whose drives are catching up, and returns the others.</summary>
+    private List<Tombstone> HoldBack(List<Tombstone> tombstones)
+    {
+        HashSet<DriveHandle> behind = [.. engine.Drives.Where(IsCatchingUp)];
+        if (behind.Count == 0 || tombstones.Count > MaxHeld || IsClosing || engine.Layout.IsChanging)
+        {
+            return tombstones;
+        }
+
+        HashSet<Partition> partitions = [.. tombstones.Select(tombstone => tombstone.Partition)];
+        partitions.RemoveWhere(partition => !DrivesOf(partition).Any(behind.Contains));
+        List<Tombstone> due = [];
+        foreach (Tombstone tombstone in tombstones)
+        {
+            if (partitions.Contains(tombstone.Partition)
+                && engine.Environment.Time.GetElapsedTime(tombstone.Queued) < MaxHoldTime)
+            {
+                Add(tombstone);
+            }
+            else
+            {
+                due.Add(tombstone);
+            }
+        }
+
+        return due;
+    }
+
     private async Task CollectAsync(List<Tombstone> tombstones)
     {
         HashSet<DriveId> witnessed = await ExchangeMarksAsync!(); // (2)
@@ -153,5 +194,6 @@ internal sealed class TombstoneQueue(StoreEngine engine)
     private static IEnumerable<DriveHandle> DrivesOf(Partition partition) =>
         partition.Drives.SelectMany(replica => replica.Members).Select(member => member.Drive);
 
-    private sealed record Tombstone(Partition Partition, RegisterKey Key, VersionId Slot, Ballot Ballot, int Rounds);
+    private sealed record Tombstone(
+        Partition Partition, RegisterKey Key, VersionId Slot, Ballot Ballot, long Queued, int Rounds);
 }
