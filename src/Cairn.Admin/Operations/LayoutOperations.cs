@@ -27,7 +27,7 @@ internal static class LayoutOperations
         }
 
         IReadOnlyList<NodeStatus> nodes = [];
-        if (state.Layout.CodeChange is not null)
+        if (state.Layout.IsChanging)
         {
             nodes = (await call.Services.Metrics.ReadAsync(call.Cancellation)).Cluster.Nodes;
         }

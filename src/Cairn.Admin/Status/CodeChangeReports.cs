@@ -10,7 +10,7 @@ internal static class CodeChangeReports
     public static readonly string[] Stages = ["announced", "encoding", "joint"];
 
     /// <summary>The background job that does the work of a change.</summary>
-    private const string Job = "move";
+    public const string Job = "move";
 
     /// <param name="layout">The layout.</param>
     /// <param name="nodes">The nodes with their drives and jobs.</param>

@@ -8,7 +8,7 @@ namespace Cairn.Admin.Status;
 /// <summary>The layout and its plans as documents.</summary>
 internal static class LayoutReports
 {
-    /// <summary>Bytes a second: half of what a hard disk does, since a move leaves half of the time to clients.</summary>
+    /// <summary>Bytes a second: a cautious guess for a hard disk that has to seek between objects.</summary>
     private const double AssumedDrivePace = 50e6;
 
     /// <summary>Bytes. A smaller move spends its time on agreement, and says little about the pace of copying.</summary>
@@ -26,7 +26,7 @@ internal static class LayoutReports
         Moved = new LayoutMoved(
             state.Moved.Positions, state.Moved.Objects, state.Moved.Bytes, state.Moved.Elapsed.TotalSeconds),
         ObjectsLeft = state.ObjectsLeft,
-        RemainingSeconds = state.Remaining?.TotalSeconds,
+        RemainingSeconds = state.IsStopped ? null : FindRemainingSeconds(nodes) ?? state.Remaining?.TotalSeconds,
         Voters = state.Voters,
         Code = state.Layout.Standard.ToString(),
         ReducedCode = state.Layout.ReducedRedundancy.ToString(),
@@ -130,6 +130,12 @@ internal static class LayoutReports
             : load.Values.DefaultIfEmpty().Max() / AssumedDrivePace;
         return new MoveEstimate((long)bytes, Math.Ceiling(seconds), isMeasured);
     }
+
+    // Each node that works extrapolates from its own part, and the change ends with the slowest.
+    private static double? FindRemainingSeconds(IReadOnlyList<NodeStatus> nodes) =>
+        nodes.SelectMany(node => node.Jobs ?? [])
+            .Where(job => job.Name == CodeChangeReports.Job)
+            .Max(job => job.RemainingSeconds);
 
     private static CodeChangeStatus? DescribeCodeChange(LayoutState state, IReadOnlyList<NodeStatus> nodes)
     {

@@ -21,7 +21,7 @@ internal static class LayoutText
                 + $"{report.ToDrop} are waiting to be dropped from their old drives");
         }
 
-        if (report.Moved.Shards > 0)
+        if (report.Moved.Shards + report.Moved.Objects > 0)
         {
             output.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
@@ -122,7 +122,8 @@ internal static class LayoutText
 
         int oldDataShards = change.OldWidth - change.OldStandardParity;
         output.WriteLine($"Erasure code: changing from {oldDataShards}+{change.OldStandardParity} to {codes}");
-        string done = $"{change.PartitionsDone} of {change.Partitions} partitions are done";
+        string done = $"{change.PartitionsDone} of {change.Partitions} partitions are done"
+            + Left(report.RemainingSeconds);
         output.WriteLine(change.Stage switch
         {
             "announced" => "Stage 1 of 3: preparing the nodes and moving shards",
@@ -178,8 +179,12 @@ internal static class LayoutText
     {
         { ObjectsLeft: { } objects, RemainingSeconds: { } seconds } when report.Waiting + report.UnderWay > 0 =>
             string.Create(CultureInfo.InvariantCulture, $"; about {objects} objects and {seconds:F0} s left"),
+        { RemainingSeconds: { } seconds } when report.Waiting + report.UnderWay > 0 => Left(seconds),
         _ => "",
     };
+
+    private static string Left(double? seconds) =>
+        seconds is null ? "" : string.Create(CultureInfo.InvariantCulture, $"; about {seconds:F0} s left");
 
     private static string Size(long? bytes) => bytes is { } known ? ByteSize.Format(known) : "-";
 

@@ -29,7 +29,7 @@ internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
 
     /// <summary>Compares one version, and counts the outcome. A delete marker, or a version that has just gone, is not counted.</summary>
     public async ValueTask RunAsync(
-        RegisterKey key, RegisterValue value, CheckCounts counts, BackgroundPace pace, CancellationToken cancellationToken)
+        RegisterKey key, RegisterValue value, CheckCounts counts, CancellationToken cancellationToken)
     {
         RegisterValue? current = value;
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
@@ -40,7 +40,7 @@ internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
                 return;
             }
 
-            ContentVerdict verdict = await CompareAsync(key, record, pace, cancellationToken);
+            ContentVerdict verdict = await CompareAsync(key, record, cancellationToken);
             RegisterValue compared = current;
             if (verdict >= ContentVerdict.Unreadable)
             {
@@ -83,7 +83,7 @@ internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
     }
 
     private async ValueTask<ContentVerdict> CompareAsync(
-        RegisterKey key, VersionRecord record, BackgroundPace pace, CancellationToken cancellationToken)
+        RegisterKey key, VersionRecord record, CancellationToken cancellationToken)
     {
         ObjectEncryption? encryption = keys.Find(key, record.Fields);
         ContentVerdict worst = ObjectEncryption.Open(encryption, customerKey: null) switch
@@ -97,7 +97,7 @@ internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
         {
             using PieceDigest? digest = hasKey ? new(record, index, encryption) : null;
             await using ShardComparison shards = new(engine.PartitionOf(key), record.Pieces[index]);
-            bool isRead = await shards.RunAsync(bytes => digest?.Append(bytes), pace, cancellationToken);
+            bool isRead = await shards.RunAsync(bytes => digest?.Append(bytes), engine.Pace, cancellationToken);
             worst = Worse(worst, isRead ? digest?.Judge() ?? worst : ContentVerdict.Unreadable);
             worst = Worse(worst, shards.HasContradiction ? ContentVerdict.WrongShards : worst);
         }

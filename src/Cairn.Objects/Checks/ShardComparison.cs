@@ -1,4 +1,5 @@
 using Cairn.Drives;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
@@ -28,7 +29,7 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
 
     /// <summary>Passes the stored bytes on in order, as the first k readable shards give them.</summary>
     /// <returns>False if fewer than k shards could be read somewhere.</returns>
-    public async ValueTask<bool> RunAsync(Action<ReadOnlySpan<byte>> take, BackgroundPace pace, CancellationToken cancellationToken)
+    public async ValueTask<bool> RunAsync(Action<ReadOnlySpan<byte>> take, WorkPace pace, CancellationToken cancellationToken)
     {
         int[] positions = [.. Enumerable.Range(0, partition.Width)];
         await Task.WhenAll(positions.Select(OpenAsync));
@@ -47,7 +48,7 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
             HasContradiction |= present.Any(position => !shards[position].Span.SequenceEqual(_read[position]!.Value.Memory.Span));
             PassOn(shards, offset, take);
             ReleaseStep();
-            await pace.RestAsync(cancellationToken);
+            await pace.RestAsync((long)length * present.Length, cancellationToken);
         }
 
         return true;

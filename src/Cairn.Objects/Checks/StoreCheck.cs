@@ -29,10 +29,8 @@ namespace Cairn.Objects.Checks;
 /// </remarks>
 internal sealed class StoreCheck
 {
-    private const int Concurrency = 16;
-
     // Each comparison holds a step of all shards in memory.
-    private const int MaxComparisons = 4;
+    private const int WorkersPerComparison = 8;
 
     // Longer than a commit is on its way.
     private static readonly TimeSpan SecondLook = TimeSpan.FromSeconds(2);
@@ -40,8 +38,6 @@ internal sealed class StoreCheck
     private readonly StoreEngine _engine;
     private readonly BucketWalk _buckets;
     private readonly VersionRepair _repair;
-    private readonly Workers<BackgroundPace> _workers;
-    private readonly Workers<BackgroundPace> _comparers;
     private readonly ContentCheck _contents;
     private readonly Job _job;
     private readonly Lock _gate = new();
@@ -53,17 +49,12 @@ internal sealed class StoreCheck
     private long _began;
 
     /// <param name="engine">The store.</param>
-    /// <param name="pace">What it leaves to clients.</param>
     /// <param name="keys">Finds the data keys of encrypted versions.</param>
-    public StoreCheck(StoreEngine engine, HealPace pace, ObjectKeys keys)
+    public StoreCheck(StoreEngine engine, ObjectKeys keys)
     {
         _engine = engine;
         _buckets = new BucketWalk(engine);
         _repair = new VersionRepair(engine, new RegisterHealer(engine));
-        _workers = new Workers<BackgroundPace>([.. Enumerable.Range(0, Concurrency).Select(
-            _ => new BackgroundPace(engine, () => pace.BesideClients / Math.Max(1, _workers!.Busy)))]);
-        _comparers = new Workers<BackgroundPace>([.. Enumerable.Range(0, MaxComparisons).Select(
-            _ => new BackgroundPace(engine, () => pace.BesideClients / Math.Max(1, _comparers!.Busy)))]);
         _contents = new ContentCheck(engine, keys);
         _job = engine.Jobs.Add("check");
         _job.Measure = () => GetReport() is { IsRunning: true } report
@@ -271,15 +262,14 @@ internal sealed class StoreCheck
                select new CheckItem(key, value, member, due.Contains(position)),
         ];
         bool[] isWell = new bool[items.Length];
-        await _workers.RunAsync(items.Length, async (pace, number) => // (3)
-        {
-            pace.Begin();
-            await _job.TryAsync(
+        await _engine.Pace.RunAsync( // (3)
+            BackgroundKind.Routine,
+            items.Length,
+            async number => await _job.TryAsync(
                 items[number].Key,
-                async () => isWell[number] = await LookAsync(items[number], verifies ? pace : null, stopping),
-                stopping);
-            await pace.RestAsync(stopping);
-        });
+                async () => isWell[number] = await LookAsync(items[number], verifies, stopping),
+                stopping),
+            stopping);
 
         CheckItem[] suspects = [.. items.Where((_, number) => !isWell[number])];
         if (suspects.Length > 0) // (4)
@@ -309,19 +299,26 @@ internal sealed class StoreCheck
                from value in row.Values
                select (key, value),
         ];
-        await _comparers.RunAsync(versions.Length, async (pace, number) =>
+        WorkPace pace = _engine.Pace;
+        await pace.RunAsync(
+            () => pace.GetShare(BackgroundKind.Routine),
+            pace.CountWorkers(pace.CountOwnDrives()) / WorkersPerComparison,
+            versions.Length,
+            CompareVersionAsync,
+            stopping);
+
+        async ValueTask CompareVersionAsync(int number)
         {
-            pace.Begin();
             (RegisterKey key, RegisterValue value) = versions[number];
-            if (!await _job.TryAsync(key, () => _contents.RunAsync(key, value, _counts, pace, stopping), stopping))
+            if (!await _job.TryAsync(key, () => _contents.RunAsync(key, value, _counts, stopping), stopping))
             {
                 _counts.CountContent(ContentVerdict.Unreadable);
             }
-        });
+        }
     }
 
     /// <returns>False when it is not there, or not as it should be.</returns>
-    private async ValueTask<bool> LookAsync(CheckItem item, BackgroundPace? verifier, CancellationToken stopping)
+    private async ValueTask<bool> LookAsync(CheckItem item, bool verifies, CancellationToken stopping)
     {
         if (item.Drive.State is not (DriveState.Online or DriveState.Recovering))
         {
@@ -342,9 +339,9 @@ internal sealed class StoreCheck
 
         long bytes = 0;
         bool isWell = await RegisterHealer.HoldsAsync(item.Drive, item.Key, item.Value.Slot, item.Value.Ballot);
-        foreach (DataId data in isWell && verifier is not null ? item.Value.Data : [])
+        foreach (DataId data in isWell && verifies ? item.Value.Data : [])
         {
-            DriveResult<long> read = await RegisterHealer.ReadBackAsync(item.Drive, data, verifier, stopping);
+            DriveResult<long> read = await RegisterHealer.ReadBackAsync(item.Drive, data, _engine.Pace, stopping);
             isWell &= read.IsOk;
             bytes += read.IsOk ? read.Value : 0;
         }

@@ -46,7 +46,6 @@ internal sealed class StoreEngine : IAsyncDisposable
         Records = records;
         Environment = environment;
         Options = options;
-        Clients = new ClientTime(environment.Time);
         Pace = new WorkPace(this);
         Clock = new HybridClock(environment.Time, environment.Entropy);
         Quorum = new RegisterQuorum(this);
@@ -96,8 +95,6 @@ internal sealed class StoreEngine : IAsyncDisposable
     public QuorumOptions Options { get; }
 
     public HybridClock Clock { get; }
-
-    public ClientTime Clients { get; }
 
     public WorkPace Pace { get; }
 

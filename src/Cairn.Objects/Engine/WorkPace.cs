@@ -16,9 +16,13 @@ public sealed class WorkPace
     private const long UnitBytes = 256 << 10;
 
     /// <summary>Small values mostly wait for the sync of their batch, so many of them should share one.</summary>
-    private const int BaseWorkers = 32;
+    private const int StandardWorkers = 64;
 
-    private const int WorkersPerDrive = 8;
+    /// <summary>The memory of the smallest node has room for this many.</summary>
+    private const int MinWorkers = 32;
+
+    private const int MinWorkersPerDrive = 8;
+    private const int MaxWorkersPerFurtherDrive = 16;
 
     /// <summary>The heap needs this much for each worker and shard, so that workers use little of it.</summary>
     private const long HeapBytesPerShard = 4 << 20;
@@ -72,12 +76,12 @@ public sealed class WorkPace
     internal int CountWorkers(int drives)
     {
         StoreEnvironment environment = _engine.Environment;
-        int forDrives = WorkersPerDrive * drives;
+        int wanted = Math.Max(environment.Sizing.ScaleWorkers(StandardWorkers), MinWorkersPerDrive * drives);
 
         // Calls that a disk cannot serve only wait, and the smaller the share, the closer they come to their deadline.
-        int useful = forDrives;
+        int useful = Math.Min(wanted, StandardWorkers + (MaxWorkersPerFurtherDrive * (drives - 1)));
         long affordable = environment.Memory.HeapBytes / (HeapBytesPerShard * _engine.Layout.Width);
-        int workers = (int)Math.Max(BaseWorkers, Math.Min(useful, affordable));
+        int workers = (int)Math.Max(MinWorkers, Math.Min(useful, affordable));
         return workers * Math.Min(environment.BackgroundShare.Percent, ShareSetting.Default) / ShareSetting.Default;
     }
 

@@ -50,5 +50,7 @@ public sealed record LayoutState
 
     /// <summary>Until everything has moved, by the pace so far; null before that is known.</summary>
     public TimeSpan? Remaining =>
-        Moved.Positions == 0 || IsStopped ? null : Moved.Elapsed * (Waiting + UnderWay) / Moved.Positions;
+        Moved.Positions == 0 || IsStopped || Layout is { IsMoving: false, CodeChange: not null }
+            ? null
+            : Moved.Elapsed * (Waiting + UnderWay) / Moved.Positions;
 }

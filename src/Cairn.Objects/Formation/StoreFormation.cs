@@ -227,7 +227,7 @@ public sealed class StoreFormation : IAsyncDisposable
         standing.Take(Layout);
         await Arrival.AwaitKnownAsync(formed.Register, Layout, environment.Time, stop); // (3)
         Store.Jobs.StartWatch("layout", formed.Watch.WaitAsync, stopping => formed.Watch.LookAsync(TakeAsync, stopping)); // (4)
-        Store.Layouts.StartMoving(_own.Node, new MovePace());
+        Store.Layouts.StartMoving(_own.Node, new MoveOptions());
     }
 
     /// <returns>The delay before the next attempt, or null if no further attempt is needed.</returns>

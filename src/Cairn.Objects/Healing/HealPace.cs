@@ -14,10 +14,4 @@ public sealed record HealPace
     /// hiccups misses many.
     /// </summary>
     public TimeSpan MissedDelay { get; init; } = TimeSpan.FromSeconds(1);
-
-    /// <summary>
-    /// How many values a rebuild works on at a time, on average, while this node serves clients; it takes all of the rest of
-    /// the time. Above 0; below 1 it rests in between.
-    /// </summary>
-    public double BesideClients { get; init; } = 0.4;
 }

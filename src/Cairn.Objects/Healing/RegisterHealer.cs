@@ -24,13 +24,12 @@ namespace Cairn.Objects.Healing;
 /// that ever arrives. It therefore carries the note.
 /// </remarks>
 /// <param name="engine">The store.</param>
-/// <param name="pace">Of a worker that is to leave clients their share; null to heal as fast as can be.</param>
-internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = null)
+internal sealed class RegisterHealer(StoreEngine engine)
 {
     private const int PageSize = 1000;
     private const int VerifySize = 1 << 20;
 
-    private readonly ShardRestorer _restorer = new(engine, pace);
+    private readonly ShardRestorer _restorer = new(engine, engine.Pace);
     private readonly LostShards _lost = new(engine);
 
     /// <summary>Every slot that any other drive knows of.</summary>
@@ -317,14 +316,11 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
         return new HealOutcome(HealVerdict.Healed, bytes);
     }
 
-    // It is answered where the others of its batch still wait for their answers. And to wait until it is durable takes
-    // nothing from clients: whoever rests for their sake does so for the rest of the work.
-    private async ValueTask<T> ChangeAsync<T>(Func<ValueTask<T>> change)
+    // The response arrives on a thread for which the others of its batch still wait, so the caller leaves it.
+    private static async ValueTask<T> ChangeAsync<T>(Func<ValueTask<T>> change)
     {
-        TimeSpan began = engine.Clients.Served;
         T answer = await change();
         await Task.Yield();
-        pace?.Excuse(engine.Clients.Served - began);
         return answer;
     }
 
@@ -366,7 +362,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             : null;
     }
 
-    private static async ValueTask<RegisterEntry?> FindCommittedAsync(
+    public static async ValueTask<RegisterEntry?> FindCommittedAsync(
         DriveReplica drive, RegisterKey key, VersionId slot, Ballot ballot)
     {
         DriveResult<RegisterView> view = await drive.ReadAsync(key, slot, withInline: false);
@@ -385,7 +381,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
         List<DataId> damaged = [];
         foreach (DataId data in entry.Data)
         {
-            DriveResult<long> read = await ReadBackAsync(drive, data, pace, cancellationToken);
+            DriveResult<long> read = await ReadBackAsync(drive, data, engine.Pace, cancellationToken);
             if (read.Fault is DriveFault.NotFound or DriveFault.Corrupt or DriveFault.Io)
             {
                 damaged.Add(data);
@@ -403,7 +399,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
 
     /// <returns>The shard's length, or why it cannot be read whole.</returns>
     public static async ValueTask<DriveResult<long>> ReadBackAsync(
-        DriveReplica drive, DataId data, BackgroundPace? pace = null, CancellationToken cancellationToken = default)
+        DriveReplica drive, DataId data, WorkPace? pace = null, CancellationToken cancellationToken = default)
     {
         DriveResult<IShardReader> opened = await drive.OpenShardAsync(data);
         if (!opened.IsOk)
@@ -429,7 +425,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             }
 
             offset += length;
-            await (pace?.RestAsync(cancellationToken) ?? default);
+            await (pace?.RestAsync(length, cancellationToken) ?? default);
         }
 
         return offset;

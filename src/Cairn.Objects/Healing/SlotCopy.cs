@@ -20,8 +20,7 @@ namespace Cairn.Objects.Healing;
 /// See: docs/design/commit-proof.md, "Changing the erasure code", arguments 4 and 5.
 /// </remarks>
 /// <param name="engine">The store.</param>
-/// <param name="pace">Throttles the work in favor of clients.</param>
-internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
+internal sealed class SlotCopy(StoreEngine engine)
 {
     /// <summary>A client that writes to the register at the same moment can outbid an attempt.</summary>
     private const int MaxAttempts = 4;
@@ -31,7 +30,7 @@ internal sealed class SlotCopy(StoreEngine engine, BackgroundPace? pace = null)
 
     private static readonly Backoff Waits = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2));
 
-    private readonly RegisterHealer _healer = new(engine, pace);
+    private readonly RegisterHealer _healer = new(engine);
 
     /// <param name="key">The register.</param>
     /// <param name="slot">The slot.</param>

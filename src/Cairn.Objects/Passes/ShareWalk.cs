@@ -4,8 +4,6 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Commit.Listing;
-using Cairn.Objects.Engine.Quorum;
-using Cairn.Objects.Healing;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
@@ -32,7 +30,7 @@ internal sealed class ShareWalk
     private readonly StoreEngine _engine;
     private readonly BucketCatalog _catalog;
     private readonly IPassVisitor _visitor;
-    private readonly Workers<BackgroundPace> _workers;
+    private readonly Func<int> _getPercent;
     private readonly Job _job;
     private readonly PartitionFilter? _partitions;
     private readonly string _run;
@@ -42,7 +40,7 @@ internal sealed class ShareWalk
     /// <param name="engine">The store.</param>
     /// <param name="catalog">Its buckets.</param>
     /// <param name="visitor">What is done.</param>
-    /// <param name="workers">Do it.</param>
+    /// <param name="getPercent">Returns how much the walk may take from clients.</param>
     /// <param name="job">Names what fails.</param>
     /// <param name="partitions">Those of the share; null: all.</param>
     /// <param name="run">Which pass it is.</param>
@@ -51,7 +49,7 @@ internal sealed class ShareWalk
         StoreEngine engine,
         BucketCatalog catalog,
         IPassVisitor visitor,
-        Workers<BackgroundPace> workers,
+        Func<int> getPercent,
         Job job,
         PartitionFilter? partitions,
         string run,
@@ -60,7 +58,7 @@ internal sealed class ShareWalk
         _engine = engine;
         _catalog = catalog;
         _visitor = visitor;
-        _workers = workers;
+        _getPercent = getPercent;
         _job = job;
         _partitions = partitions;
         _run = run;
@@ -75,6 +73,9 @@ internal sealed class ShareWalk
 
     /// <summary>The next page continues an object whose newer versions were visited: repeating those would change its story.</summary>
     public bool IsInsideObject => _share.Position.OlderThan is not null;
+
+    /// <summary>Several objects are visited at a time. Otherwise they are visited in order.</summary>
+    public bool IsConcurrent { get; init; }
 
     /// <summary>Younger versions are left out. By default none is.</summary>
     public Ballot Before { get; init; } = new(ulong.MaxValue, 0);
@@ -124,13 +125,14 @@ internal sealed class ShareWalk
             Limit = ListLimits.WalkEntries,
         };
         ObjectResult<RegisterPage> page = default;
-        await _workers.RunAsync(1, async (pace, _) =>
-        {
-            pace.Begin();
-            page = await _engine.Quorum.ListAsync(request, stopping);
-            await pace.RestAsync(stopping);
-        });
+        await RunAsync(1, async _ => page = await _engine.Quorum.ListAsync(request, stopping), stopping);
         return page.IsOk ? page.Value : throw new IOException("Cannot list the stored records: too few drives are responding.");
+    }
+
+    private ValueTask RunAsync(int items, Func<int, ValueTask> work, CancellationToken stopping)
+    {
+        int workers = IsConcurrent ? _engine.Pace.CountWorkers(_engine.Pace.CountOwnDrives()) : 1;
+        return _engine.Pace.RunAsync(_getPercent, workers, items, work, stopping);
     }
 
     private async ValueTask<Queue<(BucketDescription Bucket, PassScope Scope)>> PlanAsync(CancellationToken stopping)
@@ -225,14 +227,13 @@ internal sealed class ShareWalk
             int changed = 0;
             int failed = 0;
             bool[] isRefused = new bool[left.Length];
-            await _workers.RunAsync(left.Length, async (pace, number) =>
+            await RunAsync(left.Length, async number =>
             {
                 if (IsLost || stopping.IsCancellationRequested)
                 {
                     return;
                 }
 
-                pace.Begin();
                 ObjectResult<int> visited = default;
                 bool isWell = await _job.TryAsync(
                     left[number].Key,
@@ -241,8 +242,7 @@ internal sealed class ShareWalk
                 isRefused[number] = visited.Error != ObjectError.None;
                 Interlocked.Add(ref changed, visited.Value);
                 Interlocked.Add(ref failed, isWell ? 0 : 1);
-                await pace.RestAsync(stopping);
-            });
+            }, stopping);
             stopping.ThrowIfCancellationRequested();
             counts += new PassCounts(0, changed, failed);
             int most = left.Length == all && isRefused.All(refused => refused) ? MostWaits : MostAttempts;

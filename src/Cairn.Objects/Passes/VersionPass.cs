@@ -3,10 +3,9 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
-using Cairn.Objects.Engine.Quorum;
-using Cairn.Objects.Healing;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Passes;
 
@@ -30,18 +29,13 @@ internal sealed class VersionPass
     private const int SharesOfNode = 2;
     private const int MostShares = 32;
 
-    /// <summary>A visit mostly waits for drives to sync.</summary>
-    private const int Concurrency = 32;
-
     private readonly StoreEngine _engine;
     private readonly DocumentCatalog _documents;
     private readonly BucketCatalog _catalog;
     private readonly IPassVisitor _visitor;
-    private readonly PassPace _pace;
-    private readonly Workers<BackgroundPace> _workers;
+    private readonly PassOptions _options;
     private readonly Job _job;
     private readonly WantedJob _run;
-    private readonly double _besideClients;
     private readonly string _holder;
     private readonly Dictionary<int, (PassShare Share, long Since)> _watched = [];
     private PassStatus? _status;
@@ -50,24 +44,20 @@ internal sealed class VersionPass
     /// <param name="documents">Keep the checkpoints.</param>
     /// <param name="catalog">The buckets.</param>
     /// <param name="visitor">What the pass is for.</param>
-    /// <param name="pace">How the nodes keep in touch.</param>
-    /// <param name="healPace">What background work leaves to clients.</param>
+    /// <param name="options">How the nodes keep in touch.</param>
     public VersionPass(
         StoreEngine engine,
         DocumentCatalog documents,
         BucketCatalog catalog,
         IPassVisitor visitor,
-        PassPace pace,
-        HealPace healPace)
+        PassOptions options)
     {
         _engine = engine;
         _documents = documents;
         _catalog = catalog;
         _visitor = visitor;
-        _pace = pace;
+        _options = options;
         _holder = new VersionId(engine.Clock.Next()).ToString();
-        _besideClients = healPace.BesideClients;
-        _workers = NewWorkers(Concurrency);
         _job = engine.Jobs.Add(visitor.Name);
         _job.Measure = Measure;
         _run = new WantedJob(engine.Background, _job, StepAsync);
@@ -139,7 +129,7 @@ internal sealed class VersionPass
         BucketDescription bucket, IPassVisitor visitor, PassPosition from, int most, CancellationToken cancellationToken)
     {
         ShareWalk walk = new(
-            _engine, _catalog, visitor, NewWorkers(1), _job, partitions: null, run: "", new PassShare { Position = from })
+            _engine, _catalog, visitor, ComputeShare, _job, partitions: null, run: "", new PassShare { Position = from })
         {
             Only = bucket,
         };
@@ -155,7 +145,7 @@ internal sealed class VersionPass
     /// <exception cref="IOException">Too few drives respond.</exception>
     public async ValueTask<PassCounts> RunAloneAsync(string run, CancellationToken cancellationToken)
     {
-        ShareWalk walk = new(_engine, _catalog, _visitor, NewWorkers(1), _job, partitions: null, run, new PassShare())
+        ShareWalk walk = new(_engine, _catalog, _visitor, ComputeShare, _job, partitions: null, run, new PassShare())
         {
             Before = _engine.Clock.Next(),
         };
@@ -177,22 +167,15 @@ internal sealed class VersionPass
                 : pass.Encode(),
         cancellationToken);
 
-    private Workers<BackgroundPace> NewWorkers(int count)
+    /// <summary>Returns the share of the pass in percent, which grows with its age.</summary>
+    private int ComputeShare()
     {
-        Workers<BackgroundPace>? workers = null;
-        return workers = new Workers<BackgroundPace>([.. Enumerable.Range(0, count).Select(
-            _ => new BackgroundPace(_engine, () => ComputeShare(workers!.Busy)))]);
-    }
-
-    /// <summary>How much of the time in which clients are served one of so many workers works.</summary>
-    private double ComputeShare(int busy)
-    {
-        double least = Math.Min(1, _besideClients / Math.Max(1, busy));
-        double age = _status is { Ended: null } status ? (_engine.Environment.Time.GetUtcNow() - status.Begun) / _pace.Patience : 0;
+        int least = _engine.Pace.GetShare(BackgroundKind.Routine);
+        double age = _status is { Ended: null } status ? (_engine.Environment.Time.GetUtcNow() - status.Begun) / _options.Patience : 0;
 
         // Squared: most passes end within the hour, and clients are not to notice those.
         double haste = Math.Pow(Math.Clamp(age, 0, 1), 2);
-        return least + ((1 - least) * haste);
+        return least + (int)((BackgroundScope.MaxShare - least) * haste);
     }
 
     private JobProgress Measure() => _status is { Ended: null } status
@@ -223,7 +206,7 @@ internal sealed class VersionPass
         Watch(pass);
         if (_visitor.Obstacle is not null || FindFree(pass) is null || await TakeAsync(stopping) is not { } taken) // (2)
         {
-            return _pace.Beat;
+            return _options.Beat;
         }
 
         await WalkAsync(taken.Pass, taken.Number, stopping); // (3)
@@ -252,7 +235,7 @@ internal sealed class VersionPass
                 || share.Holder == _holder
                 || (_watched.TryGetValue(number, out (PassShare Share, long Since) known)
                     && (known.Share.Holder, known.Share.Beat) == (share.Holder, share.Beat)
-                    && _engine.Environment.Time.GetElapsedTime(known.Since) >= _pace.Silence);
+                    && _engine.Environment.Time.GetElapsedTime(known.Since) >= _options.Silence);
             if (isFree && !share.IsDone)
             {
                 return number;
@@ -295,13 +278,14 @@ internal sealed class VersionPass
             _engine,
             _catalog,
             _visitor,
-            _workers,
+            ComputeShare,
             _job,
             shares == 1 ? null : PartitionFilter.Of(Enumerable.Range(first, behind - first)),
             pass.Run,
             pass.Shares[number])
         {
             Before = _visitor.SeesYounger ? new Ballot(ulong.MaxValue, 0) : before,
+            IsConcurrent = true,
         };
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Task beating = BeatAsync(pass.Run, number, walk, ended.Token);
@@ -338,7 +322,7 @@ internal sealed class VersionPass
         {
             while (true)
             {
-                await Task.Delay(_pace.Beat, _engine.Environment.Time, ended);
+                await Task.Delay(_options.Beat, _engine.Environment.Time, ended);
                 try
                 {
                     await SaveAsync(run, number, walk, ended);

@@ -20,24 +20,24 @@ namespace Cairn.Objects.Rebalance;
 /// <param name="engine">The store.</param>
 /// <param name="register">The agreed layout.</param>
 /// <param name="node">The name of this node in the layout.</param>
-/// <param name="pace">Limits the load.</param>
+/// <param name="options">The batch size and the polling intervals.</param>
 /// <param name="progress">Receives the counts, and the reason for waiting.</param>
 internal sealed class CodeMover(
-    StoreEngine engine, ILayoutRegister register, string node, MovePace pace, RecodeProgress progress)
+    StoreEngine engine, ILayoutRegister register, string node, MoveOptions options, RecodeProgress progress)
 {
     /// <summary>Several nodes record their work at the same time.</summary>
     private const int MaxAttempts = 10;
 
-    /// <summary>Each retry scans the drives, so the backoff grows to this multiple of MovePace.Rest.</summary>
+    /// <summary>Each retry scans the drives, so the backoff grows to this multiple of MoveOptions.Rest.</summary>
     private const int MaxRests = 16;
 
     /// <summary>The time that a batch should take. Each batch costs a scan, and each record costs an epoch.</summary>
     private static readonly TimeSpan BatchTime = TimeSpan.FromSeconds(10);
 
     private readonly TimeProvider _time = engine.Environment.Time;
-    private readonly Backoff _retries = new(pace.Rest, MaxRests * pace.Rest);
+    private readonly Backoff _retries = new(options.Rest, MaxRests * options.Rest);
     private CodePass? _pass;
-    private int _batchSize = pace.CodeBatch;
+    private int _batchSize = options.CodeBatch;
     private int _nextPartition;
     private int _failures;
     private long _failedAt;
@@ -74,7 +74,7 @@ internal sealed class CodeMover(
         if (obstacles.FindUnfencedNode(standings) is { } unfenced)
         {
             // A floor normally takes effect within moments, which is not worth reporting.
-            return _time.GetElapsedTime(_stageSeenAt) > pace.Patience ? Wait(unfenced) : MoveStep.Waiting;
+            return _time.GetElapsedTime(_stageSeenAt) > options.Patience ? Wait(unfenced) : MoveStep.Waiting;
         }
 
         // Added drives are rebuilt if their node restarts right after the change begins. The new code needs them.
@@ -196,7 +196,7 @@ internal sealed class CodeMover(
     {
         while (!running.IsCompleted && AllowsWork(engine.Layout, begun))
         {
-            await Task.WhenAny(running, Task.Delay(pace.Pause, _time));
+            await Task.WhenAny(running, Task.Delay(options.Pause, _time));
         }
 
 #pragma warning disable CA1849 // CancelAsync uses the thread pool, which the simulator does not control.
@@ -208,7 +208,7 @@ internal sealed class CodeMover(
     private async Task<(List<int> Done, string? Problem)> RunBatchesAsync(
         StorePlacement placement, CodeObstacles obstacles, List<int> share, CancellationToken cancellationToken)
     {
-        _pass ??= new CodePass(engine, pace, progress);
+        _pass ??= new CodePass(engine, progress);
         List<int> done = [];
         string? problem = null;
         long started = _time.GetTimestamp();
@@ -223,7 +223,7 @@ internal sealed class CodeMover(
             if (problem is null)
             {
                 double fitting = batch.Length * (BatchTime / _time.GetElapsedTime(batchStarted));
-                _batchSize = (int)Math.Max(Math.Min(fitting, StoreLayout.PartitionCount), pace.CodeBatch);
+                _batchSize = (int)Math.Max(Math.Min(fitting, StoreLayout.PartitionCount), options.CodeBatch);
             }
         }
 

@@ -6,6 +6,7 @@ using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Recoding;
 using Cairn.Objects.Swaps;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Rebalance;
 
@@ -20,9 +21,6 @@ namespace Cairn.Objects.Rebalance;
 /// </remarks>
 internal sealed class CodePass
 {
-    /// <summary>Small values mostly wait for the sync of their batch, so many of them should share one.</summary>
-    private const int Concurrency = 32;
-
     /// <summary>A batch ends after this many failures, because a drive is then probably offline or full.</summary>
     private const int MaxFailures = 64;
 
@@ -32,15 +30,15 @@ internal sealed class CodePass
     private readonly StoreEngine _engine;
     private readonly RecodeProgress _progress;
     private readonly Recoder _recoder;
-    private readonly Workers<Worker> _workers;
+    private readonly SlotCopy _copy;
     private readonly ConcurrentQueue<(RegisterKey Key, string Reason)> _failures = [];
 
-    public CodePass(StoreEngine engine, MovePace pace, RecodeProgress progress)
+    public CodePass(StoreEngine engine, RecodeProgress progress)
     {
         _engine = engine;
         _progress = progress;
         _recoder = new Recoder(engine);
-        _workers = new Workers<Worker>([.. Enumerable.Range(0, Concurrency).Select(_ => CreateWorker(pace))]);
+        _copy = new SlotCopy(engine);
     }
 
     /// <returns>The partitions that are complete, and why the others are not.</returns>
@@ -54,12 +52,16 @@ internal sealed class CodePass
             _recoder.IsOutdated,
             slot => slot.IsOutdated || (isJoint && (!slot.IsEverywhere || slot.IsRemoved)));
         _failures.Clear();
+        using BackgroundScope scope = _engine.Pace.Begin(BackgroundKind.Routine);
         try
         {
             await foreach (List<ScannedRegister> page in scan.ReadAsync(cancellationToken)) // (1)
             {
-                await _workers.RunAsync(
-                    page.Count, (worker, index) => ProcessAsync(worker, page[index], isJoint, cancellationToken));
+                await _engine.Pace.RunAsync(
+                    BackgroundKind.Routine,
+                    page.Count,
+                    index => ProcessAsync(page[index], isJoint, cancellationToken),
+                    cancellationToken);
                 if (_failures.Count >= MaxFailures)
                 {
                     return ([], await DescribeFailureAsync());
@@ -75,16 +77,9 @@ internal sealed class CodePass
         return (done, await DescribeFailureAsync());
     }
 
-    private Worker CreateWorker(MovePace pace)
-    {
-        BackgroundPace rests = new(_engine, () => pace.BesideClients / _workers.Busy);
-        return new Worker(new Recoder(_engine, rests), new SlotCopy(_engine, rests), rests);
-    }
-
     // A drive that has accepted a value refuses all lower ballots of the register. Slots are therefore copied in ballot
     // order, and before re-encoding gives another slot a fresh ballot.
-    private async ValueTask ProcessAsync(
-        Worker worker, ScannedRegister register, bool isJoint, CancellationToken cancellationToken)
+    private async ValueTask ProcessAsync(ScannedRegister register, bool isJoint, CancellationToken cancellationToken)
     {
         try
         {
@@ -96,18 +91,17 @@ internal sealed class CodePass
                     return;
                 }
 
-                worker.Pace.Begin();
                 if (slot.IsOutdated
-                    && await RecodeAsync(worker, register.Key, slot, isJoint, cancellationToken) is { } reason)
+                    && await RecodeAsync(register.Key, slot, isJoint, cancellationToken) is { } reason)
                 {
                     _failures.Enqueue((register.Key, reason));
                 }
-                else if (isJoint && !await TryCopyAsync(worker, register.Key, slot, cancellationToken))
+                else if (isJoint && !await TryCopyAsync(register.Key, slot, cancellationToken))
                 {
                     _failures.Enqueue((register.Key, "could not be copied to all of its drives"));
                 }
 
-                await worker.Pace.RestAsync(cancellationToken);
+                await _engine.Pace.RestAsync(0, cancellationToken);
             }
         }
         catch (RecordFormatException problem)
@@ -118,12 +112,12 @@ internal sealed class CodePass
 
     // (2) Returns the reason for a failure, or null.
     private async ValueTask<string?> RecodeAsync(
-        Worker worker, RegisterKey key, ScannedSlot slot, bool isJoint, CancellationToken cancellationToken)
+        RegisterKey key, ScannedSlot slot, bool isJoint, CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             await _engine.Quorum.Settler.PauseAsync(attempt, cancellationToken);
-            RecodeOutcome outcome = await worker.Recoder.RecodeAsync(key, slot.Slot, cancellationToken);
+            RecodeOutcome outcome = await _recoder.RecodeAsync(key, slot.Slot, cancellationToken);
             if (outcome.Verdict == RecodeVerdict.Recoded)
             {
                 _progress.CountRecoded(outcome.Bytes);
@@ -147,7 +141,7 @@ internal sealed class CodePass
 
     // (3)
     private async ValueTask<bool> TryCopyAsync(
-        Worker worker, RegisterKey key, ScannedSlot slot, CancellationToken cancellationToken)
+        RegisterKey key, ScannedSlot slot, CancellationToken cancellationToken)
     {
         if (slot is { IsEverywhere: true, IsRemoved: true })
         {
@@ -155,7 +149,7 @@ internal sealed class CodePass
             return true;
         }
 
-        return await worker.Copy.TryCopyAsync(key, slot.Slot, slot.Ballot, cancellationToken);
+        return await _copy.TryCopyAsync(key, slot.Slot, slot.Ballot, cancellationToken);
     }
 
     private async ValueTask<string?> DescribeFailureAsync()
@@ -167,6 +161,4 @@ internal sealed class CodePass
 
         return $"{await _engine.Jobs.DescribeAsync(first.Key)} {first.Reason}";
     }
-
-    private sealed record Worker(Recoder Recoder, SlotCopy Copy, BackgroundPace Pace);
 }

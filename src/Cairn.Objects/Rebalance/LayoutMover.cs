@@ -1,7 +1,9 @@
 using Cairn.Drives;
+using Cairn.Drives.Bays;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Rebalance;
 
@@ -16,7 +18,7 @@ namespace Cairn.Objects.Rebalance;
 /// Concurrency: one turn at a time a node. Each node does (3) and (4) for its own drives. The node with the lowest name that answers leads:
 /// it does the rest, and (3) and (4) for nodes that do not answer or do not know their part. Two that do the same are
 /// harmless.
-/// Failure: see steps; nothing is kept but the layout.
+/// Failure: see steps; the work depends on nothing but the layout.
 /// See: docs/design/elastic-layout.md.
 /// </remarks>
 internal sealed class LayoutMover
@@ -27,8 +29,9 @@ internal sealed class LayoutMover
     private readonly StoreEngine _engine;
     private readonly ILayoutRegister _register;
     private readonly string _node;
-    private readonly MovePace _pace;
+    private readonly MoveOptions _options;
     private readonly MoveProgress _progress;
+    private readonly ChangeForecast _forecast;
     private readonly PartitionFill _fill;
     private readonly PartitionDrop _drop;
     private readonly RecodeProgress _recoding;
@@ -42,21 +45,30 @@ internal sealed class LayoutMover
     /// <param name="engine">The store.</param>
     /// <param name="register">The layout.</param>
     /// <param name="node">This node, as the layout calls it.</param>
-    /// <param name="pace">How much it may take.</param>
-    public LayoutMover(StoreEngine engine, ILayoutRegister register, string node, MovePace pace)
+    /// <param name="options">The batch sizes and the polling intervals.</param>
+    /// <param name="bays">The drives on which the node can keep its counts.</param>
+    public LayoutMover(
+        StoreEngine engine,
+        ILayoutRegister register,
+        string node,
+        MoveOptions options,
+        IReadOnlyList<DriveBay>? bays = null)
     {
         _engine = engine;
         _register = register;
         _node = node;
-        _pace = pace;
-        _progress = new MoveProgress(engine.Environment.Time);
-        _fill = new PartitionFill(engine, pace, _progress);
+        _options = options;
+        _progress = new MoveProgress(engine.Environment.Time, new MoveNote(bays ?? []));
+        _forecast = new ChangeForecast(engine.Environment.Time);
+        _fill = new PartitionFill(engine, _progress, _forecast);
         _drop = new PartitionDrop(engine);
         _recoding = new RecodeProgress(engine.Jobs.Logger);
-        _code = new CodeMover(engine, register, node, pace, _recoding);
+        _code = new CodeMover(engine, register, node, options, _recoding);
     }
 
     public MoveCounts Counts => _progress.Counts with { Recoding = _recoding.Counts };
+
+    public JobProgress Measure() => _forecast.Measure();
 
     /// <summary>Does what can be done next, if there is anything to do.</summary>
     /// <returns>The pause before the next turn.</returns>
@@ -65,9 +77,15 @@ internal sealed class LayoutMover
         // Looking costs nothing while the layout of this node is at rest.
         StoreLayout known = _engine.Layout;
         _recoding.Follow(known);
-        if (known == _stuckAt && _engine.Environment.Time.GetElapsedTime(_stuckSince) < _pace.Rest)
+        _forecast.Follow(known);
+        if (!known.IsChanging)
         {
-            return _pace.Pause;
+            await _progress.FinishAsync(stopping);
+        }
+
+        if (known == _stuckAt && _engine.Environment.Time.GetElapsedTime(_stuckSince) < _options.Rest)
+        {
+            return _options.Pause;
         }
 
         bool hasWork = known != _restingAt
@@ -76,13 +94,13 @@ internal sealed class LayoutMover
         MoveStep step = hasWork ? await StepAsync(stopping) : MoveStep.Idle;
         if (step == MoveStep.Idle)
         {
-            _progress.End();
+            _progress.Pause();
         }
 
         // Another node's step may be what this one waits for. To learn of it costs nothing; to ask all nodes does.
         _stuckAt = step == MoveStep.Stuck ? known : null;
         _stuckSince = _engine.Environment.Time.GetTimestamp();
-        return step == MoveStep.Idle ? _pace.Rest : _pace.Pause;
+        return step == MoveStep.Idle ? _options.Rest : _options.Pause;
     }
 
     /// <summary>Does what can be done next.</summary>
@@ -107,7 +125,7 @@ internal sealed class LayoutMover
             return election;
         }
 
-        _progress.Begin();
+        await _progress.BeginAsync(layout, cancellationToken);
         if (layout is { CodeChange: { } change, IsMoving: false, IsStopped: false }
             && layout.Progress.Floor >= change.Since) // (7)
         {
@@ -138,7 +156,7 @@ internal sealed class LayoutMover
             : isLeading;
         IReadOnlyList<int> arrived = await FillAsync(placement, floors, IsOwnShare, cancellationToken); // (3)
         IReadOnlyList<Leftover> dropped = await DropAsync(placement, floors, IsOwnShare, cancellationToken); // (4)
-        int most = isLeading ? Math.Min(_pace.Batch * Math.Max(1, others.Count), StoreLayout.PartitionCount) : 0;
+        int most = isLeading ? Math.Min(_options.Batch * Math.Max(1, others.Count), StoreLayout.PartitionCount) : 0;
         return await GoOnAsync(layout, arrived, dropped, most, cancellationToken);
     }
 
@@ -175,7 +193,7 @@ internal sealed class LayoutMover
 
             if (await _register.TryChangeAsync(present, next, cancellationToken))
             {
-                _progress.CountPositions(there.Length);
+                await _progress.CountPositionsAsync(there.Length, cancellationToken);
                 return MoveStep.Done;
             }
         }
@@ -223,7 +241,7 @@ internal sealed class LayoutMover
             _heldUpSince = _engine.Environment.Time.GetTimestamp();
         }
 
-        return _engine.Environment.Time.GetElapsedTime(_heldUpSince) > _pace.Patience;
+        return _engine.Environment.Time.GetElapsedTime(_heldUpSince) > _options.Patience;
     }
 
     private static bool NeedsFloor(StoreLayout layout) =>
@@ -262,6 +280,7 @@ internal sealed class LayoutMover
             return [];
         }
 
+        _forecast.Follow(layout);
         IReadOnlyList<Partition> filled = await _fill.RunAsync(ready, cancellationToken);
         return
         [

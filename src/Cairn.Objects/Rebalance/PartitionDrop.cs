@@ -4,6 +4,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Rebalance;
 
@@ -20,6 +21,7 @@ internal sealed class PartitionDrop(StoreEngine engine)
     public async ValueTask<IReadOnlyList<Leftover>> RunAsync(
         IReadOnlyList<Leftover> leftovers, long epoch, CancellationToken cancellationToken)
     {
+        using BackgroundScope scope = engine.Pace.Begin(BackgroundKind.Routine);
         List<Leftover> dropped = [];
         foreach (IGrouping<int, Leftover> ofDrive in leftovers.GroupBy(left => left.Drive))
         {
@@ -41,12 +43,8 @@ internal sealed class PartitionDrop(StoreEngine engine)
         {
             await foreach (WalkPage page in _walk.ReadAsync(drive, PartitionFilter.Of(partitions), cancellationToken))
             {
-                foreach (ListRow row in page.Rows)
-                {
-                    RegisterKey key = RegisterKey.Of(page.Space, page.Bucket, row.Name.Span);
-                    isWhole &= !partitions.Contains(StoreLayout.PartitionOf(key))
-                        || await drive.EvictAsync(key, epoch) == DriveFault.None;
-                }
+                await engine.Pace.RunAsync(
+                    BackgroundKind.Routine, page.Rows.Count, row => DropAsync(page, row), cancellationToken, drives: 1);
             }
         }
         catch (HealInterruptedException)
@@ -56,5 +54,15 @@ internal sealed class PartitionDrop(StoreEngine engine)
 
         // If the partition returned at another position, a retained shard would be mistaken for that position's shard.
         return isWhole && (!drive.IsRetaining() || engine.Layout.Drives[drive.Index].Duty == LayoutDuty.Left);
+
+        async ValueTask DropAsync(WalkPage page, int row)
+        {
+            RegisterKey key = RegisterKey.Of(page.Space, page.Bucket, page.Rows[row].Name.Span);
+            if (partitions.Contains(StoreLayout.PartitionOf(key))
+                && await drive.EvictAsync(key, epoch) != DriveFault.None)
+            {
+                isWhole = false;
+            }
+        }
     }
 }

@@ -4,6 +4,8 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Rebalance;
 
@@ -14,10 +16,14 @@ namespace Cairn.Objects.Rebalance;
 /// (3) a position is filled when nothing of its partition failed, and the drive that leaves it was walked, or a read quorum of the
 /// others: then no value that counts can have been overlooked.
 /// Run this only when older epochs are shut out; otherwise it would miss what they still write.
-/// Restart: nothing is remembered; what is there is passed over after one look.
+/// The drives that leave are walked first. That is nearly all of the work, so it measures the progress.
+/// Restart: the layout records each finished batch. Within a batch, a value that has arrived is not copied again.
 /// </remarks>
-internal sealed class PartitionFill(StoreEngine engine, MovePace pace, MoveProgress progress)
+internal sealed class PartitionFill(StoreEngine engine, MoveProgress progress, ChangeForecast forecast)
 {
+    /// <summary>A batch is not complete until the layout says so.</summary>
+    private const double MaxPart = 0.99;
+
     private readonly RegisterHealer _healer = new(engine);
     private readonly RegisterWalk _walk = new(engine);
 
@@ -27,35 +33,28 @@ internal sealed class PartitionFill(StoreEngine engine, MovePace pace, MoveProgr
     public async ValueTask<IReadOnlyList<Partition>> RunAsync(
         IReadOnlyList<Partition> joint, CancellationToken cancellationToken)
     {
-        HashSet<int> failed = [];
-        HashSet<DriveHandle> walked = [];
-        Dictionary<int, Partition> wanted = joint.ToDictionary(partition => partition.Index);
-        HashSet<DriveHandle> sources = [.. joint.SelectMany(partition => partition.Drives)
-            .Select(replica => replica.Members[0].Drive)
-            .Where(drive => drive.State == DriveState.Online)];
-        foreach (DriveHandle source in sources.OrderBy(drive => drive.Index))
-        {
-            try
-            {
-                PartitionFilter held = PartitionFilter.Of(joint
-                    .Where(partition => partition.Drives.Any(replica => replica.Members[0].Drive == source))
-                    .Select(partition => partition.Index));
-                await foreach (WalkPage page in _walk.ReadAsync(source, held, cancellationToken)) // (1)
-                {
-                    await FillAsync(page, wanted, failed, cancellationToken);
-                }
+        using BackgroundScope scope = engine.Pace.Begin(BackgroundKind.Repair);
+        Batch batch = new(joint);
+        ILookup<DriveHandle, Partition> leaving = joint.ToLookup(LeavingOf);
+        _ = await WalkAsync(leaving, batch.CountAsync, cancellationToken);
 
-                walked.Add(source);
-            }
-            catch (HealInterruptedException)
-            {
-                // The drive went away in the middle; the others may suffice.
-                continue;
-            }
-        }
+        // (1)
+        HashSet<DriveHandle> left = await WalkAsync(
+            leaving, rows => FillAsync(batch, rows, left: null, cancellationToken), cancellationToken);
+        ILookup<DriveHandle, Partition> staying = (
+            from partition in joint
+            from replica in partition.Drives
+            where !replica.IsJoint
+            select (replica.Members[0].Drive, partition)).ToLookup(pair => pair.Drive, pair => pair.partition);
+        HashSet<DriveHandle> stayed = await WalkAsync(
+            staying, rows => FillAsync(batch, rows, left, cancellationToken), cancellationToken);
 
-        await CopyGatesAndNotesAsync(joint, failed, cancellationToken); // (2)
-        return [.. joint.Where(partition => !failed.Contains(partition.Index) && IsSeen(partition, walked))]; // (3)
+        await CopyGatesAndNotesAsync(joint, batch.Failed, cancellationToken); // (2)
+        return // (3)
+        [
+            .. joint.Where(partition => !batch.Failed.Contains(partition.Index)
+                && (left.Contains(LeavingOf(partition)) || IsReadQuorumOfOthers(partition, stayed))),
+        ];
     }
 
     /// <summary>The drive to which a position of the partition is on its way.</summary>
@@ -64,10 +63,6 @@ internal sealed class PartitionFill(StoreEngine engine, MovePace pace, MoveProgr
 
     private static DriveHandle LeavingOf(Partition partition) =>
         partition.Drives.First(replica => replica.IsJoint).Members[0].Drive;
-
-    private static bool IsSeen(Partition partition, HashSet<DriveHandle> walked) =>
-        walked.Contains(LeavingOf(partition))
-            || IsReadQuorumOfOthers(partition, walked);
 
     private static bool IsReadQuorumOfOthers(Partition partition, IReadOnlyCollection<DriveHandle> drives) =>
         partition.Quorums.CanRead(partition.Find(replica => !replica.IsJoint && drives.Contains(replica.Members[0].Drive)));
@@ -101,49 +96,116 @@ internal sealed class PartitionFill(StoreEngine engine, MovePace pace, MoveProgr
         await BucketGateCopy.TryBringAsync(sources, target)
         && await ChangeNoteCopy.TryBringAsync(engine, sources, target, cancellationToken);
 
-    private async ValueTask FillAsync(
-        WalkPage page, Dictionary<int, Partition> wanted, HashSet<int> failed, CancellationToken cancellationToken)
+    /// <returns>The drives that were walked to their end.</returns>
+    private async ValueTask<HashSet<DriveHandle>> WalkAsync(
+        ILookup<DriveHandle, Partition> sources, Func<MovedRow[], ValueTask> work, CancellationToken cancellationToken)
     {
-        List<(RegisterKey Key, ListRow Row, Partition Partition)> rows = [];
-        foreach (ListRow row in page.Rows)
+        HashSet<DriveHandle> walked = [];
+        foreach (IGrouping<DriveHandle, Partition> source in
+            sources.Where(source => source.Key.State == DriveState.Online).OrderBy(source => source.Key.Index))
         {
-            RegisterKey key = RegisterKey.Of(page.Space, page.Bucket, row.Name.Span);
-            if (wanted.TryGetValue(Layout.StoreLayout.PartitionOf(key), out Partition? partition))
+            Dictionary<int, Partition> held = source.ToDictionary(partition => partition.Index);
+            PartitionFilter filter = PartitionFilter.Of(held.Keys);
+            try
             {
-                rows.Add((key, row, partition));
+                await foreach (WalkPage page in _walk.ReadAsync(source.Key, filter, cancellationToken))
+                {
+                    await work(
+                    [
+                        .. from row in page.Rows
+                           let key = RegisterKey.Of(page.Space, page.Bucket, row.Name.Span)
+                           let index = StoreLayout.PartitionOf(key)
+                           where held.ContainsKey(index)
+                           select new MovedRow(key, row, held[index]),
+                    ]);
+                }
+
+                walked.Add(source.Key);
+            }
+            catch (HealInterruptedException)
+            {
+                // The drive went away in the middle; the others may suffice.
+                continue;
             }
         }
 
-        foreach ((RegisterKey Key, ListRow Row, Partition Partition)[] group in rows.Chunk(pace.Concurrency))
+        return walked;
+    }
+
+    /// <param name="batch">Receives the failures and the progress.</param>
+    /// <param name="rows">A page of one drive.</param>
+    /// <param name="left">The leaving drives that were walked, or null if the page is from such a drive.</param>
+    /// <param name="cancellationToken">Ends the work.</param>
+    private async ValueTask FillAsync(
+        Batch batch, MovedRow[] rows, HashSet<DriveHandle>? left, CancellationToken cancellationToken)
+    {
+        bool[] isWhole = new bool[rows.Length];
+        await engine.Pace.RunAsync(BackgroundKind.Repair, rows.Length, FillRowAsync, cancellationToken, batch.Targets);
+        batch.Failed.UnionWith(rows.Where((_, index) => !isWhole[index]).Select(row => row.Partition.Index));
+
+        async ValueTask FillRowAsync(int index)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            long started = engine.Environment.Time.GetTimestamp();
-            Task<bool>[] running = [.. group.Select(row => FillAsync(row.Key, row.Row, row.Partition, cancellationToken))];
-            for (int index = 0; index < running.Length; index++)
+            (RegisterKey key, ListRow row, Partition partition) = rows[index];
+            DriveHandle target = ArrivingOf(partition);
+            DriveReplica replica = partition.MemberAt(partition.PositionOf(target), target);
+            isWhole[index] = true;
+
+            // The copies of all that the leaving drive will drop have been opened. To open them again for each
+            // other drive would cost as many seeks as the move itself.
+            if (left is not null && left.Contains(LeavingOf(partition)) && await HasRecordsAsync(replica, key, row))
             {
-                if (!await running[index])
-                {
-                    failed.Add(group[index].Partition.Index);
-                }
+                return;
             }
 
-            TimeSpan spent = engine.Environment.Time.GetElapsedTime(started);
-            await Task.Delay(spent * ((1 - pace.Share) / pace.Share), engine.Environment.Time, cancellationToken);
+            bool wasThere = true;
+            await foreach (HealOutcome outcome in _healer.HealRowAsync(key, row, replica, cancellationToken))
+            {
+                progress.Count(outcome);
+                isWhole[index] &= outcome.IsWhole;
+                wasThere = false;
+            }
+
+            if (left is null && batch.Rows > 0)
+            {
+                forecast.NoteFilled(Math.Min(MaxPart, (double)batch.See() / batch.Rows), wasThere);
+            }
         }
     }
 
-    private async Task<bool> FillAsync(
-        RegisterKey key, ListRow row, Partition partition, CancellationToken cancellationToken)
+    private static async ValueTask<bool> HasRecordsAsync(DriveReplica target, RegisterKey key, ListRow row)
     {
-        DriveHandle target = ArrivingOf(partition);
-        DriveReplica replica = partition.MemberAt(partition.PositionOf(target), target);
-        bool isWhole = true;
-        await foreach (HealOutcome outcome in _healer.HealRowAsync(key, row, replica, cancellationToken))
+        foreach (RegisterEntry entry in row.Entries)
         {
-            progress.Count(outcome);
-            isWhole &= outcome.IsWhole;
+            if (!entry.IsCommitted
+                || await RegisterHealer.FindCommittedAsync(target, key, entry.Slot, entry.Ballot) is null)
+            {
+                return false;
+            }
         }
 
-        return isWhole;
+        return true;
+    }
+
+    private readonly record struct MovedRow(RegisterKey Key, ListRow Row, Partition Partition);
+
+    private sealed class Batch(IReadOnlyList<Partition> joint)
+    {
+        private long _seen;
+
+        public int Targets { get; } = joint.Select(ArrivingOf).Distinct().Count();
+
+        public HashSet<int> Failed { get; } = [];
+
+        /// <summary>The number of rows on the drives that leave.</summary>
+        public long Rows { get; private set; }
+
+        public ValueTask CountAsync(MovedRow[] rows)
+        {
+            Rows += rows.Length;
+            return ValueTask.CompletedTask;
+        }
+
+        public long See() => Interlocked.Increment(ref _seen);
     }
 }

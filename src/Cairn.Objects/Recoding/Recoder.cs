@@ -21,12 +21,11 @@ namespace Cairn.Objects.Recoding;
 /// Invariants: the version keeps its slot, its birth and everything that clients see, and the change log gets no note.
 /// A part is swapped only while its upload is open, so that a completion finds the pieces that it has planned with.
 /// Failure: the staged shards are removed, unless the outcome of the swap is unknown.
-/// Concurrency: any caller, or only one if there is a pace. Of two callers for one slot, the first swap wins.
+/// Concurrency: any caller. Of two callers for one slot, the first swap wins.
 /// See: docs/design/code-change.md.
 /// </remarks>
 /// <param name="engine">The store's engine.</param>
-/// <param name="pace">Throttles the work in favor of clients. If null, the work is not throttled.</param>
-internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
+internal sealed class Recoder(StoreEngine engine)
 {
     private const long Mebibyte = 1 << 20;
 
@@ -38,9 +37,6 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
 
     // Within this time, inline shards cannot use up the space that a full drive still keeps free.
     private static readonly TimeSpan UsageLifetime = TimeSpan.FromSeconds(1);
-
-    // This is about the processor time of a swap, which is most of the work for a small value.
-    private static readonly TimeSpan SwapCost = TimeSpan.FromMilliseconds(2);
 
     private readonly UploadRegisters _uploads = new(engine.Quorum);
     private long? _surveyed;
@@ -243,7 +239,7 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
             return new RecodeOutcome(RecodeVerdict.Unavailable);
         }
 
-        RecodeVerdict verdict = await recoded.StageAsync(pace, cancellationToken);
+        RecodeVerdict verdict = await recoded.StageAsync(engine.Pace, cancellationToken);
         if (verdict == RecodeVerdict.Lost && !await IsUnchangedAsync(key, value, cancellationToken))
         {
             // The shards are gone because the value was replaced or removed.
@@ -260,11 +256,8 @@ internal sealed class Recoder(StoreEngine engine, BackgroundPace? pace = null)
             return new RecodeOutcome(RecodeVerdict.Unavailable);
         }
 
-        // (3) The time that is spent waiting for syncs does not count against the worker's share.
-        TimeSpan began = engine.Clients.Served;
+        // (3)
         verdict = await SwapAsync(key, value, recoded, describe, cancellationToken);
-        TimeSpan swapping = engine.Clients.Served - began;
-        pace?.Excuse(swapping > SwapCost ? swapping - SwapCost : TimeSpan.Zero);
         return new RecodeOutcome(verdict, verdict == RecodeVerdict.Recoded ? recoded.StagedBytes : 0);
     }
 

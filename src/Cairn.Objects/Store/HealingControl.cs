@@ -24,7 +24,7 @@ public sealed class HealingControl
     {
         _engine = engine;
         _healer = new Healer(engine, parts.HealPace);
-        _check = new StoreCheck(engine, parts.HealPace, keys);
+        _check = new StoreCheck(engine, keys);
         _bays = parts.Bays;
     }
 

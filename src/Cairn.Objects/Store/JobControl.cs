@@ -30,10 +30,11 @@ public sealed class JobControl
     /// <summary>Runs steps in the background until one returns null, or the store is closed.</summary>
     /// <param name="name">The kind of work, in one word for operators and their scripts.</param>
     /// <param name="step">Returns the delay before the next step, or null when done. If it throws, it is retried.</param>
-    public void Start(string name, Func<CancellationToken, ValueTask<TimeSpan?>> step)
+    public Job Start(string name, Func<CancellationToken, ValueTask<TimeSpan?>> step)
     {
         Job job = _engine.Jobs.Add(name);
         _engine.Background.Start(stopping => job.RunAsync(step, stopping));
+        return job;
     }
 
     /// <summary>Runs a step each time a wait ends, until the store is closed. The job is idle while it waits.</summary>
@@ -134,7 +135,7 @@ public sealed class JobControl
     /// <summary>Registers a kind of pass over all versions, and joins one that is already running. Call it during startup.</summary>
     internal VersionPass AddPass(IPassVisitor visitor)
     {
-        VersionPass pass = new(_engine, _parts.Documents, _parts.Catalog, visitor, new PassPace(), _parts.HealPace);
+        VersionPass pass = new(_engine, _parts.Documents, _parts.Catalog, visitor, new PassOptions());
         _passes = [.. _passes, pass];
         pass.Want();
         return pass;

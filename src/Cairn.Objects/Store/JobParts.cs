@@ -1,7 +1,6 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Healing;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
@@ -17,5 +16,4 @@ internal sealed record JobParts(
     ObjectWrites Writes,
     ObjectKeys Keys,
     UploadCatalog Uploads,
-    UploadAbort Abort,
-    HealPace HealPace);
+    UploadAbort Abort);

@@ -1,4 +1,5 @@
 using Cairn.Drives;
+using Cairn.Drives.Bays;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
@@ -12,6 +13,7 @@ public sealed class LayoutControl
 {
     private readonly StoreEngine _engine;
     private readonly IReadOnlyCollection<DriveId>? _ownDrives;
+    private readonly IReadOnlyList<DriveBay>? _bays;
     private readonly ILayoutRegister? _register;
     private readonly HealingControl _healing;
     private readonly JobControl _jobs;
@@ -21,6 +23,7 @@ public sealed class LayoutControl
     {
         _engine = engine;
         _ownDrives = parts.OwnDrives;
+        _bays = parts.Bays;
         _register = parts.Register;
         _healing = healing;
         _jobs = jobs;
@@ -61,12 +64,12 @@ public sealed class LayoutControl
 
     /// <summary>Starts the job that moves partitions to the drives that the layout assigns them to.</summary>
     /// <param name="node">The name of this node in the layout.</param>
-    /// <param name="pace">Limits the load that the moves cause.</param>
-    public void StartMoving(string node, MovePace pace)
+    /// <param name="options">The batch sizes and the polling intervals.</param>
+    public void StartMoving(string node, MoveOptions options)
     {
         ILayoutRegister register = _register ?? throw new InvalidOperationException("The layout of this store never changes.");
-        _mover = new LayoutMover(_engine, register, node, pace);
-        _jobs.Start("move", _mover.TakeTurnAsync);
+        _mover = new LayoutMover(_engine, register, node, options, _bays);
+        _jobs.Start("move", _mover.TakeTurnAsync).Measure = _mover.Measure;
     }
 
     /// <summary>The data that this node has moved during the current layout change.</summary>

@@ -130,7 +130,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _bays = parts.Bays;
         Healing = new HealingControl(engine, parts, _keys);
         Jobs = new JobControl(
-            engine, new JobParts(Documents, _catalog, _settings, _buckets, Replicas.OwnWrites, _keys, _uploads, _abort, parts.HealPace));
+            engine, new JobParts(Documents, _catalog, _settings, _buckets, Replicas.OwnWrites, _keys, _uploads, _abort));
         Layouts = new LayoutControl(engine, parts, Healing, Jobs);
         _pending = new PendingWatch(engine);
         Safety = new SafetyControl(engine, Healing, _pending, parts.Bays);
@@ -158,9 +158,6 @@ public sealed class ObjectStore : IAsyncDisposable
 
         return store;
     }
-
-    /// <summary>Hold this during a client request: rebuilds slow down while any is active.</summary>
-    public ClientTime Clients => _engine.Clients;
 
     /// <inheritdoc cref="StoreEnvironment.Sizing"/>
     public NodeSizing Sizing => _engine.Environment.Sizing;

@@ -57,7 +57,7 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
 
     /// <summary>Copies the outdated pieces into the new code.</summary>
     /// <returns>Recoded if all of them are staged, or else Unavailable or Lost.</returns>
-    public async ValueTask<RecodeVerdict> StageAsync(BackgroundPace? pace, CancellationToken cancellationToken)
+    public async ValueTask<RecodeVerdict> StageAsync(WorkPace? pace, CancellationToken cancellationToken)
     {
         int[] outdated = FindOutdated();
         await using ObjectDataReader source = engine.Data.Open(

@@ -1,5 +1,5 @@
+using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Data;
-using Cairn.Objects.Engine.Quorum;
 
 namespace Cairn.Objects.Swaps;
 
@@ -13,7 +13,7 @@ namespace Cairn.Objects.Swaps;
 /// <param name="offset">The start of the piece in the source, in bytes.</param>
 /// <param name="sizeBytes">The size of the piece.</param>
 /// <param name="pace">Throttles the work in favor of clients. If null, the work is not throttled.</param>
-internal sealed class StoredPieceBody(ObjectDataReader source, long offset, long sizeBytes, BackgroundPace? pace)
+internal sealed class StoredPieceBody(ObjectDataReader source, long offset, long sizeBytes, WorkPace? pace)
     : IObjectBody, IAsyncDisposable
 {
     private readonly CopyPipe _pipe = new();
@@ -24,13 +24,14 @@ internal sealed class StoredPieceBody(ObjectDataReader source, long offset, long
 
     public async ValueTask<int> ReadAsync(Memory<byte> destination, CancellationToken cancellationToken)
     {
-        if (pace is not null)
+        _feeding ??= FeedAsync();
+        int count = await _pipe.ReadAsync(destination, cancellationToken);
+        if (pace is not null && count > 0)
         {
-            await pace.RestAsync(cancellationToken);
+            await pace.RestAsync(count, cancellationToken);
         }
 
-        _feeding ??= FeedAsync();
-        return await _pipe.ReadAsync(destination, cancellationToken);
+        return count;
     }
 
     public ValueTask HashAsync(ReadOnlyMemory<byte> bytes)

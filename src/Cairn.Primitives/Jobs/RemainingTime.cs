@@ -3,11 +3,14 @@ namespace Cairn.Primitives.Jobs;
 /// <summary>Estimates the time that a long task still needs, from its recent rate.</summary>
 /// <remarks>
 /// Purpose: the rate of background work changes with the load, and the work before a restart says nothing about it.
-/// The caller chooses the unit of work. Time without progress counts, so the estimate grows while the task is stuck.
+/// The caller chooses the unit of work. The estimate grows when progress stays away for longer than usual.
 /// Concurrency: any caller.
 /// </remarks>
 public sealed class RemainingTime(TimeProvider time)
 {
+    /// <summary>A task that advances in large batches needs several of them in each period.</summary>
+    private const int MinNotes = 8;
+
     /// <summary>The rate covers one or two such periods, which evens out objects of different sizes.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
@@ -18,6 +21,9 @@ public sealed class RemainingTime(TimeProvider time)
     private (long At, double Done) _older = (time.GetTimestamp(), 0);
     private (long At, double Done) _newer = (time.GetTimestamp(), 0);
     private double _done;
+    private long _notedAt = time.GetTimestamp();
+    private TimeSpan _lastGap;
+    private long _notes;
 
     /// <summary>Forgets the rate, and starts to measure.</summary>
     /// <param name="done">The work that earlier runs have done.</param>
@@ -28,6 +34,8 @@ public sealed class RemainingTime(TimeProvider time)
             _done = done;
             _newer = (time.GetTimestamp(), done);
             _older = _newer;
+            _notedAt = _newer.At;
+            _notes = 0;
         }
     }
 
@@ -42,8 +50,11 @@ public sealed class RemainingTime(TimeProvider time)
             }
 
             _done = done;
-            if (time.GetElapsedTime(_newer.At) >= Period)
+            _lastGap = time.GetElapsedTime(_notedAt);
+            _notedAt = time.GetTimestamp();
+            if (++_notes >= MinNotes && time.GetElapsedTime(_newer.At) >= Period)
             {
+                _notes = 0;
                 _older = _newer;
                 _newer = (time.GetTimestamp(), done);
             }
@@ -60,7 +71,9 @@ public sealed class RemainingTime(TimeProvider time)
                 return null;
             }
 
-            double seconds = time.GetElapsedTime(_older.At).TotalSeconds * (total - _done) / (_done - _older.Done);
+            double overdue = Math.Max(0, (time.GetElapsedTime(_notedAt) - _lastGap).TotalSeconds);
+            double spent = time.GetElapsedTime(_older.At, _notedAt).TotalSeconds + overdue;
+            double seconds = spent * (total - _done) / (_done - _older.Done);
             return seconds < MaxEstimate.TotalSeconds ? TimeSpan.FromSeconds(seconds) : null;
         }
     }

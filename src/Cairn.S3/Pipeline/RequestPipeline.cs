@@ -34,7 +34,6 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
     public async Task HandleAsync(HttpContext context, IRequestEndpoint endpoint)
     {
         using var call = new S3Call(services, context, _ids.Next());
-        call.UseOfDrives = endpoint.UsesDrives ? services.Store.Clients.Enter() : default;
         if (endpoint.UsesDrives)
         {
             services.Store.Pace.NoteRequest();
@@ -114,7 +113,6 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
     /// </remarks>
     private static async Task DiscardBodyAsync(S3Call call)
     {
-        call.EndUseOfDrives();
         call.Memory.Dispose();
         using BodyPipe body = new(call);
         try

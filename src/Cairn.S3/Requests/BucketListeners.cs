@@ -71,7 +71,6 @@ public sealed class BucketListeners(ServingState serving, IdentityStore? identit
                 return S3Error.ServiceUnavailable.Because($"The store cannot send events now. {problem}");
             }
 
-            call.EndUseOfDrives();
             await StreamAsync(call, bucket, listener, TimeSpan.FromSeconds(ping));
             return null;
         }

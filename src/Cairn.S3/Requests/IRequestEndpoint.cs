@@ -9,7 +9,7 @@ public interface IRequestEndpoint
     /// <summary>Only the body tells whether and how a request is signed: the protocol has it authenticated while it runs.</summary>
     bool IsSignedInBody => false;
 
-    /// <summary>Rebuilds of drives slow down while such a request is served.</summary>
+    /// <summary>Its requests count as progress of clients, which background work must not slow down.</summary>
     bool UsesDrives => false;
 
     /// <summary>Finds out what a request asks for: its bucket and operation. Address and query are read already.</summary>

@@ -63,7 +63,6 @@ public static class RequestLimits
 
     internal static async Task<S3Error> RefuseAsync(S3Call call, Allowance usedUp)
     {
-        call.EndUseOfDrives();
         call.Memory.Dispose();
         await call.Throttle!.RefuseAsync(usedUp, call.Cancellation);
         string subject = usedUp.Rule.Scope switch

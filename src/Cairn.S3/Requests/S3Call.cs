@@ -5,7 +5,6 @@ using Cairn.Http.Tables;
 using Cairn.Http.Xml;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
-using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Checksums;
@@ -49,9 +48,6 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     public long AccountQuota { private get; set; }
 
     public WriteQuota Quota => WriteQuotas.Combine(BucketModel.Quota, AccountQuota, Signature.Signer);
-
-    /// <summary>Slows rebuilds down until the request ends.</summary>
-    public ClientTime.Use UseOfDrives { private get; set; }
 
     /// <summary>The result of looking the request up in the operation table.</summary>
     public OperationMatch Match { get; set; }
@@ -153,16 +149,8 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     /// <summary>The owner of an object or an upload of the addressed bucket, from the id in its record.</summary>
     public Account FindOwner(string? stored) => BucketModel.FindOwner(stored, Options);
 
-    /// <summary>Stops slowing down rebuilds. Call this when the request will mostly wait from now on.</summary>
-    public void EndUseOfDrives()
-    {
-        UseOfDrives.Dispose();
-        UseOfDrives = default;
-    }
-
     public override void Dispose()
     {
-        EndUseOfDrives();
         Memory.Dispose();
         services.Audit?.End(this, Audit!);
         base.Dispose();

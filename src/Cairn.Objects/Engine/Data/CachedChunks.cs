@@ -19,6 +19,9 @@ internal sealed class CachedChunks(IShardReader[] readers, StripeGeometry geomet
     /// </summary>
     private const int FlushBytes = 512 << 10;
 
+    /// <summary>Learns of the progress.</summary>
+    public WorkPace? Pace { get; init; }
+
     /// <summary>
     /// Writes the range, but stops at the first chunk that the range covers only partly or that cannot be read from the
     /// cache.
@@ -41,6 +44,7 @@ internal sealed class CachedChunks(IShardReader[] readers, StripeGeometry geomet
                 break;
             }
 
+            Pace?.NoteTransfer(copied - before);
             if ((await destination.FlushAsync(cancellationToken)).IsCompleted)
             {
                 return null;

@@ -243,7 +243,7 @@ internal sealed class ObjectDataReader(
         bool isPlain = opening is null && !IsChecked && count >= shards.Geometry.StripeSize;
         if (isPlain && await shards.TryOpenLocalAsync() is { } readers)
         {
-            CachedChunks chunks = new(readers, shards.Geometry, StartAsync);
+            CachedChunks chunks = new(readers, shards.Geometry, StartAsync) { Pace = engine.Pace };
             if (await chunks.CopyToAsync(destination, offset, count, cancellationToken) is not { } sent)
             {
                 return false;
@@ -280,6 +280,7 @@ internal sealed class ObjectDataReader(
                 return await CopyRunsAsync(destination, index, range.Offset, rest, opening, cancellationToken);
             }
 
+            engine.Pace.NoteTransfer((long)range.ColumnLength * range.Shards.Count);
             StripeRange current = range;
             range = current.Next(maxStripes);
             reading = range.IsEmpty ? Task.FromResult<StripeRun?>(null) : ReadAsync(index, range, cancellationToken);

@@ -17,7 +17,7 @@ namespace Cairn.Objects.Engine.Data;
 /// <param name="pace">
 /// Throttles a background worker in favor of clients. It is null if a request is waiting for the shards.
 /// </param>
-internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = null)
+internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
 {
     // A restore holds this many bytes in memory for each of at least k + 1 shards.
     private const int StepLength = 4 * StripeGeometry.ChunkSize;
@@ -186,7 +186,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
                 }
 
                 run.Verify();
-                await (pace?.RestAsync(cancellationToken) ?? default);
+                await (pace?.RestAsync(length, cancellationToken) ?? default);
             }
 
             return await SealAsync(lacking, writers, checksums, live);
@@ -203,10 +203,9 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         }
     }
 
-    private async ValueTask<PositionSet> SealAsync(Lacking lacking, IShardWriter?[] writers, ShardChecksum[] checksums, PositionSet live)
+    private static async ValueTask<PositionSet> SealAsync(
+        Lacking lacking, IShardWriter?[] writers, ShardChecksum[] checksums, PositionSet live)
     {
-        // Time spent on the sync does not count against the rebuild's share.
-        TimeSpan began = engine.Clients.Served;
         PositionSet done = default;
         foreach (int position in live)
         {
@@ -219,7 +218,6 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
             done = fault == DriveFault.None ? done.With(position) : done;
         }
 
-        pace?.Excuse(engine.Clients.Served - began);
         return done;
     }
 

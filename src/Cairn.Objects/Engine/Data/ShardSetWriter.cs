@@ -43,6 +43,7 @@ internal sealed class ShardSetWriter(
     /// </summary>
     public async ValueTask WriteAsync(StripeBatch batch)
     {
+        engine.Pace.NoteTransfer(batch.Length);
         ShardCallRound round = new(partition, engine, leastHolders, position => WriteAsync(position, batch), DisposeLate);
         round.Start(Live);
         await round.WaitAsync(CancellationToken.None);

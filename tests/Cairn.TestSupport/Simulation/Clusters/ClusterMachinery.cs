@@ -52,7 +52,7 @@ internal sealed class ClusterMachinery(
             await formed.Watch.LookAsync(TakeAsync, stopping);
             return TimeSpan.Zero;
         });
-        Store.Layouts.StartMoving(node, new MovePace { Share = 1 });
+        Store.Layouts.StartMoving(node, new MoveOptions());
     }
 
     public RemoteDrive DriveOf(LayoutDrive drive) => others[cluster.NumberOf(drive.Node)]!.GetDrive(drive.Id);

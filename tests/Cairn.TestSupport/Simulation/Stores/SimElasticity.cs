@@ -233,11 +233,10 @@ internal sealed class SimElasticity : ILayoutRegister
         }
 
         node.HasMover = true;
-        node.Store!.Layouts.StartMoving(node.Name, new MovePace
+        node.Store!.Layouts.StartMoving(node.Name, new MoveOptions
         {
             Batch = _random.Pick(Timing.Batches),
             CodeBatch = _random.Pick(Timing.Batches),
-            Share = 1,
             Pause = Timing.Slowest,
             Rest = Timing.Rest,
         });

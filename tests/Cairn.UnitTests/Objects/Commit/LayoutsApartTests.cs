@@ -105,7 +105,7 @@ public sealed class LayoutsApartTests
                 string late = left.Drives[Assert.Single(left.Progress.Leftovers).Drive].Node;
                 LayoutOfOne register = new(left);
                 LayoutMover mover = new(
-                    engine, register, left.Drives.Min(drive => drive.Node)!, new MovePace { Patience = TimeSpan.Zero });
+                    engine, register, left.Drives.Min(drive => drive.Node)!, new MoveOptions { Patience = TimeSpan.Zero });
                 register.Set(node => node == late ? left.Progress.Floor - 1 : left.Progress.Floor);
                 await mover.StepAsync(default);
                 await store.SettleAsync();
@@ -148,7 +148,7 @@ public sealed class LayoutsApartTests
                 string late = shut.Drives[Assert.Single(shut.Progress.Joints).Value.Arriving].Node;
                 LayoutOfOne register = new(shut);
                 LayoutMover mover = new(
-                    engine, register, shut.Drives.Min(drive => drive.Node)!, new MovePace { Patience = TimeSpan.Zero });
+                    engine, register, shut.Drives.Min(drive => drive.Node)!, new MoveOptions { Patience = TimeSpan.Zero });
                 register.Set(node => node == late ? shut.Progress.Floor - 1 : shut.Progress.Floor);
                 await mover.StepAsync(default);
                 await store.SettleAsync();

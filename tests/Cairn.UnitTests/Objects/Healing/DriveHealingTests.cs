@@ -150,17 +150,6 @@ public sealed class DriveHealingTests
         Assert.Equal(["value"], await TextsOnAsync(store.Drives[0], key));
     });
 
-    // Between values as well: those without data bring no pieces to rest after.
-    [Theory]
-    [InlineData(2_000)]
-    [InlineData(0)]
-    public void Rebuild_leaves_clients_their_share_and_takes_all_when_there_are_none(int size) =>
-        Assert.InRange(SlowdownBesideClients(store => RebuildAsync(store, size)), 3, 40);
-
-    // Regression: it rested after eight objects only, and large ones took clients three quarters of their rate for seconds.
-    [Fact]
-    public void Rebuild_rests_amid_a_large_object() => Assert.InRange(SlowdownBesideClients(RestoreLargeAsync), 6, 13);
-
     // Regression: a node that had not heard yet of a replaced drive noted what the new one missed under the name of the old
     // one, where nobody looked any more.
     [Fact]
@@ -340,65 +329,6 @@ public sealed class DriveHealingTests
             store.LoseFile(2, data);
         }
     });
-
-    /// <returns>How many times longer something takes while clients are served.</returns>
-    private static double SlowdownBesideClients(Func<QuorumFixture, Task<TimeSpan>> measure)
-    {
-        TimeSpan alone = TimeSpan.Zero;
-        TimeSpan beside = TimeSpan.Zero;
-        QuorumFixture.Run(4, async store => alone = await measure(store), seeds: 1);
-        QuorumFixture.Run(
-            4,
-            async store =>
-            {
-                using ClientTime.Use client = store.Engine.Clients.Enter();
-                beside = await measure(store);
-            },
-            seeds: 1);
-        return beside / alone;
-    }
-
-    /// <summary>How long it takes until the last of many values is on a replaced drive.</summary>
-    private static async Task<TimeSpan> RebuildAsync(QuorumFixture store, int size)
-    {
-        RegisterKey[] keys = await PutAndReplaceAsync(store, 3_000, size);
-        Healer healer = new(store.Engine, new HealPace { BesideClients = 0.1 });
-        long began = store.Engine.Environment.Time.GetTimestamp();
-        healer.OnDriveChanged();
-        while (healer.GetStatus().Drives[0].Objects < keys.Length)
-        {
-            await store.DelayAsync(TimeSpan.FromMilliseconds(1));
-        }
-
-        return store.Engine.Environment.Time.GetElapsedTime(began);
-    }
-
-    /// <returns>From the first bytes that the new drive gets of a shard to the last ones.</returns>
-    private static async Task<TimeSpan> RestoreLargeAsync(QuorumFixture store)
-    {
-        await store.MakeBucketAsync();
-        await PutAsync(store, QuorumFixture.Key("large"), 64 << 20);
-        await store.SettleAsync();
-        await store.ReplaceAsync(0);
-        List<long> writes = [];
-        store.Drives[0].Refuse = operation =>
-        {
-            if (operation == "Write")
-            {
-                writes.Add(store.Engine.Environment.Time.GetTimestamp());
-            }
-
-            return DriveFault.None;
-        };
-        Healer healer = new(store.Engine, new HealPace { BesideClients = 0.1 });
-        healer.OnDriveChanged();
-        while (healer.GetStatus().Drives[0].Bytes < 32 << 20)
-        {
-            await store.DelayAsync(TimeSpan.FromMilliseconds(1));
-        }
-
-        return store.Engine.Environment.Time.GetElapsedTime(writes[0], writes[^1]);
-    }
 
     /// <summary>Puts so many values, and replaces the first drive by an empty one.</summary>
     private static async Task<RegisterKey[]> PutAndReplaceAsync(QuorumFixture store, int count, int size)

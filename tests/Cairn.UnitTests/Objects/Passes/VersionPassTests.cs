@@ -1,7 +1,6 @@
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine.Commit;
-using Cairn.Objects.Healing;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
@@ -33,7 +32,7 @@ public sealed class VersionPassTests
 
             BucketCatalog catalog = new(store.Quorum, store.Engine.Environment, peers: null);
             Visitor visitor = new();
-            VersionPass pass = new(store.Engine, null!, catalog, visitor, new PassPace(), new HealPace());
+            VersionPass pass = new(store.Engine, null!, catalog, visitor, new PassOptions());
             BucketDescription bucket = (await catalog.FindAsync("bucket", default)).Value!;
             PassShare part = await pass.ShowAsync(bucket, visitor, new PassPosition { Bucket = "bucket" }, 1, default);
             Assert.False(part.IsDone);

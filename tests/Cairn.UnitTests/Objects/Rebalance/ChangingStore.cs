@@ -264,7 +264,7 @@ internal sealed class ChangingStore : ILayoutRegister, ILogger
                 Logger = this,
                 SmallestPart = 100,
             });
-            _nodes[name].Layouts.StartMoving(name, new MovePace { Patience = TimeSpan.FromSeconds(3) });
+            _nodes[name].Layouts.StartMoving(name, new MoveOptions { Patience = TimeSpan.FromSeconds(3) });
         }
 
         BucketId = (await Store.CreateBucketAsync(Bucket, default)).Value!.Id;

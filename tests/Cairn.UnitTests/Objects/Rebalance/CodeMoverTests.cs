@@ -2,10 +2,12 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Changes;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
@@ -118,7 +120,7 @@ public sealed class CodeMoverTests
     });
 
     [Fact]
-    public void Work_yields_to_clients() => ChangingStore.Run(1, 4, async store =>
+    public void Work_runs_with_the_background_share() => ChangingStore.Run(1, 4, async store =>
     {
         for (int key = 0; key < 200; key++)
         {
@@ -127,15 +129,15 @@ public sealed class CodeMoverTests
 
         await store.BeginAsync(4);
         await store.PauseAtAsync(CodeChangeStage.Encoding);
-        store.Drives[0].Travel = () => store.Disks.DelayAsync(TimeSpan.FromMilliseconds(10));
-        using (store.Store.Clients.Enter())
+        int backgroundCalls = 0;
+        store.Drives[0].Travel = () =>
         {
-            await store.StopAsync(false);
-            await store.Disks.DelayAsync(TimeSpan.FromSeconds(4));
-            Assert.InRange(store.Counts.Objects, 1, 100);
-        }
-
-        await store.Disks.DelayAsync(TimeSpan.FromSeconds(4));
+            backgroundCalls += BackgroundScope.CurrentShare == ShareSetting.Default ? 1 : 0;
+            return store.Disks.DelayAsync(TimeSpan.FromMilliseconds(10));
+        };
+        await store.StopAsync(false);
+        await store.Disks.DelayAsync(TimeSpan.FromSeconds(8));
+        Assert.InRange(backgroundCalls, 200, int.MaxValue);
         Assert.Equal(200, store.Counts.Objects);
         await store.FinishAsync();
     });

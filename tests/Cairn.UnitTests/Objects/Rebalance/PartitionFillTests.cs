@@ -107,7 +107,7 @@ public sealed class PartitionFillTests
     });
 
     private static LayoutMover MoverOf(StoreEngine engine, LayoutOfOne register, string node) =>
-        new(engine, register, node, new MovePace { Patience = TimeSpan.Zero });
+        new(engine, register, node, new MoveOptions { Patience = TimeSpan.Zero });
 
     private static void Run(Func<QuorumFixture, StoreEngine, Partition, Task> scenario) => QuorumFixture.Run(
         5,
@@ -145,7 +145,10 @@ public sealed class PartitionFillTests
         });
 
     private static ValueTask<IReadOnlyList<Partition>> FillAsync(StoreEngine engine, Partition move) =>
-        new PartitionFill(engine, new MovePace(), new MoveProgress(engine.Environment.Time)).RunAsync([move], default);
+        new PartitionFill(
+            engine,
+            new MoveProgress(engine.Environment.Time, new MoveNote([])),
+            new ChangeForecast(engine.Environment.Time)).RunAsync([move], default);
 
     private static async Task<IReadOnlyList<BucketGate>> GatesAsync(QuorumFixture store, Partition move)
     {

@@ -1,7 +1,7 @@
 namespace Cairn.Objects.Rebalance;
 
-/// <summary>How much of the store's strength moves may take.</summary>
-public sealed record MovePace
+/// <summary>The batch sizes and the polling intervals of moves. WorkPace decides how fast they run.</summary>
+public sealed record MoveOptions
 {
     /// <summary>
     /// Positions that are on their way together. Each batch reads through the lists of what its drives hold once, so few
@@ -14,19 +14,6 @@ public sealed record MovePace
     /// quickly grow.
     /// </summary>
     public int CodeBatch { get; init; } = 16;
-
-    /// <summary>
-    /// How many values a code change works on at a time, on average, while this node serves clients. It must be above
-    /// 0. It is lower than for a rebuild, because each value is written to every drive. Without clients, the work runs
-    /// at full speed.
-    /// </summary>
-    public double BesideClients { get; init; } = 0.07;
-
-    /// <summary>Values that are brought at once.</summary>
-    public int Concurrency { get; init; } = 8;
-
-    /// <summary>The share of the time that is spent on moving data; the rest belongs to clients. Above 0, at most 1.</summary>
-    public double Share { get; init; } = 0.5;
 
     /// <summary>Pause between looks at nodes that have yet to come along.</summary>
     public TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(200);

@@ -1,7 +1,7 @@
 namespace Cairn.Objects.Passes;
 
 /// <summary>How the nodes keep in touch over a pass.</summary>
-public sealed record PassPace
+public sealed record PassOptions
 {
     /// <summary>How often a node writes down how far its share is. What came after is repeated when it dies.</summary>
     public TimeSpan Beat { get; init; } = TimeSpan.FromSeconds(5);
