@@ -7,22 +7,24 @@ namespace Cairn.Drives.Os;
 /// Limits: when all buffers are in use, a caller gets none and must write through the page cache.
 /// Concurrency: any caller.
 /// </remarks>
-internal sealed class DirectBuffers
+/// <param name="maxLentBytes">The total size of the buffers in use.</param>
+/// <param name="maxIdleBytes">The total size of the buffers that wait for their next use.</param>
+internal sealed class DirectBuffers(long maxLentBytes = 64 << 20, long maxIdleBytes = 8 << 20)
 {
     /// <summary>Offsets, lengths and addresses must be multiples of this size.</summary>
     public const int BlockSize = 4096;
 
-    /// <summary>This is enough to keep a device busy; larger writes are not faster.</summary>
+    /// <summary>This is enough to keep a fast device busy; larger writes are not faster.</summary>
     public const int Size = 512 << 10;
 
-    // 64 MiB: 32 uploads at once on four drives.
-    private const int MaxLent = 128;
-    private const int MaxIdle = 16;
-
-    private readonly PinnedBufferPool _pool = new(Size + BlockSize, MaxIdle);
+    private readonly PinnedBufferPool _pool = new(Size + BlockSize, (int)(maxIdleBytes / Size));
     private int _lent;
 
-    public static DirectBuffers Shared { get; } = new();
+    public static DirectBuffers Shared { get; set; } = new();
+
+    /// <summary>Sizes the pool for a node. An upload reserves more than twice as much as its buffers here take.</summary>
+    public static DirectBuffers For(MemoryBudget budget) =>
+        new(budget.LargeRequests.CapacityBytes / 2, budget.IdleBufferBytes / 4);
 
     /// <returns>Null when too many are in use, or when the heap is full.</returns>
     public DirectBuffer? TryRent()
@@ -30,7 +32,7 @@ internal sealed class DirectBuffers
         DirectBuffer? buffer = null;
         try
         {
-            if (Interlocked.Increment(ref _lent) <= MaxLent)
+            if (Interlocked.Increment(ref _lent) <= maxLentBytes / Size)
             {
                 buffer = new DirectBuffer(_pool.Rent(), EndLoan);
             }

@@ -8,6 +8,7 @@ namespace Cairn.Drives.Os;
 /// that clients read.
 /// Steps: (1) collect bytes in one half of a buffer while the other half is being written; (2) at the sync, write the
 /// remaining whole blocks in the same way, and the final partial block through the page cache.
+/// If the device turns out to be slow, the rest of the file goes through the page cache, which collects larger pieces.
 /// Failure: the next call reports a failed write. A file system may refuse direct writes. The first write detects that,
 /// and all later ones go through the page cache.
 /// Ownership: the buffer is returned only when no call can read it any more.
@@ -28,6 +29,7 @@ internal sealed class DirectDriveFile(
     private long _sent;
     private bool _isDirect;
     private bool _isRefused;
+    private bool _isHandedOver;
     private bool _isDisposed;
 
     public long Length => cached.Length;
@@ -38,6 +40,13 @@ internal sealed class DirectDriveFile(
     public async ValueTask WriteAsync(
         long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken cancellationToken)
     {
+        if (_isHandedOver || cached.IsSlow)
+        {
+            await HandOverAsync();
+            await cached.WriteAsync(offset, parts, cancellationToken);
+            return;
+        }
+
         ArgumentOutOfRangeException.ThrowIfNotEqual(offset, _sent + _gathered);
         cancellationToken.ThrowIfCancellationRequested();
         foreach (ReadOnlyMemory<byte> part in parts)
@@ -63,7 +72,13 @@ internal sealed class DirectDriveFile(
     {
         cancellationToken.ThrowIfCancellationRequested();
         await _underWay;
-        _underWay = RunAsync(() => // (2)
+        if (_isHandedOver)
+        {
+            await cached.SyncAsync(cancellationToken);
+            return;
+        }
+
+        _underWay = RunAsync(DeviceCall.Sync(_gathered), () => // (2)
         {
             int blocks = _gathered - (_gathered % DirectBuffers.BlockSize);
             WriteDirect(_filling.Span[..blocks], _sent);
@@ -92,13 +107,31 @@ internal sealed class DirectDriveFile(
     {
         await _underWay;
         (ReadOnlyMemory<byte> full, long offset) = (_filling, _sent);
-        _underWay = RunAsync(() => WriteDirect(full.Span, offset));
+        _underWay = RunAsync(DeviceCall.Write(full.Length), () => WriteDirect(full.Span, offset));
         (_filling, _other) = (_other, _filling);
         _sent += full.Length;
         _gathered = 0;
     }
 
-    private Task RunAsync(Action work) => threads.RunAsync(() => OsFault.Guard(work));
+    private async ValueTask HandOverAsync()
+    {
+        await _underWay;
+        if (!_isHandedOver)
+        {
+            _isHandedOver = true;
+            _underWay = PassOnGatheredAsync();
+            await _underWay;
+        }
+    }
+
+    private async Task PassOnGatheredAsync()
+    {
+        OsFault.Guard(() => SetDirect(false));
+        cached.SkipTo(_sent);
+        await cached.WriteAsync(_sent, _filling[.._gathered], CancellationToken.None);
+    }
+
+    private Task RunAsync(DeviceCall call, Action work) => threads.RunAsync(call, () => OsFault.Guard(work));
 
     private void WriteDirect(ReadOnlySpan<byte> blocks, long offset)
     {

@@ -11,6 +11,8 @@ internal static unsafe partial class FilePages
     private const int AdviceBytes = 256 << 10;
 
     private const int WillNeed = 3;
+    private const int DontNeed = 4;
+    private const uint WriteAndWait = 7;
     private const int Readable = 1;
     private const int Shared = 1;
 
@@ -52,6 +54,31 @@ internal static unsafe partial class FilePages
             _ = RandomAccess.Read(file, last, Math.Min(at + AdviceBytes, end) - 1);
         }
     }
+
+    /// <summary>Writes a range to the device and waits for it. A length of 0 means the rest of the file.</summary>
+    /// <remarks>This makes nothing durable. On a system without the call, the sync writes the range.</remarks>
+    /// <exception cref="DriveIoException">Written bytes are lost, and a later sync will not report that again.</exception>
+    public static void WriteOut(SafeFileHandle file, long offset, long length)
+    {
+        if (SyncRange(file, offset, length, WriteAndWait) == 0)
+        {
+            return;
+        }
+
+        // Without flags the call does nothing, so it fails only if it is unsupported.
+        int error = Marshal.GetLastPInvokeError();
+        if (SyncRange(file, offset, length, 0) == 0)
+        {
+            throw OsFault.FromErrno(error, "Writing a file to its device");
+        }
+    }
+
+    /// <summary>Frees the pages of a range that has been written out.</summary>
+    public static void Evict(SafeFileHandle file, long offset, long length) =>
+        _ = Advise(file, offset, length, DontNeed);
+
+    [LibraryImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
+    private static partial int SyncRange(SafeFileHandle file, long offset, long length, uint flags);
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     private static partial int Advise(SafeFileHandle file, long offset, long length, int advice);

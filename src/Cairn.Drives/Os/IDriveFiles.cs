@@ -11,7 +11,7 @@ public interface IDriveFiles
     /// <summary>Creates a file, and fails if it already exists.</summary>
     /// <param name="path">The file's path.</param>
     /// <param name="expectedLength">
-    /// The length in bytes, or 0 if unknown. A large file bypasses the page cache and must be written sequentially.
+    /// The length in bytes, or 0 if unknown. A large file may bypass the page cache and must be written sequentially.
     /// </param>
     /// <param name="cancellationToken">After a cancellation, the file may or may not exist.</param>
     ValueTask<IDriveFile> CreateAsync(string path, long expectedLength, CancellationToken cancellationToken);

@@ -7,38 +7,48 @@ namespace Cairn.Drives.Os;
 /// A read from the page cache runs on the caller's thread, because it costs less than two thread switches. If the file
 /// system cannot report what is cached, DevicePace decides.
 /// Write-back starts while the file is still being written. Otherwise the sync would have to write all of a large file.
+/// On a slow device, the page cache is the write buffer: one piece collects there while the previous one is written out
+/// in a call that the scheduler admits.
+/// Failure: if a piece cannot be written out, the next piece and every sync fail.
 /// </remarks>
-internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, DevicePace readPace) : IDriveFile
+internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, DevicePace readPace, SyncBatches syncs)
+    : IDriveFile
 {
-    // This is enough to keep a device busy, and larger than most files.
+    /// <summary>A hard disk writes this much in the time of several seeks, and other calls can still wait for it.</summary>
+    public const int PieceSize = 4 << 20;
+
+    // A shorter rest of a file is written out with its batch of syncs.
+    private const int MaxBatchedSize = 2 << 20;
+
+    // This is enough to keep a fast device busy, and larger than most files.
     private const int WriteOutSize = 8 << 20;
 
+    private Task _writingOut = Task.CompletedTask;
+    private long _written;
     private long _sentOut;
+
+    /// <summary>The length that a new file will have, or 0 if that is unknown.</summary>
+    public long ExpectedLength { get; init; }
+
+    /// <summary>The number of pieces that were written out in calls of their own.</summary>
+    public int PieceCount { get; private set; }
 
     public long Length => OsFault.Guard(() => RandomAccess.GetLength(handle));
 
     public bool IsSlow => threads.IsSlow;
 
-    public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        return new ValueTask(threads.RunAsync(() => OsFault.Guard(() =>
-        {
-            RandomAccess.Write(handle, bytes.Span, offset);
-            SendOut(offset + bytes.Length);
-        })));
-    }
+    /// <summary>Reports that the bytes before this offset have reached the device by another way.</summary>
+    public void SkipTo(long offset) => _sentOut = offset;
+
+    public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
+        WriteAsync(() => RandomAccess.Write(handle, bytes.Span, offset), offset + bytes.Length, cancellationToken);
 
     public ValueTask WriteAsync(
-        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        return new ValueTask(threads.RunAsync(() => OsFault.Guard(() =>
-        {
-            RandomAccess.Write(handle, parts, offset);
-            SendOut(offset + parts.Sum(part => (long)part.Length));
-        })));
-    }
+        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken cancellationToken) =>
+        WriteAsync(
+            () => RandomAccess.Write(handle, parts, offset),
+            offset + parts.Sum(static part => (long)part.Length),
+            cancellationToken);
 
     public ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken cancellationToken)
     {
@@ -48,7 +58,8 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
             return ValueTask.FromResult(destination.Length);
         }
 
-        return readPace.RunAsync(threads, () => OsFault.Guard(() => FileReading.Fill(handle, offset, destination.Span)));
+        return readPace.RunAsync(
+            threads, () => OsFault.Guard(() => FileReading.Fill(handle, offset, destination.Span)), destination.Length);
     }
 
     public bool TryReadCached(long offset, Span<byte> first, Span<byte> second) =>
@@ -63,7 +74,10 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
     public ValueTask SyncAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return new ValueTask(threads.RunAsync(() => LinuxCalls.SyncContent(handle)));
+        return IsSlow || !_writingOut.IsCompletedSuccessfully
+            ? SyncInBatchAsync()
+            : new ValueTask(
+                threads.RunAsync(DeviceCall.Sync(_written - _sentOut), () => LinuxCalls.SyncContent(handle)));
     }
 
     public ValueTask DisposeAsync()
@@ -72,12 +86,63 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
         return ValueTask.CompletedTask;
     }
 
-    private void SendOut(long written)
+    private ValueTask WriteAsync(Action write, long end, CancellationToken cancellationToken)
     {
-        if (written - _sentOut >= WriteOutSize)
+        cancellationToken.ThrowIfCancellationRequested();
+        _written = Math.Max(_written, end);
+        if (IsSlow)
         {
-            LinuxCalls.StartWriteOut(handle, _sentOut, written - _sentOut);
-            _sentOut = written;
+            return CollectAsync(write);
         }
+
+        return new ValueTask(threads.RunAsync(DeviceCall.Write(0), () => OsFault.Guard(() =>
+        {
+            write();
+            if (_written - _sentOut >= WriteOutSize)
+            {
+                LinuxCalls.StartWriteOut(handle, _sentOut, _written - _sentOut);
+                _sentOut = _written;
+            }
+        })));
+    }
+
+    private async ValueTask CollectAsync(Action write)
+    {
+        // The copy takes no disk time, so it needs no turn even in the background.
+        await threads.RunAsync(() => OsFault.Guard(write));
+
+        // Pieces end at multiples of their size, so that no page is written twice. The last one includes a short rest.
+        long end = _written - (_written % PieceSize);
+        bool isLast = _written <= ExpectedLength && ExpectedLength - end < PieceSize / 4;
+        if (end > _sentOut && !isLast)
+        {
+            await _writingOut;
+            _writingOut = WriteOutAsync(end);
+        }
+    }
+
+    private async ValueTask SyncInBatchAsync()
+    {
+        if (_written - _sentOut > MaxBatchedSize)
+        {
+            _writingOut = Task.WhenAll(_writingOut, WriteOutAsync(_written));
+        }
+
+        await _writingOut;
+        await syncs.SyncAsync(handle, _written - _sentOut);
+    }
+
+    private Task WriteOutAsync(long end)
+    {
+        long start = _sentOut;
+        _sentOut = end;
+        PieceCount++;
+        return threads.RunAsync(DeviceCall.Write(end - start), () => OsFault.Guard(() =>
+        {
+            FilePages.WriteOut(handle, start, end - start);
+
+            // Large uploads must not push the index and the directories out of the cache.
+            FilePages.Evict(handle, start, end - start);
+        }));
     }
 }

@@ -14,6 +14,7 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
     private const long LargeFile = 1 << 20;
 
     private readonly DevicePace _readPace = DevicePace.ForReads();
+    private readonly SyncBatches _syncs = new(threads);
 
     private volatile bool _isDirectRefused;
     private volatile Located? _located;
@@ -25,22 +26,23 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
 
     public ValueTask<IDriveFile> CreateAsync(string path, long expectedLength, CancellationToken cancellationToken) =>
         RunAsync<IDriveFile>(
+            DeviceCall.Write(0),
             () => expectedLength < LargeFile
                 ? Open(path, FileMode.CreateNew, FileAccess.ReadWrite)
                 : CreateLarge(path, expectedLength),
             cancellationToken);
 
     public ValueTask<IDriveFile> OpenAsync(string path, CancellationToken cancellationToken) =>
-        RunAsync<IDriveFile>(() => Open(path, FileMode.Open, FileAccess.Read), cancellationToken);
+        RunAsync<IDriveFile>(DeviceCall.Read(0), () => Open(path, FileMode.Open, FileAccess.Read), cancellationToken);
 
     public ValueTask DeleteAsync(string path, CancellationToken cancellationToken) =>
-        DoAsync(() => Delete(path), cancellationToken);
+        ChangeAsync(() => Delete(path), cancellationToken);
 
     public ValueTask ProbeWritesAsync(CancellationToken cancellationToken) =>
         DoAsync(() => WriteProbe.Run(root), cancellationToken);
 
     public ValueTask RenameAsync(string source, string target, CancellationToken cancellationToken) =>
-        DoAsync(() => File.Move(Full(source), Full(target), overwrite: true), cancellationToken);
+        ChangeAsync(() => File.Move(Full(source), Full(target), overwrite: true), cancellationToken);
 
     public ValueTask<bool> ExistsAsync(string path, CancellationToken cancellationToken) =>
         RunAsync(() => PathStatus.Find(Full(path)) is not null, cancellationToken);
@@ -49,7 +51,7 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
         DoAsync(() => EnsureDirectory(path), cancellationToken);
 
     public ValueTask<IReadOnlyList<string>> ListAsync(string path, CancellationToken cancellationToken) =>
-        RunAsync<IReadOnlyList<string>>(() => List(path), cancellationToken);
+        RunAsync<IReadOnlyList<string>>(DeviceCall.Read(0), () => List(path), cancellationToken);
 
     public ValueTask SyncDirectoryAsync(string path, CancellationToken cancellationToken) =>
         DoAsync(() => LinuxCalls.SyncDirectory(Full(path)), cancellationToken);
@@ -96,12 +98,23 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
     private string Full(string path) => Path.Combine(root, path);
 
     private OsDriveFile Open(string path, FileMode mode, FileAccess access) =>
-        new(OpenHandle(path, mode, access), threads, _readPace);
+        new(OpenHandle(path, mode, access), threads, _readPace, _syncs);
 
     private IDriveFile CreateLarge(string path, long length)
     {
         SafeFileHandle handle = OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite);
-        OsDriveFile file = new(handle, threads, _readPace);
+        OsDriveFile file = new(handle, threads, _readPace, _syncs) { ExpectedLength = length };
+        if (threads.IsSlow)
+        {
+            // Pieces that are written at different times should still lie side by side.
+            if (length > OsDriveFile.PieceSize)
+            {
+                LinuxCalls.TakeBlocks(handle, length);
+            }
+
+            return file;
+        }
+
         if (_isDirectRefused || IsInMemory || DirectBuffers.Shared.TryRent() is not { } buffer)
         {
             return file;
@@ -142,6 +155,18 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
     {
         cancellationToken.ThrowIfCancellationRequested();
         return await threads.RunAsync(() => OsFault.Guard(work));
+    }
+
+    private async ValueTask<T> RunAsync<T>(DeviceCall call, Func<T> work, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return await threads.RunAsync(call, () => OsFault.Guard(work));
+    }
+
+    private async ValueTask ChangeAsync(Action work, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        await threads.RunAsync(DeviceCall.Write(0), () => OsFault.Guard(work));
     }
 
     private async ValueTask DoAsync(Action work, CancellationToken cancellationToken)

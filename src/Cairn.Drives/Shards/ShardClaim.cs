@@ -26,6 +26,9 @@ internal sealed class ShardClaim(DataId data, bool isReplacement = false)
     /// <summary>How often <see cref="AbandonedShards"/> has found the shard waiting for its accept.</summary>
     public int Rounds { get; set; }
 
+    /// <summary>The file's ticket from <see cref="DirectorySyncs"/>; null until the file exists.</summary>
+    public Lazy<Task>? DirectoryTicket { get; set; }
+
     /// <returns>True.</returns>
     public bool Seal(long length)
     {

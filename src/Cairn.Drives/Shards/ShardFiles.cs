@@ -25,7 +25,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<DataId, ShardClaim> _unnamed = [];
-    private readonly bool[] _hasDirectory = new bool[DirectoryCount];
+    private readonly DirectorySyncs?[] _directories = new DirectorySyncs?[DirectoryCount];
     private readonly bool[] _hasUnsyncedRemoval = new bool[DirectoryCount];
 
     // The number of scheduled or running removals of each file. No file with that name may be created until they end.
@@ -43,8 +43,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     public static string DirectoryOf(int directory) =>
         Root + "/" + directory.ToString("x2", CultureInfo.InvariantCulture);
 
-    // The directory comes from the ID's random low bits. The high bits are the clock, which would put a day's files
-    // into one directory.
+    // The directory comes from the ID's lowest byte, which DataId.GroupByTime changes every few seconds.
     public static string PathOf(DataId data) => DirectoryOf(DirectoryIndex(data)) + "/" + data;
 
     public static bool TryParseName(string name, out DataId data)
@@ -92,10 +91,10 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     {
         DataId data = claim.Name;
         int directory = DirectoryIndex(data);
-        if (!Volatile.Read(ref _hasDirectory[directory]))
+        if (Volatile.Read(ref _directories[directory]) is null)
         {
             await files.EnsureDirectoryAsync(DirectoryOf(directory), cancellationToken);
-            Volatile.Write(ref _hasDirectory[directory], true);
+            Interlocked.CompareExchange(ref _directories[directory], new(files, DirectoryOf(directory)), null);
         }
 
         lock (_gate)
@@ -120,7 +119,9 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
                 await files.DeleteAsync(PathOf(data), cancellationToken);
             }
 
-            return (await files.CreateAsync(PathOf(data), ShardLayout.FileSize(length), cancellationToken), claim);
+            IDriveFile file = await files.CreateAsync(PathOf(data), ShardLayout.FileSize(length), cancellationToken);
+            claim.DirectoryTicket = _directories[directory]!.TakeTicket();
+            return (file, claim);
         }
         catch
         {
@@ -139,7 +140,7 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask<bool> TrySealAsync(ShardClaim claim, long length)
     {
-        await SyncDirectoryOfAsync(claim.Data);
+        await _directories[DirectoryIndex(claim.Data)]!.SyncAsync(claim.DirectoryTicket!);
         lock (_gate)
         {
             return IsHeld(claim) && claim.Seal(length);

@@ -61,14 +61,15 @@ public sealed class DirectDriveFileTests : IDisposable
     [Fact]
     public void Only_so_many_buffers_are_lent_at_once()
     {
-        DirectBuffers buffers = new();
+        MemoryBudget budget = new(new(512 << 20, MemorySource.Machine), hasTables: true, TimeProvider.System);
+        DirectBuffers buffers = DirectBuffers.For(budget);
         List<DirectBuffer> lent = [];
         while (buffers.TryRent() is { } buffer)
         {
             lent.Add(buffer);
         }
 
-        Assert.InRange(lent.Count * (long)DirectBuffers.Size, 1 << 20, 64 << 20);
+        Assert.InRange(lent.Count * (long)DirectBuffers.Size, 1 << 20, budget.HeapBytes / 12);
         lent[0].Release(isStillRead: false);
         Assert.True(buffers.TryRent()!.Memory.Equals(lent[0].Memory));
         lent[1].Release(isStillRead: true);
@@ -85,7 +86,7 @@ public sealed class DirectDriveFileTests : IDisposable
     private DirectDriveFile Create(DirectBuffer buffer, Action onRefusal)
     {
         SafeFileHandle handle = File.OpenHandle(_path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite);
-        return new DirectDriveFile(
-            handle, new OsDriveFile(handle, _threads, DevicePace.ForReads()), _threads, buffer, onRefusal);
+        OsDriveFile cached = new(handle, _threads, DevicePace.ForReads(), new SyncBatches(_threads));
+        return new DirectDriveFile(handle, cached, _threads, buffer, onRefusal);
     }
 }

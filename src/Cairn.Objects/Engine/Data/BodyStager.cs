@@ -37,6 +37,13 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
     public async ValueTask<ObjectResult<StagedData>> RunAsync(CancellationToken cancellationToken)
     {
         _id = new DataId(engine.Clock.Next().Clock, engine.Environment.Entropy.NextUInt64());
+
+        // The index hashes the IDs of inline shards by their low bits, so those stay random.
+        if (!MayInline || (body.Length is { } known && !IsInline(known)))
+        {
+            _id = _id.GroupByTime();
+        }
+
         _cipher = seal?.CipherOf(_id);
         long sizeBytes = body.Length is { } length ? StoredSizeOf(length) : long.MaxValue;
         if (body.Length is { } announced && IsInline(sizeBytes))

@@ -26,6 +26,8 @@ internal sealed class SimFile : IDriveFile
 
     public long Length => _inode.Length;
 
+    public bool IsSlow => _inode.DeviceReads is not null;
+
     public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
         WriteAsync(offset, [bytes], cancellationToken);
 
@@ -67,9 +69,28 @@ internal sealed class SimFile : IDriveFile
     {
         AssertUsable();
         await _disk.BeginAsync(_mount, SimOperation.Read, cancellationToken);
+        NoteRead(offset, destination.Length);
         return _inode.IsReadable(offset, destination.Length)
             ? _inode.Read(offset, destination.Span)
             : throw new DriveIoException(DriveFault.Io, $"{_disk.Name}: a sector of {_path} cannot be read.");
+    }
+
+    // Like the kernel, it asks the device for the bytes that it misses.
+    public bool TryReadCached(long offset, Span<byte> first, Span<byte> second)
+    {
+        NoteRead(offset, first.Length + second.Length);
+        return false;
+    }
+
+    public async ValueTask LoadAsync(long offset, int length)
+    {
+        AssertUsable();
+        await _disk.BeginAsync(_mount, SimOperation.Read, CancellationToken.None);
+        _inode.DeviceReads?.Add((offset, length));
+        if (!_inode.IsReadable(offset, length))
+        {
+            throw new DriveIoException(DriveFault.Io, $"{_disk.Name}: a sector of {_path} cannot be loaded.");
+        }
     }
 
     public async ValueTask SyncAsync(CancellationToken cancellationToken)
@@ -115,6 +136,21 @@ internal sealed class SimFile : IDriveFile
         }
 
         return joined;
+    }
+
+    private void NoteRead(long offset, int length)
+    {
+        if (_inode.DeviceReads is not { } reads)
+        {
+            return;
+        }
+
+        long cachedEnd = reads.Order().Aggregate(
+            offset, (end, read) => read.Offset <= end ? Math.Max(end, read.Offset + read.Length) : end);
+        if (cachedEnd < offset + length)
+        {
+            reads.Add((offset, length));
+        }
     }
 
     private void AssertUsable()

@@ -22,6 +22,9 @@ internal sealed class SimInode
     /// <summary>Bytes, as every reader sees it.</summary>
     public int Length { get; private set; }
 
+    /// <summary>If set, the file is on a slow device, and each read that misses the page cache is added here.</summary>
+    public List<(long Offset, int Length)>? DeviceReads { get; set; }
+
     public bool HasUnsynced => Length != _durableLength || Array.IndexOf(_isDirty, true) >= 0;
 
     public SimInode Copy() => new()
