@@ -117,7 +117,7 @@ internal sealed partial class DriveSession
     // The shard's bytes are read directly into the response frame.
     private async ValueTask<CallReply> ReadShardAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
-        // An older node does not say how far it will read, so nothing is read ahead for it.
+        // Without a limit, nothing is read ahead. An older node never sends one.
         (ulong handle, long offset, int length, long limit) = Read(
             body,
             static (ref ByteReader reader) =>

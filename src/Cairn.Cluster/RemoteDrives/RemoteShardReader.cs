@@ -93,9 +93,10 @@ internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShar
         ByteWriter writer = new(frame);
         writer.Number(offset);
         writer.Number(count);
-        if (handle.Version >= ProtocolRange.WithRecovery)
+        long limit = Math.Min(Length, Volatile.Read(ref _limit));
+        if (limit > offset + count && handle.Version >= ProtocolRange.WithRecovery)
         {
-            writer.Number(Math.Min(Length, Volatile.Read(ref _limit)));
+            writer.Number(limit);
         }
 
         DriveReply reply = await handle.CallAsync(frame, cancellationToken);

@@ -1,6 +1,5 @@
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
-using Cairn.Drives.Local;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Drives;
@@ -43,7 +42,8 @@ public sealed class ReadWindowsTests
     [Fact]
     public void Scrub_reads_a_shard_in_windows() => Run(2 * Window, async (drive, file) =>
     {
-        await Expect.Ok(((LocalDrive)drive.Drive).ScrubAsync(default, long.MaxValue, default));
+        ShardFiles files = new(new SimFiles(drive.Disk.Mount()), drive.World.Root.Work);
+        await Expect.Ok(ShardCheck.ReadWholeAsync(files, Data, 2 * Window, default));
         Assert.Equal(2, file.DeviceReads!.Count);
     });
 
