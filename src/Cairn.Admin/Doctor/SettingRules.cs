@@ -26,7 +26,7 @@ internal static class SettingRules
         (
             "CAIRN_SCRUB_SECONDS",
             value => value == "0",
-            "Damaged data is detected only when a client reads it. Unset this variable to check all data weekly."),
+            "Damaged data is detected only when a client reads it. Unset this variable to check all data regularly."),
         (
             "CAIRN_CLUSTER_PLAIN_SHARDS",
             IsOn,

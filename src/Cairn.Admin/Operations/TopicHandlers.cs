@@ -22,7 +22,7 @@ public static class TopicHandlers
         NodeSetup setup = parts.Setup ?? new NodeSetup(new RecentLog(parts.Time), [], [], static _ => null);
         AuditSearch audit = new(parts.Audit?.File, node);
         MachineSurvey machine = new(parts, services);
-        RunningSettings settings = new(setup, node);
+        RunningSettings settings = new(setup, parts.Store.Pace.Setting, node);
         parts.Store.Safety.Serve(questions);
         Topics.Advice.Answer(questions, (_, cancellationToken) => NodeExamination.RunAsync(services, parts.Time, cancellationToken));
         parts.Store.Changes.Peers.Start(questions);

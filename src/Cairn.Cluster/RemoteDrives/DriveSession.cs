@@ -74,6 +74,7 @@ internal sealed partial class DriveSession : IServiceSession
             return Answer(DriveFault.Offline, DriveState.Offline);
         }
 
+        _drives.Clients?.NoteDriveCall();
         int cost = request.Length + ReplyCostOf(kind, body);
         if (!served.TryEnter(cost))
         {

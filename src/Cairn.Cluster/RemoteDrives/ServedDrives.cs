@@ -1,6 +1,7 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Drives;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.RemoteDrives;
 
@@ -20,6 +21,9 @@ public sealed class ServedDrives
         _maxBytes = Math.Min(maxBytes, ServedDrive.MaxBytes);
         _drives = Wrap(drives);
     }
+
+    /// <summary>Counts the calls, which are all that this node sees of the clients of other nodes.</summary>
+    public ClientProgress? Clients { get; init; }
 
     /// <summary>Replaces the set of served drives. Calls in progress finish on the drive on which they began.</summary>
     public void Replace(IEnumerable<IDrive> drives) => _drives = Wrap(drives);

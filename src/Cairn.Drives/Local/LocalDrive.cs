@@ -246,8 +246,7 @@ public sealed class LocalDrive : IDrive
     }
 
     /// <summary>
-    /// Reads and verifies part of the drive, concurrently with other work. The findings say what to repair. ScrubPace
-    /// scrubs the whole drive.
+    /// Reads and verifies part of the drive, concurrently with other work. The findings say what to repair.
     /// </summary>
     /// <param name="from">The checkpoint to resume from, or the default value to start at the beginning.</param>
     /// <param name="maxBytes">The step ends with the row or shard that reaches this many bytes.</param>
@@ -257,6 +256,13 @@ public sealed class LocalDrive : IDrive
         UseAsync(
             () => new DriveScrubber(_parts.Index, _files, SubmitAsync).RunAsync(from, maxBytes, cancellationToken),
             cancellationToken);
+
+    /// <summary>Like <see cref="ScrubAsync"/>, but only adds up the work, without reading any shard.</summary>
+    public ValueTask<DriveResult<ScrubStep>> WeighAsync(ScrubCheckpoint from, CancellationToken cancellationToken) =>
+        UseAsync(() => ScrubWeight.ReadAsync(_parts.Index, from), cancellationToken);
+
+    /// <inheritdoc cref="IDriveFiles.IsSlow"/>
+    public bool IsSlow => _parts.Files.IsSlow;
 
     /// <summary>Reads the next page of all entries of the drive, or the first page if there is no previous one.</summary>
     public ValueTask<DriveResult<EntryPage>> ReadEntriesAsync(EntryPage? previous, CancellationToken cancellationToken) =>

@@ -8,6 +8,9 @@ namespace Cairn.Drives.Os;
 /// </remarks>
 public interface IDriveFiles
 {
+    /// <summary>Whether the recent calls show that the device has to seek.</summary>
+    bool IsSlow => false;
+
     /// <summary>Creates a file, and fails if it already exists.</summary>
     /// <param name="path">The file's path.</param>
     /// <param name="expectedLength">

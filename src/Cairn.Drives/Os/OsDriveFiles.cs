@@ -19,6 +19,8 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
     private volatile bool _isDirectRefused;
     private volatile Located? _located;
 
+    public bool IsSlow => threads.IsSlow;
+
     public string Root => root;
 
     /// <summary>Returns the files below another folder, which use the same threads.</summary>

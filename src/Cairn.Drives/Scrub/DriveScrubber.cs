@@ -25,9 +25,10 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
     /// <exception cref="DriveIoException">The device failed, or the index itself is damaged.</exception>
     public async ValueTask<ScrubStep> RunAsync(ScrubCheckpoint from, long maxBytes, CancellationToken cancellationToken)
     {
-        IndexFamily family = from.Family == IndexFamily.System ? IndexFamily.Heads : from.Family;
+        IndexFamily family = from.IsStart ? IndexFamily.Heads : from.Family;
         List<(byte[] Key, byte[] Row)> rows = await IndexPage.ReadAsync(index, family, from.After, MaxRows, maxBytes);
         long checkedCount = 0;
+        long weight = 0;
         ReadOnlyMemory<byte> after = from.After;
         foreach ((byte[] key, byte[] row) in rows)
         {
@@ -35,6 +36,7 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
             await CheckAsync(family, key, row, cancellationToken);
             _byteCount += key.Length + row.Length;
             checkedCount++;
+            weight += ScrubWeight.Compute(family, key, row);
             after = key;
             if (_byteCount >= maxBytes)
             {
@@ -43,7 +45,7 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
         }
 
         ScrubCheckpoint next = rows.Count != 0 ? new ScrubCheckpoint(family, after) : new ScrubCheckpoint(family + 1, default);
-        return new ScrubStep(next, next.Family > IndexFamily.Shards, checkedCount, _byteCount, _findings);
+        return new ScrubStep(next, next.Family > IndexFamily.Shards, checkedCount, _byteCount, _findings, weight);
     }
 
     private ValueTask CheckAsync(IndexFamily family, byte[] key, byte[] row, CancellationToken cancellationToken)

@@ -10,6 +10,8 @@ public readonly record struct ScrubCheckpoint(IndexFamily Family, ReadOnlyMemory
 {
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789ABCDEF");
 
+    public bool IsStart => Family == IndexFamily.System;
+
     /// <summary>Formats the checkpoint as text for storing in a document.</summary>
     public override string ToString() => $"{(byte)Family}:{Convert.ToHexString(After.Span)}";
 

@@ -6,5 +6,6 @@ namespace Cairn.Drives.Scrub;
 /// <param name="RowCount">Rows checked in this step.</param>
 /// <param name="ByteCount">Bytes read and checked in this step.</param>
 /// <param name="Findings">The damage that this step found.</param>
+/// <param name="Weight">The work of this step, in the unit of <see cref="ScrubWeight"/>.</param>
 public sealed record ScrubStep(
-    ScrubCheckpoint Next, bool IsEnd, long RowCount, long ByteCount, IReadOnlyList<ScrubFinding> Findings);
+    ScrubCheckpoint Next, bool IsEnd, long RowCount, long ByteCount, IReadOnlyList<ScrubFinding> Findings, long Weight);

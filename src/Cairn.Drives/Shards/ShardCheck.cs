@@ -1,5 +1,6 @@
 using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Shards;
 
@@ -20,10 +21,11 @@ internal static class ShardCheck
             IDriveFile file = await files.OpenAsync(data, cancellationToken);
             await using LocalShardReader reader = await LocalShardReader.OpenAsync(
                 data, file, length, static _ => { }, cancellationToken);
-            byte[] buffer = new byte[ShardBuffer.Chunks * ShardLayout.ChunkSize];
-            for (long offset = 0; offset < length; offset += buffer.Length)
+            const int StepBytes = ShardBuffer.Chunks * ShardLayout.ChunkSize;
+            using PooledBuffer<byte> buffer = BufferPool.Rent(StepBytes);
+            for (long offset = 0; offset < length; offset += StepBytes)
             {
-                DriveResult<int> read = await reader.ReadAsync(offset, buffer, cancellationToken);
+                DriveResult<int> read = await reader.ReadAsync(offset, buffer.Memory[..StepBytes], cancellationToken);
                 if (!read.IsOk)
                 {
                     return read.Fault;

@@ -16,6 +16,8 @@ public sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, IWork
     /// <summary>What background work may take from clients.</summary>
     public ShareSetting BackgroundShare { get; init; } = new(ShareSetting.Default);
 
+    public ClientProgress Clients { get; } = new();
+
     /// <summary>The numbers of workers and connections that suit the machine.</summary>
     public NodeSizing Sizing { get; init; } = NodeSizing.Small;
 

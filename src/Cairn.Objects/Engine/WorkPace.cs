@@ -12,9 +12,6 @@ namespace Cairn.Objects.Engine;
 /// </remarks>
 public sealed class WorkPace
 {
-    /// <summary>Moving this many bytes costs about as much processor time as handling one small object.</summary>
-    private const long UnitBytes = 256 << 10;
-
     /// <summary>Small values mostly wait for the sync of their batch, so many of them should share one.</summary>
     private const int StandardWorkers = 64;
 
@@ -34,7 +31,6 @@ public sealed class WorkPace
     private readonly TimeProvider _time;
     private readonly ClientGuard _guard;
     private readonly Lock _gate = new();
-    private long _clientBytes;
     private long? _dangerCountedAt;
     private bool _isInDanger;
 
@@ -42,29 +38,25 @@ public sealed class WorkPace
     {
         _engine = engine;
         _time = engine.Environment.Time;
-        _guard = new ClientGuard(_time, () => (double)Interlocked.Read(ref _clientBytes) / UnitBytes);
+        _guard = new ClientGuard(_time, () => engine.Environment.Clients.Units);
     }
+
+    public ShareSetting Setting => _engine.Environment.BackgroundShare;
 
     /// <summary>Reports the arrival of a client's request. How long it stays open does not matter.</summary>
     public void NoteRequest()
     {
         _engine.Environment.Work.NoteRequest();
-        Interlocked.Add(ref _clientBytes, UnitBytes);
+        _engine.Environment.Clients.NoteRequest();
     }
 
-    /// <summary>Reports a step of a transfer. It counts only if it is not background work.</summary>
-    internal void NoteTransfer(long bytes)
-    {
-        if (!BackgroundScope.IsActive)
-        {
-            Interlocked.Add(ref _clientBytes, bytes);
-        }
-    }
+    /// <inheritdoc cref="ClientProgress.NoteTransfer"/>
+    internal void NoteTransfer(long bytes) => _engine.Environment.Clients.NoteTransfer(bytes);
 
     /// <summary>Returns the present share of a kind of work, in percent.</summary>
     internal int GetShare(BackgroundKind kind)
     {
-        int share = _engine.Environment.BackgroundShare.Percent;
+        int share = Setting.Percent;
         return kind == BackgroundKind.Repair && IsInDanger() ? Math.Min(2 * share, BackgroundScope.MaxShare) : share;
     }
 
@@ -82,7 +74,7 @@ public sealed class WorkPace
         int useful = Math.Min(wanted, StandardWorkers + (MaxWorkersPerFurtherDrive * (drives - 1)));
         long affordable = environment.Memory.HeapBytes / (HeapBytesPerShard * _engine.Layout.Width);
         int workers = (int)Math.Max(MinWorkers, Math.Min(useful, affordable));
-        return workers * Math.Min(environment.BackgroundShare.Percent, ShareSetting.Default) / ShareSetting.Default;
+        return workers * Math.Min(Setting.Percent, ShareSetting.Default) / ShareSetting.Default;
     }
 
     /// <summary>Works on items concurrently, as background work. They start in the order of their indexes.</summary>
@@ -131,7 +123,7 @@ public sealed class WorkPace
             return;
         }
 
-        double place = _guard.Charge(Math.Max(1, (double)bytes / UnitBytes), share / 100.0);
+        double place = _guard.Charge(Math.Max(1, (double)bytes / ClientProgress.UnitBytes), share / 100.0);
         for (TimeSpan wait = _guard.FindWait(place); wait > TimeSpan.Zero; wait = _guard.FindWait(place))
         {
             await Task.Delay(wait, _time, cancellationToken);

@@ -60,10 +60,14 @@ public sealed class ClusterConnections : IAsyncDisposable
             Logger = port.Logger,
         };
         NodeMembership membership = new(formation, new MembershipLog(port.Logger));
+        ServedDrives served = new(drives, memory.LargeRequests.CapacityBytes)
+        {
+            Clients = formation.Environment.Clients,
+        };
         NodeServer server = new(
             parts,
             port.Listener,
-            [new DriveService(new ServedDrives(drives, memory.LargeRequests.CapacityBytes), time), membership.Links, .. services],
+            [new DriveService(served, time), membership.Links, .. services],
             port.Refusals);
         int links = 0;
         RemoteNode Connect(string other)

@@ -1,11 +1,10 @@
 using Cairn.Drives;
-using Cairn.Drives.Bays;
 using Cairn.Drives.Local;
 using Cairn.Drives.Scrub;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Healing;
 using Cairn.Primitives.Jobs;
-using Microsoft.Extensions.Logging;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Scrub;
 
@@ -16,9 +15,18 @@ namespace Cairn.Objects.Scrub;
 /// Failure: a drive that goes ends its turn; the next one goes on from the last note when the drive is back, and reads
 /// twice what lies between.
 /// </remarks>
-internal sealed class DriveScrubbing(
-    DriveBay bay, RepairQueue repairs, Healer healer, ScrubOptions options, TimeProvider time, ILogger logger)
+/// <param name="engine">The store.</param>
+/// <param name="healer">Repairs damaged registers.</param>
+/// <param name="options">The period and the rate.</param>
+/// <param name="name">The name of the drive in the log.</param>
+internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOptions options, string name)
 {
+    /// <summary>A step takes much less than a second, so that the rate is even.</summary>
+    private const long MaxStepBytes = 2 << 20;
+
+    /// <summary>New data is scrubbed too, so a scrub can take longer than its weight says.</summary>
+    private const double MaxProgress = 0.99;
+
     /// <summary>Bounds what is read twice after a restart, without a sync for every step.</summary>
     private static readonly TimeSpan NotePeriod = TimeSpan.FromMinutes(1);
 
@@ -28,84 +36,131 @@ internal sealed class DriveScrubbing(
     /// <summary>Timers end at 49 days; a note on the drive tells each time what is left of the period.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromDays(1);
 
-    private long _bytes;
-    private long _expectedBytes;
-    private long _began;
+    private readonly TimeProvider _time = engine.Environment.Time;
+    private readonly RemainingTime _remaining = new(engine.Environment.Time);
+    private long _done;
+    private long _total;
 
     /// <summary>Checks the drive if it is time.</summary>
+    /// <param name="drive">Null while the drive is offline.</param>
+    /// <param name="stopping">Ends the turn.</param>
     /// <returns>The pause before the next turn.</returns>
-    public async ValueTask<TimeSpan?> TakeTurnAsync(CancellationToken stopping)
+    public async ValueTask<TimeSpan?> TakeTurnAsync(LocalDrive? drive, CancellationToken stopping)
     {
         try
         {
-            TimeSpan pause = bay.Drive is { } drive ? await RunAsync(drive, stopping) : AbsencePause;
+            TimeSpan pause = drive is null ? AbsencePause : await RunAsync(drive, stopping);
             return pause < LongestPause ? pause : LongestPause;
         }
         finally
         {
-            Interlocked.Exchange(ref _expectedBytes, 0);
+            Interlocked.Exchange(ref _total, 0);
         }
     }
 
     public JobProgress Measure()
     {
-        long expected = Interlocked.Read(ref _expectedBytes);
-        double share = expected == 0 ? 0 : Math.Min(1, (double)Interlocked.Read(ref _bytes) / expected);
-        return share == 0 ? default : new JobProgress(share, time.GetElapsedTime(_began) * ((1 - share) / share));
+        double total = Interlocked.Read(ref _total);
+        return total == 0
+            ? default
+            : new JobProgress(Math.Min(MaxProgress, Interlocked.Read(ref _done) / total), _remaining.Estimate(total));
     }
 
     /// <returns>How long to wait.</returns>
     private async Task<TimeSpan> RunAsync(LocalDrive drive, CancellationToken stopping)
     {
-        ScrubNote? found = await ScrubNote.ReadAsync(drive, stopping);
-        if (found is not { } note)
+        if (await ScrubNote.ReadAsync(drive, stopping) is not { } note)
         {
             // A new drive has nothing old enough to have rotted.
-            await new ScrubNote(default, time.GetUtcNow()).WriteAsync(drive, stopping);
-            return options.Period;
+            await new ScrubNote(default, _time.GetUtcNow()).WriteAsync(drive, stopping);
+            return options.GetPeriod(isSlow: false);
         }
 
-        TimeSpan rest = note.Completed + options.Period - time.GetUtcNow(); // (1)
-        if (rest > TimeSpan.Zero && rest <= options.Period) // Not by a clock that was ahead.
+        TimeSpan period = options.GetPeriod(note.IsSlow);
+        TimeSpan rest = note.Completed + period - _time.GetUtcNow(); // (1)
+        if (rest > TimeSpan.Zero && rest <= period) // Not by a clock that was ahead.
         {
             return rest;
         }
 
-        if (note.Checkpoint == default && await bay.StatAsync(stopping) is { IsOk: true, Value: { } usage })
-        {
-            // How much is left of an interrupted check is not known.
-            _began = time.GetTimestamp();
-            Interlocked.Exchange(ref _expectedBytes, usage.TotalBytes - usage.FreeBytes);
-        }
+        long? left = await WeighAsync(drive, note.Checkpoint, stopping);
+        _remaining.Begin(note.Weight);
+        Interlocked.Exchange(ref _done, note.Weight);
+        Interlocked.Exchange(ref _total, (note.Weight + left) ?? 0);
+        return await ScrubAsync(drive, note, stopping);
+    }
 
-        Interlocked.Exchange(ref _bytes, 0);
-        long findings = 0;
-        long noted = time.GetTimestamp();
-        DriveFault fault = await ScrubPace.RunAsync( // (2)
-            drive,
-            note.Checkpoint,
-            options.BytesPerSecond,
-            time,
-            async step =>
+    /// <returns>The work that is left, or null if the index cannot be read to its end.</returns>
+    private async ValueTask<long?> WeighAsync(LocalDrive drive, ScrubCheckpoint from, CancellationToken stopping)
+    {
+        long weight = 0;
+        while (await TakeStepAsync(() => drive.WeighAsync(from, stopping), stopping) is { } step)
+        {
+            weight += step.Weight;
+            from = step.Next;
+            if (step.IsEnd)
             {
-                Interlocked.Add(ref _bytes, step.ByteCount);
-                findings += step.Findings.Count;
-                Report(step.Findings);
-                if (time.GetElapsedTime(noted) > NotePeriod)
-                {
-                    noted = time.GetTimestamp();
-                    await (note with { Checkpoint = step.Next }).WriteAsync(drive, stopping); // (4)
-                }
-            },
-            stopping);
-        if (fault != DriveFault.None)
-        {
-            return AbsencePause;
+                return weight;
+            }
         }
 
-        Log.Scrubbed(logger, bay.Name, Interlocked.Read(ref _bytes), findings);
-        await new ScrubNote(default, time.GetUtcNow()).WriteAsync(drive, stopping); // (4)
-        return options.Period;
+        return null;
+    }
+
+    // (2)
+    private async ValueTask<TimeSpan> ScrubAsync(LocalDrive drive, ScrubNote note, CancellationToken stopping)
+    {
+        long stepBytes = Math.Min(MaxStepBytes, options.BytesPerSecond ?? MaxStepBytes);
+        long bytes = 0;
+        long slowBytes = 0;
+        long findings = 0;
+        long noted = _time.GetTimestamp();
+        while (await TakeStepAsync(() => drive.ScrubAsync(note.Checkpoint, stepBytes, stopping), stopping) is { } step)
+        {
+            bytes += step.ByteCount;
+            slowBytes += drive.IsSlow ? step.ByteCount : 0;
+            findings += step.Findings.Count;
+            Report(step.Findings);
+            if (step.IsEnd)
+            {
+                Log.Scrubbed(engine.Jobs.Logger, name, bytes, findings);
+                note = new ScrubNote(default, _time.GetUtcNow()) { IsSlow = slowBytes > bytes / 2 };
+                await note.WriteAsync(drive, stopping); // (4)
+                return options.GetPeriod(note.IsSlow);
+            }
+
+            note = note with { Checkpoint = step.Next, Weight = Interlocked.Add(ref _done, step.Weight) };
+            _remaining.Note(note.Weight);
+            if (_time.GetElapsedTime(noted) > NotePeriod)
+            {
+                noted = _time.GetTimestamp();
+                await note.WriteAsync(drive, stopping); // (4)
+            }
+        }
+
+        return AbsencePause;
+    }
+
+    /// <returns>Null if the drive has failed.</returns>
+    private async ValueTask<ScrubStep?> TakeStepAsync(
+        Func<ValueTask<DriveResult<ScrubStep>>> read, CancellationToken stopping)
+    {
+        using BackgroundScope scope = engine.Pace.Begin(BackgroundKind.Routine);
+        long started = _time.GetTimestamp();
+        if (await read() is not { IsOk: true, Value: var step })
+        {
+            return null;
+        }
+
+        await engine.Pace.RestAsync(step.ByteCount, stopping);
+        TimeSpan due = TimeSpan.FromSeconds(((double)step.ByteCount / options.BytesPerSecond) ?? 0);
+        TimeSpan rest = due - _time.GetElapsedTime(started);
+        if (rest > TimeSpan.Zero)
+        {
+            await Task.Delay(rest, _time, stopping);
+        }
+
+        return step;
     }
 
     // (3)
@@ -115,7 +170,7 @@ internal sealed class DriveScrubbing(
         {
             if (finding is { Kind: ScrubFindingKind.Shard, Key: { } key, Slot: { } slot })
             {
-                repairs.Add(new RepairTicket(key, slot));
+                engine.Repairs.Add(new RepairTicket(key, slot));
             }
             else
             {

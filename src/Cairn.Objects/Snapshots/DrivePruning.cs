@@ -23,8 +23,6 @@ namespace Cairn.Objects.Snapshots;
 /// <param name="sound">The drives that count toward a quorum.</param>
 internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOnlySet<DriveHandle> sound)
 {
-    // A rebuild works on as many values at once.
-    private const int Concurrency = 32;
     private const int NotesPerPage = 1000;
 
     // A brief failure must not restart the scan of a whole drive.
@@ -45,11 +43,14 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
         for (EntryPage? page = null; page is not { IsLast: true };)
         {
             page = Demand(await drive.ReadEntriesAsync(page, stopping));
-            foreach ((RegisterKey Key, RegisterEntry Entry)[] chunk in page.Entries.Chunk(Concurrency))
-            {
-                await Task.WhenAll(chunk.Select(held => PruneAsync(held.Key, held.Entry, stopping)));
-                compared += chunk.Length;
-            }
+            IReadOnlyList<(RegisterKey Key, RegisterEntry Entry)> entries = page.Entries;
+            await engine.Pace.RunAsync(
+                BackgroundKind.Repair,
+                entries.Count,
+                async index => await PruneAsync(entries[index].Key, entries[index].Entry, stopping),
+                stopping,
+                drives: 1);
+            compared += entries.Count;
         }
 
         // Old notes would repeat events. The rebuild copies the current ones.

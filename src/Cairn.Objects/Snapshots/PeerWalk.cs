@@ -13,9 +13,6 @@ namespace Cairn.Objects.Snapshots;
 /// <param name="job">Records the keys whose visit throws.</param>
 internal sealed class PeerWalk(StoreEngine engine, DriveHandle target, IReadOnlyList<DriveHandle> sources, Job job)
 {
-    // The walk runs beside a rebuild, so it uses a quarter of a rebuild's concurrency.
-    private const int Concurrency = 8;
-
     public IReadOnlyList<DriveHandle> Sources => sources;
 
     /// <returns>Whether every visit succeeded. A failed visit does not end the walk.</returns>
@@ -31,11 +28,14 @@ internal sealed class PeerWalk(StoreEngine engine, DriveHandle target, IReadOnly
         {
             await foreach (WalkPage page in walk.ReadAsync(source, held, stopping))
             {
-                foreach (ListRow[] rows in page.Rows.Chunk(Concurrency))
-                {
-                    bool[] results = await Task.WhenAll(rows.Select(row => VisitAsync(page, row)));
-                    isComplete &= results.All(isDone => isDone);
-                }
+                bool[] results = new bool[page.Rows.Count];
+                await engine.Pace.RunAsync(
+                    BackgroundKind.Repair,
+                    results.Length,
+                    async row => results[row] = await VisitAsync(page, page.Rows[row]),
+                    stopping,
+                    drives: 1);
+                isComplete &= results.All(isDone => isDone);
             }
         }
 

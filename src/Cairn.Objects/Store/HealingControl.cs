@@ -74,12 +74,13 @@ public sealed class HealingControl
     {
         ArgumentNullException.ThrowIfNull(bays);
         ArgumentNullException.ThrowIfNull(options);
-        foreach (DriveBay bay in options.Period > TimeSpan.Zero ? bays : [])
+        foreach (DriveBay bay in options.Period != TimeSpan.Zero ? bays : [])
         {
             Job job = _engine.Jobs.Add("scrub", bay.Id.ToString());
-            DriveScrubbing scrubbing = new(bay, _engine.Repairs, _healer, options, _engine.Environment.Time, _engine.Jobs.Logger);
+            DriveScrubbing scrubbing = new(_engine, _healer, options, bay.Name);
             job.Measure = scrubbing.Measure;
-            _engine.Background.Start(stopping => job.RunAsync(scrubbing.TakeTurnAsync, stopping));
+            _engine.Background.Start(
+                stopping => job.RunAsync(stop => scrubbing.TakeTurnAsync(bay.Drive, stop), stopping));
         }
     }
 

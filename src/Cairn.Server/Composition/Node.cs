@@ -261,6 +261,7 @@ internal sealed class Node : IAsyncDisposable
         NodeClock clock = new(TimeProvider.System, model.Topology.IsDistributed, logger);
         StoreEnvironment environment = new(clock, new SystemEntropy(), new ThreadPoolScheduler())
         {
+            BackgroundShare = new ShareSetting(model.BackgroundShare),
             Memory = memory,
             Sizing = new NodeSizing(Environment.ProcessorCount, memory.Limit.Bytes),
             Connections = limits.Connections,

@@ -147,11 +147,14 @@ internal sealed record ServerModel
 
     public required TimeSpan DrainTimeout { get; init; }
 
-    /// <summary>From the end of a complete check of a drive to the next; zero: none.</summary>
-    public required TimeSpan ScrubPeriod { get; init; }
+    /// <summary>From the end of a complete check of a drive to the next; zero: none; null: automatic.</summary>
+    public required TimeSpan? ScrubPeriod { get; init; }
 
-    /// <summary>How many bytes the check of a drive reads in a second.</summary>
-    public required long ScrubBytesPerSecond { get; init; }
+    /// <summary>How many bytes the check of a drive may read in a second, or null for no limit.</summary>
+    public required long? ScrubBytesPerSecond { get; init; }
+
+    /// <summary>The share of background work at the start, in percent.</summary>
+    public required int BackgroundShare { get; init; }
 
     public required MemoryLimit Memory { get; init; }
 

@@ -4,6 +4,7 @@ using Cairn.Admin.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
 using Cairn.Http.Hosting;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Keys;
 using Cairn.Telemetry.Audit;
@@ -95,8 +96,9 @@ internal sealed class ServerOptionsValidator
             LeaveTime = ReadLeaveTime(topology),
             DrainTimeout = TimeSpan.FromSeconds(ReadNumber(ServerSettings.DrainSeconds, 0, ServerLimits.MaxDrainSeconds)),
             Memory = MemorySettings.Read(_options, _problems.Add),
-            ScrubPeriod = TimeSpan.FromSeconds(ReadNumber(ServerSettings.ScrubSeconds, 0, ServerLimits.MaxScrubSeconds)),
-            ScrubBytesPerSecond = (long)ReadNumber(ServerSettings.ScrubRate, 1, ServerLimits.MaxScrubRate) << 20,
+            ScrubPeriod = TimeSpan.FromSeconds(1) * FindNumber(ServerSettings.ScrubSeconds, 0, ServerLimits.MaxScrubSeconds),
+            ScrubBytesPerSecond = (long?)FindNumber(ServerSettings.ScrubRate, 1, ServerLimits.MaxScrubRate) << 20,
+            BackgroundShare = ReadBackgroundShare(),
             WaitPercent = ReadNumber(ServerSettings.WaitPercent, 1, 100),
             Audit = AuditSettings.Read(
                 _options, Path.GetDirectoryName(credentials)!, path => drives.Any(drive => IsInside(path, drive)), _problems),
@@ -489,6 +491,12 @@ internal sealed class ServerOptionsValidator
         Refuse(setting, $"'{text}' is out of range", setting.Accepted);
         return smallest;
     }
+
+    private int? FindNumber(Setting setting, int smallest, int largest) =>
+        _options[setting] is null ? null : ReadNumber(setting, smallest, largest);
+
+    private int ReadBackgroundShare() =>
+        int.Parse(ReadChoice(ServerSettings.BackgroundShare, [.. ShareSetting.Choices]), CultureInfo.InvariantCulture);
 
     public string ReadChoice(Setting setting, params string[] choices)
     {

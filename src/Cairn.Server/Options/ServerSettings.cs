@@ -3,6 +3,7 @@ using Cairn.Admin.Sts.OpenId;
 using Cairn.Cli.Input;
 using Cairn.Cluster.Topology;
 using Cairn.Http.Hosting;
+using Cairn.Objects.Engine;
 using Cairn.Security.Keys;
 
 namespace Cairn.Server.Options;
@@ -376,20 +377,24 @@ internal static class ServerSettings
     public static readonly Setting ScrubSeconds = new(
         "SCRUB_SECONDS",
         "seconds",
-        "The time between the end of one scrub (a complete check of a drive) and the start of the next; 0 disables scrubbing.",
-        string.Create(CultureInfo.InvariantCulture, $"0 to {ServerLimits.MaxScrubSeconds}"))
-    {
-        // A week.
-        Default = "604800",
-    };
+        "The time between the end of one scrub (a complete check of a drive) and the start of the next; 0 disables "
+        + "scrubbing. By default it is 7 days, or 30 days if the last scrub found the drive as slow as a hard disk.",
+        string.Create(CultureInfo.InvariantCulture, $"0 to {ServerLimits.MaxScrubSeconds}"));
 
     public static readonly Setting ScrubRate = new(
         "SCRUB_RATE",
         "MiB/s",
-        "The read rate of a scrub, per drive.",
-        string.Create(CultureInfo.InvariantCulture, $"1 to {ServerLimits.MaxScrubRate}"))
+        "The highest read rate of a scrub, per drive. By default, a scrub takes what clients leave.",
+        string.Create(CultureInfo.InvariantCulture, $"1 to {ServerLimits.MaxScrubRate}"));
+
+    public static readonly Setting BackgroundShare = new(
+        "BACKGROUND_SHARE",
+        "percent",
+        "The share of a busy node that rebuilds, moves, re-encoding and scrubs get. It doubles for repairs while one "
+        + "more failure would lose data. 'cairn admin set' changes it while the store runs.",
+        string.Join(", ", ShareSetting.Choices))
     {
-        Default = "32",
+        Default = ShareSetting.Default.ToString(CultureInfo.InvariantCulture),
     };
 
     public static readonly Setting LifecycleDay = new(
@@ -486,7 +491,8 @@ internal static class ServerSettings
         S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,
         S3Settings.Labels,
         .. BackupSettings.All,
-        MemorySettings.Memory, ScrubSeconds, ScrubRate, LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All,
+        MemorySettings.Memory, ScrubSeconds, ScrubRate, BackgroundShare,
+        LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All,
         .. WebhookSettings.All, .. SiteSettings.All, .. BrokerSettings.All, WaitPercent, StartSummary, LogFormat, LogLevel,
     ];
 

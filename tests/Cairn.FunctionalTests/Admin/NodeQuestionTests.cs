@@ -55,6 +55,7 @@ public sealed class NodeQuestionTests(S3Server server) : IDisposable
 
     [Theory]
     [InlineData("CAIRN_REGION", "north", "CAIRN_LOG_LEVEL")]
+    [InlineData("CAIRN_BACKGROUND_SHARE", "0", "5, 10, 20")]
     [InlineData("CAIRN_LOG_LEVEL", "loud", "trace, debug, information, warning, error.")]
     public async Task A_change_that_a_running_node_cannot_take_is_refused_with_what_it_can(string name, string value, string wayOut)
     {

@@ -69,28 +69,6 @@ public sealed class DriveScrubTests
     }
 
     [Fact]
-    public void Pace_is_kept() => Run(async (world, drive) =>
-    {
-        await FillAsync(drive);
-        TimeSpan started = world.Now;
-        long bytes = 0;
-        DriveFault fault = await ScrubPace.RunAsync(
-            (LocalDrive)drive.Drive,
-            default,
-            bytesPerSecond: 50_000,
-            world.Root.Time,
-            step =>
-            {
-                bytes += step.ByteCount;
-                return ValueTask.CompletedTask;
-            },
-            CancellationToken.None);
-        Assert.Equal(DriveFault.None, fault);
-        double rate = bytes / (world.Now - started).TotalSeconds;
-        Assert.InRange(rate, 10_000, 60_000);
-    });
-
-    [Fact]
     public void Checkpoint_survives_as_text()
     {
         ScrubCheckpoint checkpoint = new(IndexFamily.Versions, new byte[] { 1, 255, 0 });

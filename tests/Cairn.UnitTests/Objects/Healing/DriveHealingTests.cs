@@ -352,7 +352,7 @@ public sealed class DriveHealingTests
         return keys;
     }
 
-    private static async Task<DataId> PutAsync(QuorumFixture store, RegisterKey key, int size)
+    internal static async Task<DataId> PutAsync(QuorumFixture store, RegisterKey key, int size)
     {
         byte[] content = new byte[size];
         new Random(size).NextBytes(content);

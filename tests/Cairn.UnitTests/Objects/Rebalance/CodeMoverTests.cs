@@ -263,6 +263,7 @@ public sealed class CodeMoverTests
         await store.PutAsync("other", 0);
         await store.BeginAsync(8);
         await store.PauseAtAsync(CodeChangeStage.Joint);
+        await store.Disks.SettleAsync();
         Ballot ballot = store.Disks.Engine.Clock.Next();
         RegisterEntry pending = Assert.Single(await store.ListAsync(0)).Entry with
         {

@@ -6,6 +6,7 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
+using Cairn.UnitTests.Objects.Healing;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Rebalance;
@@ -104,6 +105,31 @@ public sealed class PartitionFillTests
         Assert.Equal(MoveStep.Done, await MoverOf(engine, register, arriving).StepAsync(default));
         Assert.Empty(register.Layout.Progress.Joints);
         Assert.True(register.Layout.Progress.IsStopped);
+    });
+
+    [Fact]
+    public void Repeated_batch_opens_each_shard_once_and_copies_nothing() => Run(async (store, engine, move) =>
+    {
+        await DriveHealingTests.PutAsync(store, Key, 400_000);
+        await store.SettleAsync();
+        Assert.Single(await FillAsync(engine, move));
+        Array.ForEach(store.Drives, static drive => drive.Calls.Clear());
+
+        Assert.Single(await FillAsync(engine, move));
+        Assert.Equal(1, store.Drives.Sum(drive => drive.CallsOf("OpenShard")));
+        Assert.Equal(0, store.Drives.Sum(drive => drive.CallsOf("CreateShard")));
+    });
+
+    [Fact]
+    public void Value_that_the_leaving_drive_missed_is_copied_from_the_others() => Run(async (store, engine, move) =>
+    {
+        FaultyDrive leaving = store.Drives.Single(drive => drive.Id == move.Drives[0].Members[0].Id);
+        await store.SettleAsync();
+        Assert.Equal(DriveFault.None, await leaving.EvictAsync(Key, default));
+
+        Assert.Single(await FillAsync(engine, move));
+        IDrive arriving = PartitionFill.ArrivingOf(move).Drive!;
+        Assert.True(Assert.Single((await arriving.ReadAsync(Key, null, false, default)).Value.Entries).IsCommitted);
     });
 
     private static LayoutMover MoverOf(StoreEngine engine, LayoutOfOne register, string node) =>

@@ -1,8 +1,9 @@
-using Cairn.Drives.Bays;
-using Cairn.Drives.Mounting;
+using Cairn.Drives.Local;
+using Cairn.Objects.Healing;
 using Cairn.Objects.Scrub;
-using Cairn.TestSupport.Drives;
-using Microsoft.Extensions.Logging.Abstractions;
+using Cairn.Primitives.Jobs;
+using Cairn.UnitTests.Objects.Commit;
+using Cairn.UnitTests.Objects.Healing;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Scrub;
@@ -11,18 +12,59 @@ public sealed class DriveScrubbingTests
 {
     // Regression: no timer takes so long a time. The drive was never checked, and the end of the node failed with its drives open.
     [Fact]
-    public async Task Period_may_be_a_year()
+    public void Period_may_be_a_year() => Run(async (store, drive) =>
     {
-        using ScratchDrives scratch = new(1);
-        await using LocalDriveSet drives = await scratch.OpenAsync();
-        DriveBay bay = drives.Bays[0];
+        TimeSpan? pause = await Create(store, TimeSpan.FromDays(365), null).TakeTurnAsync(drive, default);
 
-        // A new drive has nothing to be repaired, so no store is asked.
-        ScrubOptions options = new(TimeSpan.FromDays(365), BytesPerSecond: 1);
-        DriveScrubbing scrubbing = new(bay, null!, null!, options, TimeProvider.System, NullLogger.Instance);
-        TimeSpan? pause = await scrubbing.TakeTurnAsync(TestContext.Current.CancellationToken);
-
-        Assert.NotNull(await ScrubNote.ReadAsync(bay.Drive!, TestContext.Current.CancellationToken));
+        Assert.NotNull(await ScrubNote.ReadAsync(drive, default));
         Assert.InRange(pause!.Value, TimeSpan.FromHours(1), TimeSpan.FromDays(49));
-    }
+    });
+
+    [Theory]
+    [InlineData(false, 6, null, false)]
+    [InlineData(false, 8, null, true)]
+    [InlineData(true, 29, null, false)]
+    [InlineData(true, 31, null, true)]
+    [InlineData(true, 8, 7, true)]
+    public void Slow_drive_is_scrubbed_monthly_by_default(bool isSlow, int age, int? days, bool isDue) =>
+        Run(async (store, drive) =>
+        {
+            DateTimeOffset last = store.Engine.Environment.Time.GetUtcNow().AddDays(-age);
+            await new ScrubNote(default, last) { IsSlow = isSlow }.WriteAsync(drive, default);
+            await Create(store, TimeSpan.FromDays(1) * days, null).TakeTurnAsync(drive, default);
+            Assert.Equal(isDue, (await ScrubNote.ReadAsync(drive, default))!.Completed > last);
+        });
+
+    // Twenty shards of 200 kB take 200 seconds.
+    [Fact]
+    public void Restart_keeps_the_position_and_the_progress() => Run(async (store, drive) =>
+    {
+        for (int key = 0; key < 20; key++)
+        {
+            await DriveHealingTests.PutAsync(store, QuorumFixture.Key($"key{key}"), 400_000);
+        }
+
+        await store.SettleAsync();
+        await drive.WriteDocumentAsync("scrub", "0:\n1\n"u8.ToArray(), default);
+        using CancellationTokenSource stop = new(TimeSpan.FromSeconds(145), store.Engine.Environment.Time);
+        Task first = Create(store, null, 20_000).TakeTurnAsync(drive, stop.Token).AsTask();
+        await store.DelayAsync(TimeSpan.FromSeconds(146));
+        Assert.True(first.IsCanceled);
+
+        DriveScrubbing restarted = Create(store, null, 20_000);
+        Task second = restarted.TakeTurnAsync(drive, default).AsTask();
+        await store.DelayAsync(TimeSpan.FromSeconds(21));
+        JobProgress progress = restarted.Measure();
+        Assert.InRange(progress.Share!.Value, 0.65, 0.85);
+        await store.DelayAsync(progress.Remaining!.Value * 0.9);
+        Assert.False(second.IsCompleted);
+        await store.DelayAsync(progress.Remaining.Value * 0.2);
+        Assert.True(second.IsCompletedSuccessfully);
+    });
+
+    private static DriveScrubbing Create(QuorumFixture store, TimeSpan? period, long? rate) =>
+        new(store.Engine, new Healer(store.Engine, new HealPace()), new ScrubOptions(period, rate), "drive");
+
+    private static void Run(Func<QuorumFixture, LocalDrive, Task> scenario) =>
+        QuorumFixture.Run(4, store => scenario(store, (LocalDrive)store.Drives[0].Inner), seeds: 1);
 }

@@ -38,9 +38,10 @@ internal static class SettingsCommand
     {
         var command = new CommandWithExamples(
             "set",
-            "Changes a setting on running nodes until they restart. Only CAIRN_LOG_LEVEL can be changed.",
+            "Changes CAIRN_LOG_LEVEL or CAIRN_BACKGROUND_SHARE on running nodes until they restart.",
             [
                 new("Turn on debug logging on one node", "cairn admin set CAIRN_LOG_LEVEL debug --node node2:9000"),
+                new("Give a rebuild half of a busy store", "cairn admin set CAIRN_BACKGROUND_SHARE 50"),
                 new("Restore the value that the nodes were started with", "cairn admin set CAIRN_LOG_LEVEL"),
             ])
         {
