@@ -337,6 +337,7 @@ public sealed class DriveMarks
     private void SetVoting(BatchScope scope, bool isVoting)
     {
         _standing.IsVoting = isVoting;
+        scope.Delete(IndexFamily.System, RecoveryKeys.Rebuild);
         scope.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(_standing.Id, !isVoting));
     }
 

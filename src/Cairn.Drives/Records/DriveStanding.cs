@@ -132,7 +132,8 @@ internal sealed class DriveStanding
         };
         if (isRecovering)
         {
-            standing.Rebuild = new RebuildCheckpoint(standing.Highest);
+            standing.Rebuild = RebuildRow.TryDecode(await RecoveryKeys.FindAsync(index, RecoveryKeys.Rebuild))
+                ?? new RebuildCheckpoint(standing.Highest);
         }
 
         await index.ScanAsync(() => standing.LoadGates(index));

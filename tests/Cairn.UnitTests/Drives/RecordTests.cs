@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Index;
+using Cairn.Drives.Index.Log;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
@@ -106,6 +107,19 @@ public sealed class RecordTests
         {
             Assert.Throws<DriveIoException>(() => Decode(name, key, row[..length]));
         }
+    }
+
+    [Fact]
+    public void Golden_rows_of_recovery_are_read_and_count_as_absent_if_damaged()
+    {
+        byte[] rebuild = RebuildRow.Encode(new(Late) { Position = Register, Done = 3, Total = 300, CountedEpoch = 0 });
+        GoldenFile.Check("Drives/Golden/rebuild.v1", rebuild);
+        Assert.Equal(rebuild, RebuildRow.Encode(RebuildRow.TryDecode(rebuild)!));
+        Assert.Null(RebuildRow.TryDecode(rebuild[..^1]));
+
+        PendingHeads pending = new(_ => true);
+        pending.Apply([new(IndexFamily.Heads, Register.Encoded, default, false)]);
+        GoldenFile.Check("Drives/Golden/log-pending.v1", pending.Encode(new(Drive.Value, 2, true), 5).Value.ToArray());
     }
 
     [Fact]

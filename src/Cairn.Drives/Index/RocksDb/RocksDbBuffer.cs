@@ -30,6 +30,9 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     /// <summary>True while an existing log is being replayed, when rows may already be in RocksDB.</summary>
     public bool IsReplay { get; set; }
 
+    /// <summary>Tracks the drained heads that are pending. Once the index is open, only this buffer may use it.</summary>
+    public PendingHeads? Pending { get; init; }
+
     /// <summary>The number of bytes that are waiting for a drain.</summary>
     public long SizeBytes => _filling.SizeBytes;
 
@@ -83,7 +86,16 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     public void Store(LogCheckpoint checkpoint, params IndexChange[] systemChanges)
     {
         IndexChange row = new(IndexFamily.System, LogCheckpoint.Key, checkpoint.Encode(), false);
-        RunUnlessFailed(() => handle.Write(_encoder.Encode([row, .. systemChanges]).Span));
+        RunUnlessFailed(() =>
+        {
+            List<IndexChange> changes = [row, .. systemChanges];
+            if (Pending is not null)
+            {
+                changes.Add(Pending.Encode(checkpoint, handle.GetSequence() + (ulong)changes.Count + 1));
+            }
+
+            WriteRows(changes);
+        });
         handle.Flush(only: IndexFamily.System);
     }
 
@@ -151,5 +163,9 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
         rows.Release();
     }
 
-    private void WriteRows(List<IndexChange> changes) => handle.Write(_encoder.Encode(changes).Span);
+    private void WriteRows(List<IndexChange> changes)
+    {
+        handle.Write(_encoder.Encode(changes).Span);
+        Pending?.Apply(changes);
+    }
 }

@@ -57,6 +57,7 @@ internal sealed class RocksDbIndex : IDriveIndex
         _unstored = opening.Unstored;
         WasLossy = opening.WasLossy;
         StaleFiles = opening.StaleFiles;
+        PendingAtOpening = opening.PendingKeys;
         IsLogOnly = opening.IsLogOnly;
         _environment = opening.Environment;
         _schedule = new ReclaimSchedule(_environment.Sizes);
@@ -73,6 +74,8 @@ internal sealed class RocksDbIndex : IDriveIndex
 
     /// <summary>The names of the log files and manifests that did not belong to the index when it was opened.</summary>
     public IReadOnlyList<string> StaleFiles { get; }
+
+    public IReadOnlyList<byte[]>? PendingAtOpening { get; }
 
     /// <summary>Whether RocksDB is rewriting files in the background, or is about to.</summary>
     public bool IsCompacting =>

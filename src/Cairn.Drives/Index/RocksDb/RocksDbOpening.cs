@@ -49,6 +49,9 @@ internal sealed class RocksDbOpening
     /// <summary>The log's changes that were not written to RocksDB, because the index is read-only.</summary>
     public List<IndexChange>[]? Unstored { get; private init; }
 
+    /// <inheritdoc cref="IDriveIndex.PendingAtOpening"/>
+    public byte[][]? PendingKeys { get; private init; }
+
     /// <summary>RocksDB and the packs are read-only, and all changes stay in the log and the buffer.</summary>
     public bool IsLogOnly { get; private init; }
 
@@ -80,8 +83,13 @@ internal sealed class RocksDbOpening
             bool isLogOnly = settings.Mode == RocksDbMode.LogOnly;
             bool isReadOnly = isLogOnly || settings.Mode == RocksDbMode.ReadOnly;
             packs = PackStore.Open(settings.Path, ReadPacks(handle), isReadOnly, sizes.OpenFiles);
-            RocksDbBuffer buffer = new(handle, new PackWriter(packs, handle.FindShard, sizes.PackBytes)) { IsReplay = true };
+            RocksDbBuffer buffer = new(handle, new PackWriter(packs, handle.FindShard, sizes.PackBytes))
+            {
+                IsReplay = true,
+                Pending = !isReadOnly && settings.IsPendingHead is { } isPending ? new PendingHeads(isPending) : null,
+            };
             LogSelection selection = Select(files, handle, settings); // (1)
+            bool isTracked = buffer.Pending?.TryLoad(FindPendingRow(handle), selection, handle.GetSequence()) == true;
             string[] stale = [.. selection.Ignored.Select(files.NameOf), .. manifests];
             LogEnd end = new LogReader(files).Run(selection.Replayed, (record, size) =>
             {
@@ -103,7 +111,7 @@ internal sealed class RocksDbOpening
             {
                 buffer.Drain();
                 handle.Flush(); // (3)
-                Restart(log, files, buffer, end.IsLossy, hadStaleFiles: stale.Length > 0);
+                Restart(log, files, buffer, end.IsLossy, hadStaleFiles: stale.Length > 0, isTracked);
             }
 
             buffer.IsReplay = false;
@@ -112,6 +120,7 @@ internal sealed class RocksDbOpening
                 Environment = settings.Environment,
                 WasLossy = end.IsLossy || LossMark.IsAt(settings.Path),
                 StaleFiles = stale,
+                PendingKeys = buffer.Pending?.List(),
                 Unstored = isReadOnly && !isLogOnly ? buffer.Sort() : null,
                 IsLogOnly = isLogOnly,
             };
@@ -140,6 +149,19 @@ internal sealed class RocksDbOpening
         }
 
         byte[]? FindRow(IndexKey key) => handle.TryGet(key.Family, key.Bytes.Span, BlockUse.NotKept, out byte[]? row) ? row : null;
+    }
+
+    private static byte[]? FindPendingRow(RocksDbHandle handle)
+    {
+        try
+        {
+            return handle.TryGet(IndexFamily.System, PendingHeads.Key, BlockUse.NotKept, out byte[]? row) ? row : null;
+        }
+        catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt)
+        {
+            // The drive then scans its heads.
+            return null;
+        }
     }
 
     private static void Tidy(NumberedFiles files, LogSelection selection, LogEnd end, RocksDbSettings settings)
@@ -193,7 +215,8 @@ internal sealed class RocksDbOpening
         }
     }
 
-    private static void Restart(IndexLog log, NumberedFiles files, RocksDbBuffer buffer, bool isLossy, bool hadStaleFiles)
+    private static void Restart(
+        IndexLog log, NumberedFiles files, RocksDbBuffer buffer, bool isLossy, bool hadStaleFiles, bool isTracked)
     {
         // After a loss, the files may hold the only copy of writes, for example of another copy of this drive.
         if (isLossy)
@@ -203,9 +226,10 @@ internal sealed class RocksDbOpening
 
         // Stale shard files come with stale index files. Without the marker of a clean shutdown, the drive sweeps them.
         IndexChange[] sweep = hadStaleFiles ? [new(IndexFamily.System, UnstampedLog.Stopped.Bytes, default, true)] : [];
+        IndexChange[] reset = isTracked && !isLossy ? [] : RecoveryKeys.Removals;
         long[] replayed = files.List();
         log.BeginFile(); // (4)
-        buffer.Store(new LogCheckpoint(log.Opening!.Value, log.Newest, NeedsFile: true), sweep); // (5)
+        buffer.Store(new LogCheckpoint(log.Opening!.Value, log.Newest, NeedsFile: true), [.. sweep, .. reset]); // (5)
         Delete(files, replayed); // (6)
     }
 

@@ -23,6 +23,10 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
 
     public IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => Inner.FindPending(age);
 
+    public RebuildCheckpoint? Rebuild => Inner.Rebuild;
+
+    public void SaveRebuild(RebuildCheckpoint checkpoint) => Inner.SaveRebuild(checkpoint);
+
     public bool IsOffline { get; set; }
 
     /// <summary>The usage to report instead of the real one.</summary>
