@@ -46,6 +46,9 @@ internal sealed class DriveThreads : IDisposable
         init;
     }
 
+    /// <summary>Whether the scheduler of a slow device has nothing to do at the moment.</summary>
+    public bool IsIdle => _device is { IsIdle: true };
+
     /// <summary>Runs a single call, which may hang, on a thread of its own.</summary>
     /// <returns>The call's result, or <paramref name="otherwise"/> if it timed out.</returns>
     public static async Task<T> RunOnceAsync<T>(Func<T> work, T otherwise, TimeSpan limit, TimeProvider time)

@@ -65,6 +65,9 @@ internal sealed class DeviceScheduler
     /// <summary>False while there is nothing to decide, so that the calls of clients can bypass the scheduler.</summary>
     public bool IsNeeded => _hasBackground || Seeks.IsSlow;
 
+    /// <summary>Whether no admitted call moves data. The answer may be out of date.</summary>
+    public bool IsIdle => DataLoad == 0;
+
     public double NowMs => _time.GetElapsedTime(_origin).TotalMilliseconds;
 
     private long DataLoad => _reads.Load + _writes.Load + _background.Load;
