@@ -166,7 +166,7 @@ public sealed class FateFinderTests
             {
                 await store.DelayAsync(TimeSpan.FromMilliseconds(10));
                 await ReplaceAndRemoveAsync(store.Quorum, QuorumFixture.Key("other"));
-                await store.DelayAsync(TimeSpan.FromMilliseconds(100));
+                await store.SettleAsync();
                 return MutationDecision.Accept(new RegisterDraft { Slot = slot, IsRemoval = true });
             },
             default);
