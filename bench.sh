@@ -3,7 +3,7 @@
 # ./bench.sh tables, ./bench.sh tables queries clickhouse postgresql, ./bench.sh sites, ./bench.sh transfers,
 # ./bench.sh minio --rows get-64m --nodes 1, ./bench.sh tpch --scale 1 --trino, ./bench.sh replication,
 # ./bench.sh idle --nodes 4 --seconds 3600, ./bench.sh in-process, ./bench.sh aged --percent 10, ./bench.sh copy --pairs 7,
-# ./bench.sh hard-disks --rows get1m,rebuild.
+# ./bench.sh hard-disks --rows get1m,rebuild, ./bench.sh scale.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh
@@ -22,6 +22,10 @@ elif [ "${1:-}" = hard-disks ]; then
   shift
   ensure_packages gcc libc6-dev libfuse3-dev xfsprogs
   eng/programs.sh minio >&2
+elif [ "${1:-}" = scale ]; then
+  area=scale
+  shift
+  ensure_packages iproute2
 elif [ "${1:-}" = copy ]; then
   area=copy
   shift
@@ -37,7 +41,8 @@ fi
 if [ "$area" = http ] && [[ $# -eq 0 || " $* " == *' counts '* ]]; then
   ensure_packages gcc libc6-dev linux-perf
 fi
-if [[ $area =~ ^(aged|copy|hard-disks|http|idle|minio|tables|tpch|sites|transfers|replication)$ ]] && [ -z "${CAIRN_EXECUTABLE:-}" ]; then
+if [[ $area =~ ^(aged|copy|hard-disks|http|idle|minio|scale|tables|tpch|sites|transfers|replication)$ ]] &&
+  [ -z "${CAIRN_EXECUTABLE:-}" ]; then
   # What is installed is measured: compiled ahead of time, where a development build spends its first minute compiling.
   ./build.sh folder >&2
   export CAIRN_EXECUTABLE=$PWD/artifacts/cairn/cairn

@@ -11,6 +11,7 @@ using Cairn.Benchmarks.Minio;
 using Cairn.Benchmarks.Policy;
 using Cairn.Benchmarks.Prototype;
 using Cairn.Benchmarks.Replication;
+using Cairn.Benchmarks.Scale;
 using Cairn.Benchmarks.Sites;
 using Cairn.Benchmarks.Tables;
 using Cairn.Benchmarks.Tpch;
@@ -31,6 +32,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["policy"] = PolicyArea.Run,
     ["prototype"] = PrototypeNode.Run,
     ["replication"] = ReplicationArea.Run,
+    ["scale"] = ScaleArea.Run,
     ["sites"] = SitesArea.Run,
     ["tables"] = TablesArea.Run,
     ["tpch"] = TpchArea.Run,

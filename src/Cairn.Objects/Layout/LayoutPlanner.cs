@@ -50,7 +50,7 @@ public static class LayoutPlanner
     }
 
     /// <summary>Plans the first layout of a store for the given codes, which must fit the drives.</summary>
-    internal static StoreLayout PlanFirst(IReadOnlyList<LayoutDrive> drives, CodeChoice code, bool isNew = false)
+    public static StoreLayout PlanFirst(IReadOnlyList<LayoutDrive> drives, CodeChoice code, bool isNew = false)
     {
         LayoutDrive[] sorted = [.. drives.OrderBy(drive => drive.Id.Value)];
         return new StoreLayout(

@@ -14,7 +14,7 @@ internal sealed class WatchedNode : IAsyncDisposable
     private readonly ConcurrentQueue<(long Time, string Text)> _lines = new();
     private readonly Process _process;
 
-    public WatchedNode(int port, IEnumerable<string> drives)
+    public WatchedNode(int port, IEnumerable<string> drives, Dictionary<string, string>? environment = null)
     {
         Port = port;
         ProcessStartInfo start = new(ServerProcess.Cairn, ["server", "--address", $"127.0.0.1:{port}", .. drives])
@@ -30,6 +30,11 @@ internal sealed class WatchedNode : IAsyncDisposable
                 ["MINIO_KMS_SECRET_KEY"] = "bench:" + Convert.ToBase64String(new byte[32]),
             },
         };
+        foreach ((string name, string value) in environment ?? [])
+        {
+            start.Environment[name] = value;
+        }
+
         _process = ChildProcesses.Start(start);
         _process.OutputDataReceived += OnLine;
         _process.ErrorDataReceived += OnLine;

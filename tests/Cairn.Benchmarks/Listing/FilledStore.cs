@@ -30,17 +30,20 @@ internal sealed class FilledStore : IAsyncDisposable
 
     public ObjectStore Store { get; }
 
+    /// <summary>The options for drives that a benchmark opens in its own process.</summary>
+    public static OsDriveOptions DriveOptions => new()
+    {
+        Time = TimeProvider.System,
+        Entropy = new OsEntropy(),
+        Scheduler = new PoolWork(),
+        Drive = new LocalDriveOptions { ReserveBytes = 0, ReservePercent = 0 },
+    };
+
     public static async Task<FilledStore> OpenAsync(ListingSettings settings)
     {
         var scratch = settings.Folder is null ? Directory.CreateTempSubdirectory("cairn-listing-").FullName : null;
         var root = settings.Folder ?? scratch!;
-        var options = new OsDriveOptions
-        {
-            Time = TimeProvider.System,
-            Entropy = new OsEntropy(),
-            Scheduler = new PoolWork(),
-            Drive = new LocalDriveOptions { ReserveBytes = 0, ReservePercent = 0 },
-        };
+        OsDriveOptions options = DriveOptions;
         var drives = await LocalDriveSet.OpenAsync(
             [.. Enumerable.Range(1, settings.Drives).Select(i => Path.Combine(root, "drive" + i))], options);
         var layout = LayoutPlanner.PlanFirst([.. drives.Bays.Select(bay => new LayoutDrive(bay.Id, "node"))]);

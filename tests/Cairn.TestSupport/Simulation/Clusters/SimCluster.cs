@@ -44,7 +44,7 @@ internal sealed class SimCluster
 
     public IReadOnlyList<string> Names { get; }
 
-    public ClusterArguments Arguments { get; }
+    public ClusterArguments Arguments { get; init; }
 
     public IReadOnlyList<SimNode> Nodes { get; }
 

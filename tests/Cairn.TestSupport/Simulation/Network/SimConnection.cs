@@ -235,7 +235,7 @@ internal sealed class SimConnection : IFrameConnection
             return;
         }
 
-        _network.CountDelivered(frame);
+        _network.CountDelivered(_other, this, frame);
         _arrived.Enqueue(frame);
         _wanted?.TrySetResult();
     }

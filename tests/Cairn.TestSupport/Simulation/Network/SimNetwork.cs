@@ -35,6 +35,9 @@ internal sealed class SimNetwork
     /// <summary>The size of the delivered frames, without the overhead of encryption and TCP.</summary>
     public long DeliveredBytes { get; private set; }
 
+    /// <summary>Called with the sending end, the receiving end and each frame that is delivered.</summary>
+    public Action<SimConnection, SimConnection, Frame>? Delivering { get; set; }
+
     public INodeTransport TransportOf(SimProcess process, NodeAddress address) => new SimTransport(this, process, address);
 
     /// <summary>Listens at an address, in place of who listened there before.</summary>
@@ -89,8 +92,9 @@ internal sealed class SimNetwork
 
     public void Remove(SimConnection end) => _ends.Remove(end);
 
-    public void CountDelivered(Frame frame)
+    public void CountDelivered(SimConnection sender, SimConnection receiver, Frame frame)
     {
+        Delivering?.Invoke(sender, receiver, frame);
         Delivered++;
         DeliveredBytes += Frame.HeaderSize + frame.PayloadLength;
     }

@@ -1,0 +1,127 @@
+using System.IO.Pipelines;
+using Cairn.Objects.Listing;
+using Cairn.Objects.Store;
+using Cairn.Objects.Versions;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Scaling;
+using Cairn.TestSupport.Simulation.Stores;
+using Xunit;
+
+namespace Cairn.SimulationTests.Cluster;
+
+/// <summary>Gives every node the same load, and holds the traffic to bounds that are the same at every size.</summary>
+/// <remarks>The simulator has no CPU time, no membership, and no batching of frames into packets.</remarks>
+internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output)
+{
+    private const string Bucket = "bucket";
+    private const int RequestsPerNode = 16;
+    private const int InlineBytes = 1024;
+    private const int FileBytes = 4096;
+
+    private readonly Contents _contents = new();
+
+    private World World => cluster.World;
+
+    public static void Run(int nodes, ITestOutputHelper output, Func<ScaleScenario, Task> check)
+    {
+        // All links send their heartbeats at the same instant.
+        World world = new(1, new WorldOptions { StepLimit = 200_000_000, StepLimitPerInstant = 5_000_000 });
+        world.Run(async () =>
+        {
+            SimCluster cluster = await NarrowCluster.StartAsync(world, nodes);
+            SimNode first = cluster.Nodes[0];
+            Assert.True((await first.CallAsync(store => store.CreateBucketAsync(Bucket, default).AsTask())).IsOk);
+            await check(new ScaleScenario(cluster, output));
+        });
+    }
+
+    public async Task CheckRequestsAsync()
+    {
+        Assert.Null(await cluster.Nodes[0].CallAsync(store => store.Usage.KeepAsync(default).AsTask()));
+        using (TrafficMeter idle = new(cluster.Network))
+        {
+            await World.DelayAsync(TimeSpan.FromSeconds(2));
+            int peers = cluster.Count - 1;
+            Check("heartbeats, 1 s", idle.Read(TrafficKind.Heartbeat, 2 * cluster.Count), 7 * peers, 250 * peers);
+        }
+
+        await CheckAsync("PUT, inline", (store, key) => PutAsync(store, "i" + key, InlineBytes), 991, 99991);
+        await CheckAsync("PUT, files", (store, key) => PutAsync(store, "f" + key, FileBytes), 992, 99992);
+        await CheckAsync("GET, inline", (store, key) => GetAsync(store, "i" + key, InlineBytes), 993, 99993);
+        await CheckAsync("GET, files", (store, key) => GetAsync(store, "f" + key, FileBytes), 994, 99994);
+        await CheckListingAsync();
+        await CheckAsync("DELETE", (store, key) => DeleteAsync(store, "i" + key), 995, 99995);
+    }
+
+    /// <summary>Counts the marks of one period, in which every node writes twice a second.</summary>
+    public async Task CheckMarksAsync()
+    {
+        int seconds = cluster.Count / 4;
+        await WriteAsync(seconds / 2);
+        using TrafficMeter meter = new(cluster.Network);
+        await WriteAsync(seconds);
+        Check("marks, 1 s", meter.Read(TrafficKind.Marks, seconds * cluster.Count), 996, 99996);
+    }
+
+    private async Task WriteAsync(int seconds)
+    {
+        for (int step = 0; step < 2 * seconds; step++)
+        {
+            await Task.WhenAll(
+                SendAsync(1, (store, key) => PutAsync(store, $"{step}/{key}", InlineBytes)),
+                World.DelayAsync(TimeSpan.FromMilliseconds(500)));
+        }
+    }
+
+    private async Task CheckListingAsync()
+    {
+        const int Keys = 100;
+        using TrafficMeter meter = new(cluster.Network);
+        ObjectQuery query = new() { Bucket = Bucket, Limit = Keys };
+        ObjectPage page = (await cluster.Nodes[0].CallAsync(store => store.ListAsync(query, default).AsTask())).Value!;
+        Assert.Equal(Keys, page.Objects.Count);
+        Check("LIST 100", meter.Read(TrafficKind.Work, 1), 997 * cluster.Count, 9999997);
+    }
+
+    private async Task CheckAsync(string name, Func<ObjectStore, string, Task> sendAsync, double frames, double bytes)
+    {
+        using TrafficMeter meter = new(cluster.Network);
+        await SendAsync(RequestsPerNode, sendAsync);
+
+        // The commits and the change log follow the responses.
+        await World.DelayAsync(TimeSpan.FromMilliseconds(500));
+        Check(name, meter.Read(TrafficKind.Work, RequestsPerNode * cluster.Count), frames, bytes);
+    }
+
+    private void Check(string name, (double Frames, double Bytes) cost, double maxFrames, double maxBytes)
+    {
+        output.WriteLine($"{cluster.Count} nodes, {name}: {cost.Frames:F1} messages, {cost.Bytes:F0} bytes");
+        Assert.InRange(cost.Frames, double.Epsilon, maxFrames);
+        Assert.InRange(cost.Bytes, double.Epsilon, maxBytes);
+    }
+
+    private Task SendAsync(int requests, Func<ObjectStore, string, Task> sendAsync) =>
+        Task.WhenAll(cluster.Nodes.Select((node, number) => node.Process.RunAsync(async () =>
+        {
+            // The first request fills the node's caches, which concurrent requests would each do for themselves.
+            await sendAsync(node.Store!, $"00-{number:D3}");
+            await Task.WhenAll(Enumerable.Range(1, requests - 1).Select(
+                request => sendAsync(node.Store!, $"{request:D2}-{number:D3}")));
+        })));
+
+    private async Task PutAsync(ObjectStore store, string key, int size)
+    {
+        using SimBody body = new(World, World.Random, _contents.Create(size), breaks: false);
+        Assert.True((await store.PutAsync(new PutRequest { Bucket = Bucket, Key = key }, body, default)).IsOk);
+    }
+
+    private static async Task GetAsync(ObjectStore store, string key, int size)
+    {
+        await using ObjectReader reader = (await store.OpenAsync(Bucket, key, null, default)).Value!;
+        Assert.True(await reader.CopyToAsync(PipeWriter.Create(Stream.Null), 0, size, default));
+    }
+
+    private static async Task DeleteAsync(ObjectStore store, string key) =>
+        Assert.True((await store.DeleteAsync(Bucket, key, null, null, default)).IsOk);
+}
