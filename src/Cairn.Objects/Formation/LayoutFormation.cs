@@ -148,6 +148,13 @@ public sealed class LayoutFormation
             RefuseDifferences(known, layout: null);
         }
 
+        // A read before the links are up turns into a consensus round, and many such rounds keep aborting each other.
+        if (voters.Count > MaxLateVoters && 2 * responding.Length <= voters.Count
+            && _time.GetElapsedTime(_started) < ConnectTimeout)
+        {
+            return null;
+        }
+
         NodeDescription self = known[_nodes.Self]!;
         await MeetAsync(voters.Count > 0 ? voters : _nodes.Names, self, cancellationToken);
         bool isFormed = voters.Count > 0 || await _acceptor.HasServedAsync(cancellationToken);

@@ -32,12 +32,15 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
 
     private Func<string, MarkReport, ValueTask<MarkReport?>>? _askNodeAsync;
     private bool _hasHeardMajority;
-    private bool _hasHeardAll;
     private bool _isRoundDue;
+    private IReadOnlyList<DriveMark> _announced = [];
 
     internal IReadOnlyList<DriveBay> Bays => bays;
 
-    /// <summary>The time between the rounds of one node. It grows with the cluster, because every round writes to all drives.</summary>
+    /// <summary>All nodes have responded in one round since a drive of this node was last opened.</summary>
+    internal bool HasHeardAll { get; private set; }
+
+    /// <summary>The longest wait for a round. It grows with the cluster, as a round writes to all drives.</summary>
     internal TimeSpan Period { get; private set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Takes the drives out of service, and puts back those that pass the check. Call this before the store opens.</summary>
@@ -53,7 +56,7 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
             bay.RequireTrust();
         }
 
-        await UpdateAsync(layout, stop);
+        await UpdateAsync(layout, () => !HasHeardAll || HasNews, stop);
     }
 
     /// <summary>Makes the engine collect a tombstone only after the marks cover it.</summary>
@@ -64,7 +67,7 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
     }
 
     /// <summary>Checks drives that were opened, and announces new marks. Does nothing on an idle store. One call at a time.</summary>
-    internal async Task UpdateAsync(StoreLayout layout, CancellationToken stop)
+    internal async Task UpdateAsync(StoreLayout layout, Func<bool> wantsRound, CancellationToken stop)
     {
         LocalDrive[] opened = [.. OpenDrives().Where(drive => drive.Marks is { IsTrusted: false, IsRestored: false })];
         if (opened.Length > 0)
@@ -72,16 +75,20 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
             await CheckAsync(opened, layout, stop);
         }
 
-        // A node that was not heard may know more than those that were, so it is asked until it responds.
-        if (Interlocked.Exchange(ref _isRoundDue, false) || !_hasHeardAll || HasNews)
+        bool isWanted = wantsRound();
+        if (Interlocked.Exchange(ref _isRoundDue, false) || isWanted)
         {
             MarkRound round = await RunAsync(layout);
-            _hasHeardAll |= round.Answered.IsSupersetOf(NodesOf(layout));
+            HasHeardAll |= round.Answered.IsSupersetOf(NodesOf(layout));
         }
     }
 
     /// <summary>A drive of this node has taken writes that no announced mark covers.</summary>
     internal bool HasNews => OpenDrives().Any(drive => drive.Marks.HasNews);
+
+    /// <summary>Returns the drives that took part in the latest round of any node since the last call.</summary>
+    internal HashSet<DriveId> TakeAnnounced() =>
+        [.. Interlocked.Exchange(ref _announced, []).Select(mark => mark.Drive)];
 
     /// <summary>Runs one round. It ends within seconds, whatever hangs.</summary>
     internal async Task<MarkRound> RunAsync(StoreLayout layout, bool isHearing = false)
@@ -131,6 +138,8 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
 
         if (request.Current.Count > 0) // (3)
         {
+            Volatile.Write(ref _announced, request.Current);
+
             // An unchecked drive may be a clone, which is recognized by the marks that it remembers.
             IEnumerable<LocalDrive> witnesses =
                 drives.Where(drive => drive.Marks is { IsTrusted: true } or { IsRestored: true, IsRefused: false });
@@ -172,9 +181,9 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
 
         // A node needs a majority to start. A running store can serve reads with half of its nodes.
         int voters = layout.Voters.Count(round.Answered.Contains);
-        _hasHeardAll = round.Answered.Count == nodes.Length;
-        _hasHeardMajority |= _hasHeardAll || 2 * voters > layout.Voters.Count;
-        if (_hasHeardAll || (_hasHeardMajority && 2 * voters >= layout.Voters.Count))
+        HasHeardAll = round.Answered.Count == nodes.Length;
+        _hasHeardMajority |= HasHeardAll || 2 * voters > layout.Voters.Count;
+        if (HasHeardAll || (_hasHeardMajority && 2 * voters >= layout.Voters.Count))
         {
             Task trusting = Task.WhenAll(opened.Select(drive => TrustAsync(drive, round.Remembered)));
             await trusting.EndsWithinAsync(DriveTimeout, environment.Time);

@@ -1,7 +1,6 @@
 using Cairn.Drives.Bays;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Healing;
-using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Snapshots;
 
@@ -9,6 +8,7 @@ namespace Cairn.Objects.Snapshots;
 internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Healer healer)
 {
     private readonly Dictionary<DriveBay, DriveReconciliation> _drives = [];
+    private readonly MarkTurn _turn = new(engine, marks);
 
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -41,7 +41,7 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
             _drives.GetValueOrDefault(bay)?.StartIfNeeded();
         }
 
-        await marks.UpdateAsync(engine.Layout, stopping);
-        return engine.Environment.Time.GetAlignedDelay(marks.Period);
+        await marks.UpdateAsync(engine.Layout, _turn.Take, stopping);
+        return _turn.GetDelay();
     }
 }

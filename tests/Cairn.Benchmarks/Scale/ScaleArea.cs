@@ -11,7 +11,7 @@ internal static class ScaleArea
     private const int WarmUpPercent = 20;
 
     // Marks are exchanged and tombstones are collected within this time after a write in a store of 16 nodes.
-    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(5);
 
     // A multiple of the periods of an idle node's messages.
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
@@ -52,7 +52,7 @@ internal static class ScaleArea
             ScaleCost used = (await stores.ReadCostAsync()).Minus(before);
             ScaleCost gross = used.Minus(idle.Times(used.Seconds - loadSeconds)).Times(1.0 / requests);
             ScaleCost net = used.Minus(idle.Times(used.Seconds)).Times(1.0 / requests);
-            Console.Error.WriteLine($"   {row.Name}: {requests} requests in {loadSeconds:F1} s, {net.CpuMs:F3} ms each");
+            Console.Error.WriteLine($"   {row.Name}: {requests} requests in {loadSeconds:F1} s");
             rows.Add((net, gross));
         }
 

@@ -9,7 +9,7 @@ internal sealed record ScaleOptions
         Usage: ./bench.sh scale [options]
           --nodes LIST      the sizes of the stores, from 4, 8 and 16 (default: 4,8,16)
           --drives N        the drives of a node, from 1 to 16 (default: 1)
-          --percent N       the number of requests, from 25 to 1000 percent of the default
+          --percent N       the number of requests, from 100 to 1000 percent of the default
           --jit-seconds N   lets the runtime recompile, and warms up for up to 3600 seconds at each size
         """;
 
@@ -38,7 +38,7 @@ internal sealed record ScaleOptions
             {
                 ("--nodes", [_, ..]) when numbers.All(size => size is 4 or 8 or 16) => options with { Sizes = numbers },
                 ("--drives", [>= 1 and <= 16]) => options with { DrivesPerNode = numbers[0] },
-                ("--percent", [>= 25 and <= 1000]) => options with { Percent = numbers[0] },
+                ("--percent", [>= 100 and <= 1000]) => options with { Percent = numbers[0] },
                 ("--jit-seconds", [>= 1 and <= 3600]) => options with { JitSeconds = numbers[0] },
                 _ => throw new FormatException($"\"{string.Join(' ', pair)}\" is not valid."),
             };

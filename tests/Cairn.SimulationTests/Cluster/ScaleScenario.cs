@@ -1,4 +1,7 @@
 using System.IO.Pipelines;
+using Cairn.Drives;
+using Cairn.Drives.Marks;
+using Cairn.Drives.Registers;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
@@ -19,9 +22,13 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
     private const int InlineBytes = 1024;
     private const int FileBytes = 4096;
 
+    private static readonly TimeSpan RoundTime = TimeSpan.FromMilliseconds(250);
+
     private readonly Contents _contents = new();
 
     private World World => cluster.World;
+
+    private IEnumerable<SimNode> Running => cluster.Nodes.Where(node => node.IsUp);
 
     public static void Run(int nodes, ITestOutputHelper output, Func<ScaleScenario, Task> check)
     {
@@ -30,6 +37,10 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
         world.Run(async () =>
         {
             SimCluster cluster = await NarrowCluster.StartAsync(world, nodes);
+
+            // Nodes that compete in consensus rounds at the start would send each other the layout many more times.
+            output.WriteLine($"{nodes} nodes, start: {cluster.Network.DeliveredBytes} bytes");
+            Assert.True(nodes <= 8 || cluster.Network.DeliveredBytes < nodes * nodes * (50_000L + (600 * nodes)));
             SimNode first = cluster.Nodes[0];
             Assert.True((await first.CallAsync(store => store.CreateBucketAsync(Bucket, default).AsTask())).IsOk);
             await check(new ScaleScenario(cluster, output));
@@ -46,12 +57,12 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
             Check("heartbeats, 1 s", idle.Read(TrafficKind.Heartbeat, 2 * cluster.Count), 7 * peers, 250 * peers);
         }
 
-        await CheckAsync("PUT, inline", (store, key) => PutAsync(store, "i" + key, InlineBytes), 991, 99991);
-        await CheckAsync("PUT, files", (store, key) => PutAsync(store, "f" + key, FileBytes), 992, 99992);
-        await CheckAsync("GET, inline", (store, key) => GetAsync(store, "i" + key, InlineBytes), 993, 99993);
-        await CheckAsync("GET, files", (store, key) => GetAsync(store, "f" + key, FileBytes), 994, 99994);
+        await CheckAsync("PUT, inline", (store, key) => PutAsync(store, "i" + key, InlineBytes), 22, 6500);
+        await CheckAsync("PUT, files", (store, key) => PutAsync(store, "f" + key, FileBytes), 46, 13_000);
+        await CheckAsync("GET, inline", (store, key) => GetAsync(store, "i" + key, InlineBytes), 8, 3500);
+        await CheckAsync("GET, files", (store, key) => GetAsync(store, "f" + key, FileBytes), 34, 7500);
         await CheckListingAsync();
-        await CheckAsync("DELETE", (store, key) => DeleteAsync(store, "i" + key), 995, 99995);
+        await CheckAsync("DELETE", (store, key) => DeleteAsync(store, "i" + key), 24, 4000);
     }
 
     /// <summary>Counts the marks of one period, in which every node writes twice a second.</summary>
@@ -61,7 +72,44 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
         await WriteAsync(seconds / 2);
         using TrafficMeter meter = new(cluster.Network);
         await WriteAsync(seconds);
-        Check("marks, 1 s", meter.Read(TrafficKind.Marks, seconds * cluster.Count), 996, 99996);
+        Check("marks, 1 s", meter.Read(TrafficKind.Marks, seconds * cluster.Count), 4, 2000);
+    }
+
+    /// <summary>Writes at random times, and checks that all drives hold a newer mark one period later.</summary>
+    public async Task CheckWitnessesAsync()
+    {
+        TimeSpan period = TimeSpan.FromSeconds(cluster.Count / 4);
+        DriveMarks[] drives = [.. cluster.Nodes.Select(node => node.Bays[0].Drive!.Marks)];
+        await Task.WhenAll(Enumerable.Range(0, 12).Select(async number =>
+        {
+            await World.DelayAsync(World.Random.Between(TimeSpan.Zero, 4 * period));
+            SimNode node = cluster.Nodes[number % cluster.Count];
+            DriveMark[] before = [.. drives.Select(drive => drive.Testify().Runs[^1])];
+            await node.Process.RunAsync(() => PutAsync(node.Store!, $"{number}", InlineBytes));
+            DriveMark[] written = [.. before.Where((_, index) => drives[index].HasNews)];
+            await World.DelayAsync(period + RoundTime);
+            Assert.All(written, old => Assert.Equal(drives.Length - 1, drives.Count(
+                drive => drive.Testify().Remembered.Any(mark => mark.Drive == old.Drive && mark.Count > old.Count))));
+        }));
+    }
+
+    /// <summary>Counts the healing of a node that was offline while all others wrote.</summary>
+    public async Task CheckCatchUpAsync()
+    {
+        SimNode absent = cluster.Nodes[^1];
+        absent.Kill(losesPower: false);
+        await SendAsync(RequestsPerNode, (store, key) => PutAsync(store, key, 32 << 10));
+        await World.DelayAsync(TimeSpan.FromMilliseconds(500));
+        using TrafficMeter meter = new(cluster.Network);
+        absent.Start();
+        Assert.True(await cluster.TryAwaitAsync(() => cluster.IsWhole, TimeSpan.FromMinutes(1)), cluster.Condition());
+        Check("catch-up", meter.Read(TrafficKind.Work, 4 * RequestsPerNode), 9998, 9999998);
+        foreach (SimNode node in cluster.Nodes)
+        {
+            DriveResult<IReadOnlyList<MissedWrite>> lines = await node.CallAsync(
+                _ => node.Bays[0].ListMissedAsync(absent.Bays[0].Id, null, 1, default).AsTask());
+            Assert.Empty(lines.Value!);
+        }
     }
 
     private async Task WriteAsync(int seconds)
@@ -81,7 +129,7 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
         ObjectQuery query = new() { Bucket = Bucket, Limit = Keys };
         ObjectPage page = (await cluster.Nodes[0].CallAsync(store => store.ListAsync(query, default).AsTask())).Value!;
         Assert.Equal(Keys, page.Objects.Count);
-        Check("LIST 100", meter.Read(TrafficKind.Work, 1), 997 * cluster.Count, 9999997);
+        Check("LIST 100", meter.Read(TrafficKind.Work, 1), 40 + (3 * cluster.Count), 40_000 + (2000 * cluster.Count));
     }
 
     private async Task CheckAsync(string name, Func<ObjectStore, string, Task> sendAsync, double frames, double bytes)
@@ -102,7 +150,7 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
     }
 
     private Task SendAsync(int requests, Func<ObjectStore, string, Task> sendAsync) =>
-        Task.WhenAll(cluster.Nodes.Select((node, number) => node.Process.RunAsync(async () =>
+        Task.WhenAll(Running.Select((node, number) => node.Process.RunAsync(async () =>
         {
             // The first request fills the node's caches, which concurrent requests would each do for themselves.
             await sendAsync(node.Store!, $"00-{number:D3}");
