@@ -268,7 +268,7 @@ internal sealed class RocksDbIndex : IDriveIndex
         }
     }
 
-    public ValueTask ScanAsync(Action work) => new(_threads.RunAsync(work));
+    public ValueTask ScanAsync(Action work) => new(_threads.RunAsync(DeviceCall.Index, work));
 
     /// <summary>Flushes all rows to RocksDB, and closes the database once its last reader is done.</summary>
     public async ValueTask DisposeAsync()
@@ -430,7 +430,7 @@ internal sealed class RocksDbIndex : IDriveIndex
     }
 
     private Task<byte[]?> GetOnThreadAsync(IndexFamily family, ReadOnlyMemory<byte> key) =>
-        _readPace.RunOnThreadAsync(_threads, (index: this, family, key), static call =>
+        _readPace.RunOnThreadAsync(_threads, (index: this, family, key), call: DeviceCall.Index, work: static call =>
         {
             call.index.TryGet(call.family, call.key.Span, BlockUse.Kept, out byte[]? value);
             return value;
@@ -445,6 +445,7 @@ internal sealed class RocksDbIndex : IDriveIndex
     private Task<bool> AppendOnThreadAsync(ReadOnlyMemory<byte> record) =>
         _writePace.RunOnThreadAsync(_writeThread, (index: this, record), static call =>
         {
+            call.index._threads.NoteLogWrite();
             call.index._log.Append(call.record.Span);
             return true;
         });

@@ -4,6 +4,7 @@ using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine.Commit;
 
@@ -61,6 +62,7 @@ internal sealed class RegisterQuorum
         Func<RegisterKey, RegisterDraft, CancellationToken, ValueTask<ObjectResult<RegisterDraft>>>? amend,
         CancellationToken cancellationToken)
     {
+        using BackgroundScope? urgent = BackgroundScope.Suspend(); // Clients may wait for the lock.
         using CommitSender.Admission admission = await _engine.Commits.AdmitAsync(cancellationToken);
         using KeyedLock.Holder holder = await _locks.AcquireAsync(key, cancellationToken);
         if (amend is not null)
@@ -137,6 +139,7 @@ internal sealed class RegisterQuorum
         Func<ResolvedRegister, CancellationToken, ValueTask<MutationDecision>> decide,
         CancellationToken cancellationToken)
     {
+        using BackgroundScope? urgent = BackgroundScope.Suspend(); // Clients may wait for the lock.
         using CommitSender.Admission admission = await _engine.Commits.AdmitAsync(cancellationToken);
         using KeyedLock.Holder holder = await _locks.AcquireAsync(key, cancellationToken);
         bool isExtended = false;
