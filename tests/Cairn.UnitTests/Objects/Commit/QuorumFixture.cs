@@ -84,6 +84,8 @@ internal sealed class QuorumFixture : IAsyncDisposable
         options ?? new QuorumOptions(),
         World.Log);
 
+    public SimDisk DiskOf(int drive) => _disks[drive];
+
     /// <summary>Takes the file of a shard away behind the drive's back.</summary>
     public void LoseFile(int drive, DataId data) =>
         _disks[drive].Names.Change(new(ShardFiles.PathOf(data), null, null));
