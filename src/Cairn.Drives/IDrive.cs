@@ -38,10 +38,10 @@ public interface IDrive : IAsyncDisposable
     /// </remarks>
     IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => [];
 
-    /// <summary>How far the rebuild has come. It is null unless the drive is recovering and belongs to this node.</summary>
+    /// <summary>How far the rebuild has come. It is null unless the drive is local and recovering.</summary>
     RebuildCheckpoint? Rebuild => null;
 
-    /// <summary>Starts to store a changed copy of <see cref="Rebuild"/>. After a failure, an earlier one stays.</summary>
+    /// <summary>Starts to store a changed copy of <see cref="Rebuild"/>. A failure is not reported.</summary>
     void SaveRebuild(RebuildCheckpoint checkpoint)
     {
     }

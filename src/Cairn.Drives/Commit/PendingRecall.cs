@@ -14,12 +14,13 @@ internal static class PendingRecall
     // These share one sync, and leave most of the committer's queue to clients.
     private const int MaxConcurrentRecalls = 64;
 
-    /// <returns>False if some values were not recalled. They wait for a reader, or until the drive is reopened.</returns>
+    /// <returns>False if some values were not recalled. They wait for a reader, or for the next opening.</returns>
     /// <exception cref="Os.DriveIoException">The device failed.</exception>
     public static async ValueTask<bool> TryRunAsync(
         IDriveIndex index, Func<FaultOperation, ValueTask<DriveFault>> submit, CancellationToken closing)
     {
-        if (index.PendingAtOpening is { } known && await RecoveryKeys.FindAsync(index, RecoveryKeys.Recalled) is not null)
+        if (index.PendingAtOpening is { } known
+            && await RecoveryKeys.FindAsync(index, RecoveryKeys.Recalled) is not null)
         {
             return await TryRecallAsync(known.Select(RegisterKey.FromEncoded), submit, closing);
         }

@@ -9,7 +9,7 @@ namespace Cairn.Drives.Index;
 /// </remarks>
 public interface IDriveIndex : IAsyncDisposable
 {
-    /// <summary>The keys of the heads that were pending at the opening, or null if the index does not track them.</summary>
+    /// <summary>The keys of the heads that were pending at the opening, or null if they are not tracked.</summary>
     /// <remarks>Heads from before the tracking began may be missing; see <see cref="RecoveryKeys.Recalled"/>.</remarks>
     IReadOnlyList<byte[]>? PendingAtOpening => null;
 

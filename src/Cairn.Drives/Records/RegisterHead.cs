@@ -125,7 +125,7 @@ internal sealed record RegisterHead
         };
     }
 
-    /// <summary>Whether a row has a pending value. It allocates nothing, never throws, and does not verify the row.</summary>
+    /// <summary>Whether a row has a pending value. It never allocates or throws, and does not verify the row.</summary>
     public static bool IsPending(ReadOnlyMemory<byte> row)
     {
         ByteReader reader = new(row.Span, createException: null);

@@ -9,8 +9,8 @@ namespace Cairn.Drives.Shards;
 /// <remarks>
 /// Purpose: a crash leaves a file behind if it happens between a shard's seal and the accept that refers to it, or
 /// between the batch that drops a row and the removal of its file. Only an unclean shutdown can do that, so the sweep
-/// runs once after each. A large drive reads its rows in one ordered pass (<see cref="ShardDigest"/>), and looks up only
-/// the files that may have none.
+/// runs once after each. A large drive reads its rows in one ordered pass (<see cref="ShardDigest"/>), and looks up
+/// only the files that may have none.
 /// Concurrency: the sweep runs alongside other work. A file from this run counts as needed until its row is durable,
 /// and after that while a reader holds it. So a file that has no row, and is not needed after that was checked, is from
 /// an earlier run.

@@ -57,7 +57,7 @@ internal sealed class ShardDigest
         return digest;
     }
 
-    /// <summary>Returns the files that may have no row. Call this once for each directory, with all its files.</summary>
+    /// <summary>Returns the files that may have no row. Call this once with the files of each directory.</summary>
     public List<DataId> FindSuspects(List<DataId> files)
     {
         foreach (DataId data in files.Where(data => data.Clock < _endClock))

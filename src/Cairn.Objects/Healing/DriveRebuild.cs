@@ -48,7 +48,8 @@ internal sealed class DriveRebuild(StoreEngine engine, Job job)
         // A damaged index may wait for this rebuild before it is recreated, so the rebuild must not wait for it.
         DriveHandle[] failed = [.. sources.Where(listings.Failures.ContainsKey)];
         sources = [.. sources.Except(failed)];
-        if (failed.Length > 0 && !(_damaged.IsSupersetOf(failed) && HasReadQuorums(target, [.. sources.Except(_damaged)])))
+        if (failed.Length > 0
+            && !(_damaged.IsSupersetOf(failed) && HasReadQuorums(target, [.. sources.Except(_damaged)])))
         {
             throw new HealInterruptedException(listings.Failures[failed[^1]]);
         }

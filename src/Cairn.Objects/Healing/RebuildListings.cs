@@ -22,6 +22,9 @@ internal sealed class RebuildListings
 
     private const int MaxConcurrentListings = 16;
 
+    /// <summary>Listing a row takes about as much processor time as moving this many bytes.</summary>
+    private const long RowCostBytes = 4 << 10;
+
     // The target comes first among equal names, as RegisterComparison requires.
     private readonly Comparer<DriveRows> _order;
     private readonly StoreEngine _engine;
@@ -154,6 +157,7 @@ internal sealed class RebuildListings
 
         using BackgroundScope scope = _engine.Pace.Begin(BackgroundKind.Repair);
         DriveResult<ListReply> reply = await drive.ListAsync(request, _engine.EveryEpoch);
+        await _engine.Pace.RestAsync(reply.IsOk ? reply.Value.Rows.Count * RowCostBytes : 0, cancellationToken);
         lock (_gate)
         {
             if (drive != _target && reply is { Fault: DriveFault.Corrupt } or { IsOk: true, Value.IsVoting: false })

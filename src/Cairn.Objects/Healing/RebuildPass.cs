@@ -139,7 +139,8 @@ internal sealed class RebuildPass(StoreEngine engine, Job job, DriveHandle targe
         }
     }
 
-    private async ValueTask<HealOutcome> HealAsync(RegisterKey key, RebuildSlot slot, CancellationToken cancellationToken)
+    private async ValueTask<HealOutcome> HealAsync(
+        RegisterKey key, RebuildSlot slot, CancellationToken cancellationToken)
     {
         if (target.State is DriveState.Offline or DriveState.Poisoned)
         {

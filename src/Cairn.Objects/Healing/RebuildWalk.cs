@@ -28,7 +28,7 @@ internal sealed class RebuildWalk(StoreEngine engine, RebuildListings listings)
     /// <summary>Why the walk misses buckets, or null. It is set before the first page of any bucket.</summary>
     public string? Gap { get; private set; }
 
-    /// <summary>Whether a register precedes a position in the order of the walk. A null position is the start.</summary>
+    /// <summary>Whether a register precedes a position in the order of the walk. Null is the start.</summary>
     public static bool IsBefore(RegisterKey key, RegisterKey? position) =>
         position is { } other && RankOf(key).CompareTo(RankOf(other)) < 0;
 
@@ -54,7 +54,8 @@ internal sealed class RebuildWalk(StoreEngine engine, RebuildListings listings)
             Gap = $"bucket {name} cannot be read: {problem.Message}";
         }
 
-        _names = buckets.Where(entry => entry.Id is not null).ToDictionary(entry => entry.Id!.Value, entry => entry.Name);
+        _names = buckets.Where(entry => entry.Id is not null)
+            .ToDictionary(entry => entry.Id!.Value, entry => entry.Name);
         await WalkAsync(PlanBuckets(start), work, cancellationToken);
     }
 

@@ -44,7 +44,7 @@ public sealed class OrphanSweepTests
         });
     }
 
-    /// <summary>Writes two pages of rows, mostly of inline shards. Some files lack rows, and some rows lack files.</summary>
+    /// <summary>Writes two pages of rows, mostly inline. Some files lack rows, and some rows lack files.</summary>
     /// <returns>The files that have a row.</returns>
     private static async Task<List<string>> FillAsync(SimFiles files, CountingIndex index, Random random, double faults)
     {

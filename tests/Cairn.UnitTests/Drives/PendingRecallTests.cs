@@ -62,7 +62,8 @@ public sealed class PendingRecallTests
         RegisterHead head = new() { Entries = [new StoredEntry(entry.Ballot, false, false, EntryValue.Of(entry))] };
         IndexBatch batch = new();
         batch.Put(IndexFamily.Heads, key.Encoded, head.Encode(key.Encoded.Span));
-        batch.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(drive.Drive.Id, isRecovering: true));
+        byte[] identity = SystemRow.EncodeIdentity(drive.Drive.Id, isRecovering: true);
+        batch.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
         batch.Put(IndexFamily.System, RecoveryKeys.Rebuild, RebuildRow.Encode(new(default) { Position = key }));
         batch.Delete(IndexFamily.System, SystemRow.CleanKey);
         drive.WriteToTables(batch.Changes);

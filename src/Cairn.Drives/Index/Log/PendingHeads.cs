@@ -2,12 +2,12 @@ using Cairn.Primitives.Codecs;
 
 namespace Cairn.Drives.Index.Log;
 
-/// <summary>Tracks the heads in RocksDB that have a pending value, and stores their keys with each checkpoint.</summary>
+/// <summary>Tracks the pending heads in RocksDB, and stores their keys with each checkpoint.</summary>
 /// <remarks>
 /// Purpose: the stored keys and the replayed log together name every pending head, so a crash needs no scan.
 /// Invariants: the row is valid only with the checkpoint that it was written with. An older release that opens a
 /// crashed index deletes that checkpoint (<see cref="LogStamp"/>). After a clean shutdown there is no log to do that,
-/// and the log's sequence numbers start again. Such a release then leaves log files or raises RocksDB's sequence number.
+/// and the log's sequence numbers start again. Its writes then leave log files or raise RocksDB's sequence number.
 /// Concurrency: one caller at a time.
 /// See: docs/design/drive-index.md.
 /// </remarks>

@@ -30,7 +30,7 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     /// <summary>True while an existing log is being replayed, when rows may already be in RocksDB.</summary>
     public bool IsReplay { get; set; }
 
-    /// <summary>Tracks the drained heads that are pending. Once the index is open, only this buffer may use it.</summary>
+    /// <summary>The drained heads that are pending. Once the index is open, only this buffer may use it.</summary>
     public PendingHeads? Pending { get; init; }
 
     /// <summary>The number of bytes that are waiting for a drain.</summary>

@@ -18,6 +18,6 @@ public sealed record RocksDbSettings
 
     public RocksDbMode Mode { get; init; }
 
-    /// <summary>Returns whether a row of Heads has a pending value. Without it, the index does not track such rows.</summary>
+    /// <summary>Returns whether a row of Heads has a pending value. Without it, such rows are not tracked.</summary>
     public Func<ReadOnlyMemory<byte>, bool>? IsPendingHead { get; init; }
 }

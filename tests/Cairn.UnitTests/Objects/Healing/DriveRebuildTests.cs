@@ -190,7 +190,8 @@ public sealed class DriveRebuildTests
     {
         RegisterKey key = QuorumFixture.Key(name);
         using MemoryBody body = new(new byte[size]);
-        StagedData staged = (await store.Engine.Data.StageAsync(key, StorageClasses.Standard, null, body, default)).Value!;
+        StagedData staged =
+            (await store.Engine.Data.StageAsync(key, StorageClasses.Standard, null, body, default)).Value!;
         RegisterDraft draft = new() { Slot = null, Body = PlainRecords.Encode("value", staged.Piece), Staged = staged };
         Assert.True((await store.Quorum.WriteAsync(key, draft, default)).IsOk);
         return staged.Piece.Id;
@@ -200,7 +201,8 @@ public sealed class DriveRebuildTests
     {
         public List<DataId> Opened { get; } = [];
 
-        public override ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data, CancellationToken cancellationToken)
+        public override ValueTask<DriveResult<IShardReader>> OpenShardAsync(
+            DataId data, CancellationToken cancellationToken)
         {
             Opened.Add(data);
             return base.OpenShardAsync(data, cancellationToken);
