@@ -15,6 +15,11 @@ internal static unsafe partial class FilePages
     private const uint WriteAndWait = 7;
     private const int Readable = 1;
     private const int Shared = 1;
+    private const int SetFlags = 4;
+    private const int NoAccessTime = 0x40000;
+
+    /// <summary>Keeps reads from changing the file's inode. This has no effect on a file of another user.</summary>
+    public static void KeepAccessTime(SafeFileHandle file) => _ = FileControl(file, SetFlags, NoAccessTime);
 
     /// <summary>Whether a range of a few megabytes is in the page cache. Unlike a read, this starts no I/O.</summary>
     /// <returns>False also if the system does not say.</returns>
@@ -82,6 +87,9 @@ internal static unsafe partial class FilePages
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     private static partial int Advise(SafeFileHandle file, long offset, long length, int advice);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int FileControl(SafeFileHandle file, int command, int argument);
 
     [LibraryImport("libc", EntryPoint = "mmap")]
     private static partial nint Map(nint address, nuint size, int access, int flags, SafeFileHandle file, long offset);

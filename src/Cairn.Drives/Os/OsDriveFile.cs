@@ -14,11 +14,14 @@ namespace Cairn.Drives.Os;
 internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, DevicePace readPace, SyncBatches syncs)
     : IDriveFile
 {
-    /// <summary>A hard disk writes this much in the time of several seeks, and other calls can still wait for it.</summary>
-    public const int PieceSize = 4 << 20;
+    /// <summary>A hard disk writes this much in about 40 ms, which is as long as the log should wait.</summary>
+    public const int PieceSize = 8 << 20;
 
-    // A shorter rest of a file is written out with its batch of syncs.
-    private const int MaxBatchedSize = 2 << 20;
+    /// <summary>A file, or the rest of one, of up to this size is written out with its batch of syncs.</summary>
+    public const int MaxBatchedSize = 2 << 20;
+
+    // Below this size, seeking would take longer than writing.
+    private const int MinPieceSize = 1 << 20;
 
     // This is enough to keep a fast device busy, and larger than most files.
     private const int WriteOutSize = 8 << 20;
@@ -26,6 +29,10 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
     private Task _writingOut = Task.CompletedTask;
     private long _written;
     private long _sentOut;
+    private long _pieceStart;
+    private long _held;
+
+    public WriteBacklog Backlog { get; init; } = WriteBacklog.Shared;
 
     /// <summary>The length that a new file will have, or 0 if that is unknown.</summary>
     public long ExpectedLength { get; init; }
@@ -82,6 +89,7 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
 
     public ValueTask DisposeAsync()
     {
+        Hold(0);
         handle.Dispose();
         return ValueTask.CompletedTask;
     }
@@ -110,14 +118,27 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
     {
         // The copy takes no disk time, so it needs no turn even in the background.
         await threads.RunAsync(() => OsFault.Guard(write));
+        Hold(_written - (_writingOut.IsCompleted ? _sentOut : _pieceStart));
+
+        // An idle device has time to seek. Small pieces do not fragment a file whose blocks are reserved.
+        int size = Backlog.IsFull || (ExpectedLength > MaxBatchedSize && threads.IsIdle) ? MinPieceSize : PieceSize;
 
         // Pieces end at multiples of their size, so that no page is written twice. The last one includes a short rest.
-        long end = _written - (_written % PieceSize);
-        bool isLast = _written <= ExpectedLength && ExpectedLength - end < PieceSize / 4;
+        long end = _written - (_written % size);
+        bool isLast = _written <= ExpectedLength && ExpectedLength - end < MinPieceSize;
         if (end > _sentOut && !isLast)
         {
             await _writingOut;
             _writingOut = WriteOutAsync(end);
+        }
+    }
+
+    private void Hold(long bytes)
+    {
+        long before = Interlocked.Exchange(ref _held, bytes);
+        if (bytes != before)
+        {
+            Backlog.Add(bytes - before);
         }
     }
 
@@ -135,6 +156,7 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
     private Task WriteOutAsync(long end)
     {
         long start = _sentOut;
+        _pieceStart = start;
         _sentOut = end;
         PieceCount++;
         return threads.RunAsync(DeviceCall.Write(end - start), () => OsFault.Guard(() =>

@@ -99,8 +99,16 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
 
     private string Full(string path) => Path.Combine(root, path);
 
-    private OsDriveFile Open(string path, FileMode mode, FileAccess access) =>
-        new(OpenHandle(path, mode, access), threads, _readPace, _syncs);
+    private OsDriveFile Open(string path, FileMode mode, FileAccess access)
+    {
+        SafeFileHandle handle = OpenHandle(path, mode, access);
+        if (threads.IsSlow)
+        {
+            FilePages.KeepAccessTime(handle);
+        }
+
+        return new(handle, threads, _readPace, _syncs);
+    }
 
     private IDriveFile CreateLarge(string path, long length)
     {
@@ -109,7 +117,7 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
         if (threads.IsSlow)
         {
             // Pieces that are written at different times should still lie side by side.
-            if (length > OsDriveFile.PieceSize)
+            if (length > OsDriveFile.MaxBatchedSize)
             {
                 LinuxCalls.TakeBlocks(handle, length);
             }

@@ -27,6 +27,7 @@ public static class SystemMemory
         MemoryBudget budget = new(limit, hasTables, TimeProvider.System, maxTransfers);
         BufferPool.MaxIdleBytes = budget.IdleBufferBytes;
         DirectBuffers.Shared = DirectBuffers.For(budget);
+        WriteBacklog.Shared = new WriteBacklog(limit.Bytes / 8);
 
         // The runtime knows nothing of the indexes and the SQL workers, and would let garbage fill their shares.
         if (limit.Source != MemorySource.Machine && budget.HeapBytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)

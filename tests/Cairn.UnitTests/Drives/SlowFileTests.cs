@@ -18,10 +18,10 @@ public sealed class SlowFileTests : IDisposable
 
     [Theory]
     [InlineData(2, 2, 0)]
-    [InlineData(17, 17, 1)]
-    [InlineData(32, 32, 2)]
-    [InlineData(33, 0, 2)]
-    [InlineData(44, 4, 3)]
+    [InlineData(64, 64, 2)]
+    [InlineData(32, 32, 1)]
+    [InlineData(33, 0, 1)]
+    [InlineData(44, 4, 2)]
     public async Task File_is_written_out_in_few_pieces(int steps, int announcedSteps, int pieces)
     {
         byte[] content = NewContent(steps * Step);
@@ -35,6 +35,26 @@ public sealed class SlowFileTests : IDisposable
         await file.SyncAsync(_stop);
         Assert.Equal(pieces, Assert.IsType<OsDriveFile>(file).PieceCount);
         await ExpectContentAsync(content);
+    }
+
+    [Fact]
+    public async Task Pieces_are_small_while_the_node_holds_too_many_unwritten_bytes()
+    {
+        WriteBacklog backlog = new(maxBytes: 0);
+        SyncBatches syncs = new(_threads);
+        using SafeFileHandle handle = Create("file");
+        await using (OsDriveFile file = new(handle, _threads, DevicePace.ForReads(), syncs) { Backlog = backlog })
+        {
+            for (int step = 0; step < 13; step++)
+            {
+                await file.WriteAsync(step * Step, new byte[Step], _stop);
+            }
+
+            await file.SyncAsync(_stop);
+            Assert.Equal(3, file.PieceCount);
+        }
+
+        Assert.False(backlog.IsFull);
     }
 
     [Theory]
