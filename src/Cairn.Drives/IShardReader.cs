@@ -7,7 +7,7 @@ public interface IShardReader : IAsyncDisposable
     long Length { get; }
 
     /// <summary>Announces the offset at which the caller will stop, so that the drive reads no further ahead.</summary>
-    /// <remarks>Without this call, the drive expects the rest of the shard to be read. Any read stays allowed.</remarks>
+    /// <remarks>By default, the drive expects the rest of the shard to be read. Any read stays allowed.</remarks>
     void LimitReadAhead(long offset)
     {
     }

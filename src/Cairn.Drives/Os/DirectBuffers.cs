@@ -22,7 +22,7 @@ internal sealed class DirectBuffers(long maxLentBytes = 64 << 20, long maxIdleBy
 
     public static DirectBuffers Shared { get; set; } = new();
 
-    /// <summary>Sizes the pool for a node. An upload reserves more than twice as much as its buffers here take.</summary>
+    /// <summary>Sizes the pool for a node. It takes at most half as much as the node's uploads.</summary>
     public static DirectBuffers For(MemoryBudget budget) =>
         new(budget.LargeRequests.CapacityBytes / 2, budget.IdleBufferBytes / 4);
 

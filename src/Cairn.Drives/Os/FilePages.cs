@@ -62,7 +62,7 @@ internal static unsafe partial class FilePages
 
     /// <summary>Writes a range to the device and waits for it. A length of 0 means the rest of the file.</summary>
     /// <remarks>This makes nothing durable. On a system without the call, the sync writes the range.</remarks>
-    /// <exception cref="DriveIoException">Written bytes are lost, and a later sync will not report that again.</exception>
+    /// <exception cref="DriveIoException">Written bytes are lost, and no later sync will report that.</exception>
     public static void WriteOut(SafeFileHandle file, long offset, long length)
     {
         if (SyncRange(file, offset, length, WriteAndWait) == 0)

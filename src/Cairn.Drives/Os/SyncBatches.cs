@@ -110,7 +110,7 @@ internal sealed class SyncBatches(DriveThreads threads)
 
     private sealed class Member(SafeFileHandle file)
     {
-        /// <summary>The first fault. The kernel reports a lost write only once, so a later success means nothing.</summary>
+        /// <summary>The first fault. The kernel reports a lost write only once, so it must be kept.</summary>
         public DriveIoException? Fault { get; set; }
 
         public bool IsSynced { get; private set; }

@@ -21,7 +21,7 @@ public sealed class ReadWindowsTests
     private static readonly DataId Data = new(1, 2);
 
     [Fact]
-    public void Any_range_costs_one_read_for_each_window_and_only_its_own_chunks() => Run(9 << 20, async (drive, file) =>
+    public void Any_range_costs_one_read_for_each_window_and_only_its_chunks() => Run(9 << 20, async (drive, file) =>
     {
         byte[] content = Bytes(9 << 20);
         Random random = new(1);
@@ -50,7 +50,7 @@ public sealed class ReadWindowsTests
     [Theory]
     [InlineData(ProtocolRange.WithRecovery, 1)]
     [InlineData(ProtocolRange.WithRecovery - 1, 4)]
-    public void Peer_announces_its_range_if_both_nodes_can(int version, int reads) => Run(1 << 20, async (drive, file) =>
+    public void Peer_announces_its_range_if_both_can(int version, int reads) => Run(1 << 20, async (drive, file) =>
     {
         SimNetwork network = new(drive.World);
         TransportParts parts = LinkEnds.Parts(drive.World.Root);
