@@ -30,9 +30,6 @@ internal sealed class Committer : IAsyncDisposable
     // Half a revolution of a hard disk. A faster device has syncs to spare, and timers are too coarse for it.
     private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(4);
 
-    // In this time, a client can write the shard files of its next object to a hard disk.
-    private static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(50);
-
     private readonly Channel<DriveOperation> _queue;
     private readonly Channel<List<DriveOperation>> _answers = Channel.CreateUnbounded<List<DriveOperation>>(
         new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
@@ -171,7 +168,7 @@ internal sealed class Committer : IAsyncDisposable
     private async ValueTask GatherMoreAsync()
     {
         long started = _time.GetTimestamp();
-        TimeSpan due = MaxDelay;
+        BatchDelay delay = new();
         int seen = 0;
         while (!_scope.IsEmpty
             && _gathered.Count < Math.Min(MostTaken, _options.MaxBatchOperations)
@@ -180,11 +177,10 @@ internal sealed class Committer : IAsyncDisposable
             TimeSpan waited = _time.GetElapsedTime(started);
             for (; seen < _gathered.Count; seen++)
             {
-                TimeSpan own = waited + DelayOf(_gathered[seen]);
-                due = own < due ? own : due;
+                delay.Add(_gathered[seen], waited);
             }
 
-            if (due <= waited || !await WaitForOperationAsync(due - waited))
+            if (delay.Due <= waited || !await WaitForOperationAsync(delay.Due - waited))
             {
                 return;
             }
@@ -192,13 +188,6 @@ internal sealed class Committer : IAsyncDisposable
             await GatherAsync();
         }
     }
-
-    private static TimeSpan DelayOf(DriveOperation operation) => operation switch
-    {
-        { Urgency: Urgency.Later, IsOfBackgroundWork: false } => MaxDelay,
-        { Urgency: Urgency.Soon } => SlowSync,
-        _ => TimeSpan.Zero,
-    };
 
     /// <returns>False if the drive is closing.</returns>
     private async ValueTask<bool> WaitForOperationAsync(TimeSpan timeout)

@@ -6,7 +6,7 @@ internal enum Urgency
     /// <summary>No client waits for the operation, so it can wait for the sync of a client's next write.</summary>
     Later,
 
-    /// <summary>The operation waits just long enough for others that were sent at the same time.</summary>
+    /// <summary>The operation waits for others that were sent with it, or for a client's next write.</summary>
     Soon,
 
     /// <summary>The operation does not wait.</summary>

@@ -16,7 +16,7 @@ public sealed class SharedSyncTests
     private static readonly RegisterKey Key = DriveFixture.Key("first");
 
     [Fact]
-    public void Commit_shares_the_sync_of_the_next_accept_without_delaying_it() => Run(HardDiskMs, async (drive, entry) =>
+    public void Commit_shares_the_sync_of_an_accept_without_delaying_it() => Run(HardDiskMs, async (drive, entry) =>
     {
         long syncs = drive.Disk.WriteCount;
         Task commit = drive.CommitAsync(Key, entry);

@@ -35,7 +35,8 @@ public sealed class ZeroedLogTests : IDisposable
     [InlineData(2_500, 11_000, 1 << 20)] // A full drive.
     public void Bytes_are_not_doubled_if_zeros_do_not_pay(int valueBytes, int syncMicroseconds, long freeBytes)
     {
-        WatchedLogDevice device = new() { SyncTime = TimeSpan.FromMicroseconds(syncMicroseconds), FreeBytes = freeBytes };
+        TimeSpan syncTime = TimeSpan.FromMicroseconds(syncMicroseconds);
+        WatchedLogDevice device = new() { SyncTime = syncTime, FreeBytes = freeBytes };
         AppendMany(device, 200, valueBytes);
         Assert.InRange(device.WrittenBytes, 200 * valueBytes, 206 * valueBytes);
     }

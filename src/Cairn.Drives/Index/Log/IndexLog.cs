@@ -61,7 +61,7 @@ internal sealed class IndexLog : IDisposable
         _file.Truncate(intactBytes);
     }
 
-    /// <summary>Cuts off what follows the last record of an earlier log, before another file follows that log.</summary>
+    /// <summary>Cuts off what follows the last record of an earlier log, before a new file is begun.</summary>
     /// <remarks>Releases without stamps read all files as one log, and would take the zeros for damage.</remarks>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public void Trim(LogEnd end)

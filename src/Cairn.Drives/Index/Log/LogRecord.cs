@@ -55,7 +55,7 @@ internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulon
         WriteHeader(record[..(HeaderSize + payload.Length)], sequence);
     }
 
-    /// <summary>Lengthens a record with the removal of a key that never exists, which every release can replay.</summary>
+    /// <summary>Lengthens a record with the removal of a key that never exists, which any release replays.</summary>
     /// <param name="padded">The record, followed by 6 to 129 bytes of space.</param>
     /// <param name="size">The size of the record before the call.</param>
     public static void Pad(Span<byte> padded, int size)

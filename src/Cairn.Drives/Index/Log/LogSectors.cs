@@ -16,7 +16,7 @@ internal static class LogSectors
     private const int MinZeros = 16;
 
     /// <summary>Whether a missing sector is recognized both in the record that ends here and in the next one.</summary>
-    /// <remarks>The first needs enough bytes in its last sector, and the second needs its header in one sector.</remarks>
+    /// <remarks>The first needs enough bytes in its last sector, and the second its header in one sector.</remarks>
     public static bool IsSafeBoundary(long offset) =>
         offset % SectorSize is 0 or (>= MinZeros and <= SectorSize - LogRecord.HeaderSize);
 

@@ -29,7 +29,7 @@ internal sealed class ZeroPolicy
 
     public void NoteRecord(int sizeBytes) => _recordBytes += (sizeBytes - _recordBytes) / Weight;
 
-    /// <remarks>The estimate falls at once and rises slowly, because a busy processor makes some syncs look slow.</remarks>
+    /// <remarks>The estimate falls at once and rises slowly, because a busy CPU makes some syncs look slow.</remarks>
     public void NoteSync(TimeSpan duration)
     {
         double average = _syncMicroseconds + (duration.TotalMicroseconds - _syncMicroseconds) / Weight;

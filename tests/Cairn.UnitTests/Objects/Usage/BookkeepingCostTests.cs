@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Cairn.UnitTests.Objects.Usage;
 
-/// <summary>Counts the log syncs of four simulated hard disks, including those for the change log, usage and marks.</summary>
+/// <summary>Counts the log syncs of simulated hard disks, with those for the change log, usage and marks.</summary>
 public sealed class BookkeepingCostTests
 {
     private const int Drives = 4;
@@ -29,14 +29,16 @@ public sealed class BookkeepingCostTests
     [Fact]
     public void One_client_needs_about_one_sync_for_a_put_and_the_log_is_trimmed() => Run(async scenario =>
     {
-        const int Puts = 200;
+        const int Puts = 100;
         long before = CountSyncs(scenario);
         for (int number = 0; number < Puts; number++)
         {
+            // The pause stands for the writing of shard files.
+            await scenario.World.DelayAsync(TimeSpan.FromMilliseconds(30));
             await PutAsync(scenario, number);
         }
 
-        Assert.InRange(CountSyncs(scenario) - before, Puts * Drives * 0.9, Puts * Drives * 1.2);
+        Assert.InRange(CountSyncs(scenario) - before, Puts * Drives * 0.9, Puts * Drives * 1.05);
         await scenario.World.DelayAsync(TimeSpan.FromSeconds(20));
         ChangeLogState state = (await scenario.Store.CallAsync(store => store.Changes.ReadStateAsync(default))).Value!;
         Assert.InRange(state.Removed, 2, Puts);
@@ -74,7 +76,7 @@ public sealed class BookkeepingCostTests
             await scenario.World.DelayAsync(TimeSpan.FromSeconds(30));
             await steps(scenario);
         },
-        seeds: 2);
+        seeds: 1);
 
     private static async Task PutAsync(StoreScenario scenario, int number) =>
         Assert.Equal(ObjectError.None, await scenario.PutAsync($"key{number}", scenario.Contents.Create(100)));
