@@ -483,7 +483,7 @@ public sealed partial class RemoteDrive : IDrive
 
     private static long ReadLength(ref ByteReader reader) => reader.Number();
 
-    /// <summary>The shards of a drive are spread over the bulk lanes, but all calls for one shard share a lane.</summary>
+    /// <summary>A drive's shards are spread over the bulk lanes, but all calls for one shard share a lane.</summary>
     /// <remarks>The lowest byte alone would not spread them, because concurrent uploads share it.</remarks>
     private LinkSession? GetBulkSession(DataId data) =>
         _node.Link.Session(LinkLane.Bulk, _laneHash ^ (uint)((data.Random ^ (data.Random >> 32)) & uint.MaxValue));

@@ -28,7 +28,8 @@ namespace Cairn.Delivery.Replication;
 internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Client client, TimeProvider time)
 {
     /// <summary>
-    /// The keys that a small node has in flight for one target. Each takes two round trips, so 50 ms allow 640 a second.
+    /// The keys that a small node has in flight for one target. Each takes two round trips, so 50 ms allow 640 a
+    /// second.
     /// </summary>
     public const int MaxKeys = 64;
 
@@ -162,7 +163,9 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     private static long ComputeMemoryBytes(long bytesPerSecond, NodeSizing sizing)
     {
         long full = (long)sizing.ScaleWorkers(MaxLargeKeys) * PartBytes;
-        return bytesPerSecond > 0 && bytesPerSecond < full / MaxQueuedSeconds ? bytesPerSecond * MaxQueuedSeconds : full;
+        return bytesPerSecond > 0 && bytesPerSecond < full / MaxQueuedSeconds
+            ? bytesPerSecond * MaxQueuedSeconds
+            : full;
     }
 
     private static bool IsAbsent(ObjectError error) =>

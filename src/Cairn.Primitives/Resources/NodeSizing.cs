@@ -22,7 +22,7 @@ public sealed record NodeSizing(int Cores, long MemoryBytes)
 
     private const long BytesPerCore = 256L << 20;
 
-    /// <summary>A bond spreads flows by hash. With this many, they nearly always use all links of a bond of four.</summary>
+    /// <summary>A bond spreads flows by hash. This many nearly always use all links of a bond of four.</summary>
     private const int MaxLanesPerPeer = 16;
 
     /// <summary>The size for tools, tests and the simulator.</summary>

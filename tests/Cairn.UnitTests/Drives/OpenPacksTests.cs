@@ -84,7 +84,8 @@ public sealed class OpenPacksTests : IDisposable
 
     private static PackPlace PlaceOf(long number) => new(number, 0, ValueBytes);
 
-    private void AssertValue(long number) => Assert.Equal(number, BitConverter.ToInt64(_store.TryRead(PlaceOf(number))));
+    private void AssertValue(long number) =>
+        Assert.Equal(number, BitConverter.ToInt64(_store.TryRead(PlaceOf(number))));
 
     private string PathOf(long number) => Path.Join(_folder, $"pack-{number:x16}");
 

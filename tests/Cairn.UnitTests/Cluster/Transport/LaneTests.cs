@@ -101,7 +101,8 @@ public sealed class LaneTests
             world.Run(async () =>
             {
                 SimNetwork network = new(world);
-                TransportParts parts = LinkEnds.Parts(world.Root, new() { CallLanes = CallLanes, BulkLanes = BulkLanes });
+                TransportParts parts =
+                    LinkEnds.Parts(world.Root, new() { CallLanes = CallLanes, BulkLanes = BulkLanes });
                 FlowTransport transport = new(network.TransportOf(world.Root, new NodeAddress("client", 1)), world);
                 await using RemoteDriveFixture drive = await RemoteDriveFixture.StartAsync(
                     await SimDriveFixture.StartAsync(world),
