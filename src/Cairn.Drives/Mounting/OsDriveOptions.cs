@@ -70,6 +70,9 @@ public sealed record OsDriveOptions
     }
 
     /// <summary>The same options, with indexes that keep as many files open as the process can spare.</summary>
-    public OsDriveOptions FitInto(DescriptorBudget descriptors, int driveCount) =>
-        this with { Index = Index with { OpenFiles = descriptors.CountIndexFiles(driveCount) } };
+    public OsDriveOptions FitInto(DescriptorBudget descriptors, int driveCount)
+    {
+        int files = descriptors.CountIndexFiles(driveCount);
+        return this with { Index = Index with { OpenFiles = files, OpenPacks = files } };
+    }
 }

@@ -18,7 +18,7 @@ internal sealed class RocksDbIndexFixture : IndexFixture
         BufferBytes = 64 << 10,
         LogFileBytes = 256 << 10,
         PackBytes = 128 << 10,
-        OpenFiles = 2,
+        OpenPacks = 2,
     });
 
     private readonly DriveThreads _threads = new("test", ThreadCount, 1000);

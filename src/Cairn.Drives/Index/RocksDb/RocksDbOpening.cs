@@ -82,7 +82,7 @@ internal sealed class RocksDbOpening
         {
             bool isLogOnly = settings.Mode == RocksDbMode.LogOnly;
             bool isReadOnly = isLogOnly || settings.Mode == RocksDbMode.ReadOnly;
-            packs = PackStore.Open(settings.Path, ReadPacks(handle), isReadOnly, sizes.OpenFiles);
+            packs = PackStore.Open(settings.Path, ReadPacks(handle), isReadOnly, sizes.OpenPacks);
             RocksDbBuffer buffer = new(handle, new PackWriter(packs, handle.FindShard, sizes.PackBytes))
             {
                 IsReplay = true,

@@ -24,8 +24,11 @@ public sealed record RocksDbSizes
     /// </summary>
     public long LogFileBytes { get; init; } = 64L << 20;
 
-    /// <summary>How many sorted files an index keeps open, and how many packs. RocksDB keeps at least 20.</summary>
+    /// <summary>How many sorted files the index of a drive keeps open. RocksDB raises a value below 20.</summary>
     public int OpenFiles { get; init; } = 512;
+
+    /// <summary>How many packs the index of a drive keeps open, beside the one that it appends to.</summary>
+    public int OpenPacks { get; init; } = 512;
 
     /// <summary>The size at which a drive starts a new pack.</summary>
     public long PackBytes { get; init; } = 64L << 20;
