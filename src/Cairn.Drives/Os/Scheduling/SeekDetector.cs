@@ -19,9 +19,12 @@ internal sealed class SeekDetector
     // The sync of a new file takes at least two revolutions. An SSD without a protected cache takes up to half as long.
     private const double SyncMs = 16;
 
+    // No hard disk flushes new data and commits a journal in less than one revolution.
+    private const double FlushMs = 8;
+
     // About ten seeks make a device slow. There must be several, because any device can stall once.
     private const double SlowMs = 64;
-    private const int MinSeeks = 6;
+    private const int MinSeeks = 8;
 
     // A slow device becomes fast after 256 quick calls, or after 4,096 consecutive hits in the page cache.
     private const double MaxMs = 512;
@@ -30,6 +33,7 @@ internal sealed class SeekDetector
     private readonly Lock _gate = new();
     private double _excessMs;
     private double _lastEndMs;
+    private double _writtenMs = double.PositiveInfinity;
     private int _seeks;
     private volatile bool _isSlow;
 
@@ -45,9 +49,7 @@ internal sealed class SeekDetector
     public void Record(DeviceCall call, double startMs, double endMs, bool hasSlept)
     {
         bool isQuick = endMs - startMs < (call.Kind == DeviceCallKind.Sync ? SyncMs : SeekMs);
-
-        // Many syncs of files that are written out already end with one flush, which does not make the device fast.
-        if ((isQuick && !IsAlert) || (_isSlow && call == DeviceCall.Sync(0)))
+        if (isQuick && !IsAlert)
         {
             return;
         }
@@ -55,10 +57,16 @@ internal sealed class SeekDetector
         lock (_gate)
         {
             double change = -CachedMs;
-            if (hasSlept)
+            if (_isSlow && call == DeviceCall.Sync(0))
+            {
+                change = WeighFlush(startMs, endMs);
+            }
+            else if (hasSlept)
             {
                 double seekMs = endMs - Math.Clamp(_lastEndMs, startMs, endMs) - (call.Bytes / BytesPerMs);
                 _lastEndMs = endMs;
+                _writtenMs = call.Kind == DeviceCallKind.Read ? _writtenMs : Math.Min(_writtenMs, endMs);
+                _seeks /= isQuick ? 2 : 1;
                 change = Weigh(seekMs, isQuick);
             }
 
@@ -66,6 +74,19 @@ internal sealed class SeekDetector
             _seeks = IsAlert ? Math.Min(_seeks + (change > 0 ? 1 : 0), MinSeeks) : 0;
             _isSlow = IsAlert && (_isSlow || (_excessMs >= SlowMs && _seeks == MinSeeks));
         }
+    }
+
+    // An SSD on an overloaded machine can be taken for slow, and its quick flushes soon correct that. Only the first
+    // sync after a write counts, because the others may find nothing left to flush.
+    private double WeighFlush(double startMs, double endMs)
+    {
+        if (startMs < _writtenMs)
+        {
+            return 0;
+        }
+
+        _writtenMs = double.PositiveInfinity;
+        return endMs - startMs < FlushMs ? -SyncMs - (_excessMs / 2) : SeekMs;
     }
 
     // Both states are sticky. A slow device gets larger pieces and seeks less, which must not make it fast again.

@@ -173,7 +173,8 @@ public sealed class DeviceSchedulerTests
         {
             using (BackgroundScope.Begin(20))
             {
-                background = [.. Enumerable.Range(0, 9).Select(_ => threads.RunAsync(Large, () => release.Wait(token)))];
+                background =
+                    [.. Enumerable.Range(0, 9).Select(_ => threads.RunAsync(Large, () => release.Wait(token)))];
             }
 
             Assert.True(await threads.RunAsync(Small, () => true));

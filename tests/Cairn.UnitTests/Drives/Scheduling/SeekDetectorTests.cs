@@ -37,6 +37,22 @@ public sealed class SeekDetectorTests
         }
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(20, true)]
+    public void The_first_flush_after_each_write_decides_whether_a_device_stays_slow(double flushMs, bool isSlow)
+    {
+        Repeat(100, Read, 8);
+        for (int batch = 0; batch < 8; batch++)
+        {
+            Repeat(1, DeviceCall.Write(1 << 20), 8);
+            Repeat(1, DeviceCall.Sync(0), flushMs);
+            Repeat(60, DeviceCall.Sync(0), 0.1);
+        }
+
+        Assert.Equal(isSlow, _detector.IsSlow);
+    }
+
     [Fact]
     public void Waiting_for_a_processor_is_not_a_seek()
     {
