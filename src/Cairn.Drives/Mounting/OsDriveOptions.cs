@@ -33,7 +33,7 @@ public sealed record OsDriveOptions
     /// <summary>The memory and file sizes of the indexes.</summary>
     public RocksDbSizes Index { get; init; } = new();
 
-    /// <summary>The maximum number of threads per drive that wait for its device. They are started as needed.</summary>
+    /// <summary>The maximum number of threads in each of a drive's lanes. They are started as needed.</summary>
     public int ThreadsPerDrive { get; init; } = 16;
 
     /// <summary>How often a drive's presence is checked.</summary>

@@ -62,7 +62,7 @@ internal sealed class DeviceScheduler
 
     public SeekDetector Seeks { get; } = new();
 
-    /// <summary>False while there is nothing to decide, so that the calls of clients can bypass the scheduler.</summary>
+    /// <summary>False while there is nothing to decide, so that clients can bypass the scheduler.</summary>
     public bool IsNeeded => _hasBackground || Seeks.IsSlow;
 
     /// <summary>Whether no admitted call moves data. The answer may be out of date.</summary>
