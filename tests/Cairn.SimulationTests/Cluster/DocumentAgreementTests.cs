@@ -246,6 +246,15 @@ public sealed class DocumentAgreementTests
             SimAgreement cluster = await StartAsync(world, 3);
             cluster.Heal();
             Assert.Equal(ChangeOutcome.Changed, (await Try(cluster, 1, "a")).Outcome);
+
+            // A change needs only a majority, and a node that has missed it belongs to no deployment yet.
+            DocumentAgreement reader = cluster.Propose(0);
+            Assert.NotNull(await reader.ReadAsync(CancellationToken.None));
+            for (int node = 0; node < cluster.Count; node++)
+            {
+                await cluster.AcceptorOf(node).LearnAsync(reader.Agreed, CancellationToken.None);
+            }
+
             DeploymentId other = DeploymentId.New(world.Root.Entropy);
             Ballot ballot = Ballot.At(world.Root.Time.GetUtcNow() + TimeSpan.FromDays(1));
             AgreementRequest theft = new(other, ballot, new AgreedDocument(other, 2, default));

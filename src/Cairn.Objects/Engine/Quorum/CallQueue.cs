@@ -18,7 +18,7 @@ internal sealed class CallQueue(TimeProvider time)
     // Only about one in sixteen calls of a large transfer waits for the device.
     private const int PaceWeight = 16;
 
-    // A drive that reads avoid gets one read again after this many times its expected wait.
+    // An avoided drive gets one read again after this many times its expected wait.
     private const int WaitsUntilOutdated = 10;
 
     // Each needless hedge is paid off by this many responses, so hedges add about 3 % to the reads.
@@ -76,8 +76,7 @@ internal sealed class CallQueue(TimeProvider time)
         return last != 0 && time.GetElapsedTime(last) <= within;
     }
 
-    /// <returns>The timestamp of the call's start.</returns>
-    public long Begin()
+    public Ticket Begin()
     {
         long now = time.GetTimestamp();
         _isPaceOutdated |= IsOutdated(now);
@@ -87,10 +86,10 @@ internal sealed class CallQueue(TimeProvider time)
             Volatile.Write(ref _lastProgress, now);
         }
 
-        return now;
+        return new Ticket(this, now);
     }
 
-    /// <param name="started">The result of <see cref="Begin"/>.</param>
+    /// <param name="started">The timestamp of the call's ticket.</param>
     /// <param name="isCompleted">The drive has done the work. A timeout or a failure is no progress.</param>
     /// <returns>How long the call took.</returns>
     public TimeSpan End(long started, bool isCompleted)
@@ -121,7 +120,7 @@ internal sealed class CallQueue(TimeProvider time)
     private static int ClassOf(TimeSpan latency) =>
         Math.Min(Classes - 1, BitOperations.Log2((ulong)Math.Max(0, latency.Ticks / TimeSpan.TicksPerMillisecond)));
 
-    // A drive that reads avoid has few samples, so each quick one must count for more, or it would stay avoided.
+    // An avoided drive has few samples, so each quick one must count for more, or it would stay avoided.
     private void AddInterval(TimeSpan interval)
     {
         long pace = Volatile.Read(ref _paceTicks);
@@ -135,4 +134,7 @@ internal sealed class CallQueue(TimeProvider time)
         long last = Math.Max(Volatile.Read(ref _lastBegin), Volatile.Read(ref _lastProgress));
         return time.GetElapsedTime(last, now).Ticks > Math.Min(Memory.Ticks, Backlog.Ticks * WaitsUntilOutdated);
     }
+
+    /// <summary>A call that has begun. It ends in the same queue, even if its drive was replaced meanwhile.</summary>
+    public readonly record struct Ticket(CallQueue Queue, long Started);
 }

@@ -241,7 +241,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     private async ValueTask<DriveResult<T>> AwaitAsync<T>(ValueTask<DriveResult<T>> call, DriveCall kind)
     {
         kind = kind.InScope();
-        long started = timing.Begin(kind);
+        CallQueue.Ticket ticket = timing.Begin(kind);
         DriveResult<T> result;
         try
         {
@@ -252,14 +252,14 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
             result = DriveFault.Timeout;
         }
 
-        timing.End(kind, started, result.Fault);
+        timing.End(kind, ticket, result.Fault);
         return result;
     }
 
     private async ValueTask<DriveFault> AwaitAsync(ValueTask<DriveFault> call, DriveCall kind)
     {
         kind = kind.InScope();
-        long started = timing.Begin(kind);
+        CallQueue.Ticket ticket = timing.Begin(kind);
         DriveFault fault;
         try
         {
@@ -270,7 +270,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
             fault = DriveFault.Timeout;
         }
 
-        timing.End(kind, started, fault);
+        timing.End(kind, ticket, fault);
         return fault;
     }
 }

@@ -138,7 +138,13 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
     public CallQueue QueueOf(DriveCall call)
     {
         ref CallQueue? queue = ref _queues[(int)call];
-        return queue ?? Interlocked.CompareExchange(ref queue, new CallQueue(time), null) ?? queue;
+        if (Volatile.Read(ref queue) is { } known)
+        {
+            return known;
+        }
+
+        CallQueue created = new(time);
+        return Interlocked.CompareExchange(ref queue, created, null) ?? created;
     }
 
     /// <summary>Whether the drive still completes calls of any kind that have waited about this long.</summary>
@@ -186,14 +192,14 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
     public DriveCallCounts Counts => new(
         Volatile.Read(ref _reads), Volatile.Read(ref _writes), Volatile.Read(ref _errors), new TimeSpan(Volatile.Read(ref _waitedTicks)));
 
-    public long Begin(DriveCall call) => QueueOf(call).Begin();
+    public CallQueue.Ticket Begin(DriveCall call) => QueueOf(call).Begin();
 
-    public void End(DriveCall call, long started, DriveFault fault)
+    public void End(DriveCall call, CallQueue.Ticket ticket, DriveFault fault)
     {
-        TimeSpan waited = QueueOf(call).End(started, isCompleted: fault == DriveFault.None);
+        TimeSpan waited = ticket.Queue.End(ticket.Started, isCompleted: fault == DriveFault.None);
         Interlocked.Increment(ref call.IsWrite() ? ref _writes : ref _reads);
         Interlocked.Add(ref _waitedTicks, waited.Ticks);
-        if (fault == DriveFault.Timeout && call.IsBackground() && QueueOf(call).IsMoving(waited))
+        if (fault == DriveFault.Timeout && call.IsBackground() && ticket.Queue.IsMoving(waited))
         {
             // The drive has let clients go first, as it should.
             return;
@@ -230,6 +236,7 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
     {
         Volatile.Write(ref _silences, 0);
         Volatile.Write(ref _lates, 0);
+        Array.Clear(_queues);
         Ejection.Reset();
         Volatile.Write(ref _isToldOut, 0);
     }

@@ -29,7 +29,9 @@ internal readonly struct ReadBalance(Partition partition, DriveCall call)
                 continue;
             }
 
-            if (IsMuchBusier(position, other) && (!isCostly || IsMuchSlower(position, other)))
+            // The busy drive may have the data cached, so the read moves only to use time that would be idle.
+            bool isFree = !isCostly && GetWait(other) <= MinGain;
+            if (IsMuchBusier(position, other) && (isFree || IsMuchSlower(position, other)))
             {
                 result = result.Without(position).With(other);
                 spare = spare.Without(other);

@@ -42,7 +42,7 @@ public sealed class CatchUpCostTests
         double worstError = 0;
         while (healer.GetStatus().Drives[handle.Index] is { IsComplete: false } status)
         {
-            double error = Math.Abs(status.Progress - (target.CallsOf("Commit") / (double)Missed));
+            double error = Math.Abs(status.Progress - (status.HealedObjects / (double)Missed));
             worstError = Math.Max(worstError, status.Activity == HealActivity.Catching ? error : 0);
             await store.DelayAsync(TimeSpan.FromMilliseconds(50));
         }
@@ -50,7 +50,7 @@ public sealed class CatchUpCostTests
         Assert.All(store.Drives[1..], source => Assert.Equal(0, source.CallsOf("Prepare") + source.CallsOf("Accept")));
         Assert.Equal(Missed, target.CallsOf("Accept"));
         Assert.InRange(target.CallsOf("Read"), 0, (2 * Missed) + 2);
-        Assert.InRange(worstError, 0, 0.35);
+        Assert.InRange(worstError, 0, 0.02);
         await store.SettleAsync();
         Assert.All(store.Drives, drive => Assert.Equal(1, drive.CallsOf("Forget")));
     }, seeds: 2);

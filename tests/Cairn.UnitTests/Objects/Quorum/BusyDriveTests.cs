@@ -7,6 +7,7 @@ using Xunit;
 namespace Cairn.UnitTests.Objects.Quorum;
 
 /// <summary>Drives that are busy, hang or crawl, in simulated time. The disks have no scheduler.</summary>
+[Trait("suite", "slow")]
 public sealed class BusyDriveTests
 {
     [Theory]

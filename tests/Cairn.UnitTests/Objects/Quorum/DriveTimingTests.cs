@@ -20,7 +20,7 @@ public sealed class DriveTimingTests
             var timing = new DriveTiming(world.Root.Time, TimeSpan.FromSeconds(30));
             for (int answer = 0; answer < 100; answer++)
             {
-                long started = timing.Begin(DriveCall.Read);
+                CallQueue.Ticket started = timing.Begin(DriveCall.Read);
                 await world.DelayAsync(TimeSpan.FromMilliseconds(answerMs));
                 timing.End(DriveCall.Read, started, DriveFault.None);
             }
