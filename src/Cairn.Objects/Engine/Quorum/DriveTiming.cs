@@ -25,6 +25,7 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
 
     // A disk that flushes its cache completes nothing else for a while.
     private static readonly TimeSpan ProgressGap = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SeekTime = TimeSpan.FromMilliseconds(8);
     private static readonly Backoff Silences = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan AvoidanceTime = TimeSpan.FromSeconds(5);
 
@@ -149,11 +150,20 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
 
     /// <summary>Whether the drive still completes calls of any kind that have waited about this long.</summary>
     /// <remarks>Quick responses prove nothing, because a device that hangs may still respond from memory.</remarks>
-    public bool HasProgress(TimeSpan age)
+    public bool HasProgress(DriveCall call, TimeSpan age)
     {
-        TimeSpan within = age / 2 > ProgressGap ? age / 2 : ProgressGap;
-        return Array.Exists(_queues, queue => queue is not null && queue.HasCompleted(age / 4, within));
+        // On a saturated disk, a sync takes far longer than any read. While a write is within the usual time of the
+        // drive's syncs, any call that reaches the device shows that it works.
+        if (call.IsWrite() && age < 4 * QueueOf(DriveCall.Write).Latency.Mean && HasCompleted(SeekTime, ProgressGap))
+        {
+            return true;
+        }
+
+        return HasCompleted(age / 4, within: age / 2 > ProgressGap ? age / 2 : ProgressGap);
     }
+
+    /// <summary>Uploads have recently waited for the device.</summary>
+    public bool IsWritingShards => QueueOf(DriveCall.WriteShard).HasCompleted(SeekTime, within: 2 * ProgressGap);
 
     /// <summary>Whether a queue that moves at a healthy pace explains why a call has waited this long.</summary>
     public bool IsBusy(DriveCall call, TimeSpan age)
@@ -250,6 +260,9 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
             AsideChanged(!isOut ? AsideReason.None : Ejection.IsOut ? AsideReason.Lagging : AsideReason.Silent);
         }
     }
+
+    private bool HasCompleted(TimeSpan latency, TimeSpan within) =>
+        Array.Exists(_queues, queue => queue is not null && queue.HasCompleted(latency, within));
 
     private long TicksOf(TimeSpan span) => (long)(span.TotalSeconds * time.TimestampFrequency);
 

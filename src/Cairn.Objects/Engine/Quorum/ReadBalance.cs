@@ -30,7 +30,7 @@ internal readonly struct ReadBalance(Partition partition, DriveCall call)
             }
 
             // The busy drive may have the data cached, so the read moves only to use time that would be idle.
-            bool isFree = !isCostly && GetWait(other) <= MinGain;
+            bool isFree = !isCostly && GetWait(other) <= MinGain && !partition.Drives[other].Timing.IsWritingShards;
             if (IsMuchBusier(position, other) && (isFree || IsMuchSlower(position, other)))
             {
                 result = result.Without(position).With(other);

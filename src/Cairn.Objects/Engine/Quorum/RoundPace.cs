@@ -75,7 +75,7 @@ internal struct RoundPace(Partition partition, TimeProvider time)
         foreach (int position in outstanding & _asked)
         {
             DriveTiming timing = partition.Drives[position].Timing;
-            timing.Ejection.NoteLate(_call.IsWrite(), timing.HasProgress(age));
+            timing.Ejection.NoteLate(_call.IsWrite(), timing.HasProgress(_call, age));
         }
     }
 }

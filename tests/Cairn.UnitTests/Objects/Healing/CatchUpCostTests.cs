@@ -42,7 +42,7 @@ public sealed class CatchUpCostTests
         double worstError = 0;
         while (healer.GetStatus().Drives[handle.Index] is { IsComplete: false } status)
         {
-            double error = Math.Abs(status.Progress - (status.HealedObjects / (double)Missed));
+            double error = Math.Abs(status.Progress - (status.Objects / (double)Missed));
             worstError = Math.Max(worstError, status.Activity == HealActivity.Catching ? error : 0);
             await store.DelayAsync(TimeSpan.FromMilliseconds(50));
         }

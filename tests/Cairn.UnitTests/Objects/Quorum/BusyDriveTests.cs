@@ -51,6 +51,21 @@ public sealed class BusyDriveTests
     });
 
     [Fact]
+    public void Syncs_that_grow_slow_between_quick_reads_cause_no_quarantine() => DiskLoad.Run(async load =>
+    {
+        TimeSpan sync = TimeSpan.FromMilliseconds(400);
+        load.Store.Drives[0].Device = operation =>
+            operation is "Accept" or "Commit" ? load.Store.DelayAsync(sync) : load.Disks[0].ServeAsync(operation);
+        Task gets = load.RepeatAsync(2, 4, load.GetAsync);
+        await load.RepeatAsync(1, 0.5, load.PutRecordAsync);
+        await load.Store.DelayAsync(TimeSpan.FromSeconds(2));
+        sync *= 3;
+        await load.PutRecordAsync();
+        await gets;
+        Assert.Empty(load.Quarantines);
+    });
+
+    [Fact]
     public void A_commit_waits_for_a_busy_drive_instead_of_reporting_it() => DiskLoad.Run(async load =>
     {
         DriveHandle busy = load.Store.Engine.HandleOf(load.Store.Drives[0].Id);
