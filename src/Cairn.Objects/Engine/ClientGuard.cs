@@ -26,21 +26,24 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
     private const int HarmlessRuns = 16;
 
     /// <summary>Limited work has to wait anyway, so it can pause more often.</summary>
-    private const int LimitedRuns = 4;
+    private const int LimitedRuns = 3;
 
     /// <summary>The weight of earlier measurements. A single one is too noisy.</summary>
-    private const double Memory = 0.7;
+    private const double Memory = 0.8;
+
+    /// <summary>The limit rises slowly, so that a few lucky measurements cannot flood the clients.</summary>
+    private const double MaxGrowth = 1.25;
 
     /// <summary>Pauses begin at multiples of this time of day, so that all nodes pause together.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
     /// <summary>This covers several time slices of the operating system.</summary>
-    private static readonly TimeSpan MinQuiet = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MinQuiet = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan MaxQuiet = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(4);
 
-    /// <summary>After this long without any work, the measurements are outdated.</summary>
+    /// <summary>After this long without work or without clients, the measurements are outdated.</summary>
     private static readonly TimeSpan MaxGap = TimeSpan.FromSeconds(3);
 
     /// <summary>Timers are too coarse for shorter waits.</summary>
@@ -54,7 +57,7 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
     private double _granted;
     private long _calledAt;
     private long _tick;
-    private double _clientsAtTick = countClients();
+    private Counts _advanced;
     private long _ticksPerRun = 1;
     private Counts _run = new(time.GetTimestamp(), countClients(), 0);
     private Counts? _pause;
@@ -92,7 +95,7 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
             Advance(Count());
             if (_pause is not null)
             {
-                return MinQuiet / 2;
+                return MinQuiet / 4;
             }
 
             if (_limit is null || place <= _granted)
@@ -114,14 +117,14 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
         _calledAt = now.At;
         long lastTick = _tick;
         _tick = time.GetUtcNow().UtcTicks / Tick.Ticks;
-        if (gap > MaxGap || (_tick != lastTick && now.Clients == _clientsAtTick))
+        _advanced = now.Clients == _advanced.Clients ? _advanced : now;
+        if (gap > MaxGap || time.GetElapsedTime(_advanced.At, now.At) > MaxGap)
         {
             _limit = null;
             _ticksPerRun = 1;
             BeginRun(now);
         }
 
-        _clientsAtTick = _tick == lastTick ? _clientsAtTick : now.Clients;
         if (_pause is { } pause)
         {
             ContinuePause(pause, now);
@@ -154,12 +157,13 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
             return;
         }
 
-        if (ComputeRates(_run, now).Clients < _limit?.MinClientRate)
+        if (now.Clients == _run.Clients || ComputeRates(_run, now).Clients < _limit?.MinClientRate)
         {
             _limit = null;
             BeginRun(now);
         }
         else if (now.Clients - _run.Clients >= MinClientUnits
+            && time.GetElapsedTime(_advanced.At, now.At) < Tick
             && now.Work - _run.Work >= (_limit is null ? MinWorkUnits : 1))
         {
             _pause = now;
@@ -194,7 +198,7 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
         (double beside, double rate) = ComputeRates(_run, pause);
         double alone = ComputeRates(_quiet, now).Clients;
         double loss = Math.Max(-_share, 1 - (beside / alone));
-        if (_limit is not { } last || !_hasWaited)
+        if (_limit is not { } last || (!_hasWaited && last.Rate > 2 * rate))
         {
             // A disk's scheduler already holds the loss at the share, and chance must not add a limit to that.
             double error = 2 * (1 - loss) / Math.Sqrt(now.Clients - _quiet.Clients);
@@ -213,8 +217,9 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
         double fair = losses > 0 ? _share * rates / losses : double.PositiveInfinity;
 
         // Clients that come in bursts can mislead every measurement, and must not stop the work.
-        double next = Math.Max(Math.Min(fair, 2 * last.Rate), _share * last.FullRate / 4);
-        return new Limit(next, last.FullRate, losses, rates, alone * (1 - _share) / 4);
+        double fullRate = _hasWaited ? last.FullRate : rate;
+        double next = Math.Max(Math.Min(fair, MaxGrowth * last.Rate), _share * fullRate / 4);
+        return new Limit(next, fullRate, losses, rates, alone * (1 - _share) / 4);
     }
 
     private (double Clients, double Work) ComputeRates(Counts from, Counts to)

@@ -24,6 +24,9 @@ public sealed class WorkPace
     /// <summary>The heap needs this much for each worker and shard, so that workers use little of it.</summary>
     private const long HeapBytesPerShard = 4 << 20;
 
+    /// <summary>With this much of the share for each turn on a core, even small values can reach the share.</summary>
+    private const int PercentPerTurn = 5;
+
     /// <summary>Counting the spare drives visits every partition, which is too slow to do for each value.</summary>
     private static readonly TimeSpan DangerLifetime = TimeSpan.FromSeconds(2);
 
@@ -31,6 +34,8 @@ public sealed class WorkPace
     private readonly TimeProvider _time;
     private readonly ClientGuard _guard;
     private readonly Lock _gate = new();
+    private readonly AsyncLock[] _turns;
+    private uint _lastTurn;
     private long? _dangerCountedAt;
     private bool _isInDanger;
 
@@ -39,6 +44,7 @@ public sealed class WorkPace
         _engine = engine;
         _time = engine.Environment.Time;
         _guard = new ClientGuard(_time, () => engine.Environment.Clients.Units);
+        _turns = [.. Enumerable.Range(0, CountTurns(BackgroundScope.MaxShare)).Select(_ => new AsyncLock())];
     }
 
     public ShareSetting Setting => _engine.Environment.BackgroundShare;
@@ -128,9 +134,19 @@ public sealed class WorkPace
         {
             await Task.Delay(wait, _time, cancellationToken);
         }
+
+        // Only a few workers at a time join the queue of the thread pool. If all did, each step of a request would
+        // wait for all of them, and the clients would hardly advance enough to be measured.
+        AsyncLock turn = _turns[Interlocked.Increment(ref _lastTurn) % CountTurns(share)];
+        using (await turn.AcquireAsync(CancellationToken.None))
+        {
+            await Task.Yield();
+        }
     }
 
     internal int CountOwnDrives() => _engine.Drives.Count(drive => drive is { IsOwn: true, Drive: not null });
+
+    private int CountTurns(int share) => _engine.Environment.Sizing.Cores * Math.Max(1, share / PercentPerTurn);
 
     // A store without parity has no redundancy that faster work could restore.
     private bool IsInDanger()
