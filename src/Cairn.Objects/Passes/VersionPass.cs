@@ -29,6 +29,9 @@ internal sealed class VersionPass
     private const int SharesOfNode = 2;
     private const int MostShares = 32;
 
+    /// <summary>Nodes that save at the same moment compete for the document, and one of them can lose.</summary>
+    private const int MaxSaveAttempts = 3;
+
     private readonly StoreEngine _engine;
     private readonly DocumentCatalog _documents;
     private readonly BucketCatalog _catalog;
@@ -341,11 +344,21 @@ internal sealed class VersionPass
 
     private async ValueTask SaveAsync(string run, int number, ShareWalk walk, CancellationToken cancellationToken)
     {
-        if (IsLost(walk))
+        for (int attempt = 0; attempt < MaxSaveAttempts; attempt++)
         {
-            return;
+            await _engine.Quorum.Settler.PauseAsync(attempt, cancellationToken);
+            if (IsLost(walk) || await TrySaveAsync(run, number, walk, cancellationToken))
+            {
+                return;
+            }
         }
 
+        throw new IOException("Cannot save the progress of the background scan: too few drives are responding.");
+    }
+
+    private async ValueTask<bool> TrySaveAsync(
+        string run, int number, ShareWalk walk, CancellationToken cancellationToken)
+    {
         bool isLost = false;
         DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
         DocumentResult written = await _documents.UpdateAsync(
@@ -359,10 +372,11 @@ internal sealed class VersionPass
             cancellationToken);
         if (written.Error is not (ObjectError.None or ObjectError.NoSuchDocument))
         {
-            throw new IOException("Cannot save the progress of the background scan: too few drives are responding.");
+            return false;
         }
 
         walk.IsLost |= isLost;
         _status = written.IsOk ? PassCheckpoint.Decode(written.Document.Content).GetStatus() : _status;
+        return true;
     }
 }
