@@ -4,7 +4,6 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
-using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 

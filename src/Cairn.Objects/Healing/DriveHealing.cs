@@ -20,7 +20,7 @@ internal sealed class DriveHealing
 
     private readonly StoreEngine _engine;
     private readonly DriveHandle _target;
-    private readonly HealPace _pace;
+    private readonly HealOptions _options;
     private readonly Job _job;
     private readonly WantedJob _run;
     private readonly DriveRebuild _rebuild;
@@ -34,11 +34,11 @@ internal sealed class DriveHealing
     // Since when the run has seen it recovering without a break: it may be emptied while the run goes on.
     private long? _appeared;
 
-    public DriveHealing(StoreEngine engine, DriveHandle target, HealPace pace)
+    public DriveHealing(StoreEngine engine, DriveHandle target, HealOptions options)
     {
         _engine = engine;
         _target = target;
-        _pace = pace;
+        _options = options;
         _job = engine.Jobs.Add("heal", target.Id.ToString());
         _run = new WantedJob(engine.Background, _job, HealAsync);
         _rebuild = new DriveRebuild(engine, _job);
@@ -92,7 +92,7 @@ internal sealed class DriveHealing
     private async ValueTask<TimeSpan?> HealAsync(CancellationToken stopping)
     {
         _appeared = null;
-        TimeSpan pause = _pace.FirstRetry;
+        TimeSpan pause = _options.FirstRetry;
         while (_target.State is DriveState.Online or DriveState.Recovering && !await TryHealAsync(stopping))
         {
             bool lacksSources = _target.State == DriveState.Recovering && _rebuild.LacksSources(_target);
@@ -100,7 +100,7 @@ internal sealed class DriveHealing
             Progress.Retry($"another attempt: {_obstacle}");
             await Task.Delay(pause, _engine.Environment.Time, stopping);
             Progress.GoOn();
-            pause = new Backoff(_pace.FirstRetry, _pace.LastRetry).Next(pause);
+            pause = new Backoff(_options.FirstRetry, _options.LastRetry).Next(pause);
         }
 
         _attemptsWithoutSources = 0;

@@ -18,7 +18,7 @@ internal sealed class Healer
     private const int MostDoublings = 4;
 
     private readonly StoreEngine _engine;
-    private readonly HealPace _pace;
+    private readonly HealOptions _options;
     private readonly Job _job;
     private readonly Lock _gate = new();
     private volatile DriveHealing[] _drives = [];
@@ -28,10 +28,10 @@ internal sealed class Healer
     private volatile int _changes;
     private long _repaired;
 
-    public Healer(StoreEngine engine, HealPace pace)
+    public Healer(StoreEngine engine, HealOptions options)
     {
         _engine = engine;
-        _pace = pace;
+        _options = options;
         _job = engine.Jobs.Add("repair");
         _job.Measure = () => engine.Repairs.Count is > 0 and int left
             ? new JobProgress(null, null, $"{left} damaged objects to repair")
@@ -53,7 +53,7 @@ internal sealed class Healer
         lock (_gate)
         {
             DriveHealing[] fresh = [.. _engine.Drives.Skip(_drives.Length).Select(
-                drive => new DriveHealing(_engine, drive, _pace) { Changed = Tell })];
+                drive => new DriveHealing(_engine, drive, _options) { Changed = Tell })];
             _drives = [.. _drives, .. fresh];
         }
     }
@@ -161,7 +161,7 @@ internal sealed class Healer
         // One that is set aside would miss the repair, too. One that goes meanwhile is healed by its node when it is back.
         do
         {
-            await Task.Delay(_pace.MissedDelay, _engine.Environment.Time, stopping);
+            await Task.Delay(_options.MissedDelay, _engine.Environment.Time, stopping);
         }
         while (drive.Timing.IsAside && drive.State != DriveState.Offline);
 
@@ -185,7 +185,7 @@ internal sealed class Healer
         int changes = _changes;
         for (int pauses = 1 << Math.Min(failures - 1, MostDoublings); pauses > 0 && _changes == changes; pauses--)
         {
-            await Task.Delay(_pace.LastRetry, _engine.Environment.Time, stopping);
+            await Task.Delay(_options.LastRetry, _engine.Environment.Time, stopping);
         }
 
         _engine.Repairs.Retry(ticket);

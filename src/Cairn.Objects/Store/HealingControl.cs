@@ -23,7 +23,7 @@ public sealed class HealingControl
     internal HealingControl(StoreEngine engine, ObjectStoreParts parts, ObjectKeys keys)
     {
         _engine = engine;
-        _healer = new Healer(engine, parts.HealPace);
+        _healer = new Healer(engine, parts.HealOptions);
         _check = new StoreCheck(engine, keys);
         _bays = parts.Bays;
     }

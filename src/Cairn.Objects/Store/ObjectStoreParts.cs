@@ -46,7 +46,7 @@ public sealed record ObjectStoreParts
 
     public QuorumOptions Options { get; init; } = new();
 
-    public HealPace HealPace { get; init; } = new();
+    public HealOptions HealOptions { get; init; } = new();
 
     /// <summary>Gets a line when background work begins to fail, and when it works again.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;

@@ -34,11 +34,7 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
     public async Task HandleAsync(HttpContext context, IRequestEndpoint endpoint)
     {
         using var call = new S3Call(services, context, _ids.Next());
-        if (endpoint.UsesDrives)
-        {
-            services.Store.Pace.NoteRequest();
-        }
-
+        NoteArrival(endpoint);
         using RequestMeter.Use metered = services.Meter.Begin(call);
         using TracedCall? traced = services.Tracer?.Begin(call);
         call.ResetResponse();
@@ -103,6 +99,14 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
         {
             call.Error = error;
             await AnswerAsync(call, endpoint, error); // (6)
+        }
+    }
+
+    private void NoteArrival(IRequestEndpoint endpoint)
+    {
+        if (endpoint.UsesDrives)
+        {
+            services.Store.Pace.NoteRequest();
         }
     }
 

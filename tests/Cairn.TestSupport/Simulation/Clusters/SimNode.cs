@@ -43,7 +43,7 @@ internal sealed class SimNode
         DriveDeadline = TimeSpan.FromSeconds(5),
     };
 
-    private static readonly HealPace Pace = new() { LastRetry = TimeSpan.FromSeconds(10) };
+    private static readonly HealOptions Pace = new() { LastRetry = TimeSpan.FromSeconds(10) };
     private static readonly TimeSpan SupervisorPause = TimeSpan.FromSeconds(1);
 
     private readonly SimCluster _cluster;
@@ -360,7 +360,7 @@ internal sealed class SimNode
             Peers = nodes,
             Environment = environment,
             Options = Options with { WaitsForSpareShards = _cluster.Mutation.WaitsForSpareShards },
-            HealPace = Pace,
+            HealOptions = Pace,
             Logger = _cluster.World.Log,
             SmallestPart = 1,
         });

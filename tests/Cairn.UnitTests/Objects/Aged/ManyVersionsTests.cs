@@ -97,7 +97,7 @@ public sealed class ManyVersionsTests
     private static async Task HealAsync(QuorumFixture store)
     {
         Array.ForEach(store.Drives, drive => drive.Calls.Clear());
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         healer.OnDriveChanged();
         for (int minute = 0; minute < 30 && !healer.GetStatus().IsWhole; minute++)
         {

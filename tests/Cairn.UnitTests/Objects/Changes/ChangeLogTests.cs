@@ -319,7 +319,7 @@ public sealed class ChangeLogTests
         ChangeNote note = new(key, VersionId.Null, store.Engine.Clock.Next(), ChangeKind.Put);
         Assert.Equal(DriveFault.None, await store.Drives[1].Inner.AddNotesAsync([note], default));
         await store.ReplaceAsync(0);
-        new Healer(store.Engine, new HealPace()).OnDriveChanged();
+        new Healer(store.Engine, new HealOptions()).OnDriveChanged();
         await store.DelayAsync(TimeSpan.FromMinutes(3));
         Assert.Equal(DriveState.Online, store.Drives[0].State);
         Assert.Equal([note], (await store.Drives[0].ListNotesAsync(Ballot.Zero, 10, default)).Value!);

@@ -26,7 +26,7 @@ public sealed class DriveHealingTests
     [Fact]
     public void Returned_drive_gets_what_it_missed_and_removals_are_not_undone() => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         RegisterKey kept = QuorumFixture.Key("kept");
         RegisterKey gone = QuorumFixture.Key("gone");
         await store.WriteAsync(gone, "old");
@@ -50,7 +50,7 @@ public sealed class DriveHealingTests
     [Fact]
     public void A_missed_write_is_healed_although_its_commit_is_slow() => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         RegisterKey key = QuorumFixture.Key("a");
         store.Drives[0].Miss(("Accept", 1));
         Array.ForEach(store.Drives, drive => drive.Hang("Commit"));
@@ -68,7 +68,7 @@ public sealed class DriveHealingTests
     [Fact]
     public void A_drive_that_was_emptied_during_a_run_rests_for_its_own_minute() => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         DriveHandle target = store.Engine.Drives.Single(drive => drive.Id == store.Drives[0].Id);
         await store.WriteAsync(QuorumFixture.Key("a"), "one");
         store.Drives[1].Refuse = asked => asked == "ListMissed" ? DriveFault.Io : DriveFault.None;
@@ -89,7 +89,7 @@ public sealed class DriveHealingTests
     [InlineData(3_000_000)]
     public void Returned_drive_gets_its_own_shards(int size) => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         RegisterKey key = QuorumFixture.Key("data");
         FaultyDrive away = store.Drives[2];
         away.IsOffline = true;
@@ -108,7 +108,7 @@ public sealed class DriveHealingTests
     {
         RegisterKey[] keys = await PutAndReplaceAsync(store, 40, 2_000);
         FaultyDrive replaced = store.Drives[0];
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         healer.OnDriveChanged();
         await store.DelayAsync(TimeSpan.FromSeconds(20));
         Assert.Equal(DriveState.Recovering, replaced.State);
@@ -143,7 +143,7 @@ public sealed class DriveHealingTests
             Array.ForEach(store.Drives[2..], drive => drive.IsOffline = false);
             return DriveFault.None;
         };
-        DriveHealing healing = new(store.Engine, store.Engine.HandleOf(store.Drives[0].Id), new HealPace());
+        DriveHealing healing = new(store.Engine, store.Engine.HandleOf(store.Drives[0].Id), new HealOptions());
         healing.Want();
         await store.DelayAsync(TimeSpan.FromMinutes(3));
         Assert.Equal(DriveState.Online, store.Drives[0].State);
@@ -157,7 +157,7 @@ public sealed class DriveHealingTests
         4,
         async store =>
         {
-            Healer healer = new(store.Engine, new HealPace());
+            Healer healer = new(store.Engine, new HealOptions());
             RegisterKey key = QuorumFixture.Key("kept");
             FaultyDrive successor = store.Drives[1];
             successor.IsOffline = true;
@@ -186,7 +186,7 @@ public sealed class DriveHealingTests
     [Fact]
     public void Damaged_shard_is_replaced_where_it_lies() => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         RegisterKey key = QuorumFixture.Key("data");
         DataId data = await PutAsync(store, key, 2_000_000);
         await store.SettleAsync();
@@ -205,7 +205,7 @@ public sealed class DriveHealingTests
     [Fact]
     public void Rebuild_names_what_it_cannot_restore_and_makes_the_drive_whole_in_all_else() => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         await store.MakeBucketAsync();
         RegisterKey lost = QuorumFixture.Key("data");
         DataId data = await PutAsync(store, lost, 2_000_000);
@@ -227,7 +227,7 @@ public sealed class DriveHealingTests
     [Fact]
     public void Shard_that_was_given_up_is_restored_when_the_others_can_be_read_again() => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         await store.MakeBucketAsync();
         DataId data = await PutAsync(store, QuorumFixture.Key("data"), 2_000_000);
         await store.SettleAsync();
@@ -249,7 +249,7 @@ public sealed class DriveHealingTests
     [Fact]
     public void Rebuild_waits_for_shards_that_are_on_drives_that_are_away() => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         await store.MakeBucketAsync();
         DataId data = await PutAsync(store, QuorumFixture.Key("data"), 2_000_000);
         await store.SettleAsync();
@@ -270,7 +270,7 @@ public sealed class DriveHealingTests
     [Fact]
     public void Replaced_drive_is_closed_for_buckets_that_were_deleted() => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         await store.MakeBucketAsync();
         BucketGate closed = new(new BucketId(8), Attempt: 1, IsClosed: true);
         foreach (FaultyDrive drive in store.Drives)
@@ -294,7 +294,7 @@ public sealed class DriveHealingTests
     [InlineData(2)]
     public void Shard_that_is_lost_before_it_was_read_back_is_brought_again(int losses) => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         RegisterKey key = QuorumFixture.Key("data");
         FaultyDrive away = store.Drives[2];
         away.IsOffline = true;

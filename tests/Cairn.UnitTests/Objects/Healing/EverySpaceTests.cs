@@ -19,7 +19,7 @@ public sealed class EverySpaceTests
     public void Replaced_drive_gets_registers_of_every_space() => Run(async (store, keys) =>
     {
         await store.ReplaceAsync(0);
-        new Healer(store.Engine, new HealPace()).OnDriveChanged();
+        new Healer(store.Engine, new HealOptions()).OnDriveChanged();
         await store.DelayAsync(TimeSpan.FromMinutes(3));
         Assert.Equal(DriveState.Online, store.Drives[0].State);
         Assert.Equal(Spaces, await FindAsync(store.Drives[0], keys));

@@ -22,7 +22,7 @@ public sealed class RegisterHealerTests
         FaultyDrive damaged = store.Drives[0];
         await damaged.CommitAsync(new CommitRequest(Key, written.Slot, written.Ballot, [damaged.Id]), default);
         Array.ForEach(store.Drives[1..], drive => drive.IsOffline = true);
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         healer.OnDriveChanged();
         await store.DelayAsync(TimeSpan.FromSeconds(10));
         Assert.Single(await LinesAsync(damaged));
@@ -110,7 +110,7 @@ public sealed class RegisterHealerTests
         await store.SettleAsync();
         await store.ReplaceAsync(0);
         int accepts = store.Drives[1].CallsOf("Accept");
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         healer.OnDriveChanged();
         await store.DelayAsync(TimeSpan.FromMinutes(2));
         Assert.Equal(DriveState.Online, store.Drives[0].State);

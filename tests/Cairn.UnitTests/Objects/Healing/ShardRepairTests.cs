@@ -27,7 +27,7 @@ public sealed class ShardRepairTests
     [InlineData(true)]
     public void Damaged_shard_is_replaced(bool isUnreadable) => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         DataId data = await PutAsync(store);
         store.SpoilChunk(3, data, 5, isUnreadable);
         store.Engine.Repairs.Add(new RepairTicket(Key, VersionId.Null));
@@ -45,7 +45,7 @@ public sealed class ShardRepairTests
     public void Damaged_shard_stays_until_its_replacement_is_there(string failing, DriveFault fault) =>
         QuorumFixture.Run(4, async store =>
         {
-            Healer healer = new(store.Engine, new HealPace());
+            Healer healer = new(store.Engine, new HealOptions());
             DataId data = await PutAsync(store);
             store.SpoilChunk(3, data, 5);
             store.Drives[3].Refuse = operation => operation == failing ? fault : DriveFault.None;
@@ -75,7 +75,7 @@ public sealed class ShardRepairTests
     [Fact]
     public void Shards_that_are_damaged_in_different_places_restore_each_other() => QuorumFixture.Run(4, async store =>
     {
-        Healer healer = new(store.Engine, new HealPace());
+        Healer healer = new(store.Engine, new HealOptions());
         DataId data = await PutAsync(store);
         store.SpoilChunk(0, data, 1);
         store.SpoilChunk(1, data, 5);

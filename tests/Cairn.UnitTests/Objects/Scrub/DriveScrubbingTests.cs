@@ -63,7 +63,7 @@ public sealed class DriveScrubbingTests
     });
 
     private static DriveScrubbing Create(QuorumFixture store, TimeSpan? period, long? rate) =>
-        new(store.Engine, new Healer(store.Engine, new HealPace()), new ScrubOptions(period, rate), "drive");
+        new(store.Engine, new Healer(store.Engine, new HealOptions()), new ScrubOptions(period, rate), "drive");
 
     private static void Run(Func<QuorumFixture, LocalDrive, Task> scenario) =>
         QuorumFixture.Run(4, store => scenario(store, (LocalDrive)store.Drives[0].Inner), seeds: 1);

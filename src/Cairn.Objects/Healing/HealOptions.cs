@@ -1,7 +1,7 @@
 namespace Cairn.Objects.Healing;
 
 /// <summary>How healing spaces its attempts.</summary>
-public sealed record HealPace
+public sealed record HealOptions
 {
     /// <summary>Pause before trying again what could not be healed; doubles from attempt to attempt.</summary>
     public TimeSpan FirstRetry { get; init; } = TimeSpan.FromSeconds(2);
