@@ -52,7 +52,14 @@ internal static class ScaleArea
             ScaleCost used = (await stores.ReadCostAsync()).Minus(before);
             ScaleCost gross = used.Minus(idle.Times(used.Seconds - loadSeconds)).Times(1.0 / requests);
             ScaleCost net = used.Minus(idle.Times(used.Seconds)).Times(1.0 / requests);
-            Console.Error.WriteLine($"   {row.Name}: {requests} requests in {loadSeconds:F1} s");
+            double rate = requests / loadSeconds / ScaleOptions.Processes;
+            Console.Error.WriteLine($"   {row.Name}, {row.Load}: {rate:F1}/s, {net.CpuMs:F3} ms for a request");
+            if (rate < 0.9 * row.Rate)
+            {
+                Console.WriteLine($"The machine is too slow for {row.Name} at {row.Load} in stores of {size} nodes, "
+                    + "so that row does not compare equal loads.");
+            }
+
             rows.Add((net, gross));
         }
 

@@ -55,7 +55,8 @@ internal sealed class ScaleStores(ScaleOptions options) : IAsyncDisposable
     {
         string filter = string.Join(" or ", Ports.Select(port => port + TopologyLimits.ClusterPortOffset)
             .Select(port => $"sport = :{port} or dport = :{port}"));
-        ProcessStartInfo start = new("ss", ["-tinOH", "state", "established", filter]) { RedirectStandardOutput = true };
+        ProcessStartInfo start =
+            new("ss", ["-tinOH", "state", "established", filter]) { RedirectStandardOutput = true };
         using Process sockets = Process.Start(start)!;
         while (await sockets.StandardOutput.ReadLineAsync() is { } line)
         {

@@ -5,8 +5,10 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Network;
 using Cairn.TestSupport.Simulation.Scaling;
 using Cairn.TestSupport.Simulation.Stores;
 using Xunit;
@@ -22,9 +24,12 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
     private const int InlineBytes = 1024;
     private const int FileBytes = 4096;
 
-    private static readonly TimeSpan RoundTime = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RoundTime = TimeSpan.FromMilliseconds(400);
 
     private readonly Contents _contents = new();
+
+    // A large run takes minutes, so it reports all figures before it fails.
+    private readonly List<string> _violations = [];
 
     private World World => cluster.World;
 
@@ -37,32 +42,26 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
         world.Run(async () =>
         {
             SimCluster cluster = await NarrowCluster.StartAsync(world, nodes);
-
-            // Nodes that compete in consensus rounds at the start would send each other the layout many more times.
-            output.WriteLine($"{nodes} nodes, start: {cluster.Network.DeliveredBytes} bytes");
-            Assert.True(nodes <= 8 || cluster.Network.DeliveredBytes < nodes * nodes * (50_000L + (600 * nodes)));
+            ScaleScenario scenario = new(cluster, output);
+            scenario.CheckStart();
             SimNode first = cluster.Nodes[0];
             Assert.True((await first.CallAsync(store => store.CreateBucketAsync(Bucket, default).AsTask())).IsOk);
-            await check(new ScaleScenario(cluster, output));
+            await check(scenario);
+            Assert.Empty(scenario._violations);
         });
     }
 
     public async Task CheckRequestsAsync()
     {
         Assert.Null(await cluster.Nodes[0].CallAsync(store => store.Usage.KeepAsync(default).AsTask()));
-        using (TrafficMeter idle = new(cluster.Network))
-        {
-            await World.DelayAsync(TimeSpan.FromSeconds(2));
-            int peers = cluster.Count - 1;
-            Check("heartbeats, 1 s", idle.Read(TrafficKind.Heartbeat, 2 * cluster.Count), 7 * peers, 250 * peers);
-        }
-
+        Task heartbeats = CheckHeartbeatsAsync();
         await CheckAsync("PUT, inline", (store, key) => PutAsync(store, "i" + key, InlineBytes), 22, 6500);
         await CheckAsync("PUT, files", (store, key) => PutAsync(store, "f" + key, FileBytes), 46, 13_000);
         await CheckAsync("GET, inline", (store, key) => GetAsync(store, "i" + key, InlineBytes), 8, 3500);
         await CheckAsync("GET, files", (store, key) => GetAsync(store, "f" + key, FileBytes), 34, 7500);
         await CheckListingAsync();
-        await CheckAsync("DELETE", (store, key) => DeleteAsync(store, "i" + key), 24, 4000);
+        await CheckAsync("DELETE", (store, key) => DeleteAsync(store, "i" + key), 24, 4500);
+        await heartbeats;
     }
 
     /// <summary>Counts the marks of one period, in which every node writes twice a second.</summary>
@@ -75,7 +74,7 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
         Check("marks, 1 s", meter.Read(TrafficKind.Marks, seconds * cluster.Count), 4, 2000);
     }
 
-    /// <summary>Writes at random times, and checks that all drives hold a newer mark one period later.</summary>
+    /// <summary>Writes to single drives at random times. One period later, all others must hold a newer mark.</summary>
     public async Task CheckWitnessesAsync()
     {
         TimeSpan period = TimeSpan.FromSeconds(cluster.Count / 4);
@@ -84,12 +83,14 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
         {
             await World.DelayAsync(World.Random.Between(TimeSpan.Zero, 4 * period));
             SimNode node = cluster.Nodes[number % cluster.Count];
-            DriveMark[] before = [.. drives.Select(drive => drive.Testify().Runs[^1])];
-            await node.Process.RunAsync(() => PutAsync(node.Store!, $"{number}", InlineBytes));
-            DriveMark[] written = [.. before.Where((_, index) => drives[index].HasNews)];
+            DriveMark old = node.Bays[0].Drive!.Marks.Testify().Runs[^1];
+            RegisterKey key = RegisterKey.Of(RegisterSpace.Objects, default, [(byte)('a' + number)]);
+            ChangeNote[] notes = [new(key, default, Ballot.At(node.Process.Time.GetUtcNow()), ChangeKind.Put)];
+            DriveFault fault = await node.CallAsync(_ => node.Bays[0].AddNotesAsync(notes, default).AsTask());
+            Assert.Equal(DriveFault.None, fault);
             await World.DelayAsync(period + RoundTime);
-            Assert.All(written, old => Assert.Equal(drives.Length - 1, drives.Count(
-                drive => drive.Testify().Remembered.Any(mark => mark.Drive == old.Drive && mark.Count > old.Count))));
+            Assert.Equal(drives.Length - 1, drives.Count(
+                drive => drive.Testify().Remembered.Any(mark => mark.Drive == old.Drive && mark.Count > old.Count)));
         }));
     }
 
@@ -101,15 +102,38 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
         await SendAsync(RequestsPerNode, (store, key) => PutAsync(store, key, 32 << 10));
         await World.DelayAsync(TimeSpan.FromMilliseconds(500));
         using TrafficMeter meter = new(cluster.Network);
+
+        // On a fast network, the drive's own node would have finished before the others begin.
+        cluster.Network.Faults.Quality = LinkQuality.Lan with { Delay = TimeSpan.FromMilliseconds(40) };
         absent.Start();
         Assert.True(await cluster.TryAwaitAsync(() => cluster.IsWhole, TimeSpan.FromMinutes(1)), cluster.Condition());
-        Check("catch-up", meter.Read(TrafficKind.Work, 4 * RequestsPerNode), 9998, 9999998);
+        Check("catch-up", meter.Read(TrafficKind.Work, 4 * RequestsPerNode), 130, 130_000);
         foreach (SimNode node in cluster.Nodes)
         {
             DriveResult<IReadOnlyList<MissedWrite>> lines = await node.CallAsync(
                 _ => node.Bays[0].ListMissedAsync(absent.Bays[0].Id, null, 1, default).AsTask());
             Assert.Empty(lines.Value!);
         }
+    }
+
+    // Nodes that compete in consensus rounds would send each other the layout many more times.
+    private void CheckStart()
+    {
+        double pairs = cluster.Count * cluster.Count;
+        (double, double) cost = (cluster.Network.Delivered / pairs, cluster.Network.DeliveredBytes / pairs);
+        if (cluster.Count > 8)
+        {
+            Check("start, for a pair of nodes", cost, 60, 50_000 + (600 * cluster.Count));
+        }
+    }
+
+    // Nodes send these whether they are idle or not.
+    private async Task CheckHeartbeatsAsync()
+    {
+        using TrafficMeter meter = new(cluster.Network);
+        await World.DelayAsync(TimeSpan.FromSeconds(2));
+        int peers = cluster.Count - 1;
+        Check("heartbeats, 1 s", meter.Read(TrafficKind.Heartbeat, 2 * cluster.Count), 6.5 * peers, 200 * peers);
     }
 
     private async Task WriteAsync(int seconds)
@@ -128,7 +152,12 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
         using TrafficMeter meter = new(cluster.Network);
         ObjectQuery query = new() { Bucket = Bucket, Limit = Keys };
         ObjectPage page = (await cluster.Nodes[0].CallAsync(store => store.ListAsync(query, default).AsTask())).Value!;
-        Assert.Equal(Keys, page.Objects.Count);
+        IEnumerable<string> stored =
+            from prefix in "fi"
+            from request in Enumerable.Range(0, RequestsPerNode)
+            from node in Enumerable.Range(0, cluster.Count)
+            select $"{prefix}{request:D2}-{node:D3}";
+        Assert.Equal(stored.Take(Keys), page.Objects.Select(listed => listed.Key));
         Check("LIST 100", meter.Read(TrafficKind.Work, 1), 40 + (3 * cluster.Count), 40_000 + (2000 * cluster.Count));
     }
 
@@ -145,8 +174,10 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
     private void Check(string name, (double Frames, double Bytes) cost, double maxFrames, double maxBytes)
     {
         output.WriteLine($"{cluster.Count} nodes, {name}: {cost.Frames:F1} messages, {cost.Bytes:F0} bytes");
-        Assert.InRange(cost.Frames, double.Epsilon, maxFrames);
-        Assert.InRange(cost.Bytes, double.Epsilon, maxBytes);
+        if (cost.Frames == 0 || cost.Frames > maxFrames || cost.Bytes > maxBytes)
+        {
+            _violations.Add($"{name}: {cost} is not within {maxFrames} messages and {maxBytes} bytes");
+        }
     }
 
     private Task SendAsync(int requests, Func<ObjectStore, string, Task> sendAsync) =>

@@ -13,6 +13,9 @@ namespace Cairn.TestSupport.Simulation.Scaling;
 /// <summary>Starts a cluster with one drive for each node and the code 2+2, however many nodes it has.</summary>
 internal static class NarrowCluster
 {
+    // With more voters, the start of 256 nodes would need many gigabytes for copies of the layout.
+    private const int MaxVoters = 16;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     public static async Task<SimCluster> StartAsync(World world, int nodes)
@@ -40,6 +43,11 @@ internal static class NarrowCluster
         StoreLayout layout = LayoutPlanner.PlanFirst(
             [.. bays.Zip(cluster.Names, (bay, node) => new LayoutDrive(bay.Id, node, ""))],
             new CodeChoice(Width: 4, StandardParity: 2, ReducedParity: 1));
+        if (cluster.Count > MaxVoters)
+        {
+            layout = LayoutSteps.NextVoters(layout.ElectVoters(cluster.Names.Take(MaxVoters)), static _ => true)!;
+        }
+
         Ballot ballot = new HybridClock(process.Time, process.Entropy).Next();
         AgreedDocument first = new(DeploymentId.New(process.Entropy), 1, LayoutCodec.Encode(layout));
         await Task.WhenAll(bays.Select(async bay =>

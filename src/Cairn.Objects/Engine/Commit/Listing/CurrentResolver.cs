@@ -62,7 +62,7 @@ internal sealed class CurrentResolver(IRecordPieces records)
     // RegisterJudgement decides that case.
     private static bool IsKnownToQuorum(RegisterMerge merge, Ballot removal)
     {
-        Partition partition = merge.Placement.PartitionOf(merge.Key);
+        Partition partition = merge.Partition;
         return partition.Quorums.CanRead(partition.Find(replica => replica.Members.All(member => merge.Holders.Any(stream =>
             stream.Drive == member.Drive && HighestOf(stream.Current!.Entries) >= removal))));
     }
@@ -81,7 +81,7 @@ internal sealed class CurrentResolver(IRecordPieces records)
     private bool TryJudge(RegisterMerge merge, out RegisterValue? current)
     {
         RegisterKey key = merge.Key;
-        Partition partition = merge.Placement.PartitionOf(key);
+        Partition partition = merge.Partition;
         ReplicaViews views = new(key, null, partition, records);
         for (int position = 0; position < partition.Width; position++)
         {
@@ -104,15 +104,12 @@ internal sealed class CurrentResolver(IRecordPieces records)
     // Returns null if the drive takes no part in the listing.
     private static RegisterView? ViewOf(RegisterMerge merge, DriveHandle drive)
     {
-        foreach (DriveStream stream in merge.Streams)
+        if (merge.FindStream(drive) is not { } stream)
         {
-            if (stream.Drive == drive)
-            {
-                IReadOnlyList<RegisterEntry> entries = merge.Holds(stream) ? stream.Current!.Entries : [];
-                return new RegisterView(IsVoting: true, HighestOf(entries), entries) { Floor = merge.FloorOf(stream) };
-            }
+            return null;
         }
 
-        return null;
+        IReadOnlyList<RegisterEntry> entries = merge.Holds(stream) ? stream.Current!.Entries : [];
+        return new RegisterView(IsVoting: true, HighestOf(entries), entries) { Floor = merge.FloorOf(stream) };
     }
 }

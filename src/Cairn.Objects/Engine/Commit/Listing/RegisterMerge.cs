@@ -21,10 +21,13 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     private readonly DriveHandle[] _preferred = DrivePreference.Order(placement.Drives, request);
     private readonly DriveCoverage _coverage = new(placement.Groups);
     private readonly List<DriveStream> _streams = [];
+    private readonly DriveStream?[] _streamsByDrive = new DriveStream?[placement.Drives.Count];
+    private readonly StreamOrder _order = new();
     private readonly HashSet<int> _used = [];
     private readonly List<DriveStream> _at = [];
     private ReadOnlyMemory<byte> _position = request.From;
     private bool _isBehindPosition;
+    private Partition? _partition;
 
     /// <summary>The name of the current register. It is valid after MoveNext.</summary>
     public ReadOnlyMemory<byte> Name { get; private set; }
@@ -40,6 +43,9 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     /// <summary>The participating drives that hold the current register and belong to its partition.</summary>
     public IReadOnlyList<DriveStream> Holders => _at;
 
+    /// <summary>Returns null if the drive takes no part in the listing.</summary>
+    public DriveStream? FindStream(DriveHandle drive) => _streamsByDrive[drive.Index];
+
     public bool Holds(DriveStream stream) => _at.Contains(stream);
 
     /// <summary>
@@ -50,17 +56,28 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     /// <summary>Applies the test of ReplicaViews.IsBacked to a live value of the current register.</summary>
     public bool IsBacked(VersionId slot, Ballot ballot)
     {
-        Partition partition = placement.PartitionOf(Key);
-        return partition.Quorums.CanRead(
-            partition.Find(replica => replica.Members.All(member => IsBackedBy(member.Drive, slot, ballot))));
+        PositionSet backing = default;
+        for (int position = 0; position < Partition.Width; position++)
+        {
+            IReadOnlyList<DriveReplica> members = Partition.Drives[position].Members;
+            bool isBacking = true;
+            for (int member = 0; isBacking && member < members.Count; member++)
+            {
+                isBacking = IsBackedBy(members[member].Drive, slot, ballot);
+            }
+
+            backing = isBacking ? backing.With(position) : backing;
+        }
+
+        return Partition.Quorums.CanRead(backing);
     }
 
-    public bool IsStarved => !_coverage.IsComplete || _streams.Exists(static stream => stream.IsStarved);
+    public bool IsStarved => !_coverage.IsComplete || _order.Front.Exists(static stream => stream.IsStarved);
 
     public bool IsEnd => !IsStarved && _streams.TrueForAll(static stream => stream.IsEnd);
 
-    /// <summary>The layout under which all drives are called.</summary>
-    public StorePlacement Placement => placement;
+    /// <summary>The partition of the current register.</summary>
+    public Partition Partition => _partition ??= placement.PartitionOf(Key);
 
     public RegisterKey Key => RegisterKey.Of(request.Space, request.Bucket, Name.Span);
 
@@ -85,6 +102,9 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
             if (timely.Count == 0 && _coverage.IsComplete)
             {
                 _streams.RemoveAll(static stream => stream.IsLate);
+                Array.Clear(_streamsByDrive);
+                _streams.ForEach(stream => _streamsByDrive[stream.Drive.Index] = stream);
+                _order.Reset(_streams);
                 return true;
             }
 
@@ -110,28 +130,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     public bool MoveNext()
     {
         _at.Clear();
-        ReadOnlyMemory<byte> lowest = default;
-        foreach (DriveStream stream in _streams)
-        {
-            if (stream.Current is not { } row)
-            {
-                continue;
-            }
-
-            int order = _at.Count == 0 ? -1 : row.Name.Span.SequenceCompareTo(lowest.Span);
-            if (order < 0)
-            {
-                _at.Clear();
-                lowest = row.Name;
-            }
-
-            if (order <= 0)
-            {
-                _at.Add(stream);
-            }
-        }
-
-        if (_at.Count == 0)
+        if (!_order.TryFindLowest(out ReadOnlyMemory<byte> lowest))
         {
             return false;
         }
@@ -143,7 +142,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     /// <summary>Advances past the current register.</summary>
     public void Pass()
     {
-        foreach (DriveStream stream in _streams)
+        foreach (DriveStream stream in _order.Front)
         {
             if (IsAt(stream, Name))
             {
@@ -161,7 +160,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     /// </summary>
     public void PassVersions(Ballot birth)
     {
-        foreach (DriveStream stream in _streams)
+        foreach (DriveStream stream in _order.Front)
         {
             if (IsAt(stream, Name) && stream.Current is { IsCut: true } row && row.Entries[^1].Birth >= birth)
             {
@@ -180,6 +179,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
             stream.SkipTo(name);
         }
 
+        _order.Reset(_streams);
         _position = name ?? _position;
         _isBehindPosition = false;
         OlderThan = null;
@@ -209,15 +209,17 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
             }
         }
 
+        _order.Reset(_streams);
         _position = name;
         _isBehindPosition = true;
         OlderThan = null;
     }
 
     private bool IsBackedBy(DriveHandle drive, VersionId slot, Ballot ballot) =>
-        _streams.Find(stream => stream.Drive == drive) is { } stream
-        && (FloorOf(stream) < ballot
-            || (Holds(stream) && stream.Current!.Entries.Any(entry => entry.Slot == slot)));
+        FindStream(drive) is { } stream
+        && (FloorOf(stream) < ballot || (Holds(stream) && HasSlot(stream.Current!, slot)));
+
+    private static bool HasSlot(ListRow row, VersionId slot) => row.Entries.Any(entry => entry.Slot == slot);
 
     private static bool IsAt(DriveStream stream, ReadOnlyMemory<byte> name) =>
         stream.Current is { } row && row.Name.Span.SequenceEqual(name.Span);
@@ -237,10 +239,13 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
         Name = name;
         _position = name;
         _isBehindPosition = false;
-        if (_groups.Count > 1)
+        _partition = null;
+        foreach (DriveStream stream in _order.Front)
         {
-            Partition partition = placement.PartitionOf(Key);
-            _at.RemoveAll(stream => partition.PositionOf(stream.Drive) < 0);
+            if (_groups.Count == 1 || Partition.PositionOf(stream.Drive) >= 0)
+            {
+                _at.Add(stream);
+            }
         }
     }
 
