@@ -66,8 +66,10 @@ internal sealed class SeekDetector
                 double seekMs = endMs - Math.Clamp(_lastEndMs, startMs, endMs) - (call.Bytes / BytesPerMs);
                 _lastEndMs = endMs;
                 _writtenMs = call.Kind == DeviceCallKind.Read ? _writtenMs : Math.Min(_writtenMs, endMs);
-                _seeks /= isQuick ? 2 : 1;
                 change = Weigh(seekMs, isQuick);
+
+                // Writes that end in bursts between stalls do not seek, although none of them is quick.
+                _seeks /= isQuick || (call.Kind == DeviceCallKind.Write && seekMs < 0) ? 2 : 1;
             }
 
             Volatile.Write(ref _excessMs, Math.Clamp(_excessMs + change, 0, MaxMs));
