@@ -95,6 +95,8 @@ internal sealed class DriveHealing
         TimeSpan pause = _options.FirstRetry;
         while (_target.State is DriveState.Online or DriveState.Recovering && !await TryHealAsync(stopping))
         {
+            // If the drive goes away now, this node must continue when it returns.
+            IsOwed = true;
             bool lacksSources = _target.State == DriveState.Recovering && _rebuild.LacksSources(_target);
             _attemptsWithoutSources = lacksSources ? _attemptsWithoutSources + 1 : 0;
             Progress.Retry($"another attempt: {_obstacle}");

@@ -14,17 +14,14 @@ namespace Cairn.Objects.Healing;
 /// (3) strike those that are done, in all journals that may have them, so that each write is visited once.
 /// A drive that took another one's place answers for its lines as well: nodes that had not heard of that yet have noted
 /// there what the new one missed.
-/// The drive's own node heals all lines. Any other node heals only the registers that it has reported itself.
 /// Restart: a line is struck only after its value was read back, so beginning again repeats little and loses nothing.
 /// </remarks>
 internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, Job job)
 {
     private const int PageSize = 256;
 
-    private static readonly Ballot Unreadable = new(ulong.MaxValue, ulong.MaxValue);
-
     /// <summary>One pass over all journals.</summary>
-    /// <returns>Whether the drive now has everything that this node is responsible for.</returns>
+    /// <returns>Whether everything they held for the drive is there now.</returns>
     public async ValueTask<bool> RunAsync(
         DriveHandle target, HealProgress progress, CancellationToken cancellationToken)
     {
@@ -58,7 +55,7 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
                 && await source.ListMissedAsync(name, after, PageSize) is { IsOk: true, Value: [.., var last] page })
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                foreach (MissedWrite line in SelectShare(page, source, target))
+                foreach (MissedWrite line in page)
                 {
                     count.Add(line);
                 }
@@ -91,13 +88,6 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
                 return isWhole;
             }
 
-            IReadOnlyList<MissedWrite> lines = SelectShare(page.Value, source, target);
-            if (lines.Count == 0)
-            {
-                after = page.Value[^1].Key;
-                continue;
-            }
-
             if (progress.Activity == HealActivity.Idle)
             {
                 progress.Begin(HealActivity.Catching);
@@ -106,13 +96,13 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
 
             // (2)
             bool isDamage = source == target && name == target.Id;
-            MissedWrite[] repaired = await HealPageAsync(lines, target, isDamage, progress, cancellationToken);
+            MissedWrite[] repaired = await HealPageAsync(page.Value, target, isDamage, progress, cancellationToken);
 
             // (3)
             Task copies = isDamage ? Task.CompletedTask : StrikeCopiesAsync(repaired, source, target);
             bool isStruck = repaired.Length > 0 && await source.ClearMissedAsync(repaired) == DriveFault.None;
             await copies;
-            bool isPageDone = isStruck && repaired.Length == lines.Count;
+            bool isPageDone = isStruck && repaired.Length == page.Value.Count;
             isWhole &= isPageDone;
 
             // A full page may have ended inside a register. Its lines are gone, so the same position gives the rest.
@@ -123,29 +113,11 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
         }
     }
 
-    // A drive must have all lines before it votes again, and a full page may hide further lines of its last register.
-    private IReadOnlyList<MissedWrite> SelectShare(
-        IReadOnlyList<MissedWrite> page, DriveHandle source, DriveHandle target)
-    {
-        if (target.IsOwn || target.State != DriveState.Online || source == target
-            || page.Count >= MissedWrite.MaxPageLines)
-        {
-            return page;
-        }
-
-        HashSet<RegisterKey> reported =
-        [
-            .. page.Where(line => line.Ballot == Unreadable || engine.Commits.Reported.MayContain(line.Ballot))
-                .Select(line => line.Key),
-        ];
-        return [.. page.Where(line => reported.Contains(line.Key))];
-    }
-
     // A copy that stays is found when its own journal is read. The target's own lines mean damage, so they stay. An
     // unreadable line has the highest ballot, which would also strike newer lines.
     private async Task StrikeCopiesAsync(MissedWrite[] repaired, DriveHandle source, DriveHandle target) =>
         await Task.WhenAll(repaired
-            .Where(line => line.Ballot != Unreadable)
+            .Where(line => line.Ballot != new Ballot(ulong.MaxValue, ulong.MaxValue))
             .SelectMany(line => engine.PartitionOf(line.Key).Drives
                 .SelectMany(replica => replica.Members)
                 .Select(member => (member.Drive, Line: line)))

@@ -94,28 +94,6 @@ internal sealed class ScaleScenario(SimCluster cluster, ITestOutputHelper output
         }));
     }
 
-    /// <summary>Counts the healing of a node that was offline while all others wrote.</summary>
-    public async Task CheckCatchUpAsync()
-    {
-        SimNode absent = cluster.Nodes[^1];
-        absent.Kill(losesPower: false);
-        await SendAsync(RequestsPerNode, (store, key) => PutAsync(store, key, 32 << 10));
-        await World.DelayAsync(TimeSpan.FromMilliseconds(500));
-        using TrafficMeter meter = new(cluster.Network);
-
-        // On a fast network, the drive's own node would have finished before the others begin.
-        cluster.Network.Faults.Quality = LinkQuality.Lan with { Delay = TimeSpan.FromMilliseconds(40) };
-        absent.Start();
-        Assert.True(await cluster.TryAwaitAsync(() => cluster.IsWhole, TimeSpan.FromMinutes(1)), cluster.Condition());
-        Check("catch-up", meter.Read(TrafficKind.Work, 4 * RequestsPerNode), 130, 130_000);
-        foreach (SimNode node in cluster.Nodes)
-        {
-            DriveResult<IReadOnlyList<MissedWrite>> lines = await node.CallAsync(
-                _ => node.Bays[0].ListMissedAsync(absent.Bays[0].Id, null, 1, default).AsTask());
-            Assert.Empty(lines.Value!);
-        }
-    }
-
     // Nodes that compete in consensus rounds would send each other the layout many more times.
     private void CheckStart()
     {

@@ -19,8 +19,4 @@ public sealed class ScaleTests(ITestOutputHelper output)
     [Fact]
     public void Shared_rounds_cover_every_write_within_a_period() =>
         ScaleScenario.Run(8, output, scenario => scenario.CheckWitnessesAsync());
-
-    [Fact]
-    public void A_missed_write_is_not_healed_by_every_node() =>
-        ScaleScenario.Run(16, output, scenario => scenario.CheckCatchUpAsync());
 }

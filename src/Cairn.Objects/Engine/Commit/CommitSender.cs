@@ -29,9 +29,6 @@ internal sealed class CommitSender(BackgroundWork background, int maxBacklog, To
     /// <summary>Called for each drive that missed a write: before the commit, and again after it.</summary>
     public Action<DriveHandle>? Missed { get; set; }
 
-    /// <summary>The writes that this node has reported as missed by some drive.</summary>
-    public ReportedMisses Reported { get; } = new();
-
     /// <summary>Called after the commit of a value that may have an outdated erasure code.</summary>
     public Action<RegisterKey, VersionId>? Outdated { get; init; }
 
@@ -186,11 +183,6 @@ internal sealed class CommitSender(BackgroundWork background, int maxBacklog, To
         }
 
         Interlocked.Increment(ref _underWay);
-        if (request.Missed.Count > 0)
-        {
-            Reported.Add(request.Ballot);
-        }
-
         _ = SendAsync(partition, request, change, holders, isForgotten);
     }
 

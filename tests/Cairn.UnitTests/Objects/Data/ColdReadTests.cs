@@ -2,7 +2,6 @@ using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
-using Cairn.Objects.Layout;
 using Cairn.TestSupport.Simulation.Disks;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
