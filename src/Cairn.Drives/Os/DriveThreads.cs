@@ -93,7 +93,11 @@ internal sealed class DriveThreads : IDisposable
     /// <summary>
     /// Ends the threads once the admitted work is done. It does not wait for them, because one may hang forever.
     /// </summary>
-    public void Dispose() => Array.ForEach(_lanes, static lane => lane.Stop());
+    public void Dispose()
+    {
+        Array.ForEach(_lanes, static lane => lane.Stop());
+        _device?.Close(_user);
+    }
 
     private static Func<bool> WithResult(Action work) => () =>
     {

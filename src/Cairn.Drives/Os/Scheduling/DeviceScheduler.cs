@@ -10,7 +10,7 @@ namespace Cairn.Drives.Os.Scheduling;
 /// started yet. On a fast device, no call of a client waits.
 /// Concurrency: any thread. The scheduler owns no threads, and never waits for the device.
 /// Failure: an overdue call stops counting, and so do all calls of a drive that hangs. They block only the threads of
-/// their own drive.
+/// their own drive. Such a drive starts only a few calls as probes, and the rest are parked until any call ends.
 /// See: docs/design/disks.md.
 /// </remarks>
 internal sealed class DeviceScheduler
@@ -44,6 +44,7 @@ internal sealed class DeviceScheduler
     private readonly LaneQueue _writes = new();
     private readonly LaneQueue _background = new();
     private readonly LinkedList<ScheduledCall> _running = [];
+    private readonly LinkedList<ScheduledCall> _parked = [];
     private readonly DiskTime _diskTime = new();
     private readonly TimeProvider _time;
     private readonly long _origin;
@@ -115,7 +116,12 @@ internal sealed class DeviceScheduler
         {
             Advance();
             call.User.LastEndMs = _nowMs;
-            call.User.IsHung = false;
+            if (call.User.IsHung)
+            {
+                call.User.IsHung = false;
+                ReviewParked();
+            }
+
             if (call.Place.List is not null)
             {
                 _diskTime.Record(call);
@@ -126,12 +132,23 @@ internal sealed class DeviceScheduler
         }
     }
 
+    /// <summary>Stops parking the calls of a drive whose threads now refuse them.</summary>
+    public void Close(DeviceUser user)
+    {
+        lock (_gate)
+        {
+            user.IsClosed = true;
+            ReviewParked();
+        }
+    }
+
     private void Tick()
     {
         lock (_gate)
         {
             _isTimerSet = false;
             Advance();
+            ReviewParked();
             Dispatch();
         }
     }
@@ -152,7 +169,7 @@ internal sealed class DeviceScheduler
         while (Choose() is { } lane)
         {
             ScheduledCall call = lane.Take();
-            Start(call);
+            StartOrPark(call);
             if (call.Kind == DeviceCallKind.Sync)
             {
                 lane.LastSyncTurnMs = _nowMs;
@@ -161,7 +178,7 @@ internal sealed class DeviceScheduler
         }
 
         _hasBackground = WasActive(_background, RecentMs);
-        if (!_isTimerSet && _reads.Waiting + _writes.Waiting + _background.Waiting != 0)
+        if (!_isTimerSet && _reads.Waiting + _writes.Waiting + _background.Waiting + _parked.Count != 0)
         {
             _isTimerSet = _timer.Change(TimeSpan.FromMilliseconds(MaxPauseMs), Timeout.InfiniteTimeSpan);
         }
@@ -173,7 +190,7 @@ internal sealed class DeviceScheduler
         LaneQueue lane = QueueOf(sync);
         while (lane.Load < DeepFactor * _diskTime.Depth && lane.TryTakeLike(sync) is { } next)
         {
-            Start(next);
+            StartOrPark(next);
         }
     }
 
@@ -218,6 +235,42 @@ internal sealed class DeviceScheduler
         lane.Waiting != 0 && (hasTurn || (lane.Load == 0 && _nowMs - lane.LastEndMs >= MaxPauseMs));
 
     private bool WasActive(LaneQueue lane, double withinMs) => lane.IsActive || _nowMs - lane.LastEndMs < withinMs;
+
+    // If the disk has only stalled, the log will have to wait for every call that was started meanwhile.
+    private void StartOrPark(ScheduledCall call)
+    {
+        bool canWait = call.Lane == DeviceLane.Background || (call.Lane != DeviceLane.Immediate && Seeks.IsSlow);
+        if (call.User.IsHung && canWait && !TryPassHung(call))
+        {
+            call.Place.Value = call;
+            _parked.AddLast(call.Place);
+            return;
+        }
+
+        Start(call);
+    }
+
+    private void ReviewParked()
+    {
+        LinkedListNode<ScheduledCall>? next = _parked.First;
+        while (next?.Value is { } call)
+        {
+            next = next.Next;
+            if (!call.User.IsHung)
+            {
+                _parked.Remove(call.Place);
+                QueueOf(call).Add(call);
+            }
+            else if (TryPassHung(call))
+            {
+                _parked.Remove(call.Place);
+                Start(call);
+            }
+        }
+    }
+
+    private bool TryPassHung(ScheduledCall call) =>
+        call.User.IsClosed || call.User.TryProbe(call.Lane, _nowMs, MaxPauseMs);
 
     private void Start(ScheduledCall call)
     {

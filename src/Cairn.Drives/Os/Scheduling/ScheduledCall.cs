@@ -31,7 +31,7 @@ internal sealed class ScheduledCall(DeviceUser user, DeviceCall call, int share,
     /// <summary>The value of <see cref="DiskTime.MsPerSeek"/> at the start.</summary>
     public double StartMsPerSeek { get; set; }
 
-    /// <summary>Its place among the running calls. It is in no list unless it counts toward the load.</summary>
+    /// <summary>Its place among the parked calls, or among the running calls that count toward the load.</summary>
     public LinkedListNode<ScheduledCall> Place { get; } = new(null!);
 
     public bool TryStart() => tryStart(this);

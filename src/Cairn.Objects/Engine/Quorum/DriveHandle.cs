@@ -242,7 +242,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     {
         kind = kind.InScope();
         CallQueue.Ticket ticket = timing.Begin(kind);
-        DriveResult<T> result;
+        DriveResult<T> result = DriveFault.Io;
         try
         {
             result = await call;
@@ -251,8 +251,11 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
         {
             result = DriveFault.Timeout;
         }
+        finally
+        {
+            timing.End(kind, ticket, result.Fault);
+        }
 
-        timing.End(kind, ticket, result.Fault);
         return result;
     }
 
@@ -260,7 +263,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     {
         kind = kind.InScope();
         CallQueue.Ticket ticket = timing.Begin(kind);
-        DriveFault fault;
+        DriveFault fault = DriveFault.Io;
         try
         {
             fault = await call;
@@ -269,8 +272,11 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
         {
             fault = DriveFault.Timeout;
         }
+        finally
+        {
+            timing.End(kind, ticket, fault);
+        }
 
-        timing.End(kind, ticket, fault);
         return fault;
     }
 }

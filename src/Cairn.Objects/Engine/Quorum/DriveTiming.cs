@@ -148,18 +148,27 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         return Interlocked.CompareExchange(ref queue, created, null) ?? created;
     }
 
-    /// <summary>Whether the drive still completes calls of any kind that have waited about this long.</summary>
+    /// <summary>Whether the drive still completes comparable calls that have waited about this long.</summary>
     /// <remarks>Quick responses prove nothing, because a device that hangs may still respond from memory.</remarks>
     public bool HasProgress(DriveCall call, TimeSpan age)
     {
         // On a saturated disk, a sync takes far longer than any read. While a write is within the usual time of the
         // drive's syncs, any call that reaches the device shows that it works.
-        if (call.IsWrite() && age < 4 * QueueOf(DriveCall.Write).Latency.Mean && HasCompleted(SeekTime, ProgressGap))
+        if (call.IsWrite() && age < 4 * QueueOf(DriveCall.Write).Latency.Mean && HasUsedDevice(ProgressGap))
         {
             return true;
         }
 
-        return HasCompleted(age / 4, within: age / 2 > ProgressGap ? age / 2 : ProgressGap);
+        TimeSpan within = age / 2 > ProgressGap ? age / 2 : ProgressGap;
+        for (int kind = 0; kind < _queues.Length; kind++)
+        {
+            if (FindComparableQueue(kind, call) is { } queue && queue.HasCompleted(age / 4, within))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Uploads have recently waited for the device.</summary>
@@ -172,7 +181,7 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         {
             // One sync completes many records, so their pace looks healthy even on a drive that crawls.
             if ((kind != (int)DriveCall.Write || call == DriveCall.Write)
-                && _queues[kind] is { } queue
+                && FindComparableQueue(kind, call) is { } queue
                 && queue.Pace < SlowPace
                 && queue.IsMoving(age))
             {
@@ -209,7 +218,7 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         TimeSpan waited = ticket.Queue.End(ticket.Started, isCompleted: fault == DriveFault.None);
         Interlocked.Increment(ref call.IsWrite() ? ref _writes : ref _reads);
         Interlocked.Add(ref _waitedTicks, waited.Ticks);
-        if (fault == DriveFault.Timeout && call.IsBackground() && ticket.Queue.IsMoving(waited))
+        if (fault == DriveFault.Timeout && call.IsBackground() && HasUsedDevice(within: waited / 2))
         {
             // The drive has let clients go first, as it should.
             return;
@@ -261,8 +270,12 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         }
     }
 
-    private bool HasCompleted(TimeSpan latency, TimeSpan within) =>
-        Array.Exists(_queues, queue => queue is not null && queue.HasCompleted(latency, within));
+    // Background calls wait for seconds by design, so they cannot explain why a client waits.
+    private CallQueue? FindComparableQueue(int kind, DriveCall call) =>
+        call.IsBackground() || !((DriveCall)kind).IsBackground() ? _queues[kind] : null;
+
+    private bool HasUsedDevice(TimeSpan within) =>
+        Array.Exists(_queues, queue => queue is not null && queue.HasCompleted(SeekTime, within));
 
     private long TicksOf(TimeSpan span) => (long)(span.TotalSeconds * time.TimestampFrequency);
 

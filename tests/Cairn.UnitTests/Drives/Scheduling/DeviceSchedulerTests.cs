@@ -188,5 +188,57 @@ public sealed class DeviceSchedulerTests
             Assert.Equal("The drive is closed.", (await Assert.ThrowsAsync<DriveIoException>(() => call)).Message));
     }
 
+    [Fact]
+    public void A_stalled_drive_starts_only_probes_and_recovers_although_its_first_calls_never_end()
+    {
+        ModelDevice disk = new();
+        DeviceUser drive = new(maxWaiting: 100);
+        List<ScheduledCall> started = [];
+        for (int count = 0; count < 100; count++)
+        {
+            disk.Scheduler.TrySubmit(new ScheduledCall(drive, Large, share: 20, call =>
+            {
+                started.Add(call);
+                return true;
+            }));
+        }
+
+        int admitted = started.Count;
+        disk.RunUntil(1900);
+        Assert.Equal(admitted + 4, started.Count);
+
+        int probe = started.Count - 1;
+        disk.Scheduler.End(started[probe]);
+        Assert.Equal(admitted + 4 + admitted, started.Count);
+        for (int index = probe + 1; index < started.Count; index++)
+        {
+            disk.Scheduler.End(started[index]);
+        }
+
+        Assert.Equal(100, started.Count);
+        Assert.Distinct(started);
+    }
+
+    [Fact]
+    public async Task Closing_a_hung_drive_refuses_its_parked_calls()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        using ManualResetEventSlim release = new();
+        ModelDevice disk = new();
+        Task[] calls;
+        using (DriveThreads threads = new("test", count: 1, limit: 100, disk.Scheduler))
+        using (BackgroundScope.Begin(20))
+        {
+            calls = [.. Enumerable.Range(0, 9).Select(_ => threads.RunAsync(Large, () => release.Wait(token)))];
+            disk.RunUntil(1100);
+        }
+
+        int refused = calls.Count(call => call.Exception?.InnerException?.Message == "The drive is closed.");
+        release.Set();
+
+        await Task.WhenAll(calls[..3]);
+        Assert.Equal(6, refused);
+    }
+
     private static double PercentOf(ModelCallers callers) => 100 * callers.DiskMs / ModelDevice.RunMs;
 }

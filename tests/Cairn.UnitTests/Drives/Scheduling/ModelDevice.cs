@@ -52,8 +52,14 @@ internal sealed class ModelDevice : TimeProvider
             At(_random.NextDouble() * RunMs / 8, () => Submit(callers));
         }
 
-        while (_events.TryDequeue(out Action? next, out (double AtMs, long) due) && due.AtMs < RunMs * 5 / 4)
+        RunUntil(RunMs * 5 / 4);
+    }
+
+    public void RunUntil(double endMs)
+    {
+        while (_events.TryPeek(out Action? next, out (double AtMs, long) due) && due.AtMs < endMs)
         {
+            _events.Dequeue();
             _nowMs = due.AtMs;
             next();
         }
