@@ -50,6 +50,11 @@ public static class DriveFormatter
         byte[] identity = SystemRow.EncodeIdentity(drive, isRecovering);
         batch.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
         batch.Put(IndexFamily.System, SystemRow.CleanKey, SystemRow.EncodeMark(SystemRow.CleanKey));
+        if (isRecovering)
+        {
+            batch.Put(IndexFamily.System, RecoveryKeys.Rebuild, RebuildRow.Encode(new(Inherited: Ballot.Zero)));
+        }
+
         return index.WriteAsync(batch);
     }
 
@@ -69,6 +74,7 @@ public static class DriveFormatter
         batch.Put(
             IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(format.Drive, isRecovering: true));
         batch.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
+        batch.Put(IndexFamily.System, RecoveryKeys.Rebuild, RebuildRow.Encode(new(Inherited: Ballot.Zero)));
         return index.WriteAsync(batch);
     }
 

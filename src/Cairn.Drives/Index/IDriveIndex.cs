@@ -13,6 +13,9 @@ public interface IDriveIndex : IAsyncDisposable
     /// <remarks>Heads from before the tracking began may be missing; see <see cref="RecoveryKeys.Recalled"/>.</remarks>
     IReadOnlyList<byte[]>? PendingAtOpening => null;
 
+    /// <summary>False if the opening may have left stale rows under the <see cref="RecoveryKeys"/>.</summary>
+    bool AreRecoveryRowsValid => PendingAtOpening is not null;
+
     /// <summary>The value, or null. The array belongs to the caller.</summary>
     /// <exception cref="Os.DriveIoException">The device failed, or the stored value fails its checksum.</exception>
     ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key);

@@ -60,7 +60,7 @@ internal sealed class DriveStanding
         get => !_isRecovering;
         set
         {
-            _rebuild = value ? null : new RebuildCheckpoint(Highest);
+            _rebuild = value ? null : RebuildCheckpoint.InheritAll();
             _isRecovering = !value;
         }
     }
@@ -132,8 +132,8 @@ internal sealed class DriveStanding
         };
         if (isRecovering)
         {
-            standing.Rebuild = RebuildRow.TryDecode(await RecoveryKeys.FindAsync(index, RecoveryKeys.Rebuild))
-                ?? new RebuildCheckpoint(standing.Highest);
+            byte[]? row = index.AreRecoveryRowsValid ? await RecoveryKeys.FindAsync(index, RecoveryKeys.Rebuild) : null;
+            standing.Rebuild = RebuildRow.TryDecode(row) ?? RebuildCheckpoint.InheritAll();
         }
 
         await index.ScanAsync(() => standing.LoadGates(index));

@@ -8,7 +8,7 @@ namespace Cairn.Drives.Registers;
 /// It belongs to one recovery of one drive, which ignores the checkpoints of any other.
 /// </remarks>
 /// <param name="Inherited">
-/// The drive's highest ballot when the recovery began. An entry that was born up to then may have outlived its shards.
+/// An entry that was born up to this ballot may have outlived its shards. It is zero only for a newly created index.
 /// </param>
 public sealed record RebuildCheckpoint(Ballot Inherited)
 {
@@ -28,4 +28,8 @@ public sealed record RebuildCheckpoint(Ballot Inherited)
 
     /// <summary>The identity of the recovery, which changed copies of the checkpoint share. It is not stored.</summary>
     internal object Recovery { get; } = new();
+
+    /// <summary>Begins a recovery in which any entry may have outlived its shards.</summary>
+    /// <remarks>The stored highest ballot is no bound, because a lost log can leave it behind the entries.</remarks>
+    public static RebuildCheckpoint InheritAll() => new(new Ballot(ulong.MaxValue, ulong.MaxValue));
 }

@@ -23,7 +23,7 @@ internal sealed class RebuildPass(StoreEngine engine, Job job, DriveHandle targe
     private readonly Lock _gate = new();
 
     // A drive that offers no checkpoint may have inherited any entry.
-    private RebuildCheckpoint _checkpoint = target.Drive?.Rebuild ?? new(new Ballot(ulong.MaxValue, ulong.MaxValue));
+    private RebuildCheckpoint _checkpoint = target.Drive?.Rebuild ?? RebuildCheckpoint.InheritAll();
     private long _saved = engine.Environment.Time.GetTimestamp();
     private bool _isPositionStopped;
 

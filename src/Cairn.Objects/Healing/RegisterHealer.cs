@@ -325,7 +325,7 @@ internal sealed class RegisterHealer(StoreEngine engine)
     }
 
     /// <summary>
-    /// Whether the drive has this value of the slot, or a younger one, knows that it is committed, and opens its shards.
+    /// Whether the drive has committed this value of the slot or a later one, and can read the start of its shards.
     /// </summary>
     public static async ValueTask<bool> HoldsAsync(DriveReplica drive, RegisterKey key, VersionId slot, Ballot ballot)
     {
@@ -342,7 +342,11 @@ internal sealed class RegisterHealer(StoreEngine engine)
                 return false;
             }
 
-            await opened.Value.DisposeAsync();
+            await using IShardReader reader = opened.Value;
+            if (await drive.ProbeShardAsync(reader) != DriveFault.None)
+            {
+                return false;
+            }
         }
 
         return true;

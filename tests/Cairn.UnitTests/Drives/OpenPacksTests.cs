@@ -1,4 +1,5 @@
 using Cairn.Drives.Index.Packs;
+using Cairn.Drives.Os;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;
@@ -74,6 +75,28 @@ public sealed class OpenPacksTests : IDisposable
         Assert.All(_store.Packs, pack => pack.Live = pack.Number == 1 ? 0 : ValueBytes);
         Assert.Empty(new PackCollector(new PackWriter(_store, _ => null, packBytes: 1 << 20)).Step());
         Assert.True(_store.Find(1) is { IsDamaged: true, IsEmptied: false });
+    }
+
+    [Fact]
+    public void A_collection_that_runs_out_of_descriptors_continues_at_the_same_entry()
+    {
+        List<PackPlace> places = [];
+        int lookups = 0;
+        Pack victim = _store.Create();
+        PackWriter writer = new(
+            _store,
+            key => ++lookups == 2 ? throw OsFault.FromErrno(24, "Opening") : places[key.Span[0]].Encode(),
+            packBytes: 1);
+        places.AddRange([writer.Append([0], new byte[ValueBytes]), writer.Append([1], new byte[ValueBytes])]);
+        writer.Flush();
+        writer.Append([2], new byte[ValueBytes]);
+        Assert.All(_store.Packs, pack => pack.Live = pack == victim ? 0 : ValueBytes);
+        PackCollector collector = new(writer);
+
+        Assert.Equal(0, Assert.Single(collector.Step(), change => change.Key.Length == 1).Key.Span[0]);
+        Assert.True(collector.IsStalled && victim is { IsDamaged: false, IsEmptied: false });
+        Assert.Equal(1, Assert.Single(collector.Step(), change => change.Key.Length == 1).Key.Span[0]);
+        Assert.True(!collector.IsStalled && victim.IsEmptied);
     }
 
     public void Dispose()

@@ -6,6 +6,7 @@ using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Drives;
 using Xunit;
 
@@ -81,6 +82,25 @@ public sealed class PendingRecallTests
         Assert.Equal(key, Assert.Single(drive.Drive.FindPending(TimeSpan.Zero)).Key);
         Assert.Null(drive.Drive.Rebuild!.Position);
         await ExpectNoScanAsync(drive, [key]);
+    }
+
+    [Fact]
+    public async Task A_log_only_opening_ignores_the_checkpoint_of_a_rebuild()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        DriveId id = new(Guid.NewGuid());
+        RebuildCheckpoint stale = new(Ballot.Zero) { Position = DriveFixture.Key("z") };
+        IndexBatch batch = new();
+        batch.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(id, isRecovering: true));
+        batch.Put(IndexFamily.System, RecoveryKeys.Rebuild, RebuildRow.Encode(stale));
+        await fixture.Index.WriteAsync(batch);
+        await fixture.CloseAsync();
+        await using RocksDbIndex index = await fixture.OpenAsync(RocksDbMode.LogOnly);
+
+        RebuildCheckpoint loaded = (await DriveStanding.LoadAsync(index, id)).Rebuild!;
+
+        Assert.Null(loaded.Position);
+        Assert.Equal(RebuildCheckpoint.InheritAll().Inherited, loaded.Inherited);
     }
 
     private static async Task ExpectNoScanAsync(CopiedDrive drive, HashSet<RegisterKey> pending)

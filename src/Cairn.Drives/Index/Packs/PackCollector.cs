@@ -18,6 +18,9 @@ internal sealed class PackCollector(PackWriter writer)
     private Pack? _victim;
     private long _offset;
 
+    /// <summary>True if the last step ended for lack of file descriptors. The next one repeats its entry.</summary>
+    public bool IsStalled { get; private set; }
+
     /// <summary>Makes the next steps collect a pack that the plan allows, unless one is being collected.</summary>
     /// <returns>False if there is nothing to collect.</returns>
     public bool TryPick(ReclaimPlan plan)
@@ -36,6 +39,7 @@ internal sealed class PackCollector(PackWriter writer)
     public List<IndexChange> Step()
     {
         List<IndexChange> changes = [];
+        IsStalled = false;
         if (_victim is null)
         {
             _victim = writer.FindMostlyDead();
@@ -48,14 +52,21 @@ internal sealed class PackCollector(PackWriter writer)
         }
 
         long end = Math.Min(victim.Length, _offset + ScanBytes);
-        while (_offset < end)
+        try
         {
-            if (!MoveNext(victim, changes))
+            while (_offset < end)
             {
-                victim.IsDamaged = true;
-                _victim = null;
-                break;
+                if (!MoveNext(victim, changes))
+                {
+                    victim.IsDamaged = true;
+                    _victim = null;
+                    break;
+                }
             }
+        }
+        catch (DriveIoException e) when (e.IsOutOfResources)
+        {
+            IsStalled = true;
         }
 
         writer.Flush();

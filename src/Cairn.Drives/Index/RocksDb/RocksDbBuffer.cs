@@ -104,7 +104,7 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     public void Collect() => RunUnlessFailed(CollectPiece);
 
     /// <summary>Collects a piece of a pack that the plan allows.</summary>
-    /// <returns>False if there is no such pack.</returns>
+    /// <returns>False if there is no such pack, or if it cannot be opened for now.</returns>
     /// <exception cref="DriveIoException">RocksDB or the device has failed, now or before.</exception>
     public bool TryCollect(ReclaimPlan plan)
     {
@@ -115,6 +115,7 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
             if (hasPack)
             {
                 CollectPiece();
+                hasPack = !_collector.IsStalled;
             }
         });
         return hasPack;

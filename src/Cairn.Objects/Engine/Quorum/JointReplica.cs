@@ -133,13 +133,21 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
     public override async ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data)
     {
         DriveResult<IShardReader> opened = await leaving.OpenShardAsync(data);
-        if (opened.IsOk)
+        if (opened.IsOk && await leaving.ProbeShardAsync(opened.Value) == DriveFault.None)
         {
             return opened;
         }
 
         DriveResult<IShardReader> other = await arriving.OpenShardAsync(data);
-        return other.IsOk ? other : opened.Fault;
+        if (!opened.IsOk || !other.IsOk)
+        {
+            // The later chunks of a damaged shard may still be needed.
+            return other.IsOk ? other : opened;
+        }
+
+        bool isOtherIntact = await arriving.ProbeShardAsync(other.Value) == DriveFault.None;
+        await (isOtherIntact ? opened : other).Value.DisposeAsync();
+        return isOtherIntact ? other : opened;
     }
 
     public override async ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data)

@@ -68,6 +68,25 @@ internal abstract class Replica
 
     public abstract ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length);
 
+    /// <summary>Checks the header and the first chunk of a shard, because opening it checks only its length.</summary>
+    public async ValueTask<DriveFault> ProbeShardAsync(IShardReader reader)
+    {
+        if (reader.Length == 0)
+        {
+            return DriveFault.None;
+        }
+
+        reader.LimitReadAhead(1);
+        DriveResult<ShardBytes> read = await FetchShardAsync(reader, 0, 1);
+        reader.LimitReadAhead(long.MaxValue);
+        if (read.IsOk)
+        {
+            read.Value.Owner.Dispose();
+        }
+
+        return read.Fault;
+    }
+
     public abstract ValueTask<DriveFault> WriteShardAsync(
         IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs);
 

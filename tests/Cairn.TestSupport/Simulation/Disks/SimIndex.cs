@@ -42,6 +42,9 @@ internal sealed class SimIndex : IDriveIndex
     /// <summary>The lower bound of the cursor that was opened last.</summary>
     public byte[] LastCursorStart { get; private set; } = [];
 
+    /// <summary>No older release writes to a simulated disk.</summary>
+    public bool AreRecoveryRowsValid => true;
+
     private SimProcess? Owner { get; init; }
 
     public async ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key)

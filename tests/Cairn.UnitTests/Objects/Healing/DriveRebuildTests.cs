@@ -1,13 +1,17 @@
 using Cairn.Drives;
+using Cairn.Drives.Index;
 using Cairn.Drives.Local;
 using Cairn.Drives.Marks;
+using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
+using Cairn.Drives.Shards;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation.Disks;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Data;
 using Xunit;
@@ -146,6 +150,51 @@ public sealed class DriveRebuildTests
 
         Assert.Equal(0, store.Drives.Sum(drive => drive.CallsOf("Prepare")));
         await ExpectShardsAsync(store, written);
+    });
+
+    // A lost log leaves these rows if RocksDB had flushed only the heads.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Heads_that_outlived_the_other_families_get_their_shards_back(bool restarts) => Run(async store =>
+    {
+        List<DataId> written = await FillAsync(store, 4, size: 100);
+        IndexBatch loss = new();
+        loss.Delete(IndexFamily.System, SystemRow.HighestKey);
+        written.ForEach(data => loss.Delete(IndexFamily.Shards, ShardRow.Key(data)));
+        await store.Drives[0].Inner.DisposeAsync();
+        await using (SimIndex index = await SimIndex.OpenAsync(store.DiskOf(0).Mount(), store.World.Root))
+        {
+            await index.WriteAsync(loss);
+        }
+
+        await store.ReopenAsync(0, lostWrites: true);
+        if (restarts)
+        {
+            await store.ReopenAsync(0);
+        }
+
+        Assert.True((await PassAsync(store)).IsComplete);
+
+        await ExpectShardsAsync(store, written);
+    });
+
+    [Fact]
+    public void A_file_with_a_damaged_header_is_avoided_during_a_move_and_replaced_by_a_rebuild() => Run(async store =>
+    {
+        DataId data = Assert.Single(await FillAsync(store, 1, FileSize));
+        store.DiskOf(0).Names.Find(ShardFiles.PathOf(data))!.Flip(0, 1);
+        DriveReplica target = new(store.Engine.HandleOf(store.Drives[0].Id), 0);
+        JointReplica joint = new(target, new(store.Engine.HandleOf(store.Drives[1].Id), 0));
+        await using (IShardReader reader = (await joint.OpenShardAsync(data)).Value)
+        {
+            Assert.True((await reader.ReadAsync(0, new byte[1], CancellationToken.None)).IsOk);
+        }
+
+        await store.ReopenAsync(0, lostWrites: true);
+        Assert.True((await PassAsync(store)).IsComplete);
+
+        Assert.True((await RegisterHealer.ReadBackAsync(target, data)).IsOk);
     });
 
     private static void Run(Func<QuorumFixture, Task> scenario) => QuorumFixture.Run(4, scenario, seeds: 1);
