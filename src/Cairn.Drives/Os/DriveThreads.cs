@@ -46,6 +46,9 @@ internal sealed class DriveThreads : IDisposable
         init;
     }
 
+    /// <inheritdoc cref="SeekDetector.MaySeek"/>
+    public bool MaySeek => _device?.Seeks.MaySeek ?? IsSlow;
+
     /// <summary>Whether the scheduler of a slow device has nothing to do at the moment.</summary>
     public bool IsIdle => _device is { IsIdle: true };
 

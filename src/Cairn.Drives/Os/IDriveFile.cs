@@ -6,8 +6,8 @@ public interface IDriveFile : IAsyncDisposable
     /// <summary>The file's length in bytes.</summary>
     long Length { get; }
 
-    /// <summary>Whether the device seeks, so that readers should call <see cref="LoadAsync"/> first.</summary>
-    bool IsSlow => false;
+    /// <summary>Whether the device shows signs of seeks, so that readers should load large ranges first.</summary>
+    bool MaySeek => false;
 
     /// <summary>Writes all bytes at the offset. Not durable yet.</summary>
     ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken);

@@ -44,6 +44,8 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
 
     public bool IsSlow => threads.IsSlow;
 
+    public bool MaySeek => threads.MaySeek;
+
     /// <summary>Reports that the bytes before this offset have reached the device by another way.</summary>
     public void SkipTo(long offset) => _sentOut = offset;
 

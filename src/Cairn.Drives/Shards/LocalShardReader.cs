@@ -115,7 +115,7 @@ internal sealed class LocalShardReader : IShardReader
     // A fast device is left to the kernel's read-ahead, whose larger pages cost less processor time.
     private Task LoadAsync(long offset, int count)
     {
-        if (!_file.IsSlow)
+        if (!_file.MaySeek)
         {
             return Task.CompletedTask;
         }

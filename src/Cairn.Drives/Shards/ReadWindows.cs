@@ -14,8 +14,8 @@ namespace Cairn.Drives.Shards;
 /// <param name="length">The shard's length in bytes.</param>
 internal sealed class ReadWindows(IDriveFile file, long length)
 {
-    /// <summary>A hard disk transfers these 4 MiB in the time of two or three seeks.</summary>
-    public const int Chunks = 64;
+    /// <summary>A hard disk transfers these 8 MiB in the time of five seeks.</summary>
+    public const int Chunks = 128;
 
     // The current window, the next one, and the previous one for concurrent reads that arrive out of order.
     private const int MaxRemembered = 3;

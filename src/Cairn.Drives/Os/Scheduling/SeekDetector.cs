@@ -39,6 +39,10 @@ internal sealed class SeekDetector
 
     public bool IsSlow => _isSlow;
 
+    /// <summary>Whether the device is slow, or its last calls looked like seeks.</summary>
+    /// <remarks>Readers act on this early sign, because the kernel's read-ahead would hide further seeks.</remarks>
+    public bool MaySeek => _isSlow || Volatile.Read(ref _seeks) >= 2;
+
     /// <summary>Whether there is any sign of seeks. Until then, nobody needs to find out which calls slept.</summary>
     public bool IsAlert => Volatile.Read(ref _excessMs) > 0;
 

@@ -26,7 +26,7 @@ internal sealed class SimFile : IDriveFile
 
     public long Length => _inode.Length;
 
-    public bool IsSlow => _inode.DeviceReads is not null;
+    public bool MaySeek => _inode.DeviceReads is not null;
 
     public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
         WriteAsync(offset, [bytes], cancellationToken);

@@ -16,7 +16,7 @@ public sealed class ColdReadTests
     [Theory]
     [InlineData(256 << 10, 0, 256 << 10, 2, 4)]
     [InlineData(1 << 20, 0, 1 << 20, 2, 16)]
-    [InlineData(16 << 20, 0, 16 << 20, 4, 256)]
+    [InlineData(16 << 20, 0, 16 << 20, 2, 256)]
     [InlineData(2 << 20, 0, 100, 1, 1)]
     [InlineData(2 << 20, 1_000_000, 100, 1, 1)]
     [InlineData(2 << 20, 1000, 1 << 20, 2, 18)]

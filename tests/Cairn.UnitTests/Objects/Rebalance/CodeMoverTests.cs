@@ -53,6 +53,9 @@ public sealed class CodeMoverTests
                 Parts = [new CompletedPart(1, part.ETag, null)],
             };
             store.Expect("open", (await store.Store.CompleteUploadAsync(complete, default)).Value!.Version, bytes);
+
+            // Without a write quorum, a value is readable only once its commit has arrived.
+            await store.Disks.SettleAsync();
             await store.AssertReadableAsync([.. Enumerable.Range(0, width / 2)]);
         },
         nodes);
