@@ -45,7 +45,7 @@ internal static class MinioHeal
     }
 
     public static Task<S3Error?> HealAsync(AdminCall call) =>
-        call.GetFlag("forceStop") ? throw Lacks("--force-stop", "A check cannot be stopped. It slows down while clients are active.")
+        call.GetFlag("forceStop") ? throw Lacks("--force-stop", "A check cannot be stopped. It takes only a share of a busy store.")
         : call.Query("clientToken") is { } token ? FollowAsync(call, token)
         : StartAsync(call);
 

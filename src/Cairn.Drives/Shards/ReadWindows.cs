@@ -66,7 +66,7 @@ internal sealed class ReadWindows(IDriveFile file, long length)
             _windows.Dequeue();
         }
 
-        // A short rest is not worth a seek of its own.
+        // A short remainder is not worth a seek of its own.
         long stop = end - chunk <= Chunks + (Chunks / 4) ? end : chunk + Chunks;
         Window window = new(chunk, stop, LoadChunksAsync(chunk, stop));
         _windows.Enqueue(window);

@@ -21,7 +21,7 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
     private const int PageSize = 256;
 
     /// <summary>One pass over all journals.</summary>
-    /// <returns>Whether everything they held for the drive is there now.</returns>
+    /// <returns>Whether the drive has every write that the journals list for it.</returns>
     public async ValueTask<bool> RunAsync(
         DriveHandle target, HealProgress progress, CancellationToken cancellationToken)
     {

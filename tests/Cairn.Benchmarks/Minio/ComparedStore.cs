@@ -15,7 +15,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     // A MinIO cluster can take a minute to form.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
 
-    // Cairn quarantines a drive that lags on a saturated device for up to ten minutes, and heals it afterward.
+    // Cairn quarantines a drive that stalls or crawls for up to ten minutes, and heals it afterward.
     private static readonly TimeSpan HealingTimeout = TimeSpan.FromMinutes(12);
 
     // MinIO is compiled ahead of time and the prototype has little code, so they only need to fill their pools and caches.

@@ -60,7 +60,7 @@ public sealed class LinkedMembership : IMembershipLink, INodeService
         return new Session(this, _byName.GetValueOrDefault(peer.Identity.Name));
     }
 
-    // The event is raised for both lanes of a link and for each failed attempt to connect. Only the change from
+    // The event is raised for each lane of a link and for each failed attempt to connect. Only the change from
     // connected to disconnected is a reason to probe.
     private void NoteChange(LinkState state)
     {

@@ -16,7 +16,8 @@ it('changes the log level, and restarts all nodes in turn, which forget the chan
   await page.getByRole('heading', { name: 'Sign in to <b>granite' }).waitFor();
   await signIn(page, `${address}/settings`);
   await page.getByText(/^<b>granite, version \d/).waitFor();
-  await page.getByLabel('Override on all nodes').selectOption('debug');
+  const logLevel = page.getByLabel('Override on all nodes').filter({ hasText: 'debug' });
+  await logLevel.selectOption('debug');
   await page.getByText('changed', { exact: true }).waitFor();
 
   await page.goto(`${address}/cluster/restart`);
@@ -33,7 +34,7 @@ it('changes the log level, and restarts all nodes in turn, which forget the chan
   expect(await menu.getByRole('link').count()).toBe(4);
   await page.getByRole('menuitem', { name: 'Settings' }).click();
   await page.reload();
-  await page.getByLabel('Override on all nodes').waitFor();
+  await logLevel.waitFor();
   expect(await page.getByText('changed', { exact: true }).count()).toBe(0);
   expect(faults).toEqual([]);
 });
