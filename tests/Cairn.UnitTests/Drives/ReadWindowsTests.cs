@@ -21,9 +21,9 @@ public sealed class ReadWindowsTests
     private static readonly DataId Data = new(1, 2);
 
     [Fact]
-    public void Any_range_costs_one_read_for_each_window_and_only_its_chunks() => Run(9 << 20, async (drive, file) =>
+    public void Any_range_costs_one_read_for_each_window_and_only_its_chunks() => Run(18 << 20, async (drive, file) =>
     {
-        byte[] content = Bytes(9 << 20);
+        byte[] content = Bytes(18 << 20);
         Random random = new(1);
         for (int round = 0; round < 40; round++)
         {
