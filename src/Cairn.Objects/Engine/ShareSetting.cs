@@ -5,13 +5,14 @@ namespace Cairn.Objects.Engine;
 /// <param name="atStart">The percentage with which the node was started.</param>
 public sealed class ShareSetting(int atStart)
 {
-    /// <summary>Clients of a degraded store have also lost a drive, and should still keep 70 % of their rate.</summary>
-    public const int Default = 20;
+    /// <summary>A rebuild seeks more beside clients, so it needs this much to keep a fifth of its rate.</summary>
+    public const int Default = 25;
 
     private volatile int _changed;
 
     /// <summary>The percentages that an operator can choose. There is no zero, because repairs must end.</summary>
-    public static IReadOnlyList<string> Choices { get; } = ["5", "10", "20", "30", "40", "50", "60", "70", "80", "90"];
+    public static IReadOnlyList<string> Choices { get; } =
+        ["5", "10", "20", "25", "30", "40", "50", "60", "70", "80", "90"];
 
     public int Percent => Changed ?? atStart;
 

@@ -12,13 +12,13 @@ public sealed class WorkPaceTests
         4,
         async store =>
         {
-            foreach ((int offline, int share) in new[] { (0, 20), (1, 20), (2, 40), (1, 20) })
+            foreach ((int offline, int share) in new[] { (0, 25), (1, 25), (2, 50), (1, 25) })
             {
                 store.Drives[0].IsOffline = offline > 0;
                 store.Drives[1].IsOffline = offline > 1;
                 await store.DelayAsync(TimeSpan.FromSeconds(3));
                 Assert.Equal(share, store.Engine.Pace.GetShare(BackgroundKind.Repair));
-                Assert.Equal(20, store.Engine.Pace.GetShare(BackgroundKind.Routine));
+                Assert.Equal(25, store.Engine.Pace.GetShare(BackgroundKind.Routine));
             }
         },
         seeds: 1);
@@ -30,7 +30,7 @@ public sealed class WorkPaceTests
         {
             int[] shares = new int[500];
             await store.Engine.Pace.RunAsync(BackgroundKind.Routine, shares.Length, WorkAsync, default);
-            Assert.Equal((20, 70), (shares[0], shares[^1]));
+            Assert.Equal((25, 70), (shares[0], shares[^1]));
             Assert.DoesNotContain(0, shares);
             Assert.False(BackgroundScope.IsActive);
 
@@ -53,7 +53,7 @@ public sealed class WorkPaceTests
         {
             WorkPace pace = store.Engine.Pace;
             pace.NoteRequest();
-            using BackgroundScope scope = pace.Begin(BackgroundKind.Routine);
+            using BackgroundScope scope = BackgroundScope.Begin(20);
             Task rest = Task.CompletedTask;
             int pieces = 0;
             for (int millisecond = -2000; millisecond < 6000; millisecond++)
