@@ -13,6 +13,10 @@ namespace Cairn.Objects.Engine.Data;
 /// </remarks>
 internal sealed class ShardReadRound : HedgedRound<bool>
 {
+    // A hard disk loads a window of this size at once. It moves 200 MB/s, and a few other windows may come first.
+    private const long WindowBytes = 8 << 20;
+    private const double BusyBytesPerSecond = 40e6;
+
     private readonly PieceShards _shards;
     private readonly StripeRun _run;
     private readonly PositionSet _wanted;
@@ -65,6 +69,15 @@ internal sealed class ShardReadRound : HedgedRound<bool>
     }
 
     protected override PositionSet Spare => _usable - Asked;
+
+    protected override TimeSpan ReadAheadTime
+    {
+        get
+        {
+            long ahead = Math.Min(_shards.ReadAheadLimit, _shards.Geometry.ShardLength) - _run.Offset;
+            return TimeSpan.FromSeconds(Math.Min(ahead, WindowBytes) / BusyBytesPerSecond);
+        }
+    }
 
     protected override PositionSet ReplaceLate() => NextToAsk();
 

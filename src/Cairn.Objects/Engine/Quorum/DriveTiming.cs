@@ -171,6 +171,10 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         return false;
     }
 
+    /// <summary>A recent read has taken at least as long as a seek.</summary>
+    public bool HasSlowReads =>
+        QueueOf(DriveCall.Read).IsUsual(SeekTime) || QueueOf(DriveCall.ReadShard.InScope()).IsUsual(SeekTime);
+
     /// <summary>Uploads have recently waited for the device.</summary>
     public bool IsWritingShards => QueueOf(DriveCall.WriteShard).HasCompleted(SeekTime, within: 2 * ProgressGap);
 

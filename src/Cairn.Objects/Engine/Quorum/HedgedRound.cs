@@ -11,6 +11,7 @@ namespace Cairn.Objects.Engine.Quorum;
 /// is charged only if the late call succeeds after all, so a drive that hangs never exhausts its budget. Without
 /// budget, the call must have waited longer than any recent one.
 /// (3) If the queue stands still after the longest hedge delay, any substitute is asked.
+/// (4) A drive that seeks is not late before it can have read ahead, because a hedge would repeat all of that.
 /// See: Dean and Barroso, "The Tail at Scale", 2013.
 /// </remarks>
 internal abstract class HedgedRound<TReply>(Partition partition, StoreEngine engine)
@@ -29,6 +30,9 @@ internal abstract class HedgedRound<TReply>(Partition partition, StoreEngine eng
 
     /// <summary>The drives that may still be asked as substitutes.</summary>
     protected abstract PositionSet Spare { get; }
+
+    /// <summary>The time that a busy hard disk may need for what it reads ahead of this call.</summary>
+    protected virtual TimeSpan ReadAheadTime => TimeSpan.Zero;
 
     /// <summary>Waits until the round is decided, and asks substitutes for late drives meanwhile.</summary>
     /// <param name="isOpening">The drives must open a shard before they can read it.</param>
@@ -114,6 +118,11 @@ internal abstract class HedgedRound<TReply>(Partition partition, StoreEngine eng
     private void Judge(int position, TimeSpan age)
     {
         DriveTiming timing = Partition.Drives[position].Timing;
+        if (age < ReadAheadTime && timing.HasSlowReads) // (4)
+        {
+            return;
+        }
+
         CallQueue queue = timing.QueueOf(Call);
         ReadBalance balance = new(Partition, Call);
         int? other = balance.FindQuickest(Spare);

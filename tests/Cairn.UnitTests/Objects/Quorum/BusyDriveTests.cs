@@ -1,7 +1,9 @@
+using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;
 using Cairn.UnitTests.Objects.Commit;
+using Cairn.UnitTests.Objects.Data;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Quorum;
@@ -36,6 +38,25 @@ public sealed class BusyDriveTests
         List<double> gets = await load.RepeatAsync(1, 8, load.GetAsync);
         Assert.InRange(load.Count("ReadShard") / (2.0 * gets.Count), 1.01, 1.07);
     });
+
+    [Theory]
+    [InlineData(80, 2)]
+    [InlineData(400, 3)]
+    public void A_large_read_is_hedged_only_after_the_time_for_its_window(int windowMs, int opened) =>
+        DiskLoad.Run(async load =>
+        {
+            RegisterKey key = QuorumFixture.Key("large");
+            await DataStoreTests.PutAsync(load.Store, key, new byte[12 << 20]);
+            await load.Store.SettleAsync();
+            FaultyDrive first = load.Store.DrivesOf(key)[0];
+            int reads = 0;
+            first.Device = operation => load.Store.DelayAsync(
+                TimeSpan.FromMilliseconds(operation == "ReadShard" && reads++ == 0 ? windowMs : 9));
+            int before = load.Count("OpenShard");
+
+            await DataStoreTests.GetAsync(load.Store, key, 0, 12 << 20);
+            Assert.Equal(opened, load.Count("OpenShard") - before);
+        });
 
     [Theory]
     [InlineData(200, false)]
