@@ -10,7 +10,7 @@ export interface Row {
 
 /** The first match counts, and the last group takes settings that this page does not know. */
 const groups: [title: string, names: RegExp][] = [
-  ['Drives and data', /^(VOLUMES|WAL|STORAGE|SCRUB|LIFECYCLE|FORGET)/],
+  ['Drives and data', /^(VOLUMES|WAL|STORAGE|SCRUB|BACKGROUND|LIFECYCLE|FORGET)/],
   ['Clients', /^(ADDRESS|STORE_|SERVER|CONSOLE|WEBSITE|REGION|DOMAIN|CERTS|SIGNATURE|OBJECT)/],
   ['Cluster', /^(CLUSTER|NODE|GOSSIP|HEARTBEAT|FAILED|LEAVE|DRAIN)/],
   ['Backup', /^BACKUP/],
