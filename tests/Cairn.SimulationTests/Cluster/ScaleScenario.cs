@@ -8,7 +8,6 @@ using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Clusters;
-using Cairn.TestSupport.Simulation.Network;
 using Cairn.TestSupport.Simulation.Scaling;
 using Cairn.TestSupport.Simulation.Stores;
 using Xunit;
