@@ -103,12 +103,13 @@ public sealed class JobScenarioTests
             wrap: drive => new ThrowingDrive(drive, () => left > 0 && left-- > 0));
     }
 
-    // A look without the data sees a file that is gone, and not one that has rotted.
+    // Without verification, a check reads only the first chunk of each shard.
     [Theory]
-    [InlineData(false, false, 1)]
-    [InlineData(true, false, 0)]
-    [InlineData(true, true, 1)]
-    public void A_check_repairs_what_it_looks_for(bool isRotten, bool verifies, int repaired) => StoreScenario.Run(4, async s =>
+    [InlineData(null, false, 1)]
+    [InlineData(20_000, false, 1)]
+    [InlineData(80_000, false, 0)]
+    [InlineData(80_000, true, 1)]
+    public void A_check_repairs_what_it_looks_for(int? rotAt, bool verifies, int repaired) => StoreScenario.Run(4, async s =>
     {
         Content content = s.Contents.Create(200_000);
         Assert.Equal(ObjectError.None, await s.PutAsync("kept/a", content));
@@ -116,9 +117,9 @@ public sealed class JobScenarioTests
         await s.World.DelayAsync(TimeSpan.FromSeconds(5));
         SimDisk disk = s.Store.Disks[1];
         (string path, SimInode inode) = ShardsOf(disk).First();
-        if (isRotten)
+        if (rotAt is { } offset)
         {
-            inode.Flip(20_000, 1);
+            inode.Flip(offset, 1);
         }
         else
         {
