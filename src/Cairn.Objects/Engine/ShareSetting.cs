@@ -5,7 +5,7 @@ namespace Cairn.Objects.Engine;
 /// <param name="atStart">The percentage with which the node was started.</param>
 public sealed class ShareSetting(int atStart)
 {
-    /// <summary>A rebuild seeks more beside clients, so it needs this much to keep a fifth of its rate.</summary>
+    /// <summary>With more, the clients of four hard disks keep less than 70 % of their rate in a rebuild.</summary>
     public const int Default = 25;
 
     private volatile int _changed;
