@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Moves ranges of a file between the page cache and the device.</summary>
+/// <summary>Loads ranges of a file into the page cache, and evicts them.</summary>
 /// <remarks>Failure: all methods throw ObjectDisposedException if the file is closed.</remarks>
 internal static unsafe partial class FilePages
 {
@@ -12,14 +12,8 @@ internal static unsafe partial class FilePages
 
     private const int WillNeed = 3;
     private const int DontNeed = 4;
-    private const uint WriteAndWait = 7;
     private const int Readable = 1;
     private const int Shared = 1;
-    private const int SetFlags = 4;
-    private const int NoAccessTime = 0x40000;
-
-    /// <summary>Keeps reads from changing the file's inode. This has no effect on a file of another user.</summary>
-    public static void KeepAccessTime(SafeFileHandle file) => _ = FileControl(file, SetFlags, NoAccessTime);
 
     /// <summary>Whether a range of a few megabytes is in the page cache. Unlike a read, this starts no I/O.</summary>
     /// <returns>False also if the system does not say.</returns>
@@ -60,36 +54,12 @@ internal static unsafe partial class FilePages
         }
     }
 
-    /// <summary>Writes a range to the device and waits for it. A length of 0 means the rest of the file.</summary>
-    /// <remarks>This makes nothing durable. On a system without the call, the sync writes the range.</remarks>
-    /// <exception cref="DriveIoException">Written bytes are lost, and no later sync will report that.</exception>
-    public static void WriteOut(SafeFileHandle file, long offset, long length)
-    {
-        if (SyncRange(file, offset, length, WriteAndWait) == 0)
-        {
-            return;
-        }
-
-        // Without flags the call does nothing, so it fails only if it is unsupported.
-        int error = Marshal.GetLastPInvokeError();
-        if (SyncRange(file, offset, length, 0) == 0)
-        {
-            throw OsFault.FromErrno(error, "Writing a file to its device");
-        }
-    }
-
     /// <summary>Frees the pages of a range that has been written out.</summary>
     public static void Evict(SafeFileHandle file, long offset, long length) =>
         _ = Advise(file, offset, length, DontNeed);
 
-    [LibraryImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
-    private static partial int SyncRange(SafeFileHandle file, long offset, long length, uint flags);
-
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     private static partial int Advise(SafeFileHandle file, long offset, long length, int advice);
-
-    [LibraryImport("libc", EntryPoint = "fcntl")]
-    private static partial int FileControl(SafeFileHandle file, int command, int argument);
 
     [LibraryImport("libc", EntryPoint = "mmap")]
     private static partial nint Map(nint address, nuint size, int access, int flags, SafeFileHandle file, long offset);

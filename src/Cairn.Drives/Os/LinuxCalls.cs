@@ -15,7 +15,7 @@ internal static unsafe partial class LinuxCalls
     private const int Exclusive = 2;
     private const int NonBlocking = 4;
     private const int WithoutWaiting = 8;
-    private const uint BeginWriting = 2;
+    private const int NoAccessTime = 0x40000;
     private const int OfThread = 1;
 
     /// <summary>For <see cref="MayUse"/>: the permission to access a folder's entries.</summary>
@@ -96,14 +96,9 @@ internal static unsafe partial class LinuxCalls
         }
     }
 
-    /// <summary>sync_file_range: starts writing a range to the device, without waiting for it.</summary>
-    /// <remarks>
-    /// This makes nothing durable. A file system without support for it writes at the sync, which also reports any
-    /// fault.
-    /// </remarks>
+    /// <summary>O_NOATIME: keeps reads from changing the inode. It has no effect on a file of another user.</summary>
     /// <exception cref="ObjectDisposedException">The file is closed.</exception>
-    public static void StartWriteOut(SafeFileHandle handle, long offset, long length) =>
-        _ = SyncRange(handle, offset, length, BeginWriting);
+    public static void KeepAccessTime(SafeFileHandle file) => _ = FileControl(file, SetFlags, NoAccessTime);
 
     /// <summary>fallocate: reserves space for a file without changing its length.</summary>
     /// <remarks>
@@ -262,9 +257,6 @@ internal static unsafe partial class LinuxCalls
 
     [LibraryImport("libc", EntryPoint = "fdatasync")]
     private static partial int FileDataSync(int descriptor);
-
-    [LibraryImport("libc", EntryPoint = "sync_file_range")]
-    private static partial int SyncRange(SafeFileHandle file, long offset, long length, uint flags);
 
     [LibraryImport("libc", EntryPoint = "fallocate")]
     private static partial int Allocate(SafeFileHandle file, int mode, long offset, long length);

@@ -9,7 +9,7 @@ namespace Cairn.Drives.Os;
 /// Write-back starts while the file is still being written. Otherwise the sync would have to write all of a large file.
 /// On a slow device, the page cache is the write buffer: one piece collects there while the previous one is written out
 /// in a call that the scheduler admits.
-/// Failure: if a piece cannot be written out, the next piece and every sync fail.
+/// Failure: the kernel reports a lost write only once. So after a piece or a sync has failed, all later ones fail too.
 /// </remarks>
 internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, DevicePace readPace, SyncBatches syncs)
     : IDriveFile
@@ -26,6 +26,7 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
     // This is enough to keep a fast device busy, and larger than most files.
     private const int WriteOutSize = 8 << 20;
 
+    // The latest piece or sync. It is replaced only after it has succeeded, or by a task that includes its result.
     private Task _writingOut = Task.CompletedTask;
     private long _written;
     private long _sentOut;
@@ -83,10 +84,10 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
     public ValueTask SyncAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return IsSlow || !_writingOut.IsCompletedSuccessfully
-            ? SyncInBatchAsync()
-            : new ValueTask(
-                threads.RunAsync(DeviceCall.Sync(_written - _sentOut), () => LinuxCalls.SyncContent(handle)));
+        _writingOut = IsSlow || !_writingOut.IsCompletedSuccessfully
+            ? SyncInBatchAsync(_writingOut)
+            : threads.RunAsync(DeviceCall.Sync(_written - _sentOut), () => LinuxCalls.SyncContent(handle));
+        return new ValueTask(_writingOut);
     }
 
     public ValueTask DisposeAsync()
@@ -110,7 +111,7 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
             write();
             if (_written - _sentOut >= WriteOutSize)
             {
-                LinuxCalls.StartWriteOut(handle, _sentOut, _written - _sentOut);
+                syncs.WriteBack.Start(handle, _sentOut, _written - _sentOut);
                 _sentOut = _written;
             }
         })));
@@ -144,14 +145,9 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
         }
     }
 
-    private async ValueTask SyncInBatchAsync()
+    private async Task SyncInBatchAsync(Task previous)
     {
-        if (_written - _sentOut > MaxBatchedSize)
-        {
-            _writingOut = Task.WhenAll(_writingOut, WriteOutAsync(_written));
-        }
-
-        await _writingOut;
+        await (_written - _sentOut > MaxBatchedSize ? Task.WhenAll(previous, WriteOutAsync(_written)) : previous);
         await syncs.SyncAsync(handle, _written - _sentOut);
     }
 
@@ -163,7 +159,7 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
         PieceCount++;
         return threads.RunAsync(DeviceCall.Write(end - start), () => OsFault.Guard(() =>
         {
-            FilePages.WriteOut(handle, start, end - start);
+            syncs.WriteBack.Complete(handle, start, end - start);
 
             // Large uploads must not push the index and the directories out of the cache.
             FilePages.Evict(handle, start, end - start);

@@ -104,7 +104,7 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
         SafeFileHandle handle = OpenHandle(path, mode, access);
         if (threads.IsSlow)
         {
-            FilePages.KeepAccessTime(handle);
+            LinuxCalls.KeepAccessTime(handle);
         }
 
         return new(handle, threads, _readPace, _syncs);

@@ -22,6 +22,8 @@ internal sealed class SyncBatches(DriveThreads threads)
     private Batch? _lastOfClients;
     private Batch? _lastOfBackground;
 
+    public WriteBack WriteBack { get; init; } = new();
+
     /// <summary>The number of batches so far.</summary>
     public long Count { get; private set; }
 
@@ -57,10 +59,10 @@ internal sealed class SyncBatches(DriveThreads threads)
         }
     }
 
-    private static void WriteOut(List<Member> members)
+    private void WriteOut(List<Member> members)
     {
-        members.ForEach(static member => member.Try(static file => LinuxCalls.StartWriteOut(file, 0, 0)));
-        members.ForEach(static member => member.Try(static file => FilePages.WriteOut(file, 0, 0)));
+        members.ForEach(member => member.Try(file => WriteBack.Start(file, 0, 0)));
+        members.ForEach(member => member.Try(file => WriteBack.Complete(file, 0, 0)));
     }
 
     private async Task LeadAsync(Batch batch, Task previous)
