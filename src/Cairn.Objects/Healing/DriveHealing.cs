@@ -105,6 +105,12 @@ internal sealed class DriveHealing
             pause = new Backoff(_options.FirstRetry, _options.LastRetry).Next(pause);
         }
 
+        if (_target.State is not (DriveState.Online or DriveState.Recovering))
+        {
+            // The drive may have gone away even before the first attempt.
+            IsOwed = true;
+        }
+
         _attemptsWithoutSources = 0;
         if (Progress.Activity != HealActivity.Idle)
         {
