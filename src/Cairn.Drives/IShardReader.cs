@@ -3,6 +3,9 @@ namespace Cairn.Drives;
 /// <summary>Reads one shard at any offset. Stays readable after the shard is dropped, until disposed.</summary>
 public interface IShardReader : IAsyncDisposable
 {
+    /// <summary>How much a slow device reads at once. A hard disk transfers this in the time of five seeks.</summary>
+    const int WindowBytes = 8 << 20;
+
     /// <summary>The length of the shard in bytes, excluding checksums.</summary>
     long Length { get; }
 

@@ -14,8 +14,7 @@ namespace Cairn.Drives.Shards;
 /// <param name="length">The shard's length in bytes.</param>
 internal sealed class ReadWindows(IDriveFile file, long length)
 {
-    /// <summary>A hard disk transfers these 8 MiB in the time of five seeks.</summary>
-    public const int Chunks = 128;
+    public const int Chunks = IShardReader.WindowBytes / ShardLayout.ChunkSize;
 
     // The current window, the next one, and the previous one for concurrent reads that arrive out of order.
     private const int MaxRemembered = 3;

@@ -13,8 +13,7 @@ namespace Cairn.Objects.Engine.Data;
 /// </remarks>
 internal sealed class ShardReadRound : HedgedRound<bool>
 {
-    // A hard disk loads a window of this size at once. It moves 200 MB/s, and a few other windows may come first.
-    private const long WindowBytes = 8 << 20;
+    // A hard disk loads a whole window at once. It moves 200 MB/s, and a few other windows may come first.
     private const double BusyBytesPerSecond = 40e6;
 
     private readonly PieceShards _shards;
@@ -75,7 +74,7 @@ internal sealed class ShardReadRound : HedgedRound<bool>
         get
         {
             long ahead = Math.Min(_shards.ReadAheadLimit, _shards.Geometry.ShardLength) - _run.Offset;
-            return TimeSpan.FromSeconds(Math.Min(ahead, WindowBytes) / BusyBytesPerSecond);
+            return TimeSpan.FromSeconds(Math.Min(ahead, IShardReader.WindowBytes) / BusyBytesPerSecond);
         }
     }
 
