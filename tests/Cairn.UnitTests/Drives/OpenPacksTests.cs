@@ -1,3 +1,4 @@
+using Cairn.Drives.Index;
 using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Os;
 using Xunit;
@@ -97,6 +98,35 @@ public sealed class OpenPacksTests : IDisposable
         Assert.True(collector.IsStalled && victim is { IsDamaged: false, IsEmptied: false });
         Assert.Equal(1, Assert.Single(collector.Step(), change => change.Key.Length == 1).Key.Span[0]);
         Assert.True(!collector.IsStalled && victim.IsEmptied);
+    }
+
+    [Fact]
+    public void Values_stay_in_their_rows_until_a_descriptor_is_free_for_a_new_pack()
+    {
+        const int IoError = 5;
+        const int TooManyFiles = 24;
+        Queue<int> errors = new([TooManyFiles]);
+        PackWriter writer = new(_store, _ => null, packBytes: 1)
+        {
+            CreatePack = () =>
+                errors.TryDequeue(out int error) ? throw OsFault.FromErrno(error, "open") : _store.Create(),
+        };
+        byte[] value = new byte[PackWriter.LeastValue];
+        new Random(1).NextBytes(value);
+
+        Assert.All(Stow(), change => Assert.Equal(value, change.Value.ToArray()));
+        Assert.True(PackPlace.TryDecode(Stow()[1].Value.Span, out PackPlace place));
+        Assert.Equal(value, _store.TryRead(place));
+        errors.Enqueue(IoError);
+        Assert.Throws<DriveIoException>(Stow);
+
+        List<IndexChange> Stow()
+        {
+            IndexChange change = new(IndexFamily.Shards, new byte[16], value, false);
+            List<IndexChange> changes = [change, change with { Key = value.AsMemory(0, 16) }];
+            writer.Stow(changes, mayReplace: false);
+            return changes;
+        }
     }
 
     public void Dispose()

@@ -98,7 +98,16 @@ internal sealed class PackStore : IDisposable
     {
         Last?.Finish();
         long number = ++_lastNumber;
-        return Add(number, _files.Create(number), length: 0, live: 0);
+        try
+        {
+            return Add(number, _files.Create(number), length: 0, live: 0);
+        }
+        catch (DriveIoException e) when (e.IsOutOfResources)
+        {
+            // The file may have got the last descriptor, which left none for the sync of its folder.
+            _files.Delete(number);
+            throw;
+        }
     }
 
     public Pack? Find(long number) => _packs.GetValueOrDefault(number);

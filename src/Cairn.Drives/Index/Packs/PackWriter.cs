@@ -1,3 +1,5 @@
+using Cairn.Drives.Os;
+
 namespace Cairn.Drives.Index.Packs;
 
 /// <summary>Moves large values into packs before their changes are written to RocksDB.</summary>
@@ -7,7 +9,8 @@ namespace Cairn.Drives.Index.Packs;
 /// Invariants: every value that a change points to is durable when <see cref="Stow"/> returns.
 /// Concurrency: one drain at a time.
 /// Failure: if changes do not reach the index, no row points to their appended values. Those stay in the pack,
-/// uncounted, until it is collected. Nothing may be written here after a device failure.
+/// uncounted, until it is collected. Nothing may be written here after a device failure. If no descriptor is free for a
+/// new pack, the values stay in their rows, as small ones do.
 /// </remarks>
 /// <param name="store">The index's packs.</param>
 /// <param name="find">Reads the current row of Shards from RocksDB: a value, a location, or null if there is no
@@ -27,6 +30,8 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
     private Pack? _current = store.Last is { } last && last.Length < packBytes ? last : null;
     private long _offset = store.Last?.Length ?? 0;
 
+    public Func<Pack> CreatePack { get; init; } = store.Create;
+
     /// <summary>
     /// Moves large values into a pack and puts their locations into the changes. It also subtracts values that lose
     /// their row from the live bytes.
@@ -38,9 +43,10 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
     /// deleted or was read recently, as it is before any rewrite. Most data IDs are new, and searching for each would
     /// cost more than the few bytes that a repair leaves behind.
     /// </param>
-    /// <exception cref="Os.DriveIoException">The device failed.</exception>
+    /// <exception cref="DriveIoException">The device failed.</exception>
     public void Stow(List<IndexChange> changes, bool mayReplace)
     {
+        bool canPack = true;
         for (int i = 0; i < changes.Count; i++)
         {
             IndexChange change = changes[i];
@@ -54,7 +60,16 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
                 Uncount(change.Key);
             }
 
-            if (!change.IsDelete && (change.Value.Length >= LeastValue || PackPlace.TryDecode(change.Value.Span, out _)))
+            if (change.IsDelete)
+            {
+                continue;
+            }
+
+            bool isLarge = change.Value.Length >= LeastValue;
+            canPack = canPack && (!isLarge || TryEnsurePack());
+
+            // A value that looks like a location cannot stay in its row.
+            if ((isLarge && canPack) || PackPlace.TryDecode(change.Value.Span, out _))
             {
                 changes[i] = change with { Value = Append(change.Key.Span, change.Value).Encode() };
             }
@@ -67,18 +82,13 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
     /// <summary>Puts a value into the current pack; durable after <see cref="Flush"/>.</summary>
     public PackPlace Append(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> value)
     {
-        if (_current is null || (_offset >= packBytes && _parts.Count == 0))
-        {
-            _current = store.Create();
-            _offset = 0;
-        }
-
+        Pack pack = EnsurePack();
         byte[] header = PackEntry.EncodeHeader(key, value.Length);
         _parts.Add(header);
         _parts.Add(value);
-        PackPlace place = new(_current.Number, _offset + header.Length, value.Length);
+        PackPlace place = new(pack.Number, _offset + header.Length, value.Length);
         _offset = place.Offset + value.Length;
-        _current.Live += value.Length;
+        pack.Live += value.Length;
         return place;
     }
 
@@ -148,6 +158,30 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
         }
 
         _emptied.Clear();
+    }
+
+    private Pack EnsurePack()
+    {
+        if (_current is null || (_offset >= packBytes && _parts.Count == 0))
+        {
+            _current = CreatePack();
+            _offset = 0;
+        }
+
+        return _current;
+    }
+
+    private bool TryEnsurePack()
+    {
+        try
+        {
+            EnsurePack();
+            return true;
+        }
+        catch (DriveIoException e) when (e.IsOutOfResources)
+        {
+            return false;
+        }
     }
 
     private bool IsReclaimable(Pack pack, ReclaimPlan plan)
