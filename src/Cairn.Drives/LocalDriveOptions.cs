@@ -29,6 +29,9 @@ public sealed record LocalDriveOptions
     /// <summary>The maximum number of register heads cached in memory. Each takes up to a kilobyte.</summary>
     public int CachedHeads { get; init; } = 16 << 10;
 
+    /// <summary>Returns the percentage of a busy disk for the drive's sweeps. A node passes its setting.</summary>
+    public Func<int> GetBackgroundShare { get; init; } = static () => 10;
+
     /// <summary>The number of bytes that a drive of this size reserves for deletes.</summary>
     public long ReserveOf(long totalBytes) => Math.Max(ReserveBytes, totalBytes / 100 * ReservePercent);
 

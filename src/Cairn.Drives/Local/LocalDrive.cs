@@ -24,9 +24,6 @@ namespace Cairn.Drives.Local;
 /// </remarks>
 public sealed class LocalDrive : IDrive
 {
-    // The percentage of a busy disk for the work after a crash. No client waits for it, and it restores no redundancy.
-    private const int SweepShare = 10;
-
     private readonly LocalDriveParts _parts;
     private readonly DriveStanding _standing;
     private readonly ShardFiles _files;
@@ -279,10 +276,10 @@ public sealed class LocalDrive : IDrive
     /// <summary>Frees all retained shards but the needed ones, and returns whether the retention has ended.</summary>
     public ValueTask<DriveResult<bool>> FreeRetainedAsync(
         IReadOnlySet<DataId> needed, int retentions, CancellationToken stopping) =>
-        UseUntilClosedAsync(stop => _retained.FreeAsync(needed, retentions, stop), stopping);
+        SweepUntilClosedAsync(stop => _retained.FreeAsync(needed, retentions, stop), stopping);
 
     /// <summary>Removes the shard files that have no row, and returns their number.</summary>
-    public ValueTask<DriveResult<int>> SweepOrphansAsync(CancellationToken stopping) => UseUntilClosedAsync(
+    public ValueTask<DriveResult<int>> SweepOrphansAsync(CancellationToken stopping) => SweepUntilClosedAsync(
         async stop => await OrphanSweep.RunAsync(_parts.Index, _parts.Files, _files, kept: null, stop), stopping);
 
     /// <summary>
@@ -374,7 +371,7 @@ public sealed class LocalDrive : IDrive
     }
 
     // Work that takes long must not keep the drive from closing.
-    private async ValueTask<DriveResult<T>> UseUntilClosedAsync<T>(
+    private async ValueTask<DriveResult<T>> SweepUntilClosedAsync<T>(
         Func<CancellationToken, ValueTask<T>> work, CancellationToken stopping)
     {
         DriveResult<DriveResult<T>> used = await UseAsync(RunAsync, stopping);
@@ -382,6 +379,7 @@ public sealed class LocalDrive : IDrive
 
         async ValueTask<DriveResult<T>> RunAsync()
         {
+            using BackgroundScope scope = BackgroundScope.Follow(_parts.Options.GetBackgroundShare);
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, stopping);
             try
             {
@@ -557,7 +555,7 @@ public sealed class LocalDrive : IDrive
     {
         try
         {
-            using BackgroundScope scope = BackgroundScope.Begin(SweepShare);
+            using BackgroundScope scope = BackgroundScope.Follow(_parts.Options.GetBackgroundShare);
             bool isRecalled = !_standing.MayHavePending
                 || await PendingRecall.TryRunAsync(_parts.Index, SubmitAsync, _closing.Token);
             _isPendingKnown = isRecalled;

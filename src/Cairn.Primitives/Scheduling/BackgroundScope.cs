@@ -15,13 +15,16 @@ public sealed class BackgroundScope : IDisposable
     private static readonly AsyncLocal<BackgroundScope?> Ambient = new();
 
     private readonly BackgroundScope? _outer = Ambient.Value;
+    private readonly Func<int>? _getShare;
     private volatile int _share;
     private volatile bool _isEnded;
 
     private BackgroundScope(int share) => Share = share;
 
+    private BackgroundScope(Func<int> getShare) => _getShare = getShare;
+
     /// <summary>The share of the calling code, in percent. It is zero outside background work.</summary>
-    public static int CurrentShare => Ambient.Value is { _isEnded: false } scope ? scope._share : 0;
+    public static int CurrentShare => Ambient.Value is { _isEnded: false } scope ? scope.Share : 0;
 
     /// <summary>Whether the calling code is background work.</summary>
     public static bool IsActive => CurrentShare != 0;
@@ -31,12 +34,15 @@ public sealed class BackgroundScope : IDisposable
     /// </summary>
     public int Share
     {
-        get => _share;
+        get => _getShare is null ? _share : Math.Clamp(_getShare(), 0, MaxShare);
         set => _share = Math.Clamp(value, 0, MaxShare);
     }
 
     /// <param name="share">See <see cref="Share"/>.</param>
     public static BackgroundScope Begin(int share) => Ambient.Value = new BackgroundScope(share);
+
+    /// <summary>Begins a scope that asks for its share at each call. Setting its share has no effect.</summary>
+    public static BackgroundScope Follow(Func<int> getShare) => Ambient.Value = new BackgroundScope(getShare);
 
     /// <summary>Leaves background work for a step that clients may wait for, such as one that holds a lock.</summary>
     /// <returns>Null outside background work.</returns>

@@ -342,6 +342,7 @@ internal sealed class Node : IAsyncDisposable
             Time = environment.Time,
             Entropy = environment.Entropy,
             Scheduler = environment.Work,
+            Drive = new() { GetBackgroundShare = () => environment.BackgroundShare.Percent },
             WalDirectory = model.WalDirectory,
             Remembered = (model.StateDirectory is null ? RememberedDriveFile.ReadAbove(paths) : known.Read()) with
             {

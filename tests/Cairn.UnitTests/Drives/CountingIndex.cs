@@ -9,11 +9,14 @@ internal sealed class CountingIndex(IDriveIndex inner) : IDriveIndex
 
     public int Scans { get; private set; }
 
+    public Action<IndexFamily>? OnLookup { get; init; }
+
     public IReadOnlyList<byte[]>? PendingAtOpening => inner.PendingAtOpening;
 
     public ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key)
     {
         Lookups++;
+        OnLookup?.Invoke(family);
         return inner.GetAsync(family, key);
     }
 

@@ -1,8 +1,12 @@
+using Cairn.Drives.Commit;
 using Cairn.Drives.Index;
+using Cairn.Drives.Local;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
+using Cairn.TestSupport.Drives;
 using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Disks;
 using Xunit;
@@ -41,6 +45,53 @@ public sealed class OrphanSweepTests
             Assert.Equal(kept.Order(StringComparer.Ordinal), left.Order(StringComparer.Ordinal));
             Assert.InRange(index.Lookups, 0, maxLookups);
             Assert.InRange(index.Scans, 1, 2);
+        });
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_running_sweep_follows_the_background_share(bool isAfterCrash)
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            SimDriveFixture formatted = await SimDriveFixture.StartAsync(world);
+            await world.DelayAsync(TimeSpan.FromSeconds(1));
+            await formatted.DisposeAsync();
+            SimMount mount = formatted.Disk.Mount();
+            SimFiles files = new(mount);
+            await files.EnsureDirectoryAsync(ShardFiles.DirectoryOf(0), default);
+            for (ulong clock = 1; clock <= 2; clock++)
+            {
+                await using IDriveFile orphan = await files.CreateAsync(ShardFiles.PathOf(new(clock, 0)), 0, default);
+            }
+
+            List<int> shares = [];
+            CountingIndex index = new(await SimIndex.OpenAsync(mount, world.Root))
+            {
+                OnLookup = rows => shares.AddRange(rows == IndexFamily.Shards ? [BackgroundScope.CurrentShare] : []),
+            };
+            if (isAfterCrash)
+            {
+                IndexBatch batch = new();
+                batch.Delete(IndexFamily.System, SystemRow.CleanKey);
+                await index.WriteAsync(batch);
+            }
+
+            await using LocalDrive drive = await LocalDrive.OpenAsync(new LocalDriveParts
+            {
+                Id = formatted.Id,
+                Files = files,
+                Index = index,
+                Time = world.Root.Time,
+                Scheduler = world.Root.Work,
+                Options = new() { GetBackgroundShare = () => shares.Count == 0 ? 5 : 70 },
+            });
+            await world.DelayAsync(TimeSpan.FromSeconds(1));
+
+            Assert.Equal(isAfterCrash ? 0 : 2, await Expect.Ok(drive.SweepOrphansAsync(default)));
+            Assert.Equal([5, 70], shares);
         });
     }
 
