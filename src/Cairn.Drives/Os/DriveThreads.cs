@@ -52,6 +52,10 @@ internal sealed class DriveThreads : IDisposable
     /// <summary>Whether the scheduler of a slow device has nothing to do at the moment.</summary>
     public bool IsIdle => _device is { IsIdle: true };
 
+    /// <summary>A thread holds this lock while it passes the pieces of one range to the kernel.</summary>
+    /// <remarks>If the pieces of two ranges alternated in the disk's queue, each of them could cost a seek.</remarks>
+    public Lock Requesting { get; } = new();
+
     /// <summary>Runs a single call, which may hang, on a thread of its own.</summary>
     /// <returns>The call's result, or <paramref name="otherwise"/> if it timed out.</returns>
     public static async Task<T> RunOnceAsync<T>(Func<T> work, T otherwise, TimeSpan limit, TimeProvider time)

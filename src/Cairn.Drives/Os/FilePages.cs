@@ -36,14 +36,18 @@ internal static unsafe partial class FilePages
     }
 
     /// <summary>Requests a whole range from the device at once, and waits until it is in the page cache.</summary>
+    /// <remarks>The lock is held while the range is requested, but not during the wait.</remarks>
     /// <exception cref="IOException">The device failed.</exception>
-    public static void Load(SafeFileHandle file, long offset, int length)
+    public static void Load(SafeFileHandle file, long offset, int length, Lock requesting)
     {
         long end = offset + length;
         long start = offset - (offset % Environment.SystemPageSize);
-        for (long at = start; at < end; at += AdviceBytes)
+        lock (requesting)
         {
-            _ = Advise(file, at, Math.Min(AdviceBytes, end - at), WillNeed);
+            for (long at = start; at < end; at += AdviceBytes)
+            {
+                _ = Advise(file, at, Math.Min(AdviceBytes, end - at), WillNeed);
+            }
         }
 
         // The device may complete the requests in any order.

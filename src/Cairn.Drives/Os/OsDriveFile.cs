@@ -79,7 +79,8 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
         OsFault.Guard(() => FilePages.AreCached(handle, offset, length))
             ? ValueTask.CompletedTask
             : new ValueTask(threads.RunAsync(
-                DeviceCall.Read(length), () => OsFault.Guard(() => FilePages.Load(handle, offset, length))));
+                DeviceCall.Read(length),
+                () => OsFault.Guard(() => FilePages.Load(handle, offset, length, threads.Requesting))));
 
     public ValueTask SyncAsync(CancellationToken cancellationToken)
     {

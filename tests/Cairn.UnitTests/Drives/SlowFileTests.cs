@@ -136,6 +136,24 @@ public sealed class SlowFileTests : IDisposable
         Assert.False(FilePages.AreCached(handle, 4 * Step, OsDriveFile.PieceSize));
     }
 
+    [Fact]
+    public void Range_is_not_requested_in_the_middle_of_another()
+    {
+        using SafeFileHandle handle = Create("file");
+        RandomAccess.SetLength(handle, 4 * Step);
+        Thread loader = new(() => FilePages.Load(handle, 0, 4 * Step, _threads.Requesting));
+        bool wasLoadedEarly;
+        lock (_threads.Requesting)
+        {
+            loader.Start();
+            SpinWait.SpinUntil(() => loader.ThreadState is ThreadState.WaitSleepJoin or ThreadState.Stopped);
+            wasLoadedEarly = !loader.IsAlive;
+        }
+
+        loader.Join();
+        Assert.False(wasLoadedEarly);
+    }
+
     public void Dispose()
     {
         _threads.Dispose();
