@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using Cairn.Federation.Formats;
 using Cairn.Objects;
@@ -171,14 +169,7 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
                 .Demand();
         }
 
-        using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach ((string name, Row row) in _rows.OrderBy(row => row.Key, StringComparer.Ordinal))
-        {
-            hash.AppendData(
-                Encoding.UTF8.GetBytes(FormattableString.Invariant($"{name}\0{row.Entry.Stamp.Ticks} {row.Entry.Stamp.Site}\0")));
-        }
-
-        Digest = Convert.ToBase64String(hash.GetHashAndReset()[..12]);
+        Digest = ItemDigest.Compute(_rows.Select(row => KeyValuePair.Create(row.Key, row.Value.Entry.Stamp)));
     }
 
     private async ValueTask CaptureAsync(string name, SharedItem? item, long now, CancellationToken cancellationToken)
@@ -253,11 +244,16 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
 
         try
         {
-            if (await source.PutAsync(name, content, entry.Fingerprint, cancellationToken)
-                is (ItemOutcome.Done, var print))
+            // Otherwise another node, or this one after a crash, would take the result for a new local change.
+            await WriteAsync(name, entry with { Pending = entry.Stamp }, present, cancellationToken);
+            (ItemOutcome outcome, string? print) =
+                await source.PutAsync(name, content, entry.Fingerprint, cancellationToken);
+            if (outcome is ItemOutcome.Done or ItemOutcome.Partial && print != entry.Fingerprint)
             {
-                await WriteAsync(name, entry with { Fingerprint = print, Prints = null }, content, cancellationToken);
+                entry = entry with { Fingerprint = print, Prints = null };
             }
+
+            await WriteAsync(name, entry, outcome == ItemOutcome.Done ? content : present, cancellationToken);
         }
         catch (Exception failure) when (SiteWork.IsExpected(failure) && !_isOvertaken)
         {

@@ -45,9 +45,12 @@ internal sealed class NamesakeCheck(
             where IsChosenByRemoval(theirs.Name)
             let ours = ledger.Get(theirs.Name)
             select ItemMerge.Overrule(ours, theirs, site) with { Content = ours.Content ?? theirs.Content };
+
+        // An item may have changed here since the fetch. Even a restriction could then bring back its former secret.
+        IEnumerable<ItemChange> later = remote.Later.Where(item => item.Stamp.IsAfter(ledger.Get(item.Name).Stamp));
         ItemChange[] changes =
         [
-            .. survivors.UnionBy(remote.Later, item => item.Name).Where(item => !held.Contains(item.Name))
+            .. survivors.UnionBy(later, item => item.Name).Where(item => !held.Contains(item.Name))
                 .OrderBy(item => item.Name, StringComparer.Ordinal),
         ];
 

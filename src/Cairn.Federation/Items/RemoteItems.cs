@@ -8,6 +8,9 @@ internal sealed class RemoteItems
     /// <summary>The changes that are later than this site's, in the order of their names.</summary>
     public List<ItemChange> Later { get; } = [];
 
+    /// <summary>The stamps of the other site's items, except for those whose content was requested in vain.</summary>
+    public Dictionary<string, ItemStamp> Stamps { get; } = [];
+
     /// <summary>All identities of the other site, including removed ones, by name.</summary>
     public Dictionary<string, ItemChange> Identities { get; } = [];
 

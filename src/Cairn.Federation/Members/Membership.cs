@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Cairn.Cluster.Transport;
 using Cairn.Federation.Formats;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Documents;
 using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Members;
@@ -149,8 +150,12 @@ internal sealed class Membership(SiteContext site) : ISharedItems
         return restored is null || allowsRestored ? null : $"Site {restored} was restored from a backup and is catching up.";
     }
 
-    public async ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken) =>
-        (await FindAsync(cancellationToken)).Entries.ToDictionary(entry => Prefix + entry.Key, entry => SharedItem.Of(entry.Value));
+    public async ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken)
+    {
+        Document? stored = (await site.Store.Documents.ReadAsync(RosterDocument, cancellationToken)).OrNone().Demand();
+        Roster roster = SiteContext.Decode(stored, SiteJson.Default.Roster) ?? Roster.Empty;
+        return roster.Entries.ToDictionary(entry => Prefix + entry.Key, entry => SharedItem.Of(entry.Value));
+    }
 
     public async ValueTask<(ItemOutcome Outcome, string? Fingerprint)> PutAsync(
         string name, string? content, string? seen, CancellationToken cancellationToken)

@@ -39,9 +39,7 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
             {
                 if (!IsDone())
                 {
-                    string? digest = members.FindHeard(from.Id)?.Greeting.Items;
-                    partner.Waiting = await ExchangeAsync(from, partner, cancellationToken);
-                    (partner.Digest, partner.Time) = (digest, site.Time.GetTimestamp());
+                    await ExchangeAsync(from, partner, cancellationToken);
                 }
 
                 return partner.Waiting;
@@ -171,6 +169,7 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
         }
 
         Dictionary<string, ItemStamp> listed = wanted.ToDictionary(item => item.Name, item => item.Stamp);
+        wanted.ForEach(item => remote.Stamps.Remove(item.Name));
         while (wanted.Count > 0 && (await AskAsync(new([.. wanted.Take(PageSize)], null))).Items is { Count: > 0 } some)
         {
             remote.Later.AddRange(some.Where(item => item.Stamp.IsAfter(StampOf(item))));
@@ -192,12 +191,19 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
 
         ItemStamp StampOf(ItemChange item) => own.GetValueOrDefault(item.Name)?.Stamp ?? default;
 
-        async ValueTask<SiteCalls.ItemList> AskAsync(SiteCalls.ItemList request) =>
-            (await links.CallAsync(from, SiteCalls.Items, request, cancellationToken)).Body;
+        async ValueTask<SiteCalls.ItemList> AskAsync(SiteCalls.ItemList request)
+        {
+            SiteCalls.ItemList answer = (await links.CallAsync(from, SiteCalls.Items, request, cancellationToken)).Body;
+            foreach (ItemChange item in answer.Items)
+            {
+                remote.Stamps[item.Name] = item.Stamp;
+            }
+
+            return answer;
+        }
     }
 
-    private async ValueTask<IReadOnlyList<string>> ExchangeAsync(
-        SiteMember from, Partner partner, CancellationToken cancellationToken)
+    private async ValueTask ExchangeAsync(SiteMember from, Partner partner, CancellationToken cancellationToken)
     {
         byte? wire = members.Own.Wire;
         HashSet<string> own = [.. (await ledger.ListAsync(cancellationToken)).Select(item => item.Name)];
@@ -216,10 +222,11 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
             }
         }
 
-        IReadOnlyList<string> waiting =
+        partner.Waiting =
             await ledger.ApplyAsync(() => Guard.PlanAsync(from, remote, cancellationToken), cancellationToken);
         partner.OwnWire = wire;
-        return waiting;
+        partner.Time = site.Time.GetTimestamp();
+        partner.Digest = ItemDigest.Compute(remote.Stamps);
     }
 
     /// <summary>Takes in the removals of a bucket that was deleted elsewhere, until something is found that stays.</summary>
@@ -242,6 +249,9 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
     {
         public AsyncLock Turn { get; } = new(1);
 
+        /// <summary>
+        /// The digest of what was received. The node that answered may know less than the one that sent a greeting.
+        /// </summary>
         public string? Digest { get; set; }
 
         /// <summary>

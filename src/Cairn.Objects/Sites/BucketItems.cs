@@ -45,7 +45,7 @@ internal sealed class BucketItems(
         List<(BucketDescription Bucket, BucketSettings Settings)> read = [];
         foreach (BucketDescription bucket in (await catalog.ListAllAsync(cancellationToken)).Demand())
         {
-            read.Add((bucket, (await settings.FindAsync(bucket, cancellationToken)).Demand()));
+            read.Add((bucket, (await settings.ReadAsync(bucket, cancellationToken)).Demand()));
         }
 
         // Asked afterwards: a bucket that is ending loses its settings first, which must not pass for a change of them.

@@ -82,8 +82,7 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
         List<IdentityDirectory> all = [];
         foreach (Account account in accounts)
         {
-            (var directory, IdentityProblem? problem) = await identities.Of(account).LoadAsync(cancellationToken);
-            all.Add(directory ?? throw new IOException(problem!.Message));
+            all.Add(await identities.Of(account).LoadFromDrivesAsync(cancellationToken));
         }
 
         return all;

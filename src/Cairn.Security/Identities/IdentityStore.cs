@@ -225,6 +225,22 @@ public sealed class IdentityStore(
         }
     }
 
+    /// <summary>Reads the identities from the drives, which have a change before this node is told of it.</summary>
+    /// <exception cref="IOException">Too few drives respond, or the secrets cannot be decrypted.</exception>
+    internal async ValueTask<IdentityDirectory> LoadFromDrivesAsync(CancellationToken cancellationToken)
+    {
+        Document? stored = (await documents.ReadAsync(_documentName, cancellationToken)).OrNone().Demand();
+        (IdentityDirectory? cached, IdentityProblem? problem) = await LoadAsync(cancellationToken);
+        if (cached is null)
+        {
+            throw new IOException(problem!.Message);
+        }
+
+        return stored is null ? Empty
+            : stored.Version == cached.Version ? cached
+            : await OpenAsync(stored, cancellationToken);
+    }
+
     /// <summary>The identities with a key for session tokens, which is drawn for the first session.</summary>
     public async ValueTask<(IdentityDirectory? Directory, IdentityProblem? Problem)> LoadWithSessionKeyAsync(
         CancellationToken cancellationToken)

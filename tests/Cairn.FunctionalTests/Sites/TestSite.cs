@@ -4,6 +4,7 @@ using System.Text.Json;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Objects.Sites;
 using Cairn.Primitives.SigV4;
 using Cairn.Security.Identities;
 using Cairn.Server.Composition;
@@ -134,8 +135,9 @@ internal sealed class TestSite(string name, int nodeCount = 1) : IAsyncDisposabl
         {
             _mark = _mark.AddSeconds(1);
             string group = $$"""{"members":[],"policies":[],"created":"{{_mark:O}}"}""";
-            (_, _markPrint) =
+            (ItemOutcome outcome, _markPrint) =
                 await items.PutAsync($"identities/000000000000/3-groups/{name}", group, _markPrint, Token);
+            Assert.True(outcome == ItemOutcome.Done, $"The mark of {name} is {outcome}: was the last one overwritten?");
             foreach (IdentityStore identities in other._nodes.Select(node => node.Parts.Credentials.Identities!))
             {
                 await AwaitAsync(async () =>

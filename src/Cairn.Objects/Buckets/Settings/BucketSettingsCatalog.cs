@@ -45,6 +45,11 @@ internal sealed class BucketSettingsCatalog(BucketCatalog buckets, DocumentCatal
         return settings.IsOk ? (settings.Value, DateRules(settings.Value, found.Document)) : settings.Error;
     }
 
+    /// <summary>Reads the settings from the drives, which have a change before this node is told of it.</summary>
+    public async ValueTask<ObjectResult<BucketSettings>> ReadAsync(
+        BucketDescription bucket, CancellationToken cancellationToken) =>
+        ToSettings(await documents.ReadAsync(bucket.SettingsDocument, cancellationToken));
+
     /// <summary>Changes settings in one step, whoever else is at it.</summary>
     /// <param name="wanted">The bucket.</param>
     /// <param name="change">Pure; may be called again. The settings that it got: nothing is to be changed.</param>

@@ -34,6 +34,9 @@ internal abstract class SimSite(SimNetwork network, int number) : ILogger
     /// <summary>Puts a deliberate fault before the drive with that number.</summary>
     public Func<IDrive, int, IDrive> Wrap { get; set; } = static (drive, _) => drive;
 
+    /// <summary>Adds parts, such as identities, to each new process.</summary>
+    public Func<SiteParts, SiteParts> Extend { get; set; } = static parts => parts;
+
     protected SimNetwork Network => network;
 
     protected abstract IEnumerable<SimProcess> Processes { get; }
@@ -83,7 +86,7 @@ internal abstract class SimSite(SimNetwork network, int number) : ILogger
     /// <summary>Call inside the process whose store has just been opened.</summary>
     protected async Task<Site> StartSiteAsync(ObjectStore store, SimProcess process, NodeAddress address)
     {
-        Site site = await Site.StartAsync(new SiteParts
+        Site site = await Site.StartAsync(Extend(new SiteParts
         {
             Options = Options,
             Store = store,
@@ -92,7 +95,7 @@ internal abstract class SimSite(SimNetwork network, int number) : ILogger
             Listener = network.Listen(address),
             Refusals = new RefusalLog(process.Time, NullLogger.Instance),
             Logger = this,
-        });
+        }));
         Spoil(store, process);
         return site;
     }
