@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs the third-party programs that a test suite runs: eng/programs.sh system | interop | release | soak | tpch | minio | lint
+# Installs the third-party programs that a test suite runs: eng/programs.sh system | interop | release | soak | tpch | minio | docker | lint
 # They come from conda-forge, into artifacts/programs, and from npm; neither needs root. What conda-forge lacks comes from Debian:
 # root installs it, and anybody else is told the command. A second run finds everything in place.
 set -euo pipefail
@@ -49,6 +49,25 @@ ensure_trino() {
   ensure_environment trino trino-server=434
 }
 
+# The engine is only unpacked. Installing it would add a service, and conflict with an engine that the machine has.
+ensure_docker() {
+  ensure_packages curl haproxy iproute2 iptables libdevmapper1.02.1 libseccomp2 openssl
+  ensure_environment compose docker-compose=5.5.1
+  local folder=$PWD/artifacts/programs/docker package
+  if [ -d "$folder" ]; then
+    return
+  fi
+  rm -rf "$folder.new"
+  mkdir "$folder.new"
+  (cd "$folder.new" && apt-get download -qq containerd docker.io runc tini) ||
+    { echo "Docker's packages cannot be downloaded; as root run: apt-get update" >&2 && exit 3; }
+  for package in "$folder.new"/*.deb; do
+    dpkg-deb --extract "$package" "$folder.new"
+    rm "$package"
+  done
+  mv "$folder.new" "$folder"
+}
+
 case ${1:-} in
   system)
     ensure_packages curl haproxy
@@ -85,6 +104,7 @@ case ${1:-} in
     ensure_packages libc6-arm64-cross libstdc++6-arm64-cross qemu-user-static
     # The Windows client runs under Wine.
     ensure_packages wine64
+    ensure_docker
     ensure_current_programs
     ;;
   soak)
@@ -108,11 +128,14 @@ case ${1:-} in
   dbt)
     ensure_dbt
     ;;
+  docker)
+    ensure_docker
+    ;;
   lint)
     ensure_environment lint actionlint=1.7.12 ruff=0.16.9 shellcheck=0.11.0
     ;;
   *)
-    echo "Usage: eng/programs.sh system | interop | release | soak | tpch | minio | analysts | dbt | lint" >&2
+    echo "Usage: eng/programs.sh system | interop | release | soak | tpch | minio | analysts | dbt | docker | lint" >&2
     exit 2
     ;;
 esac
