@@ -14,5 +14,5 @@ public sealed class CommandWithExamples(string name, string description, IReadOn
     public string Notes { get; init; } = "";
 
     /// <summary>Returns the advice for an option that a similar program has and this command lacks, or null.</summary>
-    internal Func<string, string?>? FindRefusal { get; set; }
+    public Func<string, string?>? FindRefusal { get; set; }
 }

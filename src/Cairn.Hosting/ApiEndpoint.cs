@@ -152,7 +152,7 @@ public sealed class ApiEndpoint
         }
 
         return RefuseDuringStartup(context)
-            ?? (_sites?.Matches(context) == true ? HandleSitesAsync(_sites, context) : HandleProtocolAsync(context));
+            ?? (_serving.Admission.IsCompleted ? RouteAsync(context) : RouteAfterAdmissionAsync(context));
     }
 
     /// <summary>Answers one request that came to the port for metrics, where there is nothing else.</summary>
@@ -192,6 +192,15 @@ public sealed class ApiEndpoint
             context.Connection.RemoteIpAddress = IPAddress.Loopback;
             return requests.HandleAsync(context, Choose(context));
         };
+    }
+
+    private Task RouteAsync(HttpContext context) =>
+        _sites?.Matches(context) == true ? HandleSitesAsync(_sites, context) : HandleProtocolAsync(context);
+
+    private async Task RouteAfterAdmissionAsync(HttpContext context)
+    {
+        await _serving.Admission;
+        await RouteAsync(context);
     }
 
     private Task HandleProtocolAsync(HttpContext context)

@@ -10,8 +10,15 @@ public static class MinioStart
     public const string OptionsVariable = "MINIO_OPTS";
 
     private const string Server = "server";
+    private const string CertsFlag = "--certs-dir";
+    private const string ConfigFlag = "--config-dir";
 
     private static readonly string[] Switches = ["--quiet", "--anonymous", "--json"];
+
+    // These choose how MinIO computes ETags. Cairn always computes them as S3 does.
+    private static readonly string[] EtagSwitches = ["--compat", "--no-compat"];
+
+    private static readonly string[] ValueFlags = [CertsFlag, ConfigFlag, "--address", "--console-address"];
 
     /// <summary>The environment with the variables of the file, which win as they do in MinIO.</summary>
     /// <param name="environment">The variables of the process.</param>
@@ -42,12 +49,17 @@ public static class MinioStart
     public static string[] Translate(string[] arguments, IReadOnlyDictionary<string, string> variables)
     {
         ArgumentNullException.ThrowIfNull(arguments);
-        if (arguments.FirstOrDefault(argument => !Switches.Contains(argument)) != Server)
+        int start = 0;
+        while (start < arguments.Length && Rename(arguments[start]) is var flag && IsMinioFlag(NameOf(flag)))
+        {
+            start += ValueFlags.Contains(flag) ? 2 : 1;
+        }
+
+        if (arguments.ElementAtOrDefault(start) != Server)
         {
             return arguments;
         }
 
-        int start = Array.IndexOf(arguments, Server);
         List<string> words = [.. arguments.Where((_, index) => index != start).Select(Rename)];
 
         // MinIO's service unit puts these options on the command line as well, and a flag must not stand twice.
@@ -60,6 +72,8 @@ public static class MinioStart
             words.AddRange(isWanted ? [word] : []);
         }
 
+        words.RemoveAll(EtagSwitches.Contains);
+        ReplaceConfigDirectory(words);
         bool isJson = words.Contains("--json") && !words.Exists(word => NameOf(word) == "--log-format");
         bool isQuiet = words.RemoveAll(Switches.Contains) > 0 && !words.Exists(word => NameOf(word) == "--start-summary");
         string[] format = isJson ? ["--log-format", "json"] : [];
@@ -67,9 +81,47 @@ public static class MinioStart
         return [Server, .. format, .. summary, .. words];
     }
 
+    /// <summary>Returns the advice for a flag of MinIO's server that Cairn lacks, or null for any other flag.</summary>
+    public static string? FindRefusal(string flag) => flag switch
+    {
+        "--ftp" or "--sftp" => "Cairn has no FTP or SFTP server, so remove this flag and its value from the command",
+        "--shutdown-timeout" => "replace it with --drain-seconds",
+        "--memlimit" => "replace it with --memory",
+        "--idle-timeout" or "--read-header-timeout" or "--conn-user-timeout" or "--max-idle-conns-per-host"
+            or "--dns-cache-ttl" or "--log-dir" or "--log-size" => "remove this flag and its value from the command",
+        _ => null,
+    };
+
     private static string NameOf(string word) => word.Split('=')[0];
 
-    private static string Rename(string word) => NameOf(word) == "-S" ? "--certs-dir" + word[2..] : word;
+    private static bool IsMinioFlag(string name) =>
+        Switches.Contains(name) || EtagSwitches.Contains(name) || ValueFlags.Contains(name);
+
+    // MinIO also accepts its long flags with a single dash.
+    private static string Rename(string word) => NameOf(word) switch
+    {
+        "-S" => CertsFlag + word[2..],
+        "-C" => ConfigFlag + word[2..],
+        var name => IsMinioFlag("-" + name) ? "-" + word : word,
+    };
+
+    // MinIO keeps its settings on the drives, and takes only the certificates from its configuration directory.
+    private static void ReplaceConfigDirectory(List<string> words)
+    {
+        int index = words.FindIndex(word => NameOf(word) == ConfigFlag);
+        if (index < 0 || words[index..] is [ConfigFlag])
+        {
+            return;
+        }
+
+        bool isJoined = words[index] != ConfigFlag;
+        string certificates = Path.Combine(isJoined ? words[index].Split('=', 2)[1] : words[index + 1], "certs");
+        words.RemoveRange(index, isJoined ? 1 : 2);
+        if (Directory.Exists(certificates) && !words.Exists(word => NameOf(word) == CertsFlag))
+        {
+            words.InsertRange(index, [CertsFlag, certificates]);
+        }
+    }
 
     /// <exception cref="InvalidDataException">A line sets no variable. The message leaves out its text, which may be secret.</exception>
     private static void ReadFile(string text, Hashtable variables)

@@ -23,6 +23,9 @@ public sealed class ServingState
         set => _startup = value;
     }
 
+    /// <summary>Requests other than probes wait for this task. It is set before the node listens.</summary>
+    public Task Admission { get; set; } = Task.CompletedTask;
+
     /// <summary>Ends when somebody asked for a restart.</summary>
     public Task RestartRequested => _restart.Task;
 

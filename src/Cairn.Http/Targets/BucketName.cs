@@ -38,10 +38,14 @@ public static class BucketName
             return false;
         }
 
-        return !ReservedNames.Contains(name)
-            && !ReservedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
-            && !ReservedSuffixes.Any(suffix => name.EndsWith(suffix, StringComparison.Ordinal));
+        return FindReservedPart(name) is null;
     }
+
+    /// <summary>Returns the part of a name that is reserved, or null if there is none.</summary>
+    public static string? FindReservedPart(string name) => ReservedNames.Contains(name)
+        ? name
+        : Array.Find(ReservedPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+            ?? Array.Find(ReservedSuffixes, suffix => name.EndsWith(suffix, StringComparison.Ordinal));
 
     private static bool LooksLikeAddress(string name) =>
         name.Count(c => c == '.') == 3 && IPAddress.TryParse(name, out _);

@@ -24,7 +24,10 @@ internal static class CreateBucket
     {
         if (!BucketName.IsValid(call.Bucket))
         {
-            return S3Error.InvalidBucketName;
+            S3Error invalid = S3Error.InvalidBucketName;
+            return BucketName.FindReservedPart(call.Bucket) is { } part
+                ? invalid.Because($"{invalid.Message} '{part}' is reserved, so choose another name.")
+                : invalid;
         }
 
         Account caller = call.Signature.Identity.Account;

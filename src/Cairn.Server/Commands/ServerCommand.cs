@@ -32,6 +32,7 @@ internal static class ServerCommand
                     "cairn server --domain s3.example.com --certs-dir /etc/cairn/certs /mnt/drive{1...4}"),
             ])
         {
+            FindRefusal = MinioStart.FindRefusal,
             Notes = """
                 Every option has an environment variable: --wal-dir is CAIRN_WAL_DIR. A flag overrides its variable. If a
                 directory name begins with a dash, write it as ./-name.
@@ -40,7 +41,8 @@ internal static class ServerCommand
                 CAIRN_ROOT_USER_FILE and CAIRN_ROOT_PASSWORD_FILE. If none is set, the node generates a credential at its
                 first start, shows it once and saves it in the credentials file.
 
-                MinIO's --quiet, --json, --anonymous and -S are supported, and so are MINIO_OPTS and MINIO_CONFIG_ENV_FILE.
+                MinIO's --quiet, --json, --anonymous, --compat, --no-compat, -C and -S are accepted, and so are
+                MINIO_OPTS and MINIO_CONFIG_ENV_FILE.
 
                 SIGTERM or Ctrl+C lets requests in flight finish. A second signal stops the node immediately.
                 """,

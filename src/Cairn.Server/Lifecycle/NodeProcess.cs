@@ -4,6 +4,7 @@ using Cairn.Cli;
 using Cairn.Cli.Credentials;
 using Cairn.Cluster.Security;
 using Cairn.Drives.Os;
+using Cairn.Objects;
 using Cairn.Objects.Formation;
 using Cairn.Primitives.SelfChecks;
 using Cairn.Server.Composition;
@@ -28,7 +29,8 @@ internal static class NodeProcess
         long began = Stopwatch.GetTimestamp();
         using var signals = new StopSignals();
         using ILoggerFactory logs = NodeLog.Open(model.LogLevel, model.IsJsonLog);
-        model.Ignored.ToList().ForEach(sentence => Log.Ignored(logs.CreateLogger("Cairn.Server"), sentence));
+        model.Ignored.Concat(model.MinioWarnings).ToList()
+            .ForEach(sentence => Log.Ignored(logs.CreateLogger("Cairn.Server"), sentence));
         try
         {
             if (model.AuthoritiesDirectory is { } authorities)
@@ -53,7 +55,13 @@ internal static class NodeProcess
 
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
             TextWriter output = model.HasStartSummary || root.IsNew ? Console.Out : TextWriter.Null;
-            StartSummary.Write(node, model, root, await node.ReadQuorumStatusAsync(signals.Token), elapsed, output); // (4)
+            QuorumStatus quorum = await node.ReadQuorumStatusAsync(signals.Token);
+            StartSummary.Write(node, model, root, quorum, elapsed, output); // (4)
+            if (model.HasMinioBanner)
+            {
+                MinioBanner.Write(node.Addresses, quorum, model.IsJsonLog);
+            }
+
             if (root.IsNew)
             {
                 CredentialsFile.NoteShown(model.CredentialsFile);

@@ -96,7 +96,7 @@ internal static class S3Settings
         };
     }
 
-    private static bool IsHostName(string name) => Uri.CheckHostName(name.Trim()) == UriHostNameType.Dns;
+    public static bool IsHostName(string name) => Uri.CheckHostName(name.Trim()) == UriHostNameType.Dns;
 
     private static string[] Split(string? list) =>
         list?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];

@@ -23,6 +23,9 @@ internal sealed class ServerOptions
     /// <summary>Every setting with its origin, and with its value unless that is secret.</summary>
     public List<SettingReport> Reports { get; } = [];
 
+    /// <summary>The warnings of <see cref="MinioMode"/>.</summary>
+    public IReadOnlyList<string> Warnings { get; private set; } = [];
+
     /// <summary>A message for each secret file that could not be read.</summary>
     public IReadOnlyList<string> Unreadable => _values.Problems;
 
@@ -61,6 +64,7 @@ internal sealed class ServerOptions
     {
         ServerOptions options = ReadOnly(ServerSettings.All, flag, environment);
         options.ReadDrives(drives);
+        options.Warnings = MinioMode.Apply(options._values, options.DrivePatterns);
         foreach (Setting setting in ServerSettings.All.Where(setting => !setting.IsPositional))
         {
             options.Report(setting, options[setting], options._values.Find(setting));

@@ -92,6 +92,8 @@ internal sealed class ServerOptionsValidator
             Init = InitSettings.Read(_options, _problems),
             IsRootAllowed = IsOn(ServerSettings.RootAccess),
             HasStartSummary = IsOn(ServerSettings.StartSummary),
+            HasMinioBanner = IsOn(MinioMode.Enable),
+            MinioWarnings = _options.Warnings,
             AutoDrainAfter = TimeSpan.FromSeconds(ReadNumber(ServerSettings.AutoDrainSeconds, 0, ServerLimits.MaxScrubSeconds)),
             LeaveTime = ReadLeaveTime(topology),
             DrainTimeout = TimeSpan.FromSeconds(ReadNumber(ServerSettings.DrainSeconds, 0, ServerLimits.MaxDrainSeconds)),
@@ -510,6 +512,11 @@ internal sealed class ServerOptionsValidator
         return choices[0];
     }
 
-    public void Refuse(Setting setting, string found, string? accepted) =>
-        _problems.Add(setting.FormatProblem(found, accepted: accepted));
+    public void Refuse(Setting setting, string found, string? accepted)
+    {
+        // The user has to find the line, which may have another product's name for the setting.
+        string name = _options.NameOf(setting);
+        string source = setting.Aliases.Contains(name) ? $" (set as {name})" : "";
+        _problems.Add(setting.FormatProblem(found + source, accepted: accepted));
+    }
 }

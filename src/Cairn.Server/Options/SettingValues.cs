@@ -11,7 +11,7 @@ namespace Cairn.Server.Options;
 /// <param name="environment">Returns the value of a variable, or null if it is not set.</param>
 internal sealed class SettingValues(Func<Setting, string?> flag, Func<string, string?> environment)
 {
-    private readonly Dictionary<Setting, SettingValue> _values = [];
+    private readonly Dictionary<Setting, SettingValue?> _values = [];
     private string? _yamlPath;
 
     /// <summary>Whether <see cref="Setting.UnprefixedAlias"/> applies. It ranks after the other variables.</summary>
@@ -46,6 +46,9 @@ internal sealed class SettingValues(Func<Setting, string?> flag, Func<string, st
             }
         }
     }
+
+    /// <summary>Replaces the value that was found for a setting. With null, the default applies.</summary>
+    public void Replace(Setting setting, SettingValue? value) => _values[setting] = value;
 
     /// <summary>Loads the YAML file that a setting names, if any. Call this before resolving the settings that have YAML keys.</summary>
     public void LoadYaml(Setting file)

@@ -25,6 +25,11 @@ internal sealed class Initialization(Declaration declaration, S3ClientOptions ow
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(250);
     private static readonly Backoff Retries = new(PollPeriod, TimeSpan.FromSeconds(5));
 
+    // Many applications start as soon as the port is open, and exit if their bucket is missing, so early requests wait.
+    // The limit lets an administrator reach a node that has no quorum or uploads a large seed folder.
+    private static readonly TimeSpan MaxClientDelay = TimeSpan.FromSeconds(10);
+
+    private readonly TaskCompletionSource _initialized = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly InitJournal _journal = new(parts.Store.Documents, parts.Cluster.OwnNode, parts.Time);
     private readonly ILogger _logger = parts.Logs.CreateLogger("Cairn.Server");
 
@@ -34,6 +39,7 @@ internal sealed class Initialization(Declaration declaration, S3ClientOptions ow
         if (declaration?.ItemIds.Any() == true)
         {
             Initialization work = new(declaration, ownApi, parts);
+            parts.Serving.Admission = Task.WhenAny(work._initialized.Task, Task.Delay(MaxClientDelay, parts.Time));
             startup.Add(new StartupState(Reason), stop => work.RunAsync(startup, stop));
         }
     }
@@ -42,6 +48,7 @@ internal sealed class Initialization(Declaration declaration, S3ClientOptions ow
     {
         ProvisioningException? refusal = null;
         await parts.Store.Jobs.All.RunAsync(JobName, new JobPolicy { RetryDelay = Retries.After }, TakeFirstStepAsync, stop);
+        _initialized.SetResult();
         stop.ThrowIfCancellationRequested();
         if (refusal is not null)
         {

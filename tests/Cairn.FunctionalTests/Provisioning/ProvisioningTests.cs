@@ -365,6 +365,23 @@ public sealed class ProvisioningTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Clients_wait_for_their_admission_but_probes_do_not()
+    {
+        TaskCompletionSource admission = new();
+        ServingState serving = new() { Admission = admission.Task };
+        using HttpClient http = new() { BaseAddress = await _server.StartAsync(new S3Options(), serving) };
+        Task<HttpResponseMessage> early = http.GetAsync("/");
+        for (int probe = 0; probe < 100; probe++)
+        {
+            Assert.Equal("ok", await http.GetStringAsync("/health/live"));
+        }
+
+        Assert.False(early.IsCompleted);
+        admission.SetResult();
+        Assert.Equal(403, (int)(await early).StatusCode);
+    }
+
+    [Fact]
     public async Task A_requested_restart_interrupts_the_startup_work()
     {
         ServingState serving = new();

@@ -19,9 +19,30 @@ public sealed class MinioStartTests : IDisposable
     [InlineData("server --json --anonymous /d", "", "server --log-format json --start-summary off /d")]
     [InlineData("server /d", "--console-address :9001 -S=/certs", "server /d --console-address :9001 --certs-dir=/certs")]
     [InlineData("server --address=:1 /d", "--address :2 --region a", "server --address=:1 /d --region a")]
+    [InlineData("-S server --compat server /d --no-compat", "", "server --certs-dir server /d")]
+    [InlineData("server /d -address :1 -console-address=:2", "", "server /d --address :1 --console-address=:2")]
+    [InlineData("-C /missing -quiet server /d", "", "server --start-summary off /d")]
+    [InlineData("server /d", "--config-dir=/missing", "server /d")]
+    [InlineData("server /d -C", "", "server /d --config-dir")]
+    [InlineData("-C", "", "-C")]
+    [InlineData("mc -C /c ls server", "", "mc -C /c ls server")]
     [InlineData("admin status --json", "--address :2", "admin status --json")]
     public void A_command_line_of_MinIO_is_translated(string given, string options, string expected) => Assert.Equal(
         expected.Split(' '), MinioStart.Translate(given.Split(' '), new Dictionary<string, string> { ["MINIO_OPTS"] = options }));
+
+    [Fact]
+    public void The_configuration_directory_supplies_certificates_unless_a_flag_names_others()
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory();
+        string certificates = folder.CreateSubdirectory("certs").FullName;
+        Dictionary<string, string> variables = [];
+        string[] alone = MinioStart.Translate(["server", "-C", folder.FullName], variables);
+        string[] both = MinioStart.Translate(["server", "-C", folder.FullName, "-S", "/other"], variables);
+        folder.Delete(recursive: true);
+
+        Assert.Equal(["server", "--certs-dir", certificates], alone);
+        Assert.Equal(["server", "--certs-dir", "/other"], both);
+    }
 
     [Theory]
     [InlineData("utf-8", false)]

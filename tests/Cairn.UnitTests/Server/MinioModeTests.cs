@@ -1,0 +1,77 @@
+using Cairn.Server.Options;
+using Xunit;
+
+namespace Cairn.UnitTests.Server;
+
+public sealed class MinioModeTests : IDisposable
+{
+    private const string On = "CAIRN_MINIO_MODE=on ";
+    private const string Root = "MINIO_ROOT_USER=admin MINIO_ROOT_PASSWORD=8letters ";
+    private const string Cluster = "MINIO_VOLUMES=http://node{1...4}/data ";
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public void Without_a_credential_the_warning_has_both_lines_and_no_default_applies()
+    {
+        Outcome outcome = Read(On);
+        Assert.Null(outcome.Model!.RootCredential);
+        Assert.Matches("MINIO_ROOT_USER=minioadmin.*MINIO_ROOT_PASSWORD=minioadmin", Assert.Single(outcome.Warnings));
+        Assert.Empty(Read(On + Root).Warnings);
+    }
+
+    [Theory]
+    [InlineData("MINIO_CERTS_DIR=/missing", "MINIO_CERTS_DIR")]
+    [InlineData("MINIO_DOMAIN=http://localhost:9000", "MINIO_DOMAIN")]
+    [InlineData(Cluster, "CAIRN_CLUSTER_SECRET")]
+    public void The_mode_turns_a_refusal_into_a_warning_and_both_name_the_line(string variable, string name)
+    {
+        Assert.Contains(name, Read(Root + variable).Problems[0], StringComparison.Ordinal);
+
+        Outcome outcome = Read(On + Root + variable);
+        Assert.Empty(outcome.Problems);
+        Assert.Contains(name, Assert.Single(outcome.Warnings), StringComparison.Ordinal);
+        Assert.DoesNotContain("8letters", outcome.Warnings[0], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(".gitkeep", true)]
+    [InlineData("public.crt", false)]
+    [InlineData("tls.crt", false)]
+    public void Only_an_empty_certificate_directory_means_plain_HTTP(string file, bool starts)
+    {
+        _folder.CreateSubdirectory("CAs");
+        File.WriteAllText(Path.Combine(_folder.FullName, file), "");
+        Assert.Equal(starts, Read($"{On}{Root}MINIO_CERTS_DIR={_folder.FullName}").Model is not null);
+    }
+
+    [Fact]
+    public void Valid_domains_remain() =>
+        Assert.Equal(["my_store"], Read(On + "MINIO_DOMAIN=127.0.0.1,my_store").Model!.S3.Domains);
+
+    [Fact]
+    public void The_root_password_is_the_cluster_secret_only_if_there_is_no_other_and_root_has_access()
+    {
+        // Nodes of different releases must derive the same secret.
+        Assert.Equal("root password 8letters", Read(On + Root + Cluster).Model!.ClusterSecret);
+        Assert.Equal("given", Read(On + Root + Cluster + "CAIRN_CLUSTER_SECRET=given").Model!.ClusterSecret);
+        Assert.Null(Read(On + Root).Model!.ClusterSecret);
+        Assert.Null(Read(On + Root + Cluster + "MINIO_API_ROOT_ACCESS=off").Model);
+        Assert.Null(Read(On + Cluster).Model);
+    }
+
+    private static Outcome Read(string text)
+    {
+        var variables = text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(assignment => assignment.Split('='))
+            .ToDictionary(parts => parts[0], parts => parts[1]);
+        variables.TryAdd("MINIO_VOLUMES", "/data");
+        var options = ServerOptions.Read([], _ => null, variables.GetValueOrDefault, variables.Keys);
+        IReadOnlyList<string> problems = ServerOptionsValidator.Validate(options, out ServerModel? model);
+        return new Outcome(model, problems, options.Warnings);
+    }
+
+    private sealed record Outcome(ServerModel? Model, IReadOnlyList<string> Problems, IReadOnlyList<string> Warnings);
+}
