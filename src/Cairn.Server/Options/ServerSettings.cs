@@ -472,7 +472,7 @@ internal static class ServerSettings
         OfProvider(
             OpenIdSettings.TokenPath,
             "file",
-            "The file with a bearer token for the discovery URL and its jwks_uri, as Kubernetes requires.",
+            "The file with a bearer token for the discovery URL, as Kubernetes requires. No other server gets it.",
             "a path") with { Aliases = [] },
         OfProvider(
             OpenIdSettings.Enable, "on|off", "Whether the provider is used. By default it is used if its discovery URL is set.", "on, off"),

@@ -29,7 +29,7 @@ public sealed class OpenIdProvider(OpenIdOptions options, TimeProvider time, ILo
 
     private readonly OpenIdDiscovery _discovery = new(
         options.Configuration.AbsoluteUri,
-        new BoundedDocuments(options.Configuration.Scheme == Uri.UriSchemeHttps, options.TokenPath),
+        new BoundedDocuments(options.Configuration, options.TokenPath),
         time,
         logger);
 

@@ -70,12 +70,12 @@ public sealed class OpenIdDiscoveryTests
         // Where the request would end up if it were sent.
         using TcpListener own = new(IPAddress.Loopback, 0);
         own.Start();
-        var documents = new BoundedDocuments(isSecure: true);
+        var documents = new BoundedDocuments(new Uri(Address));
         HttpRequestException refusal = await Assert.ThrowsAsync<HttpRequestException>(
             () => documents.GetDocumentAsync($"http://{own.LocalEndpoint}/keys", Cancellation));
         Assert.Contains("not an acceptable URL for the provider's keys", refusal.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<HttpRequestException>(
-            () => new BoundedDocuments(isSecure: false).GetDocumentAsync("file:///etc/hostname", Cancellation));
+            () => new BoundedDocuments(new Uri("http://idp")).GetDocumentAsync("file:///etc/hostname", Cancellation));
     }
 
     [Fact]
