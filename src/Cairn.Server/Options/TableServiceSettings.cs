@@ -205,6 +205,13 @@ internal static class TableServiceSettings
         YamlKeys = ["query.file_cache_size", "query_optimization.file_cache.max_cache_size"],
     };
 
+    public static readonly Setting EphemeralLimit = new(
+        "TABLES_EPHEMERAL_LIMIT",
+        "MiB",
+        "The pod's limit of ephemeral storage, or 0 for none. Temporary files then stay below it and leave 15% of the "
+            + "disk free, so that Kubernetes does not evict the pod. It is ignored if the cache directory is set.",
+        Size);
+
     public static readonly Setting Memory = new("TABLES_QUERY_MEMORY", "MiB", "The memory limit for one SQL statement.", Size)
     {
         YamlKeys = ["query.memory_limit", "query_optimization.duckdb.performance.memory_limit"],
@@ -261,7 +268,8 @@ internal static class TableServiceSettings
         Enable, File, Rest, Grpc, Metrics, Postgres, PostgresConnections, PostgresSemantics,
         NodeId, Endpoint, AccessKey, SecretKey, StoreTls, Region, Bucket, AdminKeys, WriteKeys, ReadKeys,
         Authentication, TokenSecret, Tls, Certificate, PrivateKey, FoldRows, FoldInterval, ResultCache, SharedCache, CacheLife, Folder,
-        FolderSize, Memory, Timeout, Workers, Backup, BackupInterval, BackupDays, Leave, LogFormat, LogLevel,
+        FolderSize, EphemeralLimit, Memory, Timeout, Workers, Backup, BackupInterval, BackupDays,
+        Leave, LogFormat, LogLevel,
     ];
 
     /// <summary>The CAIRN_ variables that cairn server reads for tables, and whether each one affects their protection.</summary>

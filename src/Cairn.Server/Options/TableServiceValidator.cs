@@ -99,6 +99,9 @@ internal sealed class TableServiceValidator(SettingValues values, MinIODBConfigu
             Folder = values[TableServiceSettings.Folder] is { Length: > 0 } folder ? Path.GetFullPath(folder) : standard.Folder,
             DumpFolder = CrashDumps.FindFolder(),
             CacheBytes = (ReadNumber(TableServiceSettings.FolderSize, Mebibytes, 16, 1 << 30) << 20) ?? standard.CacheBytes,
+            EphemeralLimitBytes = values[TableServiceSettings.Folder] is { Length: > 0 }
+                ? null
+                : ReadNumber(TableServiceSettings.EphemeralLimit, Mebibytes, 0, int.MaxValue) << 20,
             MemoryBytes = (ReadNumber(TableServiceSettings.Memory, Mebibytes, 64, 1 << 30) << 20) ?? standard.MemoryBytes,
             QueryTimeout = ReadNumber(TableServiceSettings.Timeout, Seconds, 1, 86_400) is { } seconds
                 ? TimeSpan.FromSeconds(seconds)

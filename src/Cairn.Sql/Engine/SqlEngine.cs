@@ -50,10 +50,13 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         (_options, _store) = (options, store);
         string parent = options.Folder ?? Path.GetTempPath();
         _folder = new ScratchFolder(parent);
-        _space = new ScratchSpace(options.ReadSpace ?? (() => ScratchSpace.Read(parent)), TimeProvider.System);
+        _space = new ScratchSpace(() => ReadSpace(parent), TimeProvider.System)
+        {
+            Pod = options.EphemeralLimitBytes is { } limit ? new EphemeralStorage(limit) : null,
+        };
         _cache = new FileCache(_folder, store, options.CacheBytes, options.Budget) { Space = _space };
         _objects = new ObjectViews(_cache, detectCsv, options.Budget);
-        _workers = new IdleWorkers(options, _folder);
+        _workers = new IdleWorkers(options, _folder, _cache);
         _readers = new WorkerPool(_workers, Plan(options.MemoryBytes), options.Workers, options.MemoryWait);
         _writers = new WorkerPool(_workers, Plan(Math.Max(options.MemoryBytes, TableLimits.WriterBytes)), Writers, WriteTimeout);
 
@@ -137,7 +140,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
 
     public Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
-        using ReturnedRows? returned = job.Returning is null ? null : new(job, _folder.NewCachePath());
+        using ReturnedRows? returned = job.Returning is null ? null : new(job, _folder.NewTemporaryPath());
         ChangeResult result = await FetchAndRunAsync(
             job.Query with { IsWritten = true },
             _options.QueryTimeout * ChangeTimeouts,
@@ -170,7 +173,8 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
 
     /// <summary>A new file in the engine's folder, without a buffer. It is deleted when it is closed.</summary>
     public Task<FileStream> OpenTemporaryAsync() => OnLocalFilesAsync(() => Task.FromResult(new FileStream(
-        _folder.NewCachePath(), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Read, 0, FileOptions.DeleteOnClose)));
+        _folder.NewTemporaryPath(), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Read, 0,
+        FileOptions.DeleteOnClose)));
 
     /// <summary>Call this before appending to a temporary file. It removes cached files if that is necessary.</summary>
     /// <exception cref="TableException">Unavailable: the bytes would use the reserve of free space.</exception>
@@ -196,6 +200,12 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         await _writers.DisposeAsync();
         await _workers.DisposeAsync();
         _folder.Dispose();
+    }
+
+    private (long FreeBytes, long TotalBytes) ReadSpace(string parent)
+    {
+        (long FreeBytes, long TotalBytes) disk = _options.ReadSpace?.Invoke() ?? ScratchSpace.Read(parent);
+        return _space.Pod?.Narrow(disk, _cache.Measure() + _folder.MeasureUncached()) ?? disk;
     }
 
     private static async Task<QueryShape> ReadShapeAsync(WorkerProcess worker, QueryJob job, CancellationToken stop)

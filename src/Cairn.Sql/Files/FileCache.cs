@@ -54,7 +54,7 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     /// <summary>Fetches what is missing of files that a lease holds.</summary>
     public Task FetchAsync(IEnumerable<FileNeed> needs, CancellationToken cancellationToken)
     {
-        long leased = 0;
+        long leased = 0, unmeasured = 0;
         void Count(FileNeed need) => CheckFits(Interlocked.Add(ref leased, need.File.LocalBytes));
 
         List<FileNeed> missing = [];
@@ -77,7 +77,38 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
             {
                 await need.File.FetchAsync(store, need.Columns, need.Span, stop);
                 Count(need);
+
+                // Measuring the space takes too long to repeat it for each small file.
+                if (Interlocked.Add(ref unmeasured, need.File.LocalBytes) > ScratchSpace.SmallStatementBytes)
+                {
+                    Interlocked.Exchange(ref unmeasured, 0);
+                    CheckSpace();
+                }
             });
+    }
+
+    /// <summary>Returns the space that the cached files take.</summary>
+    public long Measure()
+    {
+        lock (_gate)
+        {
+            return _files.Values.Sum(file => file.LocalBytes);
+        }
+    }
+
+    /// <summary>Stops a statement with large files if space is exhausted even without the unused files.</summary>
+    public void CheckSpace()
+    {
+        if (Space?.IsExhausted() != true)
+        {
+            return;
+        }
+
+        FreeSpace(ScratchSpace.SmallStatementBytes);
+        if (Space.IsExhausted())
+        {
+            throw Space.Refuse("the temporary files of the statement");
+        }
     }
 
     /// <summary>Stops a statement whose local files would have this size in total.</summary>
@@ -87,6 +118,11 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         {
             throw new TableException(TableError.Stopped, $"The statement reads more data than fits in the {capacityBytes >> 20} MiB "
                 + "cache of this node. Select fewer columns, days or objects, or increase the cache size (--tables-cache-size).");
+        }
+
+        if (Space is { Pod: { } pod } && sizeBytes > Math.Max(pod.UsableBytes, ScratchSpace.SmallStatementBytes))
+        {
+            throw Space.Refuse("the data that the statement reads");
         }
     }
 

@@ -6,6 +6,7 @@ internal sealed class ScratchFolder(string parent) : IDisposable
 {
     private const string Prefix = "cairn-sql-";
     private const string LockName = "lock";
+    private const string TemporaryName = "cache/temporary";
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private readonly Lock _gate = new();
@@ -27,6 +28,30 @@ internal sealed class ScratchFolder(string parent) : IDisposable
             // Nothing in it matters, and the next start tries again.
         }
     }
+
+    /// <summary>Returns the size of the files in a folder and below it, which may change in the meantime.</summary>
+    public static long Measure(string path)
+    {
+        try
+        {
+            return new DirectoryInfo(path).EnumerateFiles("*", SearchOption.AllDirectories)
+                .Sum(file => file.Exists ? file.Length : 0);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The folder has not been created yet, or is being removed.
+            return 0;
+        }
+    }
+
+    /// <summary>Returns the size of all files but those of the cache, which are many and sparse.</summary>
+    public long MeasureUncached() => Directory.Exists(_path)
+        ? Directory.GetDirectories(_path, "worker-*").Append(Path.Combine(_path, TemporaryName)).Sum(Measure)
+        : 0;
+
+    /// <summary>Returns a path for a file that workers may read, and that the cache does not manage.</summary>
+    public string NewTemporaryPath() =>
+        Path.Combine(Ensure(TemporaryName), $"{Interlocked.Increment(ref _names)}.parquet");
 
     public string NewCachePath() => Path.Combine(CachePath, $"{Interlocked.Increment(ref _names)}.parquet");
 

@@ -16,15 +16,16 @@ internal sealed class IdleWorkers : IAsyncDisposable
 
     private readonly SqlEngineOptions _options;
     private readonly ScratchFolder _folder;
+    private readonly FileCache _cache;
     private readonly Lock _gate = new();
     private readonly List<(WorkerProcess Worker, long Since)> _idle = [];
     private readonly Timer _reaper;
     private long _busyBytes;
     private bool _isClosed;
 
-    public IdleWorkers(SqlEngineOptions options, ScratchFolder folder)
+    public IdleWorkers(SqlEngineOptions options, ScratchFolder folder, FileCache cache)
     {
-        (_options, _folder) = (options, folder);
+        (_options, _folder, _cache) = (options, folder, cache);
         _reaper = new Timer(_ => EndOldestWhile(since => Stopwatch.GetElapsedTime(since) >= IdleLimit), null, IdleLimit, IdleLimit);
     }
 
@@ -36,7 +37,7 @@ internal sealed class IdleWorkers : IAsyncDisposable
         WorkerProcess? worker = null;
         try
         {
-            worker = TakeOrMakeSpace(limits) ?? new WorkerProcess(_options, limits, _folder);
+            worker = TakeOrMakeSpace(limits) ?? new WorkerProcess(_options, limits, _folder, _cache);
             return await work(worker);
         }
         finally

@@ -19,6 +19,9 @@ public sealed record SqlEngineOptions
     /// <summary>Returns the free and the total bytes of the folder's file system; null to ask the operating system.</summary>
     public Func<(long FreeBytes, long TotalBytes)>? ReadSpace { get; init; }
 
+    /// <summary>The pod's limit, or zero for none. Null unless the folder is in a pod's ephemeral storage.</summary>
+    public long? EphemeralLimitBytes { get; init; }
+
     public long CacheBytes { get; init; } = 4L << 30;
 
     /// <summary>All workers together stay within its share for queries.</summary>

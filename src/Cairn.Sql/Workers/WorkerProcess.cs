@@ -17,15 +17,16 @@ internal sealed class WorkerProcess : IDisposable
     private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(2);
 
     private readonly Process _process;
+    private readonly FileCache _cache;
     private readonly string _folder;
     private readonly string _root;
     private readonly string? _dumpFolder;
     private readonly long _oomKills = ReadOomKills();
     private bool _isBroken;
 
-    public WorkerProcess(SqlEngineOptions options, WorkerLimits limits, ScratchFolder scratch)
+    public WorkerProcess(SqlEngineOptions options, WorkerLimits limits, ScratchFolder scratch, FileCache cache)
     {
-        (_folder, Limits) = (scratch.NewWorkerFolder(), limits);
+        (_folder, Limits, _cache) = (scratch.NewWorkerFolder(), limits, cache);
         _root = Path.GetDirectoryName(_folder) + "/";
         _dumpFolder = options.DumpFolder;
         string limitsJson = JsonText.EncodeText(limits with { AllowsCoreFile = _dumpFolder is not null });
@@ -99,6 +100,12 @@ internal sealed class WorkerProcess : IDisposable
         for (long? interrupted = null; !await reading.EndsWithinAsync(WatchInterval, TimeProvider.System);)
         {
             await SendAsync([(byte)WorkerRequest.Yield, (byte)'\n']);
+            if (ScratchFolder.Measure(_folder) > ScratchSpace.SmallStatementBytes)
+            {
+                // If this throws, the worker stays broken, so it is ended and its files are removed.
+                _cache.CheckSpace();
+            }
+
             if (cancellationToken.IsCancellationRequested)
             {
                 // A request has several statements, and an interrupt between two of them is lost. So it is repeated.

@@ -52,6 +52,25 @@ public sealed class WorkerMemoryTests : IAsyncDisposable
         Assert.Contains("xxx", await tables.AskAsync(Large), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(128L << 20, 90, "limit of ephemeral-storage")]
+    [InlineData(0L, 15, "15% of the machine's disk")]
+    [InlineData(null, 0, "a larger file system")]
+    public async Task A_spill_is_stopped_and_removed_when_space_ends(long? podLimit, long freePercent, string remedy)
+    {
+        const string Endless = "select i, repeat('x', 1000) || i from range(1000000000) t(i) order by -i";
+        await using SqlTables tables = new(_tables.Bucket, options => options with
+        {
+            Budget = _budget,
+            Folder = _folder.FullName,
+            EphemeralLimitBytes = podLimit,
+            ReadSpace = () => (freePercent << 30, 100L << 30),
+        });
+        Assert.Contains(remedy, await tables.RefuseAsync(Endless, TableError.Unavailable), StringComparison.Ordinal);
+        Assert.Equal("{'n':1}", await tables.AskAsync("select 1 n"));
+        Assert.InRange(_folder.EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length), 0, 1 << 20);
+    }
+
     [Fact]
     public async Task An_idle_worker_ends_when_a_worker_of_another_size_needs_its_memory()
     {
