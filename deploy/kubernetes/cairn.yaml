@@ -140,6 +140,12 @@ spec:
               value: "on"
             - name: CAIRN_TABLES_POSTGRES_SEMANTICS
               value: "on"
+            # Stops a query before its temporary files get the pod evicted.
+            - name: CAIRN_TABLES_EPHEMERAL_LIMIT
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.ephemeral-storage
+                  divisor: 1Mi
           ports:
             - name: s3
               containerPort: 9000
@@ -202,7 +208,7 @@ spec:
             - name: cache
               mountPath: /tmp
       volumes:
-        # The query cache for table files.
+        # The cache and the spills of queries. It has no sizeLimit, which the kubelet would enforce by an eviction.
         - name: cache
           emptyDir: {}
   volumeClaimTemplates:
@@ -243,6 +249,7 @@ spec:
           requests:
             storage: 100Gi
     # Holds the node's state outside its drives, and audit records that have not been delivered yet.
+    # Before the first start, raise its size to the minimum of its class, and avoid a class that provides whole disks.
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:

@@ -10,12 +10,18 @@ drainedNodes: false
 
 # Has the API server enforce that rule, so that it also holds with "helm template", Argo CD and Kustomize. This needs
 # Kubernetes 1.30, and the permission to create a ValidatingAdmissionPolicy. Without it, only "helm upgrade" checks.
+# This value also installs the policy that guards a RollingUpdate.
 shrinkPolicy: true
 
 # The size of each drive, and the storage class that provides it (the default class if empty). Local disks are best, because Cairn
 # provides its own redundancy.
 driveSize: 100Gi
 storageClass: ""
+
+# Each node also has a small volume for its own state, by default in the class of the drives. Raise the size if the class
+# has a larger minimum, and name another class if it provides whole disks. An upgrade cannot change these values.
+stateSize: 1Gi
+stateStorageClass: ""
 
 # The Secret that holds CAIRN_ROOT_USER, CAIRN_ROOT_PASSWORD, CAIRN_CLUSTER_SECRET and any other confidential settings. Its default name
 # is the name of the release.
@@ -32,6 +38,10 @@ tables: true
 # --reuse-values leaves it off.
 postgresSemantics: true
 
+# Stops a query before its temporary files get the pod evicted. They stay below resources.limits.ephemeral-storage, if
+# that is set, and leave 15% of the machine's disk free. An upgrade with --reuse-values leaves this off.
+limitSpills: true
+
 # Nodes on the same machine fail together. Allow this only to try out Cairn on fewer machines.
 shareMachines: false
 
@@ -40,7 +50,8 @@ shareMachines: false
 zoneLabel: ""
 
 # With OnDelete, you run deploy/kubernetes/upgrade.sh, which replaces each pod only when it is safe to stop. RollingUpdate needs no
-# command, but does not wait until a restarted pod has healed.
+# command, but does not wait until a restarted pod has healed. It needs shrinkPolicy, or it can stop a pod while
+# another one is down.
 updateStrategy: OnDelete
 
 # Each node sizes its caches, buffers and SQL workers from the memory limit: see docs/deploy/memory.md. It needs at least 512Mi,

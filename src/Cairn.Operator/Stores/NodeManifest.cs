@@ -104,7 +104,12 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
     public List<V1PersistentVolumeClaim> BuildClaims()
     {
         ResourceQuantity size = Quantity.Parse("spec.driveSize", spec.DriveSize);
-        return [.. Drives.Select(drive => BuildClaim(drive, size)), BuildClaim(StateVolume, new("1Gi"))];
+        ResourceQuantity stateSize = Quantity.Parse("spec.stateSize", spec.StateSize ?? "1Gi");
+        return
+        [
+            .. Drives.Select(drive => BuildClaim(drive, size, spec.StorageClass)),
+            BuildClaim(StateVolume, stateSize, spec.StateStorageClass ?? spec.StorageClass),
+        ];
     }
 
     private V1PodSpec BuildPod(V1Container container)
@@ -181,7 +186,7 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
             .. new[] { settings.EnvironmentSecret, names.RootSecret }.OfType<string>()
                 .Select(secret => new V1EnvFromSource { SecretRef = new() { Name = secret } }),
         ],
-        Env = [.. BuildVariables(node, template), .. BuildZoneVariable(node, template)],
+        Env = [.. BuildVariables(node, template), .. BuildZoneVariable(node, template), .. BuildStorageVariable()],
         Ports = [.. ClientPorts.Select(port => new V1ContainerPort { Name = port.Name, ContainerPort = port.Number })],
 
         // A node listens only once it is in the layout and has found the other nodes, which may take hours.
@@ -247,6 +252,16 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
         return [new() { Name = StoreZones.Variable, ValueFrom = new() { SecretKeyRef = key } }];
     }
 
+    // A sizeLimit on the volume would not help, because the kubelet enforces it by evicting the pod.
+    private List<V1EnvVar> BuildStorageVariable()
+    {
+        const string Name = "CAIRN_TABLES_EPHEMERAL_LIMIT";
+        V1ResourceFieldSelector limit = new() { Resource = "limits.ephemeral-storage", Divisor = new("1Mi") };
+        return settings.Environment?.ContainsKey(Name) == true
+            ? []
+            : [new() { Name = Name, ValueFrom = new() { ResourceFieldRef = limit } }];
+    }
+
     private V1Probe BuildProbe(string path, int periodSeconds, int failures) => new()
     {
         HttpGet = new() { Path = path, Port = StoreNames.Port, Scheme = spec.TlsSecret is null ? "HTTP" : "HTTPS" },
@@ -255,13 +270,13 @@ internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, Pod
         FailureThreshold = failures,
     };
 
-    private V1PersistentVolumeClaim BuildClaim(string name, ResourceQuantity size) => new()
+    private static V1PersistentVolumeClaim BuildClaim(string name, ResourceQuantity size, string? storageClass) => new()
     {
         Metadata = new() { Name = name },
         Spec = new()
         {
             AccessModes = ["ReadWriteOnce"],
-            StorageClassName = spec.StorageClass,
+            StorageClassName = storageClass,
             Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = size } },
         },
     };

@@ -17,6 +17,11 @@ internal sealed record StoreSpec
 
     public string? StorageClass { get; init; }
 
+    [JsonConverter(typeof(QuantityConverter))]
+    public string? StateSize { get; init; }
+
+    public string? StateStorageClass { get; init; }
+
     public string? TlsSecret { get; init; }
 
     public string? Region { get; init; }

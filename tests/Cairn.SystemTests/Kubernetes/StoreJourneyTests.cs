@@ -169,7 +169,7 @@ public sealed partial class StoreJourneyTests : IAsyncLifetime
         string[] changes =
         [
             "nodes: 3", "drivesPerNode: 2", "erasureCode: big", "driveSize: 1Ti", "storageClass: a", "tlsSecret: a",
-            "region: a",
+            "region: a", "stateSize: 20Gi", "stateStorageClass: a",
         ];
         foreach (string field in changes)
         {

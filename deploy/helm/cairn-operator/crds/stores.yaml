@@ -48,6 +48,16 @@ spec:
                   fieldPath: .storageClass
                   message: This field is immutable.
                 - rule: >-
+                    has(self.stateSize) == has(oldSelf.stateSize) &&
+                    (!has(self.stateSize) || self.stateSize == oldSelf.stateSize)
+                  fieldPath: .stateSize
+                  message: This field is immutable.
+                - rule: >-
+                    has(self.stateStorageClass) == has(oldSelf.stateStorageClass) &&
+                    (!has(self.stateStorageClass) || self.stateStorageClass == oldSelf.stateStorageClass)
+                  fieldPath: .stateStorageClass
+                  message: This field is immutable.
+                - rule: >-
                     has(self.tlsSecret) == has(oldSelf.tlsSecret) && (!has(self.tlsSecret) || self.tlsSecret == oldSelf.tlsSecret)
                   fieldPath: .tlsSecret
                   message: This field is immutable.
@@ -90,6 +100,20 @@ spec:
                 storageClass:
                   description: >-
                     The storage class of the volumes. It defaults to that of the cluster, and cannot be changed.
+                  type: string
+                  maxLength: 253
+                  pattern: "^[a-z0-9][a-z0-9.-]*$"
+                stateSize:
+                  description: >-
+                    The size of each node's volume for its own state. It defaults to 1Gi, and cannot be changed. Set it
+                    if the storage class has a larger minimum.
+                  x-kubernetes-int-or-string: true
+                  minimum: 1
+                  pattern: '^[+]?(0*[1-9][0-9]*([.][0-9]*)?|0*[.]0*[1-9][0-9]*)([KMGTPE]i|[kMGTPE]|[eE][+]?[0-9]+)?$'
+                stateStorageClass:
+                  description: >-
+                    The storage class of the volumes for state. It defaults to storageClass, and cannot be changed. Set
+                    it if that class provides whole disks.
                   type: string
                   maxLength: 253
                   pattern: "^[a-z0-9][a-z0-9.-]*$"

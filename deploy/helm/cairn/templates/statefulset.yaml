@@ -25,7 +25,7 @@ spec:
   updateStrategy:
     type: {{ .Values.updateStrategy }}
   {{- if eq .Values.updateStrategy "RollingUpdate" }}
-  # Gives a restarted pod time to heal the writes that it missed before the next pod restarts.
+  # Gives a restarted pod time to heal the writes that it missed before the next pod restarts. See rolling-policy.yaml.
   minReadySeconds: 60
   {{- end }}
   selector:
@@ -101,6 +101,15 @@ spec:
             {{- if and .Values.postgresSemantics (not (hasKey (include "cairn.environment" . | fromJson) "CAIRN_TABLES_POSTGRES_SEMANTICS")) }}
             - name: CAIRN_TABLES_POSTGRES_SEMANTICS
               value: "on"
+            {{- end }}
+            {{- $hasLimit := hasKey (.Values.environment | default dict) "CAIRN_TABLES_EPHEMERAL_LIMIT" }}
+            {{- if and .Values.tables .Values.limitSpills (not $hasLimit) }}
+            # Stops a query before its temporary files get the pod evicted.
+            - name: CAIRN_TABLES_EPHEMERAL_LIMIT
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.ephemeral-storage
+                  divisor: 1Mi
             {{- end }}
             {{- range $name, $value := include "cairn.environment" . | fromJson }}
             - name: {{ $name }}
@@ -178,7 +187,7 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
-        # The query cache for table files.
+        # The cache and the spills of queries. It has no sizeLimit, which the kubelet would enforce by an eviction.
         - name: cache
           emptyDir: {}
         {{- with (.Values.tls).secret }}
@@ -218,15 +227,16 @@ spec:
             storage: {{ toYaml $.Values.driveSize }}
     {{- end }}
     # Holds the node's state outside its drives, and audit records that have not been delivered yet.
+    # Before the first start, raise its size to the minimum of its class, and avoid a class that provides whole disks.
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
         name: state
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with $.Values.storageClass }}
+        {{- with .Values.stateStorageClass | default .Values.storageClass }}
         storageClassName: {{ . }}
         {{- end }}
         resources:
           requests:
-            storage: 1Gi
+            storage: {{ .Values.stateSize | default "1Gi" | toYaml }}

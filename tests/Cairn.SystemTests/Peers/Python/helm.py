@@ -127,6 +127,8 @@ def check_pod_values(workspace: Workspace) -> None:
 def check_values(workspace: Workspace) -> None:
     for values, expected in {
         "zoneLabel=topology.kubernetes.io/zone": "fieldPath: metadata.labels['topology.kubernetes.io/zone']",
+        "stateSize=20Gi": "storage: 20Gi",
+        "storageClass=disks,stateStorageClass=small": "storageClassName: small",
         "tls.secret=tls": 'value: "https://cairn.default.svc:9000"',
         "ingress.host=s3.test": 'value: "http://s3.test"',
         "ingress.host=s3.test,ingress.tlsSecret=tls": 'value: "https://s3.test"',
