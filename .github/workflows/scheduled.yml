@@ -38,9 +38,10 @@ jobs:
     timeout-minutes: 75
     # The scripts install Debian's packages. Tests mount drives and create networks, which needs privileges.
     # They also keep drives in /dev/shm, for which Docker's default of 64 MB is too small.
+    # Their Docker engines keep images in /tmp, which therefore must not be an overlay itself.
     container:
       image: node:24-bookworm
-      options: --init --privileged --shm-size=8g
+      options: --init --privileged --shm-size=8g --volume /tmp
     steps:
       - uses: actions/checkout@v6
         with:

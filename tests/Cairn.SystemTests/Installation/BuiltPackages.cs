@@ -28,7 +28,8 @@ public sealed class BuiltPackages : IAsyncLifetime
 
     public string DebianPackage => FindPackage("cairn_*.deb");
 
-    public string Image => FindPackage("cairn-*.oci.tar");
+    /// <summary>The archive of the strict image.</summary>
+    public string Image => Tarball.Replace(".tar.gz", ".oci.tar", StringComparison.Ordinal);
 
     /// <summary>The tool package.</summary>
     public string Tool => Single(_scratch.Combine("tools"), "cairn.*.nupkg");

@@ -9,24 +9,10 @@ namespace Cairn.SystemTests.Installation;
 /// Method: what an engine checks is checked: every blob has the digest that it is named by, and the layer unpacked the one in the
 /// configuration. Engines that read only Docker's own format must find the same image.
 /// </remarks>
-internal sealed class ImageArchive
+internal static class ImageArchive
 {
-    private readonly JsonElement _settings;
-
-    private ImageArchive(JsonElement settings) => _settings = settings;
-
-    /// <summary>Who runs the program.</summary>
-    public int UserId => int.Parse(_settings.GetProperty("User").GetString()!.Split(':')[0]);
-
-    public IReadOnlyList<string> Environment => Read("Env");
-
-    public IReadOnlyList<string> EntryPoint => Read("Entrypoint");
-
-    /// <summary>Where data lies that outlives the container.</summary>
-    public IReadOnlyList<string> DataFolders => [.. _settings.GetProperty("Volumes").EnumerateObject().Select(volume => volume.Name)];
-
     /// <summary>Unpacks its files into a folder, with their owners.</summary>
-    public static async Task<ImageArchive> UnpackAsync(string archive, string root)
+    public static async Task UnpackAsync(string archive, string root)
     {
         using var folder = new ScratchFolder();
         ForeignProgram tar = new("/usr/bin/tar", folder.Location, new Dictionary<string, string>());
@@ -50,7 +36,6 @@ internal sealed class ImageArchive
         JsonElement described = await ReadJsonAsync(configuration);
         Assert.Equal($"sha256:{await HashAsync(files)}", described.GetProperty("rootfs").GetProperty("diff_ids")[0].GetString());
         await tar.CallAsync("-C", root, "--preserve-permissions", "--numeric-owner", "-xf", files);
-        return new ImageArchive(described.GetProperty("config"));
 
         string BlobOf(JsonElement descriptor)
         {
@@ -72,6 +57,4 @@ internal sealed class ImageArchive
         using JsonDocument document = await JsonDocument.ParseAsync(content, default, TestContext.Current.CancellationToken);
         return document.RootElement.Clone();
     }
-
-    private string[] Read(string name) => [.. _settings.GetProperty(name).EnumerateArray().Select(item => item.GetString()!)];
 }

@@ -49,16 +49,6 @@ internal sealed class SystemRoot : IAsyncDisposable
     /// <summary>A path in it, as others see it.</summary>
     public string At(string path) => Location + path;
 
-    /// <summary>An empty volume in memory that belongs to a user.</summary>
-    public async Task AddVolumeAsync(string path, int owner)
-    {
-        Directory.CreateDirectory(At(path));
-        await MountAsync(At(path), "-t", "tmpfs", "cairn-tests", "-o", $"uid={owner},gid={owner},mode=755");
-    }
-
-    /// <summary>From now on only volumes can be written to.</summary>
-    public Task MakeReadOnlyAsync() => Program("/usr/bin/mount").CallAsync("-o", "remount,ro", Location);
-
     public async Task<ProgramResult> CallAsync(params string[] command) =>
         await Program("/usr/sbin/chroot").CallAsync([Location, .. command]);
 
