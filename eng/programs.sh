@@ -49,23 +49,39 @@ ensure_trino() {
   ensure_environment trino trino-server=434
 }
 
-# The engine is only unpacked. Installing it would add a service, and conflict with an engine that the machine has.
-ensure_docker() {
-  ensure_packages curl haproxy iproute2 iptables libdevmapper1.02.1 libseccomp2 openssl
-  ensure_environment compose docker-compose=5.5.1
-  local folder=$PWD/artifacts/programs/docker package
+# Unpacks Debian packages: ensure_unpacked NAME PACKAGE...
+# Installing a container engine would add a service, and conflict with an engine that the machine has.
+ensure_unpacked() {
+  local folder=$PWD/artifacts/programs/$1 package
   if [ -d "$folder" ]; then
     return
   fi
   rm -rf "$folder.new"
   mkdir "$folder.new"
-  (cd "$folder.new" && apt-get download -qq containerd docker.io runc tini) ||
-    { echo "Docker's packages cannot be downloaded; as root run: apt-get update" >&2 && exit 3; }
+  (cd "$folder.new" && apt-get download -qq "${@:2}") ||
+    { echo "The packages for $1 cannot be downloaded; as root run: apt-get update" >&2 && exit 3; }
   for package in "$folder.new"/*.deb; do
     dpkg-deb --extract "$package" "$folder.new"
     rm "$package"
   done
   mv "$folder.new" "$folder"
+}
+
+ensure_docker() {
+  ensure_packages curl haproxy iproute2 iptables libdevmapper1.02.1 libseccomp2 openssl
+  ensure_environment compose docker-compose=5.5.1
+  ensure_unpacked docker containerd docker.io runc tini
+}
+
+ensure_kubernetes() {
+  ensure_environment kubernetes etcd=3.4.16 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 kubernetes-server=1.34.3
+}
+
+ensure_kubelet() {
+  # The libraries are those of runc and dnsmasq.
+  ensure_packages iproute2 jq libdbus-1-3 libnetfilter-conntrack3 libseccomp2 nftables
+  ensure_kubernetes
+  ensure_unpacked kubelet containerd containernetworking-plugins dnsmasq-base runc
 }
 
 case ${1:-} in
@@ -94,7 +110,7 @@ case ${1:-} in
     ensure_environment connectorx python=3.8 connectorx=0.3.3 pandas=2.0.3 pyarrow=17.0.0
     # Superset does not start with later versions of Flask-Limiter, marshmallow and setuptools.
     ensure_environment superset python=3.11 superset=4.1.2 psycopg2 'flask-limiter<3.13' 'marshmallow<4' 'setuptools<81'
-    ensure_environment kubernetes etcd=3.4.16 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 kubernetes-server=1.34.3
+    ensure_kubernetes
     ensure_npm_packages "$clients/JavaScript"
     ;;
   release)
@@ -105,6 +121,7 @@ case ${1:-} in
     # The Windows client runs under Wine.
     ensure_packages wine64
     ensure_docker
+    ensure_kubelet
     ensure_current_programs
     ;;
   soak)
