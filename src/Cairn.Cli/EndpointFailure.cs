@@ -16,7 +16,7 @@ internal static class EndpointFailure
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    public static string Describe(S3ClientOptions target, Exception failure)
+    public static string Describe(S3ClientOptions target, Exception failure, string option = "--endpoint")
     {
         bool isSecure = target.Endpoint.Scheme == Uri.UriSchemeHttps;
         string cause = failure.GetBaseException().Message;
@@ -28,9 +28,9 @@ internal static class EndpointFailure
         return isSecure switch
         {
             true when failure is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-                $"the server does not use TLS on this port ({cause}); try --endpoint {With(target.Endpoint, Uri.UriSchemeHttp)}",
+                $"the server does not use TLS on this port ({cause}); try {option} {With(target.Endpoint, Uri.UriSchemeHttp)}",
             false when IsUnexplained(failure) && SpeaksTls(target) =>
-                $"the server uses TLS on this port; use --endpoint {With(target.Endpoint, Uri.UriSchemeHttps)}",
+                $"the server uses TLS on this port; use {option} {With(target.Endpoint, Uri.UriSchemeHttps)}",
             _ => cause,
         };
     }

@@ -36,27 +36,37 @@ internal sealed class EndpointOptions(string endpoint, string withoutKey = "")
             address = new Uri("http://invalid");
         }
 
-        string accessKey = FirstSet(parsed.GetValue(AccessKey), "AWS_ACCESS_KEY_ID", "CAIRN_ROOT_USER", environment);
         S3ClientOptions options = new()
         {
             Endpoint = address,
-            AccessKey = accessKey,
-            SecretKey = FirstSet(parsed.GetValue(SecretKey), "AWS_SECRET_ACCESS_KEY", "CAIRN_ROOT_PASSWORD", environment),
-            SessionToken = accessKey == environment("AWS_ACCESS_KEY_ID") && environment("AWS_SESSION_TOKEN") is { Length: > 0 } token
-                ? token
-                : null,
-            IsAnonymous = accessKey.Length == 0 && withoutKey.Length > 0,
+            AccessKey = parsed.GetValue(AccessKey)!,
+            SecretKey = parsed.GetValue(SecretKey)!,
             MaxAttempts = MaxAttempts,
             Region = parsed.GetValue(Region)!,
             AcceptsAnyCertificate = parsed.GetValue(Insecure),
         };
 
-        // Where a missing key has a meaning of its own, such as anonymous requests, root's credentials must not take its place.
-        // The same applies if AWS's variables suggest that the user means another store.
-        return options is { AccessKey: "", SecretKey: "" } && withoutKey.Length == 0
-            && FirstSet(given: null, "AWS_PROFILE", "AWS_ENDPOINT_URL", environment).Length == 0
-            ? LocalNode.Find(options, hasEndpoint: parsed.GetResult(Endpoint) is { Implicit: false }, environment) ?? options
-            : options;
+        // AWS's endpoint suggests that the user means another store. Where a missing key has a meaning of its own, such
+        // as anonymous requests, generated credentials must not take its place.
+        bool hasEndpoint = parsed.GetResult(Endpoint) is { Implicit: false };
+        S3ClientOptions found = new CredentialReader(environment).Read(
+            options,
+            allowsLocal: string.IsNullOrEmpty(environment("AWS_ENDPOINT_URL")),
+            () => withoutKey.Length == 0 ? LocalNode.Find(options, hasEndpoint, environment) : null);
+        return found with { IsAnonymous = found.AccessKey.Length == 0 && withoutKey.Length > 0 };
+    }
+
+    /// <exception cref="UsageException">The text is not the URL of a server.</exception>
+    public static Uri ParseServer(string text)
+    {
+        if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? url)
+            || url is not { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/" })
+        {
+            throw new UsageException(
+                "the endpoint must be a URL such as http://127.0.0.1:9000, without a path or a password");
+        }
+
+        return url;
     }
 
     private static Option<string> Text(string name, string valueName, string description, string preset) => new(name)
@@ -65,7 +75,4 @@ internal sealed class EndpointOptions(string endpoint, string withoutKey = "")
         Description = description,
         DefaultValueFactory = _ => preset,
     };
-
-    private static string FirstSet(string? given, string first, string second, Func<string, string?> environment) =>
-        new[] { given, environment(first), environment(second) }.FirstOrDefault(v => !string.IsNullOrEmpty(v)) ?? "";
 }

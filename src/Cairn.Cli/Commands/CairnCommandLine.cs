@@ -4,6 +4,7 @@ using System.CommandLine.Parsing;
 using Cairn.Cli.Commands.Backup;
 using Cairn.Cli.Commands.Objects;
 using Cairn.Cli.Input;
+using Cairn.Cli.Mc;
 using Cairn.Cli.Output;
 
 namespace Cairn.Cli.Commands;
@@ -24,6 +25,11 @@ public static class CairnCommandLine
         if (OperatingSystem.IsWindows())
         {
             WindowsConsole.UseUtf8();
+        }
+
+        if (arguments is ["mc", .. var ofMc])
+        {
+            return await McProgram.RunAsync(ofMc);
         }
 
         arguments = AwsSyntax.Normalize(arguments, ObjectCommands.Contains);

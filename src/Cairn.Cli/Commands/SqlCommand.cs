@@ -69,16 +69,9 @@ internal sealed class SqlCommand
     private static S3ClientOptions AddCredentials(S3ClientOptions options)
     {
         Func<string, string?> environment = Environment.GetEnvironmentVariable;
-        AccessKeys? keys = AccessKeys.Find(environment, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")
-            ?? AccessKeys.Find(environment, "CAIRN_ROOT_USER", "CAIRN_ROOT_PASSWORD");
-        if (keys is not null)
-        {
-            return keys.ApplyTo(options);
-        }
-
-        // Root must not take the place of a user whose credentials are incomplete.
-        bool namesUser = environment("AWS_ACCESS_KEY_ID") is { Length: > 0 } || environment("AWS_PROFILE") is { Length: > 0 };
-        return namesUser ? options : LocalNode.Find(options, hasEndpoint: true, environment) ?? options;
+        S3ClientOptions found = new CredentialReader(environment)
+            .Read(options, allowsLocal: true, () => LocalNode.Find(options, hasEndpoint: true, environment));
+        return found is { AccessKey: "" } or { SecretKey: "" } ? options : found;
     }
 
     private static async Task<int> ImportAsync(TablesClient client, string table, string[] files, string query)

@@ -19,6 +19,10 @@ internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
         var parts => new(client, parts[0], ""),
     };
 
+    /// <summary>Whether a name is safe as the bucket in a URL. The server applies its own, stricter rules.</summary>
+    public static bool IsBucketName(string name) =>
+        name is [not '.', ..] && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_');
+
     public override string ToString() => $"{Bucket}/{Prefix}";
 
     /// <summary>Lists all objects in key order. Each entry has the name of the object in place of its key.</summary>

@@ -10,6 +10,9 @@ internal sealed record TransferOptions
     /// <summary>The number of entries that are handled at once.</summary>
     public int Concurrency { get; init; } = DefaultConcurrency;
 
+    /// <summary>Each worker may hold two responses open, and parts and listings need further connections.</summary>
+    public int MaxConnections => 4 * (Concurrency + 1);
+
     /// <summary>The system that local files are on. Tests choose the code and the rules of other systems.</summary>
     public LocalFiles Files { get; init; } = LocalFiles.Current;
 
@@ -47,6 +50,9 @@ internal sealed record TransferOptions
     public bool IsMove { get; init; }
 
     public bool FollowsLinks { get; init; }
+
+    /// <summary>Whether links to regular files are followed, even if other links are not.</summary>
+    public bool FollowsFileLinks { get; init; }
 
     /// <summary>Whether a skipped link causes a warning. It does not if the user has asked to skip links.</summary>
     public bool WarnsOfLinks { get; init; } = true;

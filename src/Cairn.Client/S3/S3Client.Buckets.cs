@@ -170,5 +170,8 @@ public sealed partial class S3Client
         WebUtility.UrlDecode(S3Xml.Text(element, "Key")),
         S3Xml.Number(element, "Size"),
         S3Xml.Text(element, "ETag"),
-        S3Xml.Time(element, "LastModified"));
+        S3Xml.Time(element, "LastModified"))
+    {
+        StorageClass = S3Xml.OptionalText(element, "StorageClass"),
+    };
 }

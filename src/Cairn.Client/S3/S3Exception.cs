@@ -46,7 +46,7 @@ public sealed class S3Exception : Exception
     /// <summary>
     /// The region of the bucket, if the server refused the request because it was meant for another one.
     /// </summary>
-    internal string? BucketRegion { get; private init; }
+    public string? BucketRegion { get; private init; }
 
     internal static bool IsTransientCode(string code) => code is "InternalError" or "ServiceUnavailable" or "SlowDown"
         or "RequestTimeout" or "Throttling" or "ThrottlingException" or "RequestLimitExceeded"

@@ -125,19 +125,6 @@ internal sealed class ConnectionOptions
         return attempts;
     }
 
-    private static Uri ParseEndpoint(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url is { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/" }
-            ? url
-            : throw new UsageException("the endpoint must be a URL such as http://127.0.0.1:9000, without a path or a password");
-
-    /// <summary>
-    /// Reads the variables that configure a node, which a command also has when it runs in the node's container.
-    /// </summary>
-    private static AccessKeys? FindRootKeys(Func<string, string?> variable, string product) => AccessKeys.Find(
-        name => variable(name) ?? (variable(name + "_FILE") is { } file && File.Exists(file) ? File.ReadAllText(file).Trim() : null),
-        product + "_ROOT_USER",
-        product + "_ROOT_PASSWORD");
-
     private S3ClientOptions FindServer(ParseResult parsed, Func<string, string?> environment)
     {
         (string? profileName, AwsProfile profile) = ReadProfile(parsed, environment);
@@ -155,7 +142,7 @@ internal sealed class ConnectionOptions
         string? region = Flag(_flags.Region) ?? Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
         S3ClientOptions options = new()
         {
-            Endpoint = ParseEndpoint(endpoint ?? parsed.GetValue(_flags.Endpoint)!),
+            Endpoint = EndpointOptions.ParseServer(endpoint ?? parsed.GetValue(_flags.Endpoint)!),
             AccessKey = "",
             SecretKey = "",
             Region = region ?? parsed.GetValue(_flags.Region)!,
@@ -174,9 +161,9 @@ internal sealed class ConnectionOptions
             return withProfile with { IsAnonymous = true };
         }
 
-        if (FindExplicitKeys(parsed, parsed.GetValue(_profile) is null ? Variable : _ => null) is { } keys)
+        if (FindExplicit(parsed, withProfile, parsed.GetValue(_profile) is null ? Variable : _ => null) is { } found)
         {
-            return keys.ApplyTo(withProfile);
+            return found;
         }
 
         if (isProfileChosen)
@@ -186,10 +173,12 @@ internal sealed class ConnectionOptions
                 + "'aws configure export-credentials --format env' prints, and name the profile in AWS_PROFILE");
         }
 
-        return FindRootKeys(Variable, "CAIRN")?.ApplyTo(options)
-            ?? (endpoint is null ? FindRootKeys(Variable, "MINIO")?.ApplyTo(options with { BypassesProxy = true }) : null)
+        CredentialReader credentials = new(environment);
+        return credentials.FindRoot(options)
+            ?? (endpoint is null ? credentials.FindRoot(options with { BypassesProxy = true }, "MINIO") : null)
             ?? LocalNode.Find(options, hasEndpoint: endpoint is not null, environment)
             ?? profile.Keys?.ApplyTo(withProfile)
+            ?? credentials.FindNodeRoot(options)
             ?? options;
 
         string? Variable(string name) => environment(name) is { Length: > 0 } value ? value : null;
@@ -248,17 +237,20 @@ internal sealed class ConnectionOptions
         return authorities;
     }
 
-    private AccessKeys? FindExplicitKeys(ParseResult parsed, Func<string, string?> variable)
+    private S3ClientOptions? FindExplicit(ParseResult parsed, S3ClientOptions options, Func<string, string?> variable)
     {
-        string? key = parsed.GetValue(_flags.AccessKey) is { Length: > 0 } givenKey ? givenKey : variable("AWS_ACCESS_KEY_ID");
-        string? secret = parsed.GetValue(_flags.SecretKey) is { Length: > 0 } givenSecret ? givenSecret : variable("AWS_SECRET_ACCESS_KEY");
-        secret ??= key is null ? null : variable("CAIRN_ROOT_PASSWORD");
-        return (key, secret) switch
+        S3ClientOptions withFlags = options with
         {
-            (null, null) => null,
-            (null, _) => throw new UsageException("a secret key is set, but no access key; set AWS_ACCESS_KEY_ID or --access-key"),
-            (_, null) => throw new UsageException("an access key is set, but no secret key; set AWS_SECRET_ACCESS_KEY"),
-            _ => new AccessKeys(key, secret, key == variable("AWS_ACCESS_KEY_ID") ? variable("AWS_SESSION_TOKEN") : null),
+            AccessKey = parsed.GetValue(_flags.AccessKey)!,
+            SecretKey = parsed.GetValue(_flags.SecretKey)!,
+        };
+        return new CredentialReader(variable).FindExplicit(withFlags) switch
+        {
+            { AccessKey: "" } => throw new UsageException(
+                "a secret key is set, but no access key; set AWS_ACCESS_KEY_ID or --access-key"),
+            { SecretKey: "" } => throw new UsageException(
+                "an access key is set, but no secret key; set AWS_SECRET_ACCESS_KEY"),
+            var found => found,
         };
     }
 }

@@ -120,8 +120,7 @@ internal sealed class ObjectSession(
         _far?.Client.Dispose();
     }
 
-    /// <summary>Each worker may hold two responses open, and parts and listings need further connections.</summary>
-    private S3Client Connect(S3ClientOptions server) => new(server with { MaxConnections = 4 * (Options.Concurrency + 1) });
+    private S3Client Connect(S3ClientOptions server) => new(server with { MaxConnections = Options.MaxConnections });
 
     private S3Client ConnectHome()
     {

@@ -1,4 +1,5 @@
 using Cairn.Cli.Credentials;
+using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers.Local;
 
 namespace Cairn.Cli.Commands.Objects;
@@ -85,7 +86,7 @@ internal sealed record Operand(string? Bucket, string Path, Uri? Server = null)
     private static Operand ParseKey(string text, Uri? server)
     {
         string[] parts = text.Split('/', 2);
-        return parts[0] is [not '.', ..] && parts[0].All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_')
+        return S3Location.IsBucketName(parts[0])
             ? new Operand(parts[0], parts.ElementAtOrDefault(1) ?? "", server)
             : throw new UsageException($"'{parts[0]}' is not a bucket name; use lowercase letters, digits, dots and hyphens");
     }

@@ -88,7 +88,13 @@ internal sealed class FolderWalk(string root, bool isSorted, TransferOptions opt
 
         try
         {
-            return options.Files.Find(Path.Join(root, name), options.FollowsLinks)
+            string path = Path.Join(root, name);
+            if (options.FollowsFileLinks && options.Files.Find(path, followsLink: true) is { IsFile: true } file)
+            {
+                return file;
+            }
+
+            return options.Files.Find(path, options.FollowsLinks)
                 ?? throw new IOException(name.Contains('\ufffd', StringComparison.Ordinal)
                     ? "the name is not valid UTF-8, which S3 requires; rename the file"
                     : "the file was removed in the meantime, or it is a broken link");

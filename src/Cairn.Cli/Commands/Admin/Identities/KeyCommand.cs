@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Cairn.Cli.Input;
 using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Commands.Admin.Identities;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cairn.Cli.Input;
 using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Commands.Admin.Identities;

@@ -21,6 +21,8 @@ internal static class FileCalls
     private const int RemoveFolder = 0x200;
     private const int BasicStatus = 0x7FF;
     private const int StartWrite = 2;
+    private const int MayRead = 4;
+    private const int MayWrite = 2;
     private const int AllPermissions = 0x1FF;
     private const int ReadWritePermissions = 0x1B6;
 
@@ -30,6 +32,17 @@ internal static class FileCalls
 
     /// <summary>AT_FDCWD, which makes a name an ordinary path.</summary>
     public static SafeFileHandle WorkingFolder { get; } = new(-100, ownsHandle: false);
+
+    public static uint UserId => GetUserId();
+
+    public static bool CanRead(string path) => Access(Encode(path), MayRead) == 0;
+
+    public static bool CanWrite(string path) => Access(Encode(path), MayWrite) == 0;
+
+    /// <summary>Whether the path is a folder of the current user, and not a link to one.</summary>
+    public static bool IsOwnFolder(string path) =>
+        StatAt(WorkingFolder, Encode(path), StatLinkItself, BasicStatus, out Statx status) == 0
+        && status.ToStatus().IsFolder && status.Owner == UserId;
 
     /// <returns>Null if the name does not exist.</returns>
     public static FileStatus? Find(SafeFileHandle folder, string name, bool followsLink) =>
@@ -86,6 +99,12 @@ internal static class FileCalls
     private static int Check(int result) => result >= 0 ? result : throw LastError();
 
     private static IOException LastError() => new(Marshal.GetLastPInvokeErrorMessage());
+
+    [DllImport("libc", EntryPoint = "geteuid")]
+    private static extern uint GetUserId();
+
+    [DllImport("libc", EntryPoint = "access")]
+    private static extern int Access(byte[] name, int mode);
 
     [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
     private static extern int StatAt(SafeFileHandle folder, byte[] name, int flags, int mask, out Statx status);

@@ -6,6 +6,7 @@ namespace Cairn.Cli.Transfers.Local.Linux;
 [StructLayout(LayoutKind.Explicit, Size = 256)]
 internal readonly struct Statx
 {
+    [FieldOffset(20)] private readonly uint _owner;
     [FieldOffset(28)] private readonly ushort _mode;
     [FieldOffset(32)] private readonly ulong _inode;
     [FieldOffset(40)] private readonly long _size;
@@ -14,6 +15,8 @@ internal readonly struct Statx
     [FieldOffset(112)] private readonly long _modifiedSeconds;
     [FieldOffset(120)] private readonly uint _modifiedNanoseconds;
     [FieldOffset(136)] private readonly ulong _device;
+
+    public uint Owner => _owner;
 
     public FileStatus ToStatus() => FileStatus.FromUnix(
         _mode,

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Cairn.Provisioning.Files;
 
-namespace Cairn.Cli.Commands.Admin.Identities;
+namespace Cairn.Cli.Input;
 
 /// <summary>Reads a policy from the file that an option names.</summary>
 internal static class PolicyInput
