@@ -12,7 +12,8 @@ Without arguments, it builds for the processor of this machine:
   artifacts/packages/cairn_VERSION_amd64.deb         a Debian package, if dpkg-deb is installed
   artifacts/packages/Cairn.*.VERSION.nupkg           the libraries for .NET, which suit every processor
 folder   Builds only the folder.
---image  Also builds a container image, cairn-VERSION-linux-x64.oci.tar.
+--image  Also builds two container images: cairn-VERSION-linux-x64.oci.tar, and cairn-VERSION-minio-linux-x64.oci.tar
+         for Compose files that were written for MinIO. BusyBox and netcat for the second are downloaded with apt-get.
 --arch   Builds for that processor, into artifacts/cairn-linux-ARCH, and omits the libraries for .NET.
          OpenSSL for another processor is downloaded with apt-get.
 clients  Builds archives with the client commands for Windows and macOS.'
@@ -145,8 +146,9 @@ if [ "$goal" != folder ] && [ -z "$requested" ]; then
   done
 fi
 if [ "$goal" = --image ]; then
-  eng/packaging/image.sh "$folder" "$version" "$debian" "$unfinished/cairn-$version-linux-$platform.oci.tar"
+  eng/packaging/image.sh "$folder" "$version" "$debian" "$unfinished/cairn-$version"{,-minio}"-linux-$platform.oci.tar"
   deliver "cairn-$version-linux-$platform.oci.tar"
+  deliver "cairn-$version-minio-linux-$platform.oci.tar"
 fi
 
 result=artifacts/cairn${requested:+-linux-$requested}

@@ -11,7 +11,7 @@ old=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' Directory.Build.props | sed 
 
 # Sets the version wherever it follows a prefix: replace PREFIX PATH...
 replace() {
-  git ls-files -z -- "${@:2}" | xargs -0 grep -lZE -- "$1$old" | xargs -0 sed -i -E "s#($1)$old([^-0-9a-z]|\$)#\\1$new\\2#g"
+  git ls-files -z -- "${@:2}" | xargs -0 grep -lZE -- "$1$old" | xargs -0 sed -i -E "s#($1)$old(-minio|[^-0-9a-z]|\$)#\\1$new\\2#g"
 }
 
 replace '<Version>' Directory.Build.props

@@ -40,7 +40,13 @@ jobs:
             exit 1
           fi
       - uses: ./.github/actions/setup
+      # Mirrors keep the sources only of current packages.
+      - run: apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get upgrade -y -qq
       - run: ${{ matrix.command }}
+      - name: Collect the sources of the images' system packages
+        if: matrix.name != 'clients'
+        working-directory: artifacts/packages
+        run: ../../eng/packaging/image-sources.sh ./*-minio-*.oci.tar "cairn-${GITHUB_REF_NAME#v}-image-sources-${{ matrix.name }}.tar"
       - uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.name }}
@@ -74,7 +80,7 @@ jobs:
           sums=$(sha256sum -- *)
           echo "$sums" >SHA256SUMS
           gh release create "$GITHUB_REF_NAME" ./* --draft --verify-tag --title "Cairn ${GITHUB_REF_NAME#v}" --notes 'See CHANGELOG.md.'
-      - name: Push the image
+      - name: Push the images
         env:
           GH_TOKEN: ${{ github.token }}
           REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
@@ -91,9 +97,10 @@ jobs:
             REGISTRY_PASSWORD=$GH_TOKEN
           fi
           docker login "$registry" --username "${REGISTRY_USER:?set this repository secret}" --password-stdin <<<"$REGISTRY_PASSWORD"
-          version=${GITHUB_REF_NAME#v}
-          image=$CAIRN_IMAGE_REPOSITORY:$version
-          for processor in x64 arm64; do
-            skopeo copy "oci-archive:artifacts/packages/cairn-$version-linux-$processor.oci.tar" "docker://$image-$processor"
+          for tag in "${GITHUB_REF_NAME#v}"{,-minio}; do
+            image=$CAIRN_IMAGE_REPOSITORY:$tag
+            for processor in x64 arm64; do
+              skopeo copy "oci-archive:artifacts/packages/cairn-$tag-linux-$processor.oci.tar" "docker://$image-$processor"
+            done
+            docker buildx imagetools create --tag "$image" "$image-x64" "$image-arm64"
           done
-          docker buildx imagetools create --tag "$image" "$image-x64" "$image-arm64"

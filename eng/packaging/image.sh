@@ -1,7 +1,8 @@
 #!/bin/bash
 # Makes a container image of a built folder, without a container engine: an OCI layout in one archive, which `docker load` reads
 # as well. It holds the folder, curl and the system libraries that they are linked with, no shell and no package manager.
-# Usage: image.sh FOLDER VERSION ARCHITECTURE OUTPUT
+# The image VERSION-minio has one more layer, with a shell and the commands of MinIO's images.
+# Usage: image.sh FOLDER VERSION ARCHITECTURE OUTPUT [MINIO-OUTPUT]
 set -euo pipefail
 folder=$(readlink -f "$1")
 version=$2
@@ -9,17 +10,54 @@ architecture=$3
 output=$(readlink -m "$4")
 . "$(dirname "$(readlink -f "$0")")/../prerequisites.sh"
 . "$repository/eng/owner.env"
+. "$repository/eng/packaging/apt.sh"
+. "$repository/eng/packaging/minio-image/layer.sh"
 time=${SOURCE_DATE_EPOCH:-0}
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 umask 022
-root=$work/root
+
+# ldd prints "libc.so.6 => /lib/libc.so.6 (0x...)", and the loader without an arrow. It fails for a script.
+list_libraries() {
+  { ldd "$@" 2>/dev/null || true; } | sed -nE 's|^[^/]*(/[^ ]+) \(0x.*|\1|p'
+}
+
+# Adds the license of the package that a file belongs to, and the record that vulnerability scanners look for.
+add_package_of() {
+  local package
+  package=$(dpkg-query --search "$1" "${1#/usr}" "$(readlink -f "$1")" 2>/dev/null | grep -v '^diversion ' | head -1 | cut -d: -f1 || true)
+  if [ -n "$package" ] && [ ! -e "$root/var/lib/dpkg/status.d/$package" ]; then
+    mkdir -p "$root/var/lib/dpkg/status.d" "$root/usr/share/doc/$package"
+    dpkg-query --status "$package" >"$root/var/lib/dpkg/status.d/$package"
+    cp --dereference "/usr/share/doc/$package/copyright" "$root/usr/share/doc/$package/"
+  fi
+}
+
+# Copies the files that standard input lists, unless the first layer has them.
+add_system_files() {
+  local file
+  sort -u | while read -r file; do
+    if [ ! -e "$work/layers/strict$file" ]; then
+      mkdir -p "$root$(dirname "$file")"
+      cp --dereference "$file" "$root$file"
+      add_package_of "$file"
+    fi
+  done
+}
+
+add_notices() {
+  find "$work/layers" -path '*/var/lib/dpkg/status.d/*' -print0 |
+    xargs -0 "$repository/eng/packaging/system-notices.sh" "$folder" "$root/usr/share/doc/cairn"
+}
+
+# The layer that is being filled.
+root=$work/layers/strict
 mkdir -p "$root"/{etc/ssl/certs,tmp,usr/bin,usr/lib,usr/share/doc/cairn,var/lib/cairn} "$root"/data{,1,2,3,4}
 cp -r "$folder" "$root/usr/lib/cairn"
 # OpenSSL lies where the system has it.
 rm -r "$root"/usr/lib/cairn/{native,cairn.1,cairn.service,cairn-mounts,README.md,CHANGELOG.md,SECURITY.md,docs,deploy}
-mv "$root"/usr/lib/cairn/{THIRD-PARTY-NOTICES.txt,sbom.cdx.json} "$root/usr/share/doc/cairn/"
+rm "$root"/usr/lib/cairn/{THIRD-PARTY-NOTICES.txt,sbom.cdx.json}
 ln -s ../lib/cairn/cairn "$root/usr/bin/cairn"
 # Kubernetes takes the first word of MinIO's "gateway s3 /data" for the program.
 ln -s cairn "$root/usr/bin/gateway"
@@ -40,24 +78,12 @@ else
 fi
 # What these and the programs are linked with.
 mapfile -t programs < <(find "$folder" -maxdepth 1 -type f \( -name '*.so' -o -name cairn \))
-mapfile -t libraries < <(
-  {
-    printf '%s\n' "${loaded[@]}"
-    # "libc.so.6 => /lib/libc.so.6 (0x...)", and the loader without an arrow.
-    ldd "${programs[@]}" "${loaded[@]}" | sed -nE 's|^[^/]*(/[^ ]+) \(0x.*|\1|p'
-  } | grep -vF "$folder/" | sort -u
-)
-for library in "${libraries[@]}"; do
-  mkdir -p "$root$(dirname "$library")"
-  cp --dereference "$library" "$root$library"
-  # Licences, and what scanners for known weaknesses look for.
-  package=$(dpkg-query --search "$library" "$(readlink -f "$library")" 2>/dev/null | head -1 | cut -d: -f1 || true)
-  if [ -n "$package" ] && [ ! -e "$root/var/lib/dpkg/status.d/$package" ]; then
-    mkdir -p "$root/var/lib/dpkg/status.d" "$root/usr/share/doc/$package"
-    dpkg-query --status "$package" >"$root/var/lib/dpkg/status.d/$package"
-    cp --dereference "/usr/share/doc/$package/copyright" "$root/usr/share/doc/$package/"
-  fi
-done
+{
+  printf '%s\n' "${loaded[@]}"
+  list_libraries "${programs[@]}" "${loaded[@]}"
+} | grep -vF "$folder/" | add_system_files
+add_notices
+[ ! -d /usr/share/common-licenses ] || cp -r /usr/share/common-licenses "$root/usr/share/"
 [ ! -e /etc/os-release ] || cp --dereference /etc/os-release "$root/etc/"
 
 # The authorities of the distribution; what somebody has added to this machine does not concern others.
@@ -96,9 +122,19 @@ store() {
   mv "$2" "$blobs/$digest"
   printf '{"mediaType":"application/vnd.oci.image.%s","digest":"sha256:%s","size":%s%s}' "$1" "$digest" "$size" "${3:-}"
 }
-difference=$(sum "$work/layer.tar")
-gzip -n "$work/layer.tar"
-layer=$(store layer.v1.tar+gzip "$work/layer.tar.gz")
+blob() { sed 's|.*"digest":"sha256:\([0-9a-f]*\)".*|blobs/sha256/\1|' <<<"$1"; }
+
+# Adds layer.tar to the image. Each variable holds the items of a JSON array.
+add_layer() {
+  local layer
+  differences+="${differences:+,}\"sha256:$(sum "$work/layer.tar")\""
+  gzip -n "$work/layer.tar"
+  layer=$(store layer.v1.tar+gzip "$work/layer.tar.gz")
+  layers+=${layers:+,}$layer
+  layer_files+="${layer_files:+,}\"$(blob "$layer")\""
+  history+="${history:+,}{\"created\": \"$created\", \"created_by\": \"build.sh --image\"}"
+}
+differences='' layers='' layer_files='' history=''
 
 # Prints a label as a JSON member with a leading comma, unless its value is empty: label NAME VALUE
 label() {
@@ -110,27 +146,26 @@ created=$(date -u -d "@$time" +%FT%TZ)
 # Data outlives a container that somebody replaces without having named volumes. The folder of secrets is no such volume: the
 # server makes master keys only where they stay, and a volume without a name looks as if it did.
 volumes=$(printf ',"/%s":{}' data{,1,2,3,4})
-# The command "start" means "tables" where their settings name a store elsewhere, and otherwise "server".
+
+# Writes an archive with the layers so far: write_image TAG OUTPUT JSON-MEMBERS VARIABLE...
 # STATE_DIRECTORY: as under systemd. RUSTFS_VOLUMES is asked last, so it is the default that every other setting replaces.
-cat >"$work/config" <<END
+write_image() {
+  local tag=$1 config manifest
+  cat >"$work/config" <<END
 {
   "created": "$created",
   "architecture": "$architecture",
   "os": "linux",
   "config": {
-    "User": "10001:10001",
-    "ExposedPorts": {"8080/tcp": {}, "8081/tcp": {}, "9000/tcp": {}, "9001/tcp": {}, "9002/tcp": {}, "9090/tcp": {}},
+    $3,
     "Env": [
-      "PATH=/usr/bin",
-      "HOME=/var/lib/cairn",
+      $(printf '"%s", ' "${@:4}")
       "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt",
       "STATE_DIRECTORY=/var/lib/cairn",
-      "RUSTFS_VOLUMES=/data"
+      "RUSTFS_VOLUMES=/data",
+      "container=oci"
     ],
-    "Entrypoint": ["/usr/bin/cairn"],
-    "Cmd": ["start"],
     "Volumes": {${volumes#,}},
-    "WorkingDir": "/var/lib/cairn",
     "StopSignal": "SIGTERM",
     "Labels": {
       "org.opencontainers.image.title": "Cairn",
@@ -138,21 +173,43 @@ cat >"$work/config" <<END
       "org.opencontainers.image.licenses": "Apache-2.0"$owner
     }
   },
-  "rootfs": {"type": "layers", "diff_ids": ["sha256:$difference"]},
-  "history": [{"created": "$created", "created_by": "build.sh --image"}]
+  "rootfs": {"type": "layers", "diff_ids": [$differences]},
+  "history": [$history]
 }
 END
-config=$(store config.v1+json "$work/config")
-printf '{"schemaVersion":2,"mediaType":"%s","config":%s,"layers":[%s]}\n' \
-  application/vnd.oci.image.manifest.v1+json "$config" "$layer" >"$work/manifest"
-manifest=$(store manifest.v1+json "$work/manifest" \
-  ",\"annotations\":{\"io.containerd.image.name\":\"docker.io/library/cairn:$version\",\"org.opencontainers.image.ref.name\":\"$version\"}")
+  config=$(store config.v1+json "$work/config")
+  printf '{"schemaVersion":2,"mediaType":"%s","config":%s,"layers":[%s]}\n' \
+    application/vnd.oci.image.manifest.v1+json "$config" "$layers" >"$work/manifest"
+  manifest=$(store manifest.v1+json "$work/manifest" \
+    ",\"annotations\":{\"io.containerd.image.name\":\"docker.io/library/cairn:$tag\",\"org.opencontainers.image.ref.name\":\"$tag\"}")
 
-blob() { sed 's|.*"digest":"sha256:\([0-9a-f]*\)".*|blobs/sha256/\1|' <<<"$1"; }
-echo '{"imageLayoutVersion":"1.0.0"}' >"$work/image/oci-layout"
-printf '{"schemaVersion":2,"mediaType":"%s","manifests":[%s]}\n' \
-  application/vnd.oci.image.index.v1+json "$manifest" >"$work/image/index.json"
-# For container engines that know only their own format.
-printf '[{"Config":"%s","RepoTags":["cairn:%s"],"Layers":["%s"]}]\n' \
-  "$(blob "$config")" "$version" "$(blob "$layer")" >"$work/image/manifest.json"
-archive "$work/image" --owner=0 --group=0 -cf "$output" blobs index.json manifest.json oci-layout
+  echo '{"imageLayoutVersion":"1.0.0"}' >"$work/image/oci-layout"
+  printf '{"schemaVersion":2,"mediaType":"%s","manifests":[%s]}\n' \
+    application/vnd.oci.image.index.v1+json "$manifest" >"$work/image/index.json"
+  # For container engines that know only their own format.
+  printf '[{"Config":"%s","RepoTags":["cairn:%s"],"Layers":[%s]}]\n' \
+    "$(blob "$config")" "$tag" "$layer_files" >"$work/image/manifest.json"
+  archive "$work/image" --owner=0 --group=0 -cf "$2" blobs index.json manifest.json oci-layout
+  rm "$work/image/$(blob "$config")" "$work/image/$(blob "$manifest")"
+}
+
+# The command "start" means "tables" where their settings name a store elsewhere, and otherwise "server".
+add_layer
+write_image "$version" "$output" '"User": "10001:10001",
+    "ExposedPorts": {"8080/tcp": {}, "8081/tcp": {}, "9000/tcp": {}, "9001/tcp": {}, "9002/tcp": {}, "9090/tcp": {}},
+    "Entrypoint": ["/usr/bin/cairn"],
+    "Cmd": ["start"],
+    "WorkingDir": "/var/lib/cairn"' PATH=/usr/bin HOME=/var/lib/cairn
+[ $# -gt 4 ] || exit 0
+
+root=$work/layers/minio
+fill_minio_layer
+(cd "$root" && LC_ALL=C ls) | archive "$root" --owner=0 --group=0 -cf "$work/layer.tar" -T -
+add_layer
+# MinIO's image exposes only this port. Proxies such as Traefik and the services of CI jobs rely on that.
+# Tables are off, because services use their ports for other things.
+write_image "$version-minio" "$(readlink -m "$5")" '"ExposedPorts": {"9000/tcp": {}},
+    "Entrypoint": ["/usr/bin/docker-entrypoint.sh"],
+    "Cmd": ["minio"],
+    "WorkingDir": "/"' PATH=/usr/local/bin:/usr/bin CAIRN_RUN_AS=10001:10001 CAIRN_FOLDER_BUCKETS=on \
+  CAIRN_MINIO_MODE=on CAIRN_SPARE_KEY=on CAIRN_TABLES=off 'MINIO_API_CORS_ALLOW_ORIGIN=*'

@@ -1,11 +1,12 @@
 #!/bin/bash
 # Copies OpenSSL 3, and the libraries that it is linked with, into a folder. Usage: openssl.sh FOLDER [DEBIAN-ARCHITECTURE]
 # Without an architecture, it takes the libraries of this machine. With one, it downloads them from the package sources of this
-# machine, with an apt state of its own: that needs no root, changes nothing on the machine, and checks signatures as usual.
+# machine, which needs no root.
 set -euo pipefail
 folder=$(readlink -m "$1")
 architecture=${2:-}
 . "$(dirname "$(readlink -f "$0")")/../prerequisites.sh"
+. "$repository/eng/packaging/apt.sh"
 
 fail() {
   echo "$1" >&2
@@ -27,21 +28,7 @@ list_installed() {
 list_downloaded() {
   local remedy="Build on Debian, whose mirrors serve every architecture, or on an $architecture machine." package
   command -v apt-get >/dev/null || fail "OpenSSL for $architecture is downloaded with apt-get, which is not installed. $remedy"
-  mkdir -p "$work"/{lists/partial,archives/partial,root}
-  touch "$work/status"
-  # The machine's own hooks would clean its cache, or write to folders that belong to root.
-  cat >"$work/apt.conf" <<END
-#clear APT::Update::Pre-Invoke;
-#clear APT::Update::Post-Invoke;
-#clear APT::Update::Post-Invoke-Success;
-#clear APT::Architectures;
-APT { Architecture "$architecture"; Architectures { "$architecture"; }; Sandbox::User "$(id -un)"; };
-Dir { State "$work"; State::status "$work/status"; Cache "$work"; };
-Acquire::Languages "none";
-Debug::NoLocking "true";
-END
-  # A source that lacks the architecture is harmless if another one has the package.
-  apt-get -c "$work/apt.conf" -qq update >"$work/log" 2>&1 || true
+  prepare_apt "$work" "$architecture"
   if ! apt-get -c "$work/apt.conf" -qq --download-only --no-install-recommends install libssl3 >>"$work/log" 2>&1; then
     cat "$work/log" >&2
     fail "The package sources of this machine did not deliver libssl3 for $architecture. $remedy"

@@ -10,7 +10,8 @@ public static class DriveEraser
 {
     private static readonly string[] Documents = [DriveFormat.FileName, DriveFormatter.MarkName, WalLocation.DocumentName];
 
-    private static readonly string[] KnownNames =
+    /// <summary>The names that a drive uses in its own folder.</summary>
+    internal static readonly string[] KnownNames =
     [
         DriveFolders.Index, DriveFolders.Shards, DriveFolders.Documents, DriveFolders.LostAndFound, DriveLock.FileName, DriveLock.TokenName,
         DriveFolders.Retained, .. Documents, .. Documents.Select(name => name + DriveDocuments.TemporarySuffix),
@@ -30,6 +31,7 @@ public static class DriveEraser
         {
             // Skipping other files would not help, because only an empty folder is formatted.
             FileSystemInfo[] entries = new DirectoryInfo(path).GetFileSystemInfos();
+            entries = Array.FindAll(entries, entry => !BucketFolders.IsIgnored(path, entry.Name));
             if (entries.FirstOrDefault(found => !KnownNames.Contains(found.Name)) is { } foreign)
             {
                 throw new DriveIoException(

@@ -94,6 +94,7 @@ public static class DriveProber
     private static DriveProbe ProbeUnformatted(string path)
     {
         string[] names = [.. Directory.EnumerateFileSystemEntries(path).Select(entry => Path.GetFileName(entry)!)];
+        names = Array.FindAll(names, name => !BucketFolders.IsIgnored(path, name));
         bool isEmpty = names.All(name => name == DriveFolders.LostAndFound);
 
         // Only a drive that was in use has shards or documents. Its marker is then a leftover from an earlier copy.

@@ -32,6 +32,7 @@ internal static unsafe partial class LinuxCalls
     // On ARM, the values of O_DIRECT and O_DIRECTORY are swapped.
     private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
     private static readonly int Direct = IsArm ? 0x10000 : 0x4000;
+    private static readonly int WithoutFollowing = IsArm ? 0x8000 : 0x20000;
     private static readonly int ReadOnlyDirectory = (IsArm ? 0x4000 : 0x10000) | CloseOnExec;
 
     private const int Interrupted = 4;
@@ -150,12 +151,12 @@ internal static unsafe partial class LinuxCalls
     }
 
     /// <exception cref="DriveIoException">There is no such directory, or it cannot be opened.</exception>
-    public static SafeFileHandle OpenDirectory(string path)
+    public static SafeFileHandle OpenDirectory(string path, bool followsLink = true)
     {
         int descriptor;
         fixed (byte* name = Index.RocksDb.RocksDbOptions.Utf8Path(path))
         {
-            descriptor = Open(name, ReadOnlyDirectory);
+            descriptor = Open(name, ReadOnlyDirectory | (followsLink ? 0 : WithoutFollowing));
         }
 
         return descriptor >= 0

@@ -21,13 +21,20 @@ public readonly unsafe partial record struct PathStatus(bool IsDirectory, uint O
     private const int KindMask = 0xf000;
     private const int DirectoryKind = 0x4000;
 
+    /// <summary>Group id.</summary>
+    public uint Group { get; init; }
+
+    /// <summary>Returns the status of an entry without following it if it is a link, or null if there is none.</summary>
+    /// <exception cref="DriveIoException">The status could not be read; the message says why.</exception>
+    public static PathStatus? FindEntry(string path) => Find(path, WithoutFollowing);
+
     /// <summary>Returns the path's status, or null if the path does not exist or is a dangling link.</summary>
     /// <exception cref="DriveIoException">The status could not be read; the message says why.</exception>
     public static PathStatus? Find(string path) => Find(path, 0);
 
     /// <summary>Whether an entry with this name exists, even if it is a dangling link.</summary>
     /// <exception cref="DriveIoException">The status could not be read; the message says why.</exception>
-    public static bool IsEntry(string path) => Find(path, WithoutFollowing) is not null;
+    public static bool IsEntry(string path) => FindEntry(path) is not null;
 
     /// <exception cref="DriveIoException">The status could not be read; the message says why.</exception>
     public static bool IsFile(string path) => Find(path) is { IsDirectory: false };
@@ -45,7 +52,10 @@ public readonly unsafe partial record struct PathStatus(bool IsDirectory, uint O
                 return new PathStatus(
                     (status.Mode & KindMask) == DirectoryKind,
                     status.Owner,
-                    ((ulong)status.DeviceMajor << 32) | status.DeviceMinor);
+                    ((ulong)status.DeviceMajor << 32) | status.DeviceMinor)
+                {
+                    Group = status.Group,
+                };
             }
         }
 
@@ -61,6 +71,9 @@ public readonly unsafe partial record struct PathStatus(bool IsDirectory, uint O
     {
         [FieldOffset(20)]
         public uint Owner;
+
+        [FieldOffset(24)]
+        public uint Group;
 
         [FieldOffset(28)]
         public ushort Mode;

@@ -13,9 +13,9 @@ internal sealed partial class PinnedFolder : IDisposable
     private readonly SafeFileHandle _handle;
 
     /// <exception cref="DriveIoException">There is no such folder, or it cannot be opened.</exception>
-    public PinnedFolder(string path)
+    public PinnedFolder(string path, bool followsLink = true)
     {
-        _handle = LinuxCalls.OpenDirectory(path);
+        _handle = LinuxCalls.OpenDirectory(path, followsLink);
         Path = string.Create(
             System.Globalization.CultureInfo.InvariantCulture, $"/proc/self/fd/{(int)_handle.DangerousGetHandle()}");
     }
