@@ -472,7 +472,7 @@ internal static class ServerSettings
         OfProvider(
             OpenIdSettings.TokenPath,
             "file",
-            "The file with a bearer token for the discovery URL and its jwks_uri, as Kubernetes requires.",
+            "The file with a bearer token for the discovery URL, as Kubernetes requires. No other server gets it.",
             "a path") with { Aliases = [] },
         OfProvider(
             OpenIdSettings.Enable, "on|off", "Whether the provider is used. By default it is used if its discovery URL is set.", "on, off"),
@@ -489,7 +489,7 @@ internal static class ServerSettings
         MasterKeyFile, MasterKey, ForgetStore, EraseDrives, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,
-        S3Settings.Labels,
+        S3Settings.Labels, MinioMode.Enable,
         .. BackupSettings.All,
         MemorySettings.Memory, ScrubSeconds, ScrubRate, BackgroundShare,
         LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All,
