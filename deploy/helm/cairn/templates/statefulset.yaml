@@ -13,9 +13,15 @@ metadata:
   name: {{ .Release.Name }}
   labels:
     {{- include "cairn.labels" . | nindent 4 }}
-  {{- if and .Values.shrinkPolicy (not .Values.drainedNodes) }}
+  {{- $isRolling := eq .Values.updateStrategy "RollingUpdate" }}
+  {{- if and .Values.shrinkPolicy (or $isRolling (not .Values.drainedNodes)) }}
   annotations:
+    {{- if not .Values.drainedNodes }}
     cairn/keep-nodes: "true"
+    {{- end }}
+    {{- if $isRolling }}
+    cairn/guard-updates: "true"
+    {{- end }}
   {{- end }}
 spec:
   serviceName: {{ .Release.Name }}-nodes
@@ -24,7 +30,7 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: {{ .Values.updateStrategy }}
-  {{- if eq .Values.updateStrategy "RollingUpdate" }}
+  {{- if $isRolling }}
   # Gives a restarted pod time to heal the writes that it missed before the next pod restarts. See rolling-policy.yaml.
   minReadySeconds: 60
   {{- end }}
