@@ -1,5 +1,4 @@
 using System.Collections;
-using Cairn.Cli.Input;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Credentials;
@@ -57,10 +56,20 @@ internal sealed class CredentialReader(Func<string, string?> environment)
             return null;
         }
 
-        Dictionary<string, string> file = Find(MinioStart.FileVariable) is { } path
-            ? MinioStart.ReadVariables(new Hashtable { [MinioStart.FileVariable] = path }, problems: [])
-            : [];
-        CredentialReader node = new(name => file.GetValueOrDefault(name) ?? environment(name));
+        Hashtable file = [];
+        if (Find(MinioVariableFile.Variable) is { } path && File.Exists(path))
+        {
+            try
+            {
+                MinioVariableFile.Read(path, file);
+            }
+            catch (IOException failure)
+            {
+                throw new IOException($"{MinioVariableFile.Variable}: {path} cannot be used: {failure.Message}");
+            }
+        }
+
+        CredentialReader node = new(name => (string?)file[name] ?? environment(name));
         return node.ReadFirst(UserNames) is { } user && node.ReadFirst(PasswordNames) is { } password
             ? options with { AccessKey = user, SecretKey = password, BypassesProxy = true }
             : null;

@@ -1,12 +1,12 @@
 using System.Collections;
-using Cairn.Provisioning.Files;
+using Cairn.Cli.Credentials;
 
 namespace Cairn.Cli.Input;
 
 /// <summary>Understands the ways in which MinIO is started: its file of variables, MINIO_OPTS and its flags.</summary>
 public static class MinioStart
 {
-    public const string FileVariable = "MINIO_CONFIG_ENV_FILE";
+    public const string FileVariable = MinioVariableFile.Variable;
     public const string OptionsVariable = "MINIO_OPTS";
 
     private const string Server = "server";
@@ -34,9 +34,9 @@ public static class MinioStart
         {
             try
             {
-                ReadFile(TextInput.Decode(File.ReadAllBytes(path), path), all);
+                MinioVariableFile.Read(path, all);
             }
-            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
                 problems.Add($"{FileVariable}: {path} cannot be used: {failure.Message}");
             }
@@ -120,26 +120,6 @@ public static class MinioStart
         if (Directory.Exists(certificates) && !words.Exists(word => NameOf(word) == CertsFlag))
         {
             words.InsertRange(index, [CertsFlag, certificates]);
-        }
-    }
-
-    /// <exception cref="InvalidDataException">A line sets no variable. The message leaves out its text, which may be secret.</exception>
-    private static void ReadFile(string text, Hashtable variables)
-    {
-        foreach ((int index, string line) in text.ReplaceLineEndings("\n").Split('\n', StringSplitOptions.TrimEntries).Index())
-        {
-            if (line is "" or ['#', ..])
-            {
-                continue;
-            }
-
-            string assignment = line.StartsWith("export ", StringComparison.Ordinal) ? line["export ".Length..] : line;
-            if (assignment.Split('=', 2, StringSplitOptions.TrimEntries) is not [{ Length: > 0 } name, var value])
-            {
-                throw new InvalidDataException($"line {index + 1} is not NAME=VALUE");
-            }
-
-            variables[name] = value is ['"', .., '"'] or ['\'', .., '\''] ? value[1..^1] : value;
         }
     }
 }

@@ -12,7 +12,7 @@ internal static class McReady
     {
         const string Ready = "ready";
         string alias = session.Operands[0];
-        string path = "/minio/health/cluster"
+        string path = ServerProbe.HealthPath
             + (session.Arguments.Has("cluster-read") ? "/read" : "")
             + (session.Arguments.Has("maintenance") ? "?maintenance=true" : "");
         S3ClientOptions server = session.GetServer(alias) with { StallTimeout = ProbeTimeout };

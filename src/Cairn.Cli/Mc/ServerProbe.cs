@@ -1,3 +1,4 @@
+using System.Net;
 using Cairn.Cli.Transfers;
 using Cairn.Client.S3;
 
@@ -10,6 +11,8 @@ namespace Cairn.Cli.Mc;
 /// </remarks>
 internal static class ServerProbe
 {
+    public const string HealthPath = "/minio/health/cluster";
+
     /// <summary>A node starts well within this time, even on a busy machine.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
@@ -26,6 +29,15 @@ internal static class ServerProbe
             {
                 using S3Client client =
                     new(server with { MaxAttempts = 1, IsPathStyle = true, StallTimeout = MaxWait });
+
+                // A node accepts requests before it has created its initial buckets. A store that stays unhealthy
+                // still gets the command, which may be the one that frees space.
+                while (HasTime() && (await client.ProbeAsync(HealthPath, cancellationToken)).Status
+                    == HttpStatusCode.ServiceUnavailable)
+                {
+                    await Task.Delay(Interval, server.Time, cancellationToken);
+                }
+
                 await client.ListObjectsAsync($"probe-{Guid.NewGuid():N}", new S3ListQuery(), cancellationToken);
                 return server;
             }
@@ -40,7 +52,7 @@ internal static class ServerProbe
             }
             catch (Exception failure) when (TransferReport.IsExpected(failure))
             {
-                if (!MayBeStarting(failure) || server.Time.GetElapsedTime(startedAt) >= MaxWait)
+                if (!MayBeStarting(failure) || !HasTime())
                 {
                     throw new IOException($"{server.Endpoint}: {EndpointFailure.Describe(server, failure, "the URL")}");
                 }
@@ -48,6 +60,8 @@ internal static class ServerProbe
                 await Task.Delay(Interval, server.Time, cancellationToken);
             }
         }
+
+        bool HasTime() => server.Time.GetElapsedTime(startedAt) < MaxWait;
     }
 
     private static bool MayBeStarting(Exception failure) => failure is S3Exception { IsTransient: true }
