@@ -55,7 +55,7 @@ internal sealed class MemoryNode : IAsyncDisposable
             parts = parts with { SignatureClock = history is null ? null : new TestSignatureClock(history) };
             await MemoryStore.SetUpAsync(parts.Store, model, cancellationToken);
             MemoryNode node = new(
-                parts with { PublicAddress = address, ConsolePage = model.HasConsole ? Assembly.Load("Cairn.Console") : null },
+                parts with { PublicAddress = new(address), ConsolePage = model.HasConsole ? Assembly.Load("Cairn.Console") : null },
                 model.RecordsRequests ? new RequestLog() : null,
                 new BackgroundWork(environment.Work, failure => Log.BackgroundWorkFailed(logger, failure)),
                 timers);

@@ -4,6 +4,7 @@ using Cairn.Cluster.Questions;
 using Cairn.Delivery.Replication;
 using Cairn.Federation.Running;
 using Cairn.Http.Calls;
+using Cairn.Http.Hosting;
 using Cairn.Http.Tables;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Jobs;
@@ -54,7 +55,7 @@ public sealed record AdminServices(
     public string? StoreName { get; init; }
 
     /// <summary>Where people reach the S3 API; null: nobody knows.</summary>
-    public Uri? PublicAddress { get; init; }
+    public StoreUrl? PublicAddress { get; init; }
 
     /// <summary>Null: this node serves no tables.</summary>
     public TableRoutes? Tables { get; init; }

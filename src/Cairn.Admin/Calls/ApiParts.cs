@@ -4,6 +4,7 @@ using Cairn.Admin.Sts.OpenId;
 using Cairn.Federation.Running;
 using Cairn.Http.Authentication;
 using Cairn.Http.Calls;
+using Cairn.Http.Hosting;
 using Cairn.Http.Tables;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Memory;
@@ -52,7 +53,7 @@ public sealed record ApiParts
     public Func<DateTimeOffset>? CertificateEnd { get; init; }
 
     /// <summary>Where people reach the S3 API: links to objects begin with it. Null: there are no such links.</summary>
-    public Uri? PublicAddress { get; init; }
+    public StoreUrl? PublicAddress { get; init; }
 
     /// <summary>What the console calls the store; null: it has no name.</summary>
     public string? StoreName { get; init; }

@@ -36,7 +36,7 @@ internal static class ShareOperations
     public static async Task<S3Error?> CreateAsync(AdminCall call)
     {
         ShareRequest request = await call.ReadAsync(AdminJson.Default.ShareRequest);
-        if (call.Services.PublicAddress is not { } address)
+        if (call.Services.PublicAddress?.For(call.Request.Request) is not { } address)
         {
             return S3Error.NotImplemented.Because("This server cannot create links because it does not know its public address.");
         }

@@ -101,7 +101,8 @@ public static class TableOperations
 
         // An engine reaches S3 where it reached the catalog, unless a proxy in between has taken TLS off.
         Uri.TryCreate($"{request.Request.Scheme}://{request.Request.Headers.Host}", UriKind.Absolute, out Uri? asked);
-        bool isSameWay = isCatalog && call.Services.PublicAddress?.Scheme != (request.Request.IsHttps ? "http" : "https");
+        bool isSameWay = isCatalog
+            && call.Services.PublicAddress?.For(request.Request).Scheme != (request.Request.IsHttps ? "http" : "https");
         TableUser user = await DescribeUserAsync(request, call.Services);
         await call.Services.Tables!.HandleAsync(
             request.Http, new TableRequest(path, isCatalog, user, call.Record, isSameWay ? asked : null));

@@ -46,6 +46,20 @@ public static class OwnNode
         IReadOnlyList<IPAddress>[] resolved = await Task.WhenAll(hosts.Select(topology.MovedHosts.Locate).Select(ResolveAsync));
         HashSet<string> own = [.. hosts.Where((host, i) => host == machine || resolved[i].Any(IsLocal))];
         string[] unknown = [.. hosts.Where((host, i) => resolved[i].Count == 0 && !own.Contains(host))];
+        if (own.Count == 0)
+        {
+            // In Docker Swarm, a service's name resolves to a virtual address, and tasks.NAME to its containers.
+            // A service with several containers is not one node.
+            foreach (string host in hosts.Except(unknown).Where(host => host.AsSpan().IndexOfAny('.', ':') < 0))
+            {
+                IReadOnlyList<IPAddress> tasks = await ResolveAsync("tasks." + topology.MovedHosts.Locate(host));
+                if (tasks.Count > 0 && tasks.All(task => !IPAddress.IsLoopback(task) && IsLocal(task)))
+                {
+                    own.Add(host);
+                }
+            }
+        }
+
         TopologyNode[] here = [.. topology.Nodes.Where(node => own.Contains(node.Host))];
         return Judge(topology, apiPort, here, unknown);
 
@@ -77,7 +91,8 @@ public static class OwnNode
                 OwnNodeOutcome.NotYet,
                 null,
                 $"no endpoint matches this node so far, and {string.Join(", ", unknown)} cannot be resolved yet. "
-                + "This node keeps trying. Check DNS or /etc/hosts, or identify this node with --node");
+                + "This node keeps trying. Check DNS or /etc/hosts (in Docker Swarm, each node needs a service of its "
+                + "name, with 'endpoint_mode: dnsrr'), or identify this node with --node");
         }
 
         string port = apiPort.ToString(CultureInfo.InvariantCulture);
@@ -85,7 +100,8 @@ public static class OwnNode
             ? Refused($"{Join(here)} is this machine, but this node listens on port {port}; "
                 + "accepted: a listen address with the same port as the endpoint")
             : Refused($"none of {Join(topology.Nodes)} is this machine, judging by its name and its addresses; "
-                + "accepted: endpoints that name this node, --moved-hosts if the hosts have new addresses, or --node to identify it");
+                + "accepted: endpoints that name this node (in Docker Swarm, a service for each node, with "
+                + "'endpoint_mode: dnsrr' under 'deploy'), --moved-hosts if the hosts have new addresses, or --node to identify it");
     }
 
     private static OwnNodeVerdict FindTold(ClusterTopology topology, int apiPort, string told)

@@ -1,11 +1,19 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 
 namespace Cairn.Drives.Os;
 
 /// <summary>Explains why this process may not use a folder, and gives the command that fixes it.</summary>
-internal static class AccessAdvice
+/// <remarks>The advice for a container is for its host, which knows neither the container's users nor its paths.</remarks>
+public static partial class AccessAdvice
 {
     private const string Users = "/etc/passwd";
+
+    private static bool HasName => ContainerMounts.Own is null && Environment.UserName.Length > 0;
+
+    private static string Me => HasName ? Environment.UserName : $"user {GetUserId()}";
+
+    private static string NewOwner => HasName ? Environment.UserName + ":" : $"{GetUserId()}:{GetGroupId()}";
 
     /// <summary>
     /// Returns the text that completes "The drive at P cannot be used: ", or null if the permissions are sufficient.
@@ -13,36 +21,88 @@ internal static class AccessAdvice
     public static string? For(string path)
     {
         string folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        string me = Environment.UserName;
-        foreach (string above in Above(folder))
+        string parent = "/";
+        foreach (string above in Above(folder).TakeWhile(above => PathStatus.Find(above) is not null))
         {
-            if (PathStatus.Find(above) is null)
-            {
-                return null;
-            }
-
+            parent = above;
             if (!LinuxCalls.MayUse(above, LinuxCalls.Enter))
             {
-                return $"{me} has no permission to enter {above}; run chmod o+x {above}";
+                return $"{Me} has no permission to enter {above}; {DescribeCommand("chmod o+x", above)}";
             }
         }
 
-        if (PathStatus.Find(folder) is null)
+        bool exists = PathStatus.Find(folder) is not null;
+        if (Mount.Find(exists ? folder : parent) is { IsReadOnly: true })
         {
-            return LinuxCalls.MayUse(Path.GetDirectoryName(folder)!, LinuxCalls.Write)
-                ? null
-                : $"{me} has no permission to create it; run mkdir {folder} && chown {me}: {folder}";
+            return $"{folder} is on a read-only file system; mount a writable one there";
         }
 
-        if (Denied(folder) is not null)
+        if (!exists)
         {
-            return $"{folder} belongs to {OwnerOf(folder)}; run chown {me}: {folder}";
+            string remedy = ContainerMounts.Own is not { } mounts
+                ? $"run mkdir -p {Quote(folder)} && chown {NewOwner} {Quote(folder)}"
+                : DescribeChown("chown", mounts.Find(parent) is null ? folder : parent);
+            return LinuxCalls.MayUse(parent, LinuxCalls.Write) ? null : $"{Me} has no permission to create it; {remedy}";
         }
 
         // An earlier run as another user may have left files that this user may not write.
-        string? inside = Directory.EnumerateFileSystemEntries(folder).FirstOrDefault(entry => Denied(entry) is not null);
-        return inside is null ? null : $"{inside} belongs to {OwnerOf(inside)}; run chown -R {me}: {folder}";
+        string? inside = LinuxCalls.MayUse(folder, LinuxCalls.Read | LinuxCalls.Enter)
+            ? Directory.EnumerateFileSystemEntries(folder).FirstOrDefault(entry => Denied(entry) is not null)
+            : null;
+        string? denied = Denied(folder) is null ? inside : folder;
+        string flag = inside is null ? "" : " -R";
+        return denied is null ? null
+            : PathStatus.Find(denied)?.Owner == GetUserId()
+                ? $"{denied} denies access to its owner; {DescribeCommand($"chmod{flag} u+rwX", folder)}"
+            : $"{denied} belongs to {OwnerOf(denied)}; {DescribeChown("chown" + flag, folder)}";
     }
+
+    /// <summary>Returns a failure's message. If access was denied in a container, it adds who needs access.</summary>
+    public static string Explain(Exception failure)
+    {
+        ArgumentNullException.ThrowIfNull(failure);
+        bool isDenied = failure is UnauthorizedAccessException or { InnerException: UnauthorizedAccessException };
+        return isDenied && failure is not DriveIoException && ContainerMounts.Own is not null
+            ? $"{failure.Message} This container runs as {NewOwner}, so give that user access on the host."
+            : failure.Message;
+    }
+
+    /// <summary>Returns a clause that says how to run a command, such as "chmod 600", on a path.</summary>
+    public static string DescribeCommand(string command, string path)
+    {
+        if (ContainerMounts.Own is not { } mounts)
+        {
+            return $"run {command} {Quote(path)}";
+        }
+
+        if (mounts.Find(path) is not { } mount)
+        {
+            return $"mount a host folder or file at {path}, and run {command} on it on the host";
+        }
+
+        // The host may have mounted that file system anywhere, so only the end of its path is known.
+        string end = mount.Root.TrimEnd('/') + ContainerMounts.Resolve(path)[mount.Point.Length..];
+        return $"on the host, run {command} PATH, where PATH is the source of {path}"
+            + (end.Length == 0 ? "" : $" and ends in {Quote(end)}");
+    }
+
+    private static string DescribeChown(string command, string path) => ContainerMounts.Own?.Find(path) switch
+    {
+        not null when Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null =>
+            $"set the pod's securityContext.fsGroup to {GetGroupId()}, or {DescribeCommand($"{command} {NewOwner}", path)}",
+        { FileSystem: "tmpfs", Root: "/" } => $"mount the tmpfs with the options uid={GetUserId()},gid={GetGroupId()}",
+        _ => DescribeCommand($"{command} {NewOwner}", path),
+    };
+
+    private static string Quote(string path) => path.All(c => char.IsLetterOrDigit(c) || c is '/' or '.' or '-' or '_')
+        ? path
+        : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    [LibraryImport("libc", EntryPoint = "geteuid")]
+    private static partial uint GetUserId();
+
+    [LibraryImport("libc", EntryPoint = "getegid")]
+    private static partial uint GetGroupId();
 
     // The parents are ordered from the root down, because the first one that denies access is the one to fix.
     private static Stack<string> Above(string folder)
@@ -66,6 +126,11 @@ internal static class AccessAdvice
     private static string OwnerOf(string path)
     {
         string id = PathStatus.Find(path)!.Value.Owner.ToString(CultureInfo.InvariantCulture);
+        if (ContainerMounts.Own is not null)
+        {
+            return $"user {id}, but this container runs as {Me}";
+        }
+
         try
         {
             return File.ReadLines(Users).Select(line => line.Split(':')).FirstOrDefault(

@@ -10,6 +10,11 @@ public sealed record Mount(string Point, string Device, string FileSystem, IRead
     /// <summary>The device or the dataset that is mounted.</summary>
     public string Source { get; init; } = "";
 
+    /// <summary>The folder within the file system that is mounted. In a container, it ends the host's path.</summary>
+    public string Root { get; init; } = "/";
+
+    public bool IsReadOnly => Flags.Contains("ro");
+
     /// <summary>Finds the file system that holds a folder. It blocks while the device hangs.</summary>
     /// <returns>Null if the path cannot be resolved, or the system does not report its mounts.</returns>
     public static Mount? Find(string path)

@@ -12,6 +12,7 @@ internal static partial class MountPoints
 {
     private const string Table = "/proc/self/mountinfo";
     private const int DeviceField = 2;
+    private const int RootField = 3;
     private const int PathField = 4;
     private const int OptionsField = 5;
 
@@ -56,6 +57,7 @@ internal static partial class MountPoints
                 [.. $"{fields[OptionsField]},{fields[^1]}".Split(',').Where(option => !option.Contains('=')).Distinct()])
             {
                 Source = Unescape(fields[^2]),
+                Root = Unescape(fields[RootField]),
             }),
     ];
 

@@ -11,7 +11,8 @@ public static class SecretFolder
     /// <exception cref="DriveIoException">The folder could not be checked.</exception>
     public static string? FindProblem(string folder, IEnumerable<string> drives)
     {
-        bool isOnDrive = drives.Any(drive => IsOnDeviceOf(drive, folder));
+        string[] paths = [.. drives];
+        bool isOnDrive = paths.Any(drive => IsOnDeviceOf(drive, folder));
         bool isOnRoot = IsOnDeviceOf("/", folder);
 
         // A container's own files are not always reported as overlay. On btrfs and ZFS they have the host's file system
@@ -19,7 +20,9 @@ public static class SecretFolder
         string kind = new DriveInfo(folder).DriveFormat;
         bool isOfContainer = kind.StartsWith("overlay", StringComparison.Ordinal)
             || (isOnRoot && (PathStatus.IsFile("/.dockerenv") || PathStatus.IsFile("/run/.containerenv")));
-        return (isOfContainer || kind is "tmpfs" or "ramfs") && !isOnDrive
+        bool isOutlived =
+            ContainerMounts.Own is { } mounts && !mounts.IsPersistent(folder) && paths.Any(mounts.IsPersistent);
+        return isOutlived || ((isOfContainer || kind is "tmpfs" or "ramfs") && !isOnDrive)
                 ? $"{folder} is lost when this container is removed or the machine restarts, but the drives are not"
             : isOnDrive && !isOnRoot ? $"{folder} is on the same device as a drive, so anyone who takes the drive would have the secret"
             : null;

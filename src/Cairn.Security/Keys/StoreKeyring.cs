@@ -33,7 +33,7 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
     private const string Kind = "store-key";
 
     private readonly AsyncLock _gate = new();
-    private readonly Dictionary<string, SecretKey> _derived = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, byte[]> _derived = new(StringComparer.Ordinal);
 
     private volatile RootPasswords _passwords = new(password, oldPassword is null ? [] : [oldPassword]);
 
@@ -41,7 +41,16 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
     public int Iterations { get; init; } = DefaultIterations;
 
     /// <summary>The present password of root.</summary>
-    internal string RootPassword => _passwords.Present;
+    public string RootPassword => _passwords.Present;
+
+    /// <summary>Passwords that the node generated earlier. They are tried after the configured ones.</summary>
+    public IReadOnlyList<string> SavedPasswords { get; init; } = [];
+
+    /// <summary>Wrapping keys that the node saved earlier. They are tried after the configured passwords.</summary>
+    public IReadOnlyList<byte[]> SpareKeys { get; init; } = [];
+
+    /// <summary>Receives a wrapping key of the present password at each use, and before a new wrap is stored.</summary>
+    public Func<byte[], Task>? SaveSpareKeyAsync { get; init; }
 
     /// <summary>Root has another password from now on; what the one before opens is still opened.</summary>
     public void Change(string present)
@@ -93,13 +102,15 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
 
         // A change was given up halfway: the password that it began with is the newest one again.
         bool isLast = index == record.Wraps.Count - 1;
-        if (!isLast && passwords.Old.Count > 0)
+        int other = isLast ? 0 : record.Wraps.Count - 1;
+        bool hasOld = passwords.Old.Count > 0 || SpareKeys.Any(spare => Unwrap(record, other, spare) is not null);
+        if (!isLast && hasOld)
         {
             return record with { Wraps = [record.Wraps[^1], record.Wraps[index]] };
         }
 
         // An older password stays good until a node starts with the newest one alone.
-        return isLast && index > 0 && passwords.Old.Count == 0 ? record with { Wraps = [record.Wraps[index]] } : null;
+        return isLast && index > 0 && !hasOld ? record with { Wraps = [record.Wraps[index]] } : null;
     }
 
     /// <summary>Without the passwords.</summary>
@@ -108,8 +119,9 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
     private async Task<StoreKeyWrap> WrapAsync(string id, byte[] key, RootPasswords passwords, CancellationToken cancellationToken)
     {
         byte[] salt = passwords.Salt ??= Draw(SaltBytes);
-        SecretKey derived = await DeriveAsync(passwords.Present, salt, Iterations, cancellationToken);
-        return new StoreKeyWrap(salt, Iterations, derived.Seal(Kind, id, key, environment.Entropy));
+        byte[] derived = await DeriveAsync(passwords.Present, salt, Iterations, cancellationToken);
+        await (SaveSpareKeyAsync?.Invoke(derived) ?? Task.CompletedTask);
+        return new StoreKeyWrap(salt, Iterations, new SecretKey(derived).Seal(Kind, id, key, environment.Entropy));
     }
 
     /// <summary>The key, which wrap it was in, and whether the old password opened it.</summary>
@@ -129,8 +141,32 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
             }
         }
 
+        for (int index = record.Wraps.Count - 1; index >= 0; index--)
+        {
+            if (await UnwrapWithSavedAsync(record, index, cancellationToken) is { } key)
+            {
+                return (key, index, true);
+            }
+        }
+
         return default;
     }
+
+    private async Task<byte[]?> UnwrapWithSavedAsync(StoreKeyRecord record, int index, CancellationToken stop)
+    {
+        byte[]? key = SpareKeys.Select(spare => Unwrap(record, index, spare)).FirstOrDefault(found => found is not null);
+        foreach (string saved in SavedPasswords)
+        {
+            key ??= await UnwrapAsync(record, index, saved, stop);
+        }
+
+        return key;
+    }
+
+    private static byte[]? Unwrap(StoreKeyRecord record, int index, byte[] derived) =>
+        new SecretKey(derived).TryOpen(Kind, record.Id, record.Wraps[index].Box) is { Length: SecretKey.SizeBytes } key
+            ? key
+            : null;
 
     private async Task<byte[]?> UnwrapAsync(
         StoreKeyRecord record, int index, string secret, CancellationToken cancellationToken)
@@ -141,15 +177,21 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
             return null;
         }
 
-        SecretKey derived = await DeriveAsync(secret, wrap.Salt, wrap.Iterations, cancellationToken);
-        return derived.TryOpen(Kind, record.Id, wrap.Box) is { Length: SecretKey.SizeBytes } key ? key : null;
+        byte[] derived = await DeriveAsync(secret, wrap.Salt, wrap.Iterations, cancellationToken);
+        byte[]? key = Unwrap(record, index, derived);
+        if (key is not null && secret == RootPassword && SaveSpareKeyAsync is not null)
+        {
+            await SaveSpareKeyAsync(derived);
+        }
+
+        return key;
     }
 
-    private async Task<SecretKey> DeriveAsync(string secret, byte[] salt, int iterations, CancellationToken cancellationToken)
+    private async Task<byte[]> DeriveAsync(string secret, byte[] salt, int iterations, CancellationToken cancellationToken)
     {
         using AsyncLock.Holder held = await _gate.AcquireAsync(cancellationToken);
         string name = $"{iterations} {Convert.ToHexString(salt)} {secret}";
-        if (_derived.TryGetValue(name, out SecretKey? known))
+        if (_derived.TryGetValue(name, out byte[]? known))
         {
             return known;
         }
@@ -164,7 +206,7 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
             _derived.Clear();
         }
 
-        return _derived[name] = new SecretKey(key);
+        return _derived[name] = key;
     }
 
     private byte[] Draw(int sizeBytes)

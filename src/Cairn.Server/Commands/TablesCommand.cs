@@ -80,7 +80,7 @@ internal static class TablesCommand
         }
         catch (Exception failure) when (failure is IOException or CertificateException)
         {
-            await Console.Error.WriteLineAsync($"cairn tables: {failure.Message}");
+            await Console.Error.WriteLineAsync($"cairn tables: {AccessAdvice.Explain(failure)}");
             return ExitCodes.Unavailable;
         }
     }

@@ -48,7 +48,7 @@ internal sealed class MasterKeyFile(ServerModel model) : IMasterKeySource
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            return $"{_path} cannot be written ({failure.Message.TrimEnd('.')})";
+            return $"{_path} cannot be written ({AccessAdvice.Explain(failure).TrimEnd('.')})";
         }
     }
 

@@ -29,6 +29,7 @@ using Cairn.Security.Ldap;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Http;
 using Cairn.Server.Options;
+using Cairn.Server.Persistence;
 using Cairn.Server.Startup;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Hosting;
@@ -129,7 +130,7 @@ internal sealed class Node : IAsyncDisposable
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
             MasterKeyWatch watch = WatchOf(model, masterKeys, formation, environment, logger);
             await StartAsync(watch, new(store, masterKeys, environment, logger), store, stop);
-            IdentityStore identities = IdentitiesOf(model, root, store, environment);
+            IdentityStore identities = await OpenIdentitiesAsync(model, root, drives, store, environment, logger);
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
             Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, credentials, store, environment, logs);
             TableHost? tables = TablesOf(model, credentials, addresses, own, (formation, environment), logs);
@@ -303,10 +304,11 @@ internal sealed class Node : IAsyncDisposable
         });
     }
 
-    private static IdentityStore IdentitiesOf(
-        ServerModel model, RootCredential root, ObjectStore store, StoreEnvironment environment)
+    private static async Task<IdentityStore> OpenIdentitiesAsync(
+        ServerModel model, RootCredential root, LocalDriveSet drives, ObjectStore store, StoreEnvironment environment,
+        ILogger logger)
     {
-        StoreKeyring keyring = new(root.Password, model.OldRootPassword, environment);
+        StoreKeyring keyring = await SavedSecrets.OpenKeyringAsync(model, root, drives, store, environment, logger);
         return StoreIdentities.Create(store, environment, keyring, root.User, model.S3);
     }
 

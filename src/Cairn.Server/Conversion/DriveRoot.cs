@@ -88,7 +88,7 @@ internal sealed record DriveRoot(string Location)
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            string cause = failure.Message.TrimEnd('.');
+            string cause = AccessAdvice.Explain(failure).TrimEnd('.');
             return root with { Problem = $"{root.Location} cannot be read ({cause}). Check the device and the permissions." };
         }
     }

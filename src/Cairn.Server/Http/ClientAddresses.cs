@@ -28,13 +28,14 @@ internal sealed class ClientAddresses : IDisposable
     public Func<DateTimeOffset>? CertificateEnd { get; private init; }
 
     /// <summary>Where people reach the S3 API.</summary>
-    public Uri FindPublicAddress(ServerModel model, TopologyNode own)
+    public StoreUrl FindPublicAddress(ServerModel model, TopologyNode own)
     {
         string host = model.Topology.IsDistributed ? model.Topology.MovedHosts.Locate(own.Host)
             : model.Address.Name is { } name ? name
             : model.Address.Host is { } given && !given.Equals(IPAddress.Any) && !given.Equals(IPAddress.IPv6Any) ? given.ToString()
             : Environment.MachineName;
-        return model.ServerUrl ?? new UriBuilder(Api.Https is null ? "http" : "https", host, Api.Port).Uri;
+        Uri url = model.ServerUrl ?? new UriBuilder(Api.Https is null ? "http" : "https", host, Api.Port).Uri;
+        return new StoreUrl(url, IsConfigured: model.ServerUrl is not null);
     }
 
     /// <summary>Takes all of them.</summary>

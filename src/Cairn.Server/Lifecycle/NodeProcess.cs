@@ -11,6 +11,7 @@ using Cairn.Server.Composition;
 using Cairn.Server.Conversion;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
+using Cairn.Server.Persistence;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Lifecycle;
@@ -39,6 +40,7 @@ internal static class NodeProcess
             }
 
             Log.KernelsChecked(logs.CreateLogger("Cairn.Server"), KernelSelfCheck.Run()); // (1)
+            await PasswordCopy.RestoreAsync(model, logs.CreateLogger("Cairn.Server"));
             await NodeRecovery.RestoreRootAsync(model, signals.Token);
             model = await InPlaceStart.PrepareAsync(model, logs, signals.Token);
             await DriveErasure.RunAsync(model, logs.CreateLogger("Cairn.Server"), signals.Token);
@@ -46,6 +48,12 @@ internal static class NodeProcess
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
+            if (model.Container is { } mounts)
+            {
+                VolumeCheck volumes = new(mounts, logs.CreateLogger("Cairn.Server"));
+                await volumes.CheckAsync(model, [.. node.Drives.Bays.Select(bay => bay.Name)]);
+            }
+
             string[] addresses = [.. node.Addresses, .. node.Tables?.RestAddresses ?? []];
             using LocalNode? note = model.RootCredential is null ? LocalNode.TryAnnounce(model.CredentialsFile, addresses) : null;
             if (!await node.Startup.TryRunAsync(signals.Token))
@@ -80,7 +88,7 @@ internal static class NodeProcess
             or InvalidDataException or UnauthorizedAccessException or PlatformNotSupportedException or CertificateException
             or BackupException)
         {
-            await Console.Error.WriteLineAsync($"cairn server: {failure.Message}");
+            await Console.Error.WriteLineAsync($"cairn server: {AccessAdvice.Explain(failure)}");
             return failure is IncompleteConversionException ? ExitCodes.Findings : ExitCodes.Unavailable;
         }
     }

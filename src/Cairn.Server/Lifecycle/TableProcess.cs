@@ -1,7 +1,9 @@
 using Cairn.Cli;
+using Cairn.Drives.Os;
 using Cairn.Hosting;
 using Cairn.Http.Audit;
 using Cairn.Server.Diagnostics;
+using Cairn.Server.Persistence;
 using Cairn.TablesApi.Hosting;
 using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging;
@@ -25,6 +27,11 @@ public static class TableProcess
         {
             // This process belongs to no store, so its records name none.
             host.Routes.UseAudit(new AuditTrail(audit, Deployment: "", host.NodeId, TimeProvider.System).End);
+        }
+
+        if (ContainerMounts.Own is { } mounts)
+        {
+            new VolumeCheck(mounts, parts.Logs.CreateLogger("Cairn.Tables")).Check(auditing);
         }
 
         await host.StartAsync();

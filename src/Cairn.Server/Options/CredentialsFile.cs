@@ -31,6 +31,9 @@ internal static class CredentialsFile
         return (credential, true);
     }
 
+    /// <summary>Whether the file exists, and the user has seen its credential.</summary>
+    public static bool WasShown(string path) => PathStatus.IsFile(path) && !File.ReadLines(path).Contains(NotShown);
+
     /// <summary>The user has seen a new credential.</summary>
     public static void NoteShown(string path) => Write(path, Read(path), "");
 
@@ -42,11 +45,19 @@ internal static class CredentialsFile
         if ((mode & ~StateFile.OwnerOnly & ~UnixFileMode.UserExecute) != 0)
         {
             throw new InvalidDataException(
-                $"{path} holds the root credential, but other users can access it; change the credential, then run: chmod 600 {path}");
+                $"{path} holds the root credential, but other users can access it; change the credential, then "
+                + AccessAdvice.DescribeCommand("chmod 600", path));
         }
 
+        return Parse(File.ReadLines(path)) ?? throw new InvalidDataException(
+            $"{path} does not hold a root credential; restore it, or set CAIRN_ROOT_USER and CAIRN_ROOT_PASSWORD");
+    }
+
+    /// <summary>Returns the credential in the lines of a file, or null if there is none.</summary>
+    public static RootCredential? Parse(IEnumerable<string> text)
+    {
         // As for a shell, the last line with a name counts.
-        Dictionary<string, string> lines = File.ReadLines(path)
+        Dictionary<string, string> lines = text
             .Select(line => line.Split('=', 2))
             .Where(parts => parts.Length == 2)
             .GroupBy(parts => parts[0])
@@ -59,15 +70,28 @@ internal static class CredentialsFile
             return new RootCredential(user, password);
         }
 
-        throw new InvalidDataException(
-            $"{path} does not hold a root credential; restore it, or remove it to generate a new one");
+        return null;
     }
 
+    public static string Format(RootCredential credential) =>
+        $"{ServerSettings.RootUser.EnvironmentName}={credential.User}\n"
+        + $"{ServerSettings.RootPassword.EnvironmentName}={credential.Password}\n";
+
     /// <summary>Writes the file durably. The note is empty or consists of comment lines.</summary>
-    public static void Write(string path, RootCredential credential, string note) => StateFile.Put(
-        path,
-        Encoding.UTF8.GetBytes(
-            $"{note}{ServerSettings.RootUser.EnvironmentName}={credential.User}\n"
-            + $"{ServerSettings.RootPassword.EnvironmentName}={credential.Password}\n"),
-        StateFile.OwnerOnly);
+    /// <exception cref="IOException">The file cannot be written; the message says what to do.</exception>
+    public static void Write(string path, RootCredential credential, string note)
+    {
+        try
+        {
+            StateFile.Put(path, Encoding.UTF8.GetBytes(note + Format(credential)), StateFile.OwnerOnly);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Outside a container, the folder may be one like /mnt, which the node's user must not take over.
+            string? advice = ContainerMounts.Own is null ? null : AccessAdvice.For(Path.GetDirectoryName(path)!);
+            throw new IOException(
+                $"The root credential cannot be saved in {path}: {advice ?? failure.Message.TrimEnd('.')}. You can set "
+                + "CAIRN_ROOT_USER and CAIRN_ROOT_PASSWORD instead, or choose another place with --credentials-file.");
+        }
+    }
 }

@@ -5,6 +5,7 @@ using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Mounting;
+using Cairn.Drives.Os;
 using Cairn.Http.Hosting;
 using Cairn.Objects.Events;
 using Cairn.Primitives.Ids;
@@ -49,7 +50,7 @@ internal sealed record ServerModel
 
     public required ListenAddress Address { get; init; }
 
-    /// <summary>Where people reach the S3 API; null: by the name of the node.</summary>
+    /// <summary>Where people reach the S3 API; null: by the address of each request.</summary>
     public Uri? ServerUrl { get; init; }
 
     /// <summary>Null: the store is no site.</summary>
@@ -82,6 +83,14 @@ internal sealed record ServerModel
     public string? OldRootPassword { get; init; }
 
     public required string CredentialsFile { get; init; }
+
+    public bool IsCredentialsFileGiven { get; init; }
+
+    /// <summary>Whether the node saves the keys that it derives from the root password.</summary>
+    public bool HasSpareKey { get; init; }
+
+    /// <summary>Null unless the node runs in one of Cairn's images.</summary>
+    public ContainerMounts? Container { get; init; } = ContainerMounts.Own;
 
     /// <summary>Null: it is in a file.</summary>
     public MasterKey? MasterKey { get; init; }

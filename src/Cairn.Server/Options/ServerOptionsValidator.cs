@@ -73,6 +73,8 @@ internal sealed class ServerOptionsValidator
             RootPasswordFile = _options.FileOf(ServerSettings.RootPassword),
             OldRootPassword = _options[ServerSettings.OldRootPassword],
             CredentialsFile = credentials,
+            IsCredentialsFileGiven = _options[ServerSettings.CredentialsFile] is not null,
+            HasSpareKey = IsOn(ServerSettings.SpareKey),
             Backup = new BackupSettings(_options, drives, Refuse).Read(),
             MasterKey = ReadMasterKey(),
             MasterKeyText = _options[ServerSettings.MasterKey],

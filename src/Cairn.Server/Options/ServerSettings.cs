@@ -35,7 +35,8 @@ internal static class ServerSettings
     public static readonly Setting ServerUrl = new(
         "SERVER_URL",
         "url",
-        "The public URL of the S3 API, such as that of a proxy. Share links begin with it. By default, links use this machine's name.",
+        "The public URL of the S3 API, such as that of a proxy. Share links begin with it. By default, links use "
+            + "the address of the request.",
         "http://... or https://..., without a path")
     {
         Aliases = ["MINIO_SERVER_URL"],
@@ -223,6 +224,16 @@ internal static class ServerSettings
     {
         IsSecret = true,
         Aliases = ["MINIO_ROOT_PASSWORD_OLD", "MINIO_SECRET_KEY_OLD"],
+    };
+
+    public static readonly Setting SpareKey = new(
+        "SPARE_KEY",
+        "on|off",
+        "Saves a key that decrypts the users' secret keys, so that the root password can change without the old one. "
+            + "The key is next to the credentials file, or on the drives if a container would lose that folder.",
+        "on, off")
+    {
+        Default = "off",
     };
 
     public static readonly Setting CredentialsFile = new(
@@ -485,7 +496,7 @@ internal static class ServerSettings
         WebsiteSettings.Address, WebsiteSettings.Domain,
         ClusterAddress, ClusterSecret, ClusterCertificates, ClusterPlainShards, OwnNode, Zone, MovedHosts,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
-        RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile, InitSettings.Buckets, InitSettings.File,
+        RootUser, RootPassword, RootAccess, OldRootPassword, SpareKey, CredentialsFile, InitSettings.Buckets, InitSettings.File,
         MasterKeyFile, MasterKey, ForgetStore, EraseDrives, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,

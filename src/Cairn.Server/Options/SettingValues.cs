@@ -1,3 +1,5 @@
+using Cairn.Drives.Os;
+
 namespace Cairn.Server.Options;
 
 /// <summary>Finds the values of settings, and remembers where each one came from.</summary>
@@ -66,7 +68,7 @@ internal sealed class SettingValues(Func<Setting, string?> flag, Func<string, st
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            Problems.Add($"{NameOf(file)}: {path} cannot be read: {failure.Message}");
+            Problems.Add($"{NameOf(file)}: {path} cannot be read: {AccessAdvice.Explain(failure)}");
         }
     }
 
@@ -86,7 +88,8 @@ internal sealed class SettingValues(Func<Setting, string?> flag, Func<string, st
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
-                Problems.Add(setting.FormatProblem($"cannot read {path} ({failure.Message})", name, "a readable file"));
+                string cause = AccessAdvice.Explain(failure);
+                Problems.Add(setting.FormatProblem($"cannot read {path} ({cause})", name, "a readable file"));
             }
         }
 

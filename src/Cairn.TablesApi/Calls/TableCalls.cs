@@ -1,4 +1,5 @@
 using Cairn.Http.Audit;
+using Cairn.Http.Hosting;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Resources;
 using Cairn.Tables;
@@ -65,7 +66,7 @@ internal sealed class TableCalls
     public Action<TableCallRecord>? Audit { get; set; }
 
     /// <summary>Where other engines reach the store by S3.</summary>
-    public required Uri? StoreAddress { get; init; }
+    public required StoreUrl? StoreAddress { get; init; }
 
     /// <summary>Reserves the memory for a request's body until the request has ended.</summary>
     /// <exception cref="TableException">Unavailable: other requests have it.</exception>

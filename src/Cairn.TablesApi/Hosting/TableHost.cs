@@ -103,7 +103,7 @@ public sealed class TableHost : IAsyncDisposable
             Loads = new LoadCalls(service, new FileImport(service, _engine), _engine, metrics),
             Logger = logger,
             BodyShare = parts.Memory.LargeRequests,
-            StoreAddress = _model.Store?.Endpoint ?? parts.StoreAddress,
+            StoreAddress = _model.Store?.Endpoint is { } external ? new(external) : parts.StoreAddress,
         };
         _rest = new RestEndpoint(_calls);
         Ports = new TablePorts(parts, _calls, https);
@@ -210,7 +210,7 @@ public sealed class TableHost : IAsyncDisposable
     private static TableOptions Name(TableHostParts parts)
     {
         ListenAddress? rest = parts.Model.Rest;
-        string address = $"{parts.StoreAddress?.Host ?? Environment.MachineName}:{rest?.Port}";
+        string address = $"{parts.StoreAddress?.Url.Host ?? Environment.MachineName}:{rest?.Port}";
         string id = parts.Model.Tables.NodeId;
         return parts.Model.Tables with
         {

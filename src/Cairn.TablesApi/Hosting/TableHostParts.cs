@@ -1,4 +1,5 @@
 using System.Net;
+using Cairn.Http.Hosting;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Store;
 using Cairn.Primitives;
@@ -38,7 +39,7 @@ public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkS
     public Func<string>? RootPassword { get; init; }
 
     /// <summary>Where people reach the S3 API of this node.</summary>
-    public Uri? StoreAddress { get; init; }
+    public StoreUrl? StoreAddress { get; init; }
 
     /// <summary>Tells this node from the others of its cluster.</summary>
     public string? NodeName { get; init; }

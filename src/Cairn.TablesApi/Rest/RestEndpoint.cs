@@ -106,7 +106,7 @@ internal sealed class RestEndpoint(TableCalls tables)
             {
                 Operation = route.Operation,
                 Record = audited is null ? user?.Record : document => audited.Value = document,
-                StoreAddress = user?.StoreAddress ?? tables.StoreAddress,
+                StoreAddress = user?.StoreAddress ?? tables.StoreAddress?.For(context.Request),
             });
             status = context.Response.StatusCode;
         }

@@ -66,7 +66,7 @@ public sealed class ShareTests(S3Server server) : IDisposable
     {
         (string bucket, TestUser user) = await PrepareAsync();
         using TestUser owner = user;
-        Uri console = await server.StartConsoleAsync(change: parts => parts with { PublicAddress = server.Address });
+        Uri console = await server.StartConsoleAsync(change: parts => parts with { PublicAddress = new(server.Address) });
         using Browser browser = await Browser.SignInAsync(console, owner.AccessKey, owner.SecretKey);
         using HttpResponseMessage answer = await browser.SendAsync(
             HttpMethod.Post,
@@ -105,7 +105,7 @@ public sealed class ShareTests(S3Server server) : IDisposable
     {
         (string bucket, TestUser user) = await PrepareAsync();
         using TestUser owner = user, root = TestUser.Root(server);
-        Uri address = await server.StartAsync(new(), change: parts => parts with { PublicAddress = server.Address });
+        Uri address = await server.StartAsync(new(), change: parts => parts with { PublicAddress = new(server.Address) });
         Amazon.SecurityToken.Model.Credentials keys = await StsRequests.AssumeRoleAsync(address, owner.AccessKey, owner.SecretKey);
         RawRequest request = new("POST", AdminPaths.Root + AdminPaths.Shares)
         {
@@ -182,7 +182,7 @@ public sealed class ShareTests(S3Server server) : IDisposable
     /// <summary>A node whose links begin with the address of another one.</summary>
     private async Task<AdminClient> ConnectAsync(TestUser user) => new(new Cairn.Client.S3.S3ClientOptions
     {
-        Endpoint = await server.StartAsync(new S3Options(), change: parts => parts with { PublicAddress = server.Address }),
+        Endpoint = await server.StartAsync(new S3Options(), change: parts => parts with { PublicAddress = new(server.Address) }),
         AccessKey = user.AccessKey,
         SecretKey = user.SecretKey,
     });

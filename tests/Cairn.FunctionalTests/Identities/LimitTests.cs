@@ -38,7 +38,7 @@ public sealed class LimitTests(S3Server server) : IAsyncLifetime
         _address = await server.StartAsync(new S3Options { MemoryWait = TimeSpan.Zero }, identityTime: _time, change: parts =>
         {
             _allowances = parts.Credentials.Identities!.Allowances;
-            return parts with { PublicAddress = server.Address, Memory = _memory };
+            return parts with { PublicAddress = new(server.Address), Memory = _memory };
         });
         _raw = new RawS3(_address, _tenant.Root.Signer);
     }

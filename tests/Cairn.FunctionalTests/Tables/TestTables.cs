@@ -76,7 +76,7 @@ internal sealed class TestTables : IAsyncDisposable
             model with { Engine = model.Engine with { WorkerCommand = [Path.Combine(AppContext.BaseDirectory, "cairn"), "sql-worker"] } };
         TableHost host = new(new TableHostParts(model, new SystemEntropy(), new ThreadPoolScheduler(), Errors)
         {
-            Store = server.Store, StoreAddress = server.Address, Host = IPAddress.Loopback,
+            Store = server.Store, StoreAddress = new(server.Address), Host = IPAddress.Loopback,
             RootPassword = rootPassword ?? (() => S3Server.SecretKey),
             ApplyBucketSettings = BucketDefaults.ApplyAsync,
             Memory = memory ?? MemoryBudget.CreateAmple(TimeProvider.System),

@@ -76,7 +76,7 @@ internal static class SessionOperations
                 User = identity.Name,
                 Account = identity.Account.Id,
                 IsRoot = identity.Kind == IdentityKind.Root,
-                Endpoint = call.Services.PublicAddress?.GetLeftPart(UriPartial.Authority),
+                Endpoint = call.Services.PublicAddress?.For(call.Request.Request).GetLeftPart(UriPartial.Authority),
                 Version = call.Services.Cluster.Version,
                 End = identity.Session!.Expires,
                 Actions = FindActions(call.Request, identity.Account),

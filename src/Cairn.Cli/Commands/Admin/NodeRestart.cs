@@ -22,7 +22,13 @@ internal sealed class NodeRestart(NodeAccess nodes, TimeSpan patience, TextWrite
     /// <summary>A shell command for a node that does not come back; null for none.</summary>
     public string? OnFailure { get; init; }
 
-    /// <returns>Null when the node is back; else what went wrong and what to do.</returns>
+    /// <summary>The node in whose container this command runs, or null.</summary>
+    public HostingNode? Host { get; init; }
+
+    /// <summary>Whether this command ends with the node, so that it cannot wait for its return.</summary>
+    public bool EndsWith(string node) => Host is { IsCertain: true } && Host.Name == node;
+
+    /// <returns>Null when the node is back or cannot be waited for; else what went wrong and what to do.</returns>
     public async Task<string?> RunAsync(string node, Uri endpoint, CancellationToken cancellationToken)
     {
         if (Before is not null && await RunCommandAsync(Before, node, endpoint, cancellationToken) is not 0 and var code) // (1)
@@ -30,9 +36,15 @@ internal sealed class NodeRestart(NodeAccess nodes, TimeSpan patience, TextWrite
             return $"The --before command exited with code {code}, so {node} was not restarted.";
         }
 
+        if (node == Host?.Name)
+        {
+            await output.WriteLineAsync($"No other node is left to restart. A command in the container of {node} ends "
+                + "with it, so check with 'cairn admin status' that the node comes back.");
+        }
+
         RestartReceipt receipt = await nodes.At(endpoint).RestartAsync(cancellationToken); // (2)
         await output.WriteLineAsync($"{node} is restarting");
-        if (await TryWaitAsync(IsBackAsync, cancellationToken)) // (3)
+        if (EndsWith(node) || await TryWaitAsync(IsBackAsync, cancellationToken)) // (3)
         {
             return null;
         }

@@ -26,6 +26,8 @@ internal static class RestartCommand
                 start it again. The next node restarts once this one is ready and nothing is left to heal on any node. If a node
                 does not come back, the command reports it and stops without restarting any other node.
 
+                In the container of a node, the command restarts that node last, and cannot wait for it.
+
                 --before and --on-failure are shell commands. CAIRN_NODE and CAIRN_HOST identify the node that they are run for.
                 """,
         };
@@ -53,13 +55,14 @@ internal static class RestartCommand
                 return await CheckAsync(nodes.Any, cancellationToken);
             }
 
+            ClusterStatus status = await nodes.Any.GetClusterAsync(cancellationToken);
             var restart = new NodeRestart(
                 nodes, TimeSpan.FromSeconds(parsed.GetValue(patience)), Console.Out, TimeProvider.System)
             {
                 Before = parsed.GetValue(before),
                 OnFailure = parsed.GetValue(onFailure),
+                Host = await HostingNode.FindAsync(status, target.Endpoint, cancellationToken),
             };
-            ClusterStatus status = await nodes.Any.GetClusterAsync(cancellationToken);
             return parsed.GetValue(rolling)
                 ? await new RollingRestart(nodes, restart, Console.Out, Console.Error).RunAsync(status, cancellationToken)
                 : await restart.RunAsync(status.AnsweredBy, target.Endpoint, cancellationToken) is { } problem

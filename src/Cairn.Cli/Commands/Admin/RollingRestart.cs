@@ -34,7 +34,12 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
             return ExitCodes.Findings;
         }
 
-        (string Name, Uri Endpoint)[] all = [.. status.Nodes.Where(HasDrives).Select(node => (node.Name, new Uri(node.Address!)))];
+        (string Name, Uri Endpoint)[] all =
+        [
+            .. status.Nodes.Where(HasDrives)
+                .OrderBy(node => node.Name == restart.Host?.Name)
+                .Select(node => (node.Name, new Uri(node.Address!))),
+        ];
         for (int turn = 0; turn < all.Length; turn++)
         {
             if (!await WaitForTurnAsync(all, cancellationToken))
@@ -48,6 +53,11 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
             {
                 await errors.WriteLineAsync($"{Name}: {problem} The rolling restart has stopped: {Rest(all, turn + 1)}.");
                 return ExitCodes.Failure;
+            }
+
+            if (restart.EndsWith(all[turn].Name))
+            {
+                return ExitCodes.Success;
             }
 
             await output.WriteLineAsync($"{all[turn].Name} is back ({turn + 1} of {all.Length})");

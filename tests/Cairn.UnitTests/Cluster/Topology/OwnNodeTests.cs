@@ -85,6 +85,22 @@ public sealed class OwnNodeTests
         Assert.Contains("none of n1:9000, n2:9000, n3:9000, n4:9000 is this machine", verdict.Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("10.0.1.2", "n2:9000")]
+    [InlineData("10.0.1.2 10.0.1.3", null)]
+    [InlineData("10.0.1.3", null)]
+    [InlineData("127.0.0.1", null)]
+    public async Task Swarm_service_with_a_virtual_address_is_found_by_its_only_task(string tasks, string? found)
+    {
+        HostTable hosts = new HostTable("0a1b2c", "10.0.1.2")
+            .With("n1", "10.0.0.1").With("n2", "10.0.0.2").With("tasks.n2", tasks.Split(' '));
+
+        OwnNodeVerdict verdict = await FindAsync(["http://n{1...2}/d"], hosts);
+
+        Assert.Equal(found, verdict.Node?.Name);
+        Assert.Equal(found is null, verdict.Reason.Contains("endpoint_mode: dnsrr", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Two_names_of_this_machine_are_refused()
     {

@@ -1,0 +1,65 @@
+using Cairn.Drives.Format;
+using Cairn.Drives.Os;
+
+namespace Cairn.Drives.Mounting;
+
+/// <summary>The copies of a small secret file, which only their owner may read.</summary>
+/// <remarks>
+/// Invariants: no folder is created, so an unmounted drive stays empty. A copy that cannot be read is never changed.
+/// Failure: a copy whose device fails or hangs is skipped.
+/// </remarks>
+public sealed class SecretCopies(IReadOnlyList<string> files, TimeProvider time)
+{
+    public static SecretCopies OnDrives(IEnumerable<string> drives, string name, TimeProvider time) =>
+        new([.. drives.Select(drive => Path.Join(drive, DriveFolders.Documents, name))], time);
+
+    /// <summary>Returns the distinct contents, the newest first.</summary>
+    public async Task<string[]> ReadAsync()
+    {
+        (string? Text, DateTime Time)[] copies = await ForEachAsync(file => (Read(file), File.GetLastWriteTimeUtc(file)));
+        return [.. copies.OrderByDescending(copy => copy.Time).Select(copy => copy.Text).OfType<string>().Distinct()];
+    }
+
+    /// <summary>Returns whether at least one copy has the text durably.</summary>
+    public async Task<bool> TryPutAsync(string text) => (await ForEachAsync(file => TryPut(file, text))).Contains(true);
+
+    /// <summary>Returns whether no copy is left.</summary>
+    public async Task<bool> TryDeleteAsync() => !(await ForEachAsync(Delete)).Contains(false);
+
+    private static string? Read(string file) => PathStatus.IsFile(file) ? File.ReadAllText(file) : null;
+
+    private static bool TryPut(string file, string text)
+    {
+        bool hasFolder = PathStatus.IsFolder(Path.GetDirectoryName(file)!);
+        if (hasFolder && Read(file) != text)
+        {
+            StateFile.Put(file, System.Text.Encoding.UTF8.GetBytes(text), StateFile.OwnerOnly);
+        }
+
+        return hasFolder;
+    }
+
+    private static bool Delete(string file)
+    {
+        if (Read(file) is not null)
+        {
+            File.Delete(file);
+            LinuxCalls.SyncDirectory(Path.GetDirectoryName(file)!);
+        }
+
+        return true;
+    }
+
+    private Task<T[]> ForEachAsync<T>(Func<string, T> work)
+        where T : struct => Task.WhenAll(files.Select(async file =>
+    {
+        try
+        {
+            return await DriveThreads.RunOnceAsync(() => work(file), default, DriveProber.AnswerLimit, time);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return default;
+        }
+    }));
+}
