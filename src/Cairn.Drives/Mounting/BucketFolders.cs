@@ -17,7 +17,7 @@ public static class BucketFolders
     // Git stores no empty folders, so repositories put such a file into them. The last one is from macOS.
     private static readonly string[] Placeholders = [".gitkeep", ".keep", ".gitignore", ".DS_Store"];
 
-    /// <summary>Records a drive's empty folders durably, and returns all names that were ever recorded.</summary>
+    /// <summary>Records a drive's empty folders durably, and returns the names of all recorded folders.</summary>
     /// <exception cref="DriveIoException">The drive cannot be read or written.</exception>
     public static IReadOnlyList<string> Record(string drive) => OsFault.Guard<IReadOnlyList<string>>(() =>
     {
@@ -41,11 +41,18 @@ public static class BucketFolders
             }
         }
 
+        foreach (string name in Placeholders.Where(name => PathStatus.IsFile(Path.Join(drive, name))))
+        {
+            Mark(drive, name, isReserved: false);
+        }
+
+        // A reset with "rm -r *" leaves the markers, but the new store must not get the old buckets.
         return
         [
             .. new DirectoryInfo(drive).EnumerateDirectories().Select(folder => folder.Name)
                 .Where(name => name.StartsWith(MarkerPrefix, StringComparison.Ordinal))
-                .Select(name => name[MarkerPrefix.Length..]),
+                .Select(name => name[MarkerPrefix.Length..])
+                .Where(name => DriveEraser.KnownNames.Contains(name) || PathStatus.IsFolder(Path.Join(drive, name))),
         ];
     });
 
@@ -79,9 +86,9 @@ public static class BucketFolders
             && names.All(name => IsEmptyFolder(drive, name));
     }
 
-    /// <summary>Whether an entry is a placeholder, a marker, or a recorded folder that is still empty.</summary>
-    internal static bool IsIgnored(string drive, string name) =>
-        IsPlaceholderOrMarker(drive, name) || (IsRecorded(drive, name) && IsEmptyFolder(drive, name));
+    /// <summary>Whether an entry is a marker, a recorded placeholder, or a recorded folder that is still empty.</summary>
+    internal static bool IsIgnored(string drive, string name) => IsMarker(drive, name)
+        || (IsRecorded(drive, name) && (IsPlaceholder(drive, name) || IsEmptyFolder(drive, name)));
 
     internal static IEnumerable<string> ListEmpty(string drive) =>
         ListNames(drive).Where(name => IsEmptyFolder(drive, name));
@@ -89,7 +96,7 @@ public static class BucketFolders
     /// <summary>Lists the entries of a folder, without placeholders, markers and lost+found.</summary>
     internal static IEnumerable<string> ListNames(string folder) => Directory.EnumerateFileSystemEntries(folder)
         .Select(entry => Path.GetFileName(entry))
-        .Where(name => name != DriveFolders.LostAndFound && !IsPlaceholderOrMarker(folder, name));
+        .Where(name => name != DriveFolders.LostAndFound && !IsPlaceholder(folder, name) && !IsMarker(folder, name));
 
     private static void Mark(string drive, string name, bool isReserved)
     {
@@ -109,14 +116,16 @@ public static class BucketFolders
             != PathStatus.FindEntry(Path.Join(drive, MarkerPrefix + name))?.Owner;
 
     private static bool IsRecorded(string drive, string name) =>
-        CanBeBucket(name) && PathStatus.IsEntry(Path.Join(drive, MarkerPrefix + name));
+        (CanBeBucket(name) || Placeholders.Contains(name)) && PathStatus.IsEntry(Path.Join(drive, MarkerPrefix + name));
 
-    private static bool IsPlaceholderOrMarker(string folder, string name)
+    private static bool IsPlaceholder(string folder, string name) =>
+        Placeholders.Contains(name) && PathStatus.IsFile(Path.Join(folder, name));
+
+    private static bool IsMarker(string folder, string name)
     {
-        string path = Path.Join(folder, name);
-        bool isMarker = name.StartsWith(MarkerPrefix, StringComparison.Ordinal)
+        bool hasPrefix = name.StartsWith(MarkerPrefix, StringComparison.Ordinal)
             || name.StartsWith(MovedPrefix, StringComparison.Ordinal);
-        return isMarker ? IsEmptyTree(path) : Placeholders.Contains(name) && PathStatus.IsFile(path);
+        return hasPrefix && IsEmptyTree(Path.Join(folder, name));
     }
 
     // Names with a leading dot belong to other software, such as .minio.sys. No bucket has more than 63 characters.

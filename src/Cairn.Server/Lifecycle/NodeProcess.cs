@@ -34,6 +34,7 @@ internal static class NodeProcess
             .ForEach(sentence => Log.Ignored(logs.CreateLogger("Cairn.Server"), sentence));
         try
         {
+            model = await ImageStart.PrepareAsync(model, logs.CreateLogger("Cairn.Server"), signals.Token);
             if (model.AuthoritiesDirectory is { } authorities)
             {
                 TrustedAuthorities.Add(authorities);
@@ -61,6 +62,7 @@ internal static class NodeProcess
                 return ExitCodes.Restart;
             }
 
+            ImageStart.FollowFolders(model, node);
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
             TextWriter output = model.HasStartSummary || root.IsNew ? Console.Out : TextWriter.Null;
             QuorumStatus quorum = await node.ReadQuorumStatusAsync(signals.Token);

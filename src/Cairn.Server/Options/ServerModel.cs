@@ -56,6 +56,8 @@ internal sealed record ServerModel
     /// <summary>Null: the store is no site.</summary>
     public SiteModel? Site { get; init; }
 
+    public ImageModel Image { get; init; } = new();
+
     public BackupModel Backup { get; init; } = new();
 
     /// <summary>Null: there is no web console.</summary>

@@ -52,8 +52,7 @@ internal sealed class ServerOptionsValidator
         SiteModel? site = SiteSettings.Read(_options, address, Refuse);
         return new ServerModel
         {
-            // A model with problems is never given out.
-            Topology = topology!,
+            Topology = topology!, // A model with problems is never given out.
             OwnNode = _options[ServerSettings.OwnNode],
             Zone = ReadZone(),
             ClusterAddress = cluster,
@@ -91,6 +90,7 @@ internal sealed class ServerOptionsValidator
             Certificate = ReadCertificate(),
             AuthoritiesDirectory = FindAuthorities(),
             S3 = S3Settings.Read(_options, this),
+            Image = ImageSettings.Read(_options, this),
             Init = InitSettings.Read(_options, _problems),
             IsRootAllowed = IsOn(ServerSettings.RootAccess),
             HasStartSummary = IsOn(ServerSettings.StartSummary),

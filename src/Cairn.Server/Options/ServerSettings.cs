@@ -500,7 +500,7 @@ internal static class ServerSettings
         MasterKeyFile, MasterKey, ForgetStore, EraseDrives, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,
-        S3Settings.Labels, MinioMode.Enable,
+        S3Settings.Labels, ImageSettings.RunAs, ImageSettings.FolderBuckets, MinioMode.Enable,
         .. BackupSettings.All,
         MemorySettings.Memory, ScrubSeconds, ScrubRate, BackgroundShare,
         LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All,

@@ -73,7 +73,8 @@ internal sealed class Initialization(Declaration declaration, S3ClientOptions ow
         void ShowProgress(long uploaded, long total) => startup.Report($"{Reason} It has uploaded {uploaded:N0} of {total:N0} files.");
     }
 
-    private async ValueTask<TimeSpan?> TakeLaterStepAsync(CancellationToken stopping)
+    /// <summary>Creates the items that the journal lacks. Returns null when done, or the delay before a retry.</summary>
+    public async ValueTask<TimeSpan?> TakeLaterStepAsync(CancellationToken stopping)
     {
         InitRecord record = await _journal.ReadAsync(stopping);
         bool isDone = declaration.ItemIds.All(id => record.Items.GetValueOrDefault(id) == ItemState.Done);
