@@ -18,7 +18,7 @@ shrinkPolicy: true
 driveSize: 100Gi
 storageClass: ""
 
-# Each node also has a small volume for its own state, by default in the class of the drives. Raise the size if the class
+# Each node also has a small volume for its state, by default in the class of the drives. Raise the size if the class
 # has a larger minimum, and name another class if it provides whole disks. An upgrade cannot change these values.
 stateSize: 1Gi
 stateStorageClass: ""

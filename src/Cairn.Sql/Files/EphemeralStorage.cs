@@ -8,17 +8,21 @@ namespace Cairn.Sql.Files;
 /// <param name="limitBytes">The pod's limit of ephemeral storage, or zero if it has none.</param>
 internal sealed class EphemeralStorage(long limitBytes)
 {
-    /// <summary>The higher of the kubelet's default eviction thresholds, which is that for images.</summary>
-    private const int EvictionPercent = 15;
-
     /// <summary>The container's log counts toward the limit. By default, it has up to five files of 10 MiB.</summary>
     private const long LogBytes = 50 << 20;
+
+    /// <summary>The kubelet's default thresholds for images and for other files, and that of K3s.</summary>
+    private static readonly int[] EvictionPercents = [15, 10, 5];
 
     /// <summary>The most that temporary files may take. A tenth is left for the writes between two checks.</summary>
     public long UsableBytes { get; } = limitBytes == 0 ? long.MaxValue : Math.Max(0, (limitBytes / 10 * 9) - LogBytes);
 
     /// <summary>Reduces the space of the disk to what the pod may use. The free space can be negative.</summary>
-    public (long FreeBytes, long TotalBytes) Narrow((long FreeBytes, long TotalBytes) disk, long usedBytes) => (
-        Math.Min(disk.FreeBytes - (disk.TotalBytes / 100 * EvictionPercent), UsableBytes - usedBytes),
-        Math.Min(disk.TotalBytes, UsableBytes));
+    public (long FreeBytes, long TotalBytes) Narrow((long FreeBytes, long TotalBytes) disk, long usedBytes)
+    {
+        // A pod cannot read its kubelet's threshold. If it runs although others have crossed one, a lower one applies.
+        long threshold = EvictionPercents.Select(percent => disk.TotalBytes / 100 * percent)
+            .FirstOrDefault(bytes => bytes - usedBytes <= disk.FreeBytes);
+        return (Math.Min(disk.FreeBytes - threshold, UsableBytes - usedBytes), Math.Min(disk.TotalBytes, UsableBytes));
+    }
 }

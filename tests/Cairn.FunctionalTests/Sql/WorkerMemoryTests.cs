@@ -58,7 +58,7 @@ public sealed class WorkerMemoryTests : IAsyncDisposable
     [InlineData(null, 0, "a larger file system")]
     public async Task A_spill_is_stopped_and_removed_when_space_ends(long? podLimit, long freePercent, string remedy)
     {
-        const string Endless = "select i, repeat('x', 1000) || i from range(1000000000) t(i) order by -i";
+        const string Huge = "select max(n) from (select i - count(*) over () n from range(1000000000) t(i))";
         await using SqlTables tables = new(_tables.Bucket, options => options with
         {
             Budget = _budget,
@@ -66,7 +66,7 @@ public sealed class WorkerMemoryTests : IAsyncDisposable
             EphemeralLimitBytes = podLimit,
             ReadSpace = () => (freePercent << 30, 100L << 30),
         });
-        Assert.Contains(remedy, await tables.RefuseAsync(Endless, TableError.Unavailable), StringComparison.Ordinal);
+        Assert.Contains(remedy, await tables.RefuseAsync(Huge, TableError.Unavailable), StringComparison.Ordinal);
         Assert.Equal("{'n':1}", await tables.AskAsync("select 1 n"));
         Assert.InRange(_folder.EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length), 0, 1 << 20);
     }
