@@ -47,12 +47,11 @@ internal sealed class EndpointOptions(string endpoint, string withoutKey = "")
         };
 
         // AWS's endpoint suggests that the user means another store. Where a missing key has a meaning of its own, such
-        // as anonymous requests, generated credentials must not take its place.
-        bool hasEndpoint = parsed.GetResult(Endpoint) is { Implicit: false };
+        // as anonymous requests, a local node's credentials must not take its place.
         S3ClientOptions found = new CredentialReader(environment).Read(
             options,
-            allowsLocal: string.IsNullOrEmpty(environment("AWS_ENDPOINT_URL")),
-            () => withoutKey.Length == 0 ? LocalNode.Find(options, hasEndpoint, environment) : null);
+            allowsLocal: withoutKey.Length == 0 && string.IsNullOrEmpty(environment("AWS_ENDPOINT_URL")),
+            hasEndpoint: parsed.GetResult(Endpoint) is { Implicit: false });
         return found with { IsAnonymous = found.AccessKey.Length == 0 && withoutKey.Length > 0 };
     }
 

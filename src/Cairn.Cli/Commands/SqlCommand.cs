@@ -68,9 +68,8 @@ internal sealed class SqlCommand
 
     private static S3ClientOptions AddCredentials(S3ClientOptions options)
     {
-        Func<string, string?> environment = Environment.GetEnvironmentVariable;
-        S3ClientOptions found = new CredentialReader(environment)
-            .Read(options, allowsLocal: true, () => LocalNode.Find(options, hasEndpoint: true, environment));
+        S3ClientOptions found = new CredentialReader(Environment.GetEnvironmentVariable)
+            .Read(options, allowsLocal: true, hasEndpoint: true);
         return found is { AccessKey: "" } or { SecretKey: "" } ? options : found;
     }
 

@@ -24,11 +24,17 @@ internal sealed class CredentialReader(Func<string, string?> environment)
     /// <summary>Adds the credentials of a command that reads no AWS profiles.</summary>
     /// <param name="options">The server, with the keys from the flags or with empty keys.</param>
     /// <param name="allowsLocal">Whether the credentials of a local node may stand in for missing ones.</param>
-    /// <param name="findGenerated">Finds the credentials that a local node has generated.</param>
-    public S3ClientOptions Read(S3ClientOptions options, bool allowsLocal, Func<S3ClientOptions?> findGenerated) =>
-        FindExplicit(options) ?? FindRoot(options)
-        ?? (allowsLocal && Find("AWS_PROFILE") is null ? findGenerated() ?? FindNodeRoot(options) : null)
-        ?? options;
+    /// <param name="hasEndpoint">Whether the user chose the endpoint.</param>
+    public S3ClientOptions Read(S3ClientOptions options, bool allowsLocal, bool hasEndpoint)
+    {
+        S3ClientOptions? found = FindExplicit(options) ?? FindRoot(options);
+        if (found is null && allowsLocal && Find("AWS_PROFILE") is null)
+        {
+            found = LocalNode.Find(options, hasEndpoint, environment) ?? FindNodeRoot(options);
+        }
+
+        return found ?? options;
+    }
 
     /// <summary>Completes the keys from the flags with AWS's variables. One of the two may still be empty.</summary>
     /// <returns>Null if neither source has any part of the credentials.</returns>
@@ -51,7 +57,7 @@ internal sealed class CredentialReader(Func<string, string?> environment)
     /// <summary>Finds the root credential that a node on this machine would take from the same environment.</summary>
     public S3ClientOptions? FindNodeRoot(S3ClientOptions options)
     {
-        if (!options.Endpoint.IsLoopback)
+        if (!options.Endpoint.IsLoopback || (Find("AWS_ENDPOINT_URL") ?? Find("AWS_ENDPOINT_URL_S3")) is not null)
         {
             return null;
         }

@@ -26,6 +26,11 @@ internal static class McAnonymous
 
         // A shorter prefix or a custom statement may still grant more than was asked for.
         Print(session, "is set to", new AnonymousPolicy(path.Bucket, policy).GetLevel(path.Key));
+        if (level is "none" or "private" && policy is not null)
+        {
+            session.Report.Warn("the bucket's policy has other statements, which may still allow anonymous access; "
+                + $"see 'mc anonymous get-json {path.Alias}/{path.Bucket}'");
+        }
     }
 
     public static async Task SetDocumentAsync(McSession session)

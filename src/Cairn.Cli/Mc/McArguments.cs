@@ -66,9 +66,15 @@ internal sealed class McArguments
                 throw new UsageException($"Cairn's mc does not support {flag}. {advice} Usage: {command.Usage}");
             }
 
-            if (value is null || (!TakesValue(name) && ParseSwitch(value) is null))
+            // An unset variable must not lift a restriction.
+            if (value is null || (value is "" && name is "older-than" or "newer-than" or "policy" or "expiry"))
             {
-                throw new UsageException($"The flag --{name} needs {(value is null ? "a value" : "true or false")}.");
+                throw new UsageException($"The flag --{name} needs a value.");
+            }
+
+            if (!TakesValue(name) && ParseSwitch(value) is null)
+            {
+                throw new UsageException($"The flag --{name} needs true or false.");
             }
         }
 

@@ -25,6 +25,11 @@ internal sealed class McCopy(McSession session, TransferOptions options)
         {
             _ = session.GetServer(target);
         }
+        else if (!session.IsRemote(target) && !session.IsLocal(Path.TrimEndingDirectorySeparator(target)))
+        {
+            throw new UsageException($"`{target.Split('/')[0]}` is neither an alias nor a folder. "
+                + "Define the alias with 'mc alias set', or start a new local path with ./");
+        }
 
         McCopy copy = new(session, new()
         {

@@ -37,6 +37,10 @@ internal sealed class McSession(McArguments arguments, McCommand command, McRepo
 
     public bool IsRemote(string path) => Aliases.Find(path.Split('/')[0]) is not null;
 
+    /// <summary>In NAME/BUCKET, a name that is neither an alias nor a folder is taken for a missing alias.</summary>
+    public bool IsLocal(string path) => path.Length > 0 && !IsRemote(path)
+        && (path.Split('/') is not [var first, _, ..] || Directory.Exists(first + "/"));
+
     /// <summary>Returns the server of the alias with which a path starts.</summary>
     public S3ClientOptions GetServer(string path) => GetServer(Aliases.Get(path.Split('/')[0]));
 
@@ -106,8 +110,4 @@ internal sealed class McSession(McArguments arguments, McCommand command, McRepo
             client.Dispose();
         }
     }
-
-    /// <summary>In NAME/BUCKET, a name that is neither an alias nor a folder is taken for a missing alias.</summary>
-    private bool IsLocal(string path) => path.Length > 0 && !IsRemote(path)
-        && (path.Split('/') is not [var first, _, ..] || Directory.Exists(first + "/"));
 }

@@ -31,7 +31,7 @@ internal static class McStat
 
     private static async Task PrintMatchesAsync(McSession session, McPath prefix)
     {
-        bool exists = prefix.Key.Length == 0;
+        bool exists = prefix.Bucket.Length == 0;
         await foreach (S3ListedObject entry in McList.ListAsync(prefix, isRecursive: false, session.Token))
         {
             exists = true;

@@ -27,6 +27,7 @@ public sealed class McArgumentsTests
     [InlineData("rm -r --force --incomplete s/b", "cairn rm")]
     [InlineData("rm --version-id 1 s/b/k", "--version-id")]
     [InlineData("rm -r --force s/b --older-than", "needs a value")]
+    [InlineData("rm -r --force s/b --older-than=", "needs a value")]
     [InlineData("rm --dry-run=yes s/b/k", "true or false")]
     [InlineData("cp --enc-c=hidden file s/b", "cairn cp")]
     [InlineData("admin user add s alice -hidden", "starts with a dash")]
