@@ -86,7 +86,7 @@ public static class BucketFolders
             && names.All(name => IsEmptyFolder(drive, name));
     }
 
-    /// <summary>Whether an entry is a marker, a recorded placeholder, or a recorded folder that is still empty.</summary>
+    /// <summary>Whether an entry is a marker, a recorded placeholder, or a recorded empty folder.</summary>
     internal static bool IsIgnored(string drive, string name) => IsMarker(drive, name)
         || (IsRecorded(drive, name) && (IsPlaceholder(drive, name) || IsEmptyFolder(drive, name)));
 

@@ -24,7 +24,7 @@ public readonly unsafe partial record struct PathStatus(bool IsDirectory, uint O
     /// <summary>Group id.</summary>
     public uint Group { get; init; }
 
-    /// <summary>Returns the status of an entry without following it if it is a link, or null if there is none.</summary>
+    /// <summary>Returns the status of an entry without following a link, or null if there is none.</summary>
     /// <exception cref="DriveIoException">The status could not be read; the message says why.</exception>
     public static PathStatus? FindEntry(string path) => Find(path, WithoutFollowing);
 

@@ -73,7 +73,7 @@ internal sealed class Initialization(Declaration declaration, S3ClientOptions ow
         void ShowProgress(long uploaded, long total) => startup.Report($"{Reason} It has uploaded {uploaded:N0} of {total:N0} files.");
     }
 
-    /// <summary>Creates the items that the journal lacks. Returns null when done, or the delay before a retry.</summary>
+    /// <summary>Creates the items that the journal lacks. Returns null when done, or else a retry delay.</summary>
     public async ValueTask<TimeSpan?> TakeLaterStepAsync(CancellationToken stopping)
     {
         InitRecord record = await _journal.ReadAsync(stopping);
