@@ -18,6 +18,7 @@ replace '<Version>' Directory.Build.props
 replace '<CairnVersion>' samples/Directory.Build.props
 replace '[vV]ersion: ' 'deploy/helm/*/Chart.yaml'
 replace 'cairn:' deploy docs README.md
+replace 'cairn_haproxy_' deploy/swarm
 replace '"Cairn[.A-Za-z0-9]*": "\[' '*packages.lock.json'
 # The API reports the version without its suffix.
 sed -i -E "0,/\"version\": \"[0-9.]+\"/s//\"version\": \"${new%%-*}\"/" docs/reference/tables-api.openapi.json

@@ -5,19 +5,22 @@
 name: cairn-cluster
 
 x-node: &node
-  image: ${CAIRN_IMAGE:-cairn:0.4.0-dev}
+  # There is no default, because a command that lacks the variable would then replace all nodes with another release.
+  image: ${CAIRN_IMAGE:?is missing, see docs/deploy/containers.md}
   command: server http://node{1...4}:9000/data{1...4}
   environment:
     CAIRN_ROOT_USER: ${CAIRN_ROOT_USER:?is missing, see docs/deploy/containers.md}
     CAIRN_ROOT_PASSWORD: ${CAIRN_ROOT_PASSWORD:?is missing, see docs/deploy/containers.md}
     CAIRN_CLUSTER_SECRET: ${CAIRN_CLUSTER_SECRET:?is missing, see docs/deploy/containers.md}
     CAIRN_MASTER_KEY: ${CAIRN_MASTER_KEY:-}
+    # Only HAProxy may report a client's address.
+    CAIRN_TRUSTED_PROXIES: &haproxy-address ${BACKEND_NETWORK:-10.213.76}.254
     CAIRN_TABLES: "on"
     CAIRN_TABLES_POSTGRES_SEMANTICS: "on"
     # If this is unset, the key is derived from the root password, and "cairn tables key" prints it.
     CAIRN_TABLES_API_KEYS: ${CAIRN_TABLES_API_KEYS:-}
-    # The base URL of links to shared objects.
-    CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-http://localhost:9000}
+    # The base URL of links to shared objects. If this is unset, a link has the host of its request.
+    CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-}
   # This health check only informs operators. HAProxy runs its own checks.
   healthcheck:
     test: [CMD, cairn, admin, status]
@@ -37,6 +40,7 @@ services:
   node1:
     <<: *node
     hostname: node1
+    networks: {default: {}, backend: {aliases: [backend1]}}
     volumes:
       - node1-data1:/data1
       - node1-data2:/data2
@@ -48,6 +52,7 @@ services:
   node2:
     <<: *node
     hostname: node2
+    networks: {default: {}, backend: {aliases: [backend2]}}
     volumes:
       - node2-data1:/data1
       - node2-data2:/data2
@@ -59,6 +64,7 @@ services:
   node3:
     <<: *node
     hostname: node3
+    networks: {default: {}, backend: {aliases: [backend3]}}
     volumes:
       - node3-data1:/data1
       - node3-data2:/data2
@@ -70,6 +76,7 @@ services:
   node4:
     <<: *node
     hostname: node4
+    networks: {default: {}, backend: {aliases: [backend4]}}
     volumes:
       - node4-data1:/data1
       - node4-data2:/data2
@@ -83,15 +90,29 @@ services:
     environment:
       # Docker's built-in DNS server. HAProxy needs it because container addresses change.
       NODE_DNS: 127.0.0.11:53
-      TABLE_NODES: node
+      STORAGE_NODES: backend
+      TABLE_NODES: backend
+    networks:
+      default:
+      backend:
+        ipv4_address: *haproxy-address
+    # Only IPv4 is published, because Docker would relay IPv6 clients from a private address of its own.
     ports:
-      - "9000:80"
-      - "9001:9001"
-      - "8081:8081"
-      - "8080:8080"
+      - "0.0.0.0:9000:80"
+      - "0.0.0.0:9001:9001"
+      - "0.0.0.0:8081:8081"
+      - "0.0.0.0:8080:8080"
     volumes:
       - ../haproxy/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
     restart: always
+
+networks:
+  # HAProxy reaches the nodes on this network, where it has a fixed address.
+  backend:
+    internal: true
+    ipam:
+      config:
+        - subnet: ${BACKEND_NETWORK:-10.213.76}.0/24
 
 volumes:
   node1-data1:

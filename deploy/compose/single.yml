@@ -10,12 +10,14 @@ services:
     environment:
       CAIRN_ROOT_USER: ${CAIRN_ROOT_USER:-}
       CAIRN_ROOT_PASSWORD: ${CAIRN_ROOT_PASSWORD:-}
+      # The keys of users keep working if you change the root password: docs/deploy/container-state.md.
+      CAIRN_SPARE_KEY: "on"
       CAIRN_MASTER_KEY: ${CAIRN_MASTER_KEY:-}
       # If this is unset, the key is derived from the root password, and "cairn tables key" prints it.
       CAIRN_TABLES_API_KEYS: ${CAIRN_TABLES_API_KEYS:-}
       CAIRN_TABLES_POSTGRES_SEMANTICS: "on"
-      # The base URL of links to shared objects.
-      CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-http://localhost:9000}
+      # The base URL of links to shared objects. If this is unset, a link has the host of its request.
+      CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-}
     ports:
       - "9000:9000"
       - "9001:9001"

@@ -1,23 +1,25 @@
 # Four nodes in four zones of a Docker Swarm, behind HAProxy. Each node runs on the machine that is labeled with its zone.
 #   docker node update --label-add zone=a MACHINE        (repeat for zones b to d)
-#   docker stack deploy -c deploy/swarm/stack.yml cairn
+#   deploy/swarm/deploy.sh swarm.env
 # Swarm cannot pass a machine's label to a container, so each service repeats the label that it requires in CAIRN_ZONE.
 # To use other labels than a to d, set CAIRN_ZONE_1 to CAIRN_ZONE_4. Each label must be on exactly one machine.
-# See docs/deploy/containers.md for the required secrets and for upgrades. Redeploying the stack restarts all nodes at once.
+# See docs/deploy/containers.md for the required secrets, the contents of swarm.env, and upgrades.
 version: "3.8"
 
 x-node: &node
-  image: ${CAIRN_IMAGE:-cairn:0.4.0-dev}
+  # There is no default, because a command that lacks the variable would then replace all nodes with another release.
+  image: ${CAIRN_IMAGE:?is missing, see docs/deploy/containers.md}
   command: server http://node{1...4}:9000/data{1...4}
   environment: &environment
     CAIRN_ROOT_USER_FILE: /run/secrets/cairn-root-user
     CAIRN_ROOT_PASSWORD_FILE: /run/secrets/cairn-root-password
     CAIRN_CLUSTER_SECRET_FILE: /run/secrets/cairn-cluster-secret
     CAIRN_MASTER_KEY_FILE: /run/secrets/cairn-master-keys
-    # The base URL of links to shared objects.
-    CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-http://localhost:9000}
+    # Swarm gives HAProxy no fixed address, so the nodes trust the network that they share only with it.
+    CAIRN_TRUSTED_PROXIES: &backend-subnet ${BACKEND_NETWORK:-10.213.77}.0/24
+    # The base URL of links to shared objects. If this is unset, a link has the host of its request.
+    CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-}
   secrets: [cairn-root-user, cairn-root-password, cairn-cluster-secret, cairn-master-keys]
-  networks: [nodes]
   stop_grace_period: 60s
   read_only: true
   cap_drop: [ALL]
@@ -39,6 +41,7 @@ services:
   node1:
     <<: *node
     hostname: node1
+    networks: {nodes: {}, backend: {aliases: [backend1]}}
     environment:
       <<: *environment
       CAIRN_ZONE: ${CAIRN_ZONE_1:-a}
@@ -52,6 +55,7 @@ services:
   node2:
     <<: *node
     hostname: node2
+    networks: {nodes: {}, backend: {aliases: [backend2]}}
     environment:
       <<: *environment
       CAIRN_ZONE: ${CAIRN_ZONE_2:-b}
@@ -65,6 +69,7 @@ services:
   node3:
     <<: *node
     hostname: node3
+    networks: {nodes: {}, backend: {aliases: [backend3]}}
     environment:
       <<: *environment
       CAIRN_ZONE: ${CAIRN_ZONE_3:-c}
@@ -78,6 +83,7 @@ services:
   node4:
     <<: *node
     hostname: node4
+    networks: {nodes: {}, backend: {aliases: [backend4]}}
     environment:
       <<: *environment
       CAIRN_ZONE: ${CAIRN_ZONE_4:-d}
@@ -93,21 +99,32 @@ services:
     environment:
       # Docker's built-in DNS server. HAProxy needs it because container addresses change.
       NODE_DNS: 127.0.0.11:53
+      STORAGE_NODES: backend
     configs:
       - source: haproxy
         target: /usr/local/etc/haproxy/haproxy.cfg
-    networks: [nodes]
+    networks: [nodes, backend]
+    # Swarm's routing mesh would replace every client's address with a private one. Each machine therefore runs a replica.
     ports:
-      - "9000:80"
-      - "9001:9001"
+      - {published: 9000, target: 80, mode: host}
+      - {published: 9001, target: 9001, mode: host}
     deploy:
-      replicas: 2
+      endpoint_mode: dnsrr
+      replicas: ${HAPROXY_REPLICAS:-4}
 
 networks:
   nodes:
+  # Attach no other service to this network, because it could forge the addresses of clients.
+  backend:
+    internal: true
+    ipam:
+      config:
+        - subnet: *backend-subnet
 
 configs:
   haproxy:
+    # Swarm cannot change a config, so each version of haproxy.cfg needs its own name. deploy.sh uses the file's checksum.
+    name: ${HAPROXY_CONFIG:-cairn_haproxy_0.4.0-dev}
     file: ../haproxy/haproxy.cfg
 
 secrets:

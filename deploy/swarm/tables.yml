@@ -1,10 +1,10 @@
-# Adds three nodes for tables to stack.yml. Its HAProxy then serves their REST API on port 8081, and gRPC on 8080:
-#   docker stack deploy -c deploy/swarm/stack.yml -c deploy/swarm/tables.yml cairn
+# Adds three nodes for tables to stack.yml. Its HAProxy then serves their REST API on port 8081, and gRPC on 8080.
+# To use it, add STACK_FILES=deploy/swarm/tables.yml to swarm.env.
 # See docs/deploy/containers.md for the required secrets. These nodes store only a cache, so they can run on any machine.
 version: "3.8"
 
 x-tables: &tables
-  image: ${CAIRN_IMAGE:-cairn:0.4.0-dev}
+  image: ${CAIRN_IMAGE:?is missing, see docs/deploy/containers.md}
   command: tables
   environment:
     CAIRN_TABLES_STORE: http://haproxy:80
@@ -19,6 +19,7 @@ x-tables: &tables
   read_only: true
   cap_drop: [ALL]
   deploy:
+    endpoint_mode: dnsrr
     # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/memory.md.
     resources:
       limits:
@@ -44,8 +45,8 @@ services:
     environment:
       TABLE_NODES: miniodb-
     ports:
-      - "8081:8081"
-      - "8080:8080"
+      - {published: 8081, target: 8081, mode: host}
+      - {published: 8080, target: 8080, mode: host}
 
 secrets:
   cairn-tables-access-key:

@@ -33,7 +33,7 @@ public sealed partial class DocumentTests
         string version = ProjectVersion().Match(Repository.Read("Directory.Build.props")).Groups[1].Value;
         string[] files =
         [
-            "deploy/compose/single.yml", "deploy/compose/cluster.yml", "deploy/swarm/stack.yml", "deploy/helm/cairn/values.yaml",
+            "deploy/compose/single.yml", "docs/deploy/containers.md", "deploy/helm/cairn/values.yaml",
             "deploy/kubernetes/cairn.yaml", "deploy/helm/cairn-operator/values.yaml",
         ];
         TidyAssert.None(files.Where(file => !Regex.IsMatch(Repository.Read(file), $@"\bcairn:{Regex.Escape(version)}\b")));
