@@ -3,45 +3,29 @@
 #   ./build.sh --image && eng/memory.sh [NODES [CLIENTS [SECONDS [MEBIBYTES]]]]
 # The defaults are 1 node, 1,000 clients, 600 seconds and 512 MiB. With 0 MiB there is no limit and no query, for comparison.
 # It fails if an object reads back wrong, if a client sees an error other than SlowDown or makes no progress, if a health check
-# fails, if the query does not fail for memory, or if the kernel kills a process. It needs root, runc, jq, curl and ip.
+# fails, if the query does not fail for memory, or if the kernel kills a process. It needs root.
 # The output of the load and the logs of the nodes are kept in a new folder below artifacts/memory.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-if [ -z "${IN_OWN_NETWORK:-}" ]; then
+if [ "${DOCKER_HOST:-}" != "unix://${ISOLATED_FOLDER:-}/1/docker.sock" ]; then
   . eng/prerequisites.sh
   ensure_dotnet
   build_project tests/Cairn.MemoryLoad
-  IN_OWN_NETWORK=1 exec unshare --net eng/memory.sh "$@"
+  eng/programs.sh docker
+  archive=${IMAGE:-$(find artifacts/packages -name 'cairn-*.oci.tar' ! -name '*-minio-*' -exec ls -t {} + | head -1)}
+  exec eng/testing/docker-engine.sh --load "$archive" eng/memory.sh "$@"
 fi
 nodes=${1:-1} clients=${2:-1000} seconds=${3:-600} mebibytes=${4:-512}
-archive=${IMAGE:-$(ls -t artifacts/packages/cairn-*.oci.tar | head -1)}
+image=$(docker images --quiet)
 export CAIRN_ROOT_USER=trial CAIRN_ROOT_PASSWORD=trial-password
 table_key=trial-key-of-tables
-work=$(mktemp -d)
+work=$ISOLATED_FOLDER
 logs=artifacts/memory/$(date -u +%Y%m%dT%H%M%S)
 mkdir -p "$logs"
 failures=0
-ip link set lo up
 
-clean() {
-  local node
-  kill $(jobs -p) 2>/dev/null || true
-  for node in $(seq "$nodes"); do
-    runc delete --force "cairn-memory-$$-$node" 2>/dev/null || true
-  done
-  rm -rf "$work"
-}
-trap clean EXIT
 fail() { echo "FAILED: $*" && failures=$((failures + 1)); }
 get() { curl --silent --noproxy '*' --max-time 120 "$@"; }
-
-tar -C "$work" -xf "$archive"
-blob() { jq -r "$1" "$2" | sed "s|^sha256:|$work/blobs/sha256/|"; }
-manifest=$(blob '.manifests[0].digest' "$work/index.json")
-image=$(blob .config.digest "$manifest")
-mkdir "$work/root"
-tar -C "$work/root" --preserve-permissions --numeric-owner -xzf "$(blob '.layers[0].digest' "$manifest")"
-chmod 755 "$work"
 
 drives=('/data/d{1...4}')
 if [ "$nodes" -gt 1 ]; then
@@ -49,28 +33,17 @@ if [ "$nodes" -gt 1 ]; then
 fi
 endpoints=()
 for node in $(seq "$nodes"); do
-  host=127.0.0.$node bundle=$work/node$node
+  host=127.0.0.$node
   endpoints+=("http://$host:9000")
-  install -d -o 10001 -g 10001 "$bundle"/{data,state,tmp}
   arguments=(server --address "$host:9000" --console-address off "${drives[@]}")
   if [ "$nodes" -gt 1 ]; then
     arguments+=(--node "$host:9000" --cluster-address "$host:9002")
   fi
-  (cd "$bundle" && runc spec)
-  jq --slurpfile image "$image" --arg work "$work" --arg bundle "$bundle" --arg key "$table_key" --argjson bytes $((mebibytes << 20)) '
-    .root = {path: ($work + "/root"), readonly: true}
-    | .process += {terminal: false, user: {uid: 10001, gid: 10001}, cwd: $image[0].config.WorkingDir}
-    | .process.args = $image[0].config.Entrypoint + $ARGS.positional
-    | .process.env = $image[0].config.Env + ["CAIRN_ROOT_USER=" + env.CAIRN_ROOT_USER, "CAIRN_ROOT_PASSWORD=" + env.CAIRN_ROOT_PASSWORD,
-        "CAIRN_CLUSTER_SECRET=trial-secret-of-the-cluster", "CAIRN_TABLES=on", "CAIRN_TABLES_API_KEYS=" + $key]
-    | del(.process.rlimits)
-    | .mounts += ({"/data": "data", "/var/lib/cairn": "state", "/tmp": "tmp"}
-        | to_entries | map({destination: .key, type: "bind", source: ($bundle + "/" + .value), options: ["rbind"]}))
-    | .linux.namespaces |= map(select(.type != "network"))
-    | if $bytes > 0 then .linux.resources.memory = {limit: $bytes} else . end
-    ' "$bundle/config.json" --args -- "${arguments[@]}" >"$bundle/changed.json"
-  mv "$bundle/changed.json" "$bundle/config.json"
-  runc run --bundle "$bundle" --detach "cairn-memory-$$-$node" >"$logs/node$node.log" 2>&1 </dev/null
+  docker run --name "node$node" --network host --memory "${mebibytes}m" --read-only \
+    --volume "data$node:/data" --volume "state$node:/var/lib/cairn" --volume /tmp \
+    --env CAIRN_ROOT_USER --env CAIRN_ROOT_PASSWORD --env CAIRN_CLUSTER_SECRET=trial-secret-of-the-cluster \
+    --env CAIRN_TABLES=on --env "CAIRN_TABLES_API_KEYS=$table_key" \
+    "$image" "${arguments[@]}" >"$logs/node$node.log" 2>&1 &
 done
 for endpoint in "${endpoints[@]}"; do
   get --fail --retry 90 --retry-delay 1 --retry-all-errors "$endpoint/health/ready" >/dev/null || { cat "$logs"/node*.log && exit 1; }
@@ -99,7 +72,7 @@ grep -h '^  Memory' "$logs/node1.log" || true
 [ ! -e "$work/queries" ] || echo "$(wc -l <"$work/queries") queries; the last one got: $(tail -1 "$work/queries")"
 [ ! -e "$logs/problems" ] || fail "$(sort "$logs/problems" | uniq -c)"
 for node in $(seq "$nodes"); do
-  pid=$(runc state "cairn-memory-$$-$node" | jq .pid)
+  pid=$(docker inspect --format '{{.State.Pid}}' "node$node")
   if [ "$pid" -eq 0 ]; then
     fail "node $node has ended"
     tail -20 "$logs/node$node.log"

@@ -1,4 +1,4 @@
-# A store of four nodes. Made from deploy/helm/cairn by eng/kits.sh; docs/deploy/kubernetes.md says how to use it.
+# A store of four nodes. Made from deploy/helm/cairn by eng/packaging/manifests.sh. See docs/deploy/kubernetes.md.
 ---
 # Allows Kubernetes to drain only one machine at a time.
 apiVersion: policy/v1

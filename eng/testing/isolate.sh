@@ -1,7 +1,8 @@
 #!/bin/bash
 # Runs a command with its own network, mounts and processes, and then removes all of them: isolate.sh COMMAND [ARGUMENT...]
 #
-# The command reaches no other network and no socket in the machine's /run. Machine-wide kernel settings are read-only for it.
+# The command reaches no other network and no socket in the machine's /run. The settings in /proc/sys/{kernel,vm,fs} are
+# read-only for it. It is still root: an engine can load kernel modules and its AppArmor profile.
 # ISOLATED_FOLDER names a folder that is removed afterward, as are control groups whose names begin with that folder's name.
 # The file "pid" in the folder names a process through which nsenter can join the namespaces.
 # This needs root. The exit code is the command's, or 125 if it cannot be isolated.
