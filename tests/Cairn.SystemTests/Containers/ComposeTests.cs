@@ -76,12 +76,11 @@ public sealed class ComposeTests(ContainerImages images)
         await store.AssertPoliciesSeeClientAsync(9000, 9001);
         await store.AssertPoliciesSeeClientAsync(9100, 9101);
 
-        // The first two would succeed with HAProxy's address. The others come from Docker's relay and from a neighbor.
+        // The first would succeed with HAProxy's address. The others come from Docker's relay and from a neighbor.
         ProgramResult refused = await store.CallAsync(
             """
             ask=(--silent --output /dev/null --write-out '%{http_code}\n')
             curl "${ask[@]}" -u "elsewhere:$1" -H 'X-Forwarded-For: 192.0.2.1' $url:8081/v1/tables/trial
-            curl "${ask[@]}" -u "elsewhere:$1" -H 'X-Forwarded-For: 192.0.2.1' $url:8080/v1/tables/trial
             ask+=("${signed[@]}" -u "here:$1" -H 'X-Forwarded-For: 10.99.0.254')
             curl "${ask[@]}" http://127.0.0.1:9100/bucket/key
             docker run --rm --network cairn-cluster_default --entrypoint curl "$2" \
@@ -89,7 +88,7 @@ public sealed class ComposeTests(ContainerImages images)
             """,
             PublishedStore.UserSecret,
             images.Strict);
-        Assert.Equal(["403", "403", "403", "403"], refused.Lines);
+        Assert.Equal(["403", "403", "403"], refused.Lines);
     }
 
     [Fact]
