@@ -12,7 +12,9 @@ internal sealed class TestCertificate
     /// <param name="folder">Where public.crt and private.key are written.</param>
     /// <param name="otherAddress">A second address for which the certificate is valid.</param>
     /// <param name="name">The subject, which must differ between certificates that one process trusts.</param>
-    public TestCertificate(string folder, IPAddress? otherAddress = null, string name = "127.0.0.1")
+    /// <param name="host">A host name for which the certificate is valid.</param>
+    public TestCertificate(
+        string folder, IPAddress? otherAddress = null, string name = "127.0.0.1", string? host = null)
     {
         FolderPath = folder;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -22,6 +24,11 @@ internal sealed class TestCertificate
         if (otherAddress is not null)
         {
             names.AddIpAddress(otherAddress);
+        }
+
+        if (host is not null)
+        {
+            names.AddDnsName(host);
         }
 
         request.CertificateExtensions.Add(names.Build());

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Cairn.SystemTests.Harness;
@@ -7,7 +8,10 @@ using k8s.Models;
 namespace Cairn.SystemTests.Kubernetes;
 
 /// <summary>A real etcd, API server and controller manager on loopback, with the operator's chart installed.</summary>
-/// <remarks>There is neither a scheduler nor a kubelet. The operator runs as a process with the chart's arguments and account.</remarks>
+/// <remarks>
+/// By default, there is neither a scheduler nor a kubelet, and the operator runs as a process with the chart's
+/// arguments and account. In the network of a machine, the scheduler and all controllers run.
+/// </remarks>
 internal sealed class ControlPlane : IAsyncDisposable
 {
     public const string OperatorNamespace = "cairn-system";
@@ -17,17 +21,21 @@ internal sealed class ControlPlane : IAsyncDisposable
     private readonly int _port = FreePorts.Pick();
     private readonly List<LoggedProcess> _servers = [];
     private readonly List<LoggedProcess> _operators = [];
+    private readonly MachineNetwork? _network;
     private LoggedProcess? _apiServer;
     private string[] _operatorArguments = [];
 
-    public ControlPlane()
+    public ControlPlane(MachineNetwork? network = null)
     {
-        _ = new TestCertificate(_folder.Location, name: "kubernetes");
+        _network = network;
+        _ = new TestCertificate(_folder.Location, IPAddress.Parse("10.0.0.1"), "kubernetes", "kubernetes.default.svc");
         using var key = RSA.Create(2048);
         File.WriteAllText(_folder.Combine("accounts.key"), key.ExportRSAPrivateKeyPem());
         string token = RandomNumberGenerator.GetHexString(32);
         File.WriteAllText(_folder.Combine("tokens.csv"), $"{token},admin,1,system:masters\n");
-        Client = new k8s.Kubernetes(KubernetesClientConfiguration.BuildConfigFromConfigFile(WriteKubeconfig("admin", token, "default")));
+        var admin = KubernetesClientConfiguration.BuildConfigFromConfigFile(WriteKubeconfig("admin", token, "default"));
+        admin.Host = $"https://127.0.0.1:{network?.Forward(_port) ?? _port}";
+        Client = new k8s.Kubernetes(admin);
     }
 
     /// <summary>A client with all permissions.</summary>
@@ -37,6 +45,10 @@ internal sealed class ControlPlane : IAsyncDisposable
     public bool ReleasesClaims { get; init; }
 
     public ForeignProgram Kubectl => Program("kubectl");
+
+    public ForeignProgram Helm => Program("helm");
+
+    public string KubeconfigPath => _folder.Combine("admin.yaml");
 
     /// <summary>The output of all operators that were started.</summary>
     public string OperatorLog => string.Join("\n---\n", _operators.Select(process => process.Log));
@@ -61,14 +73,10 @@ internal sealed class ControlPlane : IAsyncDisposable
         await ApplyAsync(string.Concat(
             namespaces.Append(OperatorNamespace).Select(name => $"---\napiVersion: v1\nkind: Namespace\nmetadata: {{name: {name}}}\n")));
         string chart = Path.Combine(RepositoryFolder.Root, "deploy/helm/cairn-operator");
-        await Program("helm").CallAsync(["install", Release, chart, "--namespace", OperatorNamespace, .. helmArguments]);
+        await Helm.CallAsync(["install", Release, chart, "--namespace", OperatorNamespace, .. helmArguments]);
 
         // The garbage collector looks for new kinds only every 30 seconds, so it starts after the chart has defined them.
-        _servers.Add(new LoggedProcess(
-            Program("kube-controller-manager"),
-            "--kubeconfig=admin.yaml", "--secure-port=0", "--leader-elect=false", "--kube-api-qps=200",
-            "--controllers=statefulset,garbagecollector,namespace,serviceaccount,disruption,endpointslice,clusterrole-aggregation"
-                + (ReleasesClaims ? ",persistentvolumeclaim-protection-controller" : "")));
+        StartControllers();
         ProgramResult token = await Kubectl.CallAsync("create", "token", Release, "--namespace", OperatorNamespace);
         WriteKubeconfig("operator", token.Output.Trim(), OperatorNamespace);
         V1Deployment deployment = await Client.AppsV1.ReadNamespacedDeploymentAsync(Release, OperatorNamespace);
@@ -77,13 +85,19 @@ internal sealed class ControlPlane : IAsyncDisposable
 
     public async Task StartApiServerAsync()
     {
+        // As on Amazon EKS, the discovery document names the keys at an address that pods cannot reach.
+        string[] addresses = _network is null
+            ? ["--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none"]
+            : [$"--advertise-address={_network.Address}", $"--service-account-jwks-uri={Url}/openid/v1/jwks"];
         LoggedProcess server = _apiServer = new(
             Program("kube-apiserver"),
-            $"--etcd-servers={EtcdUrl}", "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", $"--secure-port={_port}",
-            "--endpoint-reconciler-type=none", "--tls-cert-file=public.crt", "--tls-private-key-file=private.key",
-            "--token-auth-file=tokens.csv", "--authorization-mode=RBAC", "--service-cluster-ip-range=10.0.0.0/24",
-            $"--service-account-issuer={Url}", "--service-account-key-file=accounts.key",
-            "--service-account-signing-key-file=accounts.key");
+            [
+                .. addresses, $"--etcd-servers={EtcdUrl}", $"--secure-port={_port}",
+                "--tls-cert-file=public.crt", "--tls-private-key-file=private.key",
+                "--token-auth-file=tokens.csv", "--authorization-mode=RBAC", "--service-cluster-ip-range=10.0.0.0/24",
+                $"--service-account-issuer={Url}", "--service-account-key-file=accounts.key",
+                "--service-account-signing-key-file=accounts.key", "--kubelet-preferred-address-types=InternalIP",
+            ]);
         _servers.Add(server);
         await server.WaitForLogAsync("Serving securely");
         await Eventually.HoldsAsync(async () => (await Kubectl.RunAsync(["get", "--raw=/readyz"])).ExitCode == 0);
@@ -159,10 +173,28 @@ internal sealed class ControlPlane : IAsyncDisposable
         _folder.Dispose();
     }
 
+    private void StartControllers()
+    {
+        string[] common = ["--kubeconfig=admin.yaml", "--secure-port=0", "--leader-elect=false", "--kube-api-qps=200"];
+        string[] options =
+        [
+            "--controllers=statefulset,garbagecollector,namespace,serviceaccount,disruption,endpointslice,"
+                + "clusterrole-aggregation" + (ReleasesClaims ? ",persistentvolumeclaim-protection-controller" : ""),
+        ];
+        if (_network is not null)
+        {
+            _servers.Add(new LoggedProcess(Program("kube-scheduler"), common));
+            options =
+                ["--use-service-account-credentials", "--root-ca-file=public.crt", "--flex-volume-plugin-dir=flex"];
+        }
+
+        _servers.Add(new LoggedProcess(Program("kube-controller-manager"), [.. common, .. options]));
+    }
+
     private ForeignProgram Program(string name) => new(
-        Path.Combine(InstalledPrograms.KubernetesFolder, "bin", name),
+        Path.Combine(_network?.ProgramFolder ?? Path.Combine(InstalledPrograms.KubernetesFolder, "bin"), name),
         _folder.Location,
-        new Dictionary<string, string> { ["KUBECONFIG"] = _folder.Combine("admin.yaml") });
+        new Dictionary<string, string> { ["KUBECONFIG"] = KubeconfigPath });
 
     private string WriteKubeconfig(string user, string token, string space)
     {

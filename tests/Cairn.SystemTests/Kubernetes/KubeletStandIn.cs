@@ -12,7 +12,8 @@ namespace Cairn.SystemTests.Kubernetes;
 
 /// <summary>Takes the place of the scheduler, kubelet, DNS and kube-proxy for the pods of one namespace. It needs root.</summary>
 /// <remarks>
-/// Purpose: a test can have many machines and zones, and needs no image. Each pod is a process with its own network and mount
+/// Purpose: a test can have many machines and zones, and needs no image.
+/// Each pod is a process with its own network and mount
 /// namespaces, and each claim is a file system in memory. Each pod has a machine of its own name.
 /// Resource limits and seccomp are ignored. A pod keeps its address
 /// when it is replaced, and names resolve without delay.

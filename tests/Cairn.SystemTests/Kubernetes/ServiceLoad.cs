@@ -13,14 +13,18 @@ internal sealed class ServiceLoad : IAsyncDisposable
     private const int RoundsPerConnection = 10;
 
     private readonly S3ClientOptions _options;
+    private readonly Func<Task<bool>>? _isPaused;
     private readonly Task<Dictionary<string, int>>[] _workers;
     private volatile bool _isStopped;
     private int _requests;
 
-    public ServiceLoad(S3ClientOptions options)
+    /// <param name="options">The options of each client.</param>
+    /// <param name="workers">The number of clients.</param>
+    /// <param name="isPaused">Whether the clients should rest, once they have written their first keys.</param>
+    public ServiceLoad(S3ClientOptions options, int workers = 3, Func<Task<bool>>? isPaused = null)
     {
-        _options = options;
-        _workers = [.. Enumerable.Range(0, 3).Select(WorkAsync)];
+        (_options, _isPaused) = (options, isPaused);
+        _workers = [.. Enumerable.Range(0, workers).Select(WorkAsync)];
     }
 
     public int Requests => _requests;
@@ -62,6 +66,12 @@ internal sealed class ServiceLoad : IAsyncDisposable
         Random random = new(worker);
         while (!_isStopped)
         {
+            if (written.Count > 0 && _isPaused is not null && await _isPaused())
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(500));
+                continue;
+            }
+
             using S3Client client = new(_options);
             for (int round = 0; round < RoundsPerConnection; round++)
             {

@@ -1,0 +1,76 @@
+using System.Diagnostics;
+using System.Net;
+using System.Runtime.InteropServices;
+using Cairn.SystemTests.Containers;
+using Cairn.SystemTests.Harness;
+using Cairn.SystemTests.Kubernetes;
+using Cairn.SystemTests.Releases;
+
+namespace Cairn.SystemTests.Kubelet;
+
+/// <summary>The machine of eng/testing/kubelet.sh, with the images of eng/testing/kubelet-images.sh.</summary>
+/// <remarks>Failure: the script runs until its input closes, so it also cleans up if the test is killed.</remarks>
+internal sealed class KubeletMachine : IAsyncDisposable
+{
+    private readonly List<PortForward> _forwards = [];
+    private readonly Process _script;
+    private readonly string _process;
+
+    private KubeletMachine(Process script, string folder)
+    {
+        (_script, Folder) = (script, folder);
+        _process = $"/proc/{File.ReadAllText(Path.Combine(folder, "pid")).Trim()}";
+        string programs = Directory.CreateDirectory(Path.Combine(folder, "bin")).FullName;
+        foreach (string program in Directory.GetFiles(Path.Combine(InstalledPrograms.KubernetesFolder, "bin")))
+        {
+            string wrapper = Path.Combine(programs, Path.GetFileName(program));
+            File.WriteAllText(wrapper, $"#!/bin/sh\nexec nsenter --net={_process}/ns/net '{program}' \"$@\"\n");
+            File.SetUnixFileMode(wrapper, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+
+        Network = new("10.99.0.1", programs, port => Forward("127.0.0.1", port).Port);
+    }
+
+    /// <summary>The test and the machine see this folder at the same path. It is removed with the machine.</summary>
+    public string Folder { get; }
+
+    public MachineNetwork Network { get; }
+
+    public static async Task<KubeletMachine> StartAsync(string archive)
+    {
+        using ScratchFolder scratch = new();
+        string images = scratch.Combine("images.tar");
+        string previous =
+            Path.GetDirectoryName(RollingUpdateTests.FindRelease(RollingUpdateTests.Releases[^1].Commit))!;
+        string dotnet = Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../..");
+        await Script("kubelet-images.sh").CallAsync(archive, previous, dotnet, images);
+        Process script = Script("kubelet.sh").Start([images]);
+        Task<string> errors = script.StandardError.ReadToEndAsync(CancellationToken.None);
+        string? folder = await script.StandardOutput.ReadLineAsync(CancellationToken.None);
+        return new(script, folder ?? throw new InvalidOperationException($"The machine did not start: {await errors}"));
+    }
+
+    public Task JoinAsync(string kubeconfig) => _script.StandardInput.WriteLineAsync(kubeconfig);
+
+    /// <summary>Returns a URL at which the test reaches a Service or a pod.</summary>
+    public Uri Forward(string address, int port)
+    {
+        _forwards.Add(new PortForward($"{_process}/ns/net", new IPEndPoint(IPAddress.Parse(address), port)));
+        return _forwards[^1].Address;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (PortForward forward in _forwards)
+        {
+            await forward.DisposeAsync();
+        }
+
+        _script.StandardInput.Close();
+        await _script.WaitForExitAsync(CancellationToken.None);
+        _script.Dispose();
+    }
+
+    private static ForeignProgram Script(string name) => new(
+        Path.Combine(RepositoryFolder.Root, "eng/testing", name), Path.GetTempPath(), new Dictionary<string, string>());
+}
