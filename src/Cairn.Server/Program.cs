@@ -4,6 +4,7 @@ using Cairn.Cli.Commands;
 using Cairn.Cli.Input;
 using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;
+using Cairn.Server.Options;
 using Cairn.Sql.Worker;
 
 if (Platform.FindProblem(RuntimeInformation.ProcessArchitecture) is { } problem)
@@ -19,6 +20,12 @@ if (OperatingSystem.IsLinux())
     {
         return WorkerProgram.Run(ofWorker);
     }
+}
+
+if (MinioMode.FindGatewayProblem(args, ServerCommand.Variables.GetValueOrDefault) is { } refusal)
+{
+    Console.Error.WriteLine($"cairn: {refusal}");
+    return ExitCodes.Usage;
 }
 
 return await CairnCommandLine.RunAsync(

@@ -115,7 +115,7 @@ internal static class FormSignature
         bool isGood = CryptographicOperations.FixedTimeEquals(
             Encoding.UTF8.GetBytes(signatures.Expected), Encoding.UTF8.GetBytes(signatures.Claimed));
         // Never by the signature alone: the secret that stands in for an unknown key is no secret.
-        return signer is null ? S3Error.ForUnknownKey(accessKey)
+        return signer is null ? S3Error.InvalidAccessKeyId.With("AWSAccessKeyId", accessKey)
             : isGood ? SessionToken.Check(call, signer.Credential, SignatureMechanism.FormV4)
             : S3Error.SignatureDoesNotMatch.With("AWSAccessKeyId", accessKey).With("SignatureProvided", signatures.Claimed);
     }

@@ -98,7 +98,7 @@ internal sealed class SigV2Verifier(CredentialDirectory directory, SignatureCloc
         // Never by the signature alone: the secret that stands in for an unknown key is no secret.
         if (signer is null)
         {
-            return S3Error.ForUnknownKey(accessKey);
+            return S3Error.InvalidAccessKeyId.With("AWSAccessKeyId", accessKey);
         }
 
         if (error is not null)

@@ -137,7 +137,7 @@ internal sealed class SigV4Verifier(ApiOptions options, CredentialDirectory dire
 
         if (!isKnown)
         {
-            return S3Error.ForUnknownKey(claim.AccessKey.ToString());
+            return S3Error.InvalidAccessKeyId.With("AWSAccessKeyId", claim.AccessKey.ToString());
         }
 
         error ??= SessionToken.Check(call, signer!.Credential, payload.Mechanism); // (6)

@@ -23,15 +23,6 @@ public sealed record S3Error(string Code, int Status, string Message)
     public S3Error With(string element, string? text) =>
         text is null || Has(element) ? this : this with { Details = [.. Details, new(element, text)] };
 
-    /// <summary>Refuses an access key that does not exist. For MinIO's default key, it names the remedy.</summary>
-    public static S3Error ForUnknownKey(string accessKey)
-    {
-        S3Error error = InvalidAccessKeyId.With("AWSAccessKeyId", accessKey);
-        return accessKey != "minioadmin" ? error : error.Because(
-            $"{error.Message} Cairn has no default credential. To use this key in development, add "
-            + "MINIO_ROOT_USER=minioadmin and MINIO_ROOT_PASSWORD=minioadmin to the server's environment.");
-    }
-
     public bool Has(string element) => Find(element) is not null;
 
     /// <summary>The text of an element; null when it has none.</summary>

@@ -24,10 +24,7 @@ internal static class CreateBucket
     {
         if (!BucketName.IsValid(call.Bucket))
         {
-            S3Error invalid = S3Error.InvalidBucketName;
-            return BucketName.FindReservedPart(call.Bucket) is { } part
-                ? invalid.Because($"{invalid.Message} '{part}' is reserved, so choose another name.")
-                : invalid;
+            return RefuseName(call.Bucket);
         }
 
         Account caller = call.Signature.Identity.Account;
@@ -163,4 +160,8 @@ internal static class CreateBucket
             ? null
             : S3Error.InvalidLocationConstraint.With("LocationConstraint", location);
     }
+
+    private static S3Error RefuseName(string name) => BucketName.FindReservedPart(name) is { } part
+        ? S3Error.InvalidBucketName.Because($"The specified bucket is not valid. '{part}' is reserved, so rename it.")
+        : S3Error.InvalidBucketName;
 }

@@ -84,8 +84,9 @@ internal static class ClusterCommand
     /// <exception cref="ArgumentException">A setting is missing or invalid.</exception>
     private static NodeLink CreateLink(string name, ServerOptions options)
     {
-        string? secret = options[ServerSettings.ClusterSecret];
         string? certificates = options[ServerSettings.ClusterCertificates];
+        string? secret = options[ServerSettings.ClusterSecret]
+            ?? (certificates is null ? MinioMode.FindDerivedSecret(ServerCommand.Variables.GetValueOrDefault) : null);
         if (secret is null && certificates is null)
         {
             throw new ArgumentException(options.Unreadable is [string problem, ..]

@@ -7,12 +7,12 @@ internal static class ImageCommand
 {
     /// <summary>
     /// The image's default command, "start", becomes "tables" if the settings name an external store, and "server" otherwise.
-    /// MinIO's "gateway s3" and "gateway nas" become "server". Any other command line is returned unchanged.
+    /// MinIO's "gateway s3 DIRECTORY" becomes "server DIRECTORY". Any other command line is returned unchanged.
     /// </summary>
     public static string[] Translate(string[] arguments, IReadOnlyDictionary<string, string> variables) => arguments switch
     {
         ["start"] => [TableServiceSettings.Read(_ => null, variables, isOwnProcess: false, out _).Store is null ? "server" : "tables"],
-        ["gateway", "s3" or "nas", .. var rest] => ["server", .. rest],
+        ["gateway", "s3", .. var rest] => ["server", .. rest],
 
         // Kubernetes runs the first word of a command as the executable, so the image has a link named gateway.
         ["s3", .. var rest] when OperatingSystem.IsLinux()

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Text;
 using Cairn.Admin.Sites;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Sockets;
@@ -11,6 +9,7 @@ using Cairn.Federation.Running;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Store;
 using Cairn.Security.Identities;
+using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Composition;
@@ -18,9 +17,6 @@ namespace Cairn.Server.Composition;
 /// <summary>Starts a site on TCP, with what proves that other sites belong to the federation.</summary>
 public static class SiteOpening
 {
-    /// <summary>As for the store key: whoever records a handshake can try root passwords against it, and each try costs so much.</summary>
-    private const int Iterations = 210_000;
-
     /// <summary>Precedes the secret, so that the secret of a cluster's nodes never lets a site in, nor the reverse.</summary>
     private const string Mark = "sites ";
 
@@ -84,6 +80,6 @@ public static class SiteOpening
         });
     }
 
-    private static string Derive(Credential root) => Convert.ToHexString(Rfc2898DeriveBytes.Pbkdf2(
-        root.SecretKey, Encoding.UTF8.GetBytes("cairn sites 1 " + root.AccessKey), Iterations, HashAlgorithmName.SHA512, 32));
+    private static string Derive(Credential root) =>
+        new RootCredential(root.AccessKey, root.SecretKey).DeriveSecret("cairn sites 1");
 }

@@ -41,6 +41,32 @@ internal static class MinioMode
         return [.. warnings.OfType<string>()];
     }
 
+    /// <summary>Returns the cluster secret that a node derives from these variables, or null.</summary>
+    public static string? FindDerivedSecret(Func<string, string?> environment)
+    {
+        SettingValues values = new(_ => null, environment);
+        values.Resolve([Enable, ServerSettings.RootUser, ServerSettings.RootPassword, ServerSettings.RootAccess]);
+        bool isDerived = IsOn(values, Enable) && DeriveClusterSecret(values) is not null;
+        return isDerived ? values[ServerSettings.ClusterSecret] : null;
+    }
+
+    /// <summary>Returns the reason to refuse a command that asks for a gateway to other storage, or null.</summary>
+    /// <remarks>"gateway s3 /folder" comes from MinIODB's guide, where it means a store in that folder.</remarks>
+    public static string? FindGatewayProblem(string[] arguments, Func<string, string?> environment)
+    {
+        if (arguments is not ["gateway", ..] or [_, "s3", ['/', ..], ..])
+        {
+            return null;
+        }
+
+        SettingValues values = new(_ => null, environment);
+        values.Resolve([Enable]);
+        return IsOn(values, Enable)
+            ? "Cairn has no gateway mode. Point the clients at the other storage, or change the command to "
+                + "'server /data' to store the objects in Cairn."
+            : null;
+    }
+
     private static bool IsOn(SettingValues values, Setting setting) =>
         values[setting]!.ToLowerInvariant() is "on" or "true";
 
@@ -88,13 +114,15 @@ internal static class MinioMode
     private static string? DeriveClusterSecret(SettingValues values)
     {
         if ((values[ServerSettings.ClusterSecret] ?? values[ServerSettings.ClusterCertificates]) is not null
+            || values[ServerSettings.RootUser] is not { } user
             || values.Find(ServerSettings.RootPassword) is not { } password
             || !IsOn(values, ServerSettings.RootAccess))
         {
             return null;
         }
 
-        values.Replace(ServerSettings.ClusterSecret, password with { Text = $"root password {password.Text}" });
+        string secret = new RootCredential(user, password.Text).DeriveSecret("cairn nodes 1");
+        values.Replace(ServerSettings.ClusterSecret, password with { Text = secret });
         return "The nodes authenticate each other with the root password, so all must restart together after it "
             + $"changes. For production, set {ServerSettings.ClusterSecret.EnvironmentName} to the same random value "
             + "on all nodes";

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 
 namespace Cairn.Server.Options;
 
@@ -16,6 +17,9 @@ internal sealed record RootCredential(string User, string Password)
     // Letters and digits only: such a secret survives every shell, URL and configuration file unquoted.
     private const string PasswordAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
+    // Anyone who records a handshake can test passwords against it, so each guess must be expensive.
+    private const int Iterations = 210_000;
+
     public static bool IsValidUser(string user) =>
         user.Length is >= 3 and <= 128 && !user.Any(c => c is '=' or ',' or '/' || char.IsWhiteSpace(c) || c < ' ');
 
@@ -26,6 +30,10 @@ internal sealed record RootCredential(string User, string Password)
     public static RootCredential Generate() => new(
         RandomNumberGenerator.GetString(UserAlphabet, 20),
         RandomNumberGenerator.GetString(PasswordAlphabet, 40));
+
+    /// <summary>Derives the secret with which nodes or sites that share this credential authenticate.</summary>
+    public string DeriveSecret(string purpose) => Convert.ToHexString(Rfc2898DeriveBytes.Pbkdf2(
+        Password, Encoding.UTF8.GetBytes($"{purpose} {User}"), Iterations, HashAlgorithmName.SHA512, 32));
 
     public override string ToString() => $"root credential {User}";
 }

@@ -35,14 +35,14 @@ internal sealed class ServerOptionsValidator
     public static IReadOnlyList<string> Validate(ServerOptions options, out ServerModel? model)
     {
         var validator = new ServerOptionsValidator(options);
-        ServerModel candidate = validator.Build();
+        validator._problems.AddRange(options.Unreadable);
+        ServerModel candidate = validator.Build() with { MinioWarnings = options.Warnings };
         model = validator._problems.Count == 0 ? candidate : null;
         return validator._problems;
     }
 
     private ServerModel Build()
     {
-        _problems.AddRange(_options.Unreadable);
         ListenAddress address = ReadAddress(ServerSettings.Address);
         ListenAddress? cluster = _options[ServerSettings.ClusterAddress] is null ? null : ReadAddress(ServerSettings.ClusterAddress);
         ClusterTopology? topology = ReadTopology(address.Port, cluster?.Port);
@@ -95,7 +95,6 @@ internal sealed class ServerOptionsValidator
             IsRootAllowed = IsOn(ServerSettings.RootAccess),
             HasStartSummary = IsOn(ServerSettings.StartSummary),
             HasMinioBanner = IsOn(MinioMode.Enable),
-            MinioWarnings = _options.Warnings,
             AutoDrainAfter = TimeSpan.FromSeconds(ReadNumber(ServerSettings.AutoDrainSeconds, 0, ServerLimits.MaxScrubSeconds)),
             LeaveTime = ReadLeaveTime(topology),
             DrainTimeout = TimeSpan.FromSeconds(ReadNumber(ServerSettings.DrainSeconds, 0, ServerLimits.MaxDrainSeconds)),
@@ -104,16 +103,20 @@ internal sealed class ServerOptionsValidator
             ScrubBytesPerSecond = (long?)FindNumber(ServerSettings.ScrubRate, 1, ServerLimits.MaxScrubRate) << 20,
             BackgroundShare = ReadBackgroundShare(),
             WaitPercent = ReadNumber(ServerSettings.WaitPercent, 1, 100),
-            Audit = AuditSettings.Read(
-                _options, Path.GetDirectoryName(credentials)!, path => drives.Any(drive => IsInside(path, drive)), _problems),
+            Audit = ReadAudit(Path.GetDirectoryName(credentials)!, drives),
             OpenId = [.. _options.FindAll(ServerSettings.OpenId).Select(ReadProvider).OfType<OpenIdOptions>()],
             EventTargets = [.. WebhookSettings.Read(_options, _problems.Add), .. BrokerSettings.Read(_options, _problems.Add)],
             Ldap = LdapSettings.Read(_options, Refuse),
             IsJsonLog = ReadChoice(ServerSettings.LogFormat, "plain", "json") == "json",
-            LogLevel = Enum.Parse<LogLevel>(
-                ReadChoice(ServerSettings.LogLevel, "information", "trace", "debug", "warning", "error"), ignoreCase: true),
+            LogLevel = ReadLogLevel(),
         };
     }
+
+    private AuditOptions? ReadAudit(string stateFolder, string[] drives) =>
+        AuditSettings.Read(_options, stateFolder, path => drives.Any(drive => IsInside(path, drive)), _problems);
+
+    private LogLevel ReadLogLevel() => Enum.Parse<LogLevel>(
+        ReadChoice(ServerSettings.LogLevel, "information", "trace", "debug", "warning", "error"), ignoreCase: true);
 
     private ClusterTopology? ReadTopology(int apiPort, int? clusterPort)
     {

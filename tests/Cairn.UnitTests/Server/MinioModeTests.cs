@@ -55,18 +55,34 @@ public sealed class MinioModeTests : IDisposable
     public void The_root_password_is_the_cluster_secret_only_if_there_is_no_other_and_root_has_access()
     {
         // Nodes of different releases must derive the same secret.
-        Assert.Equal("root password 8letters", Read(On + Root + Cluster).Model!.ClusterSecret);
+        const string Secret = "7D518210A2CCFC32913A7D39B69DACD6BAAE1D0DA86C987DDF94C8DBFC15981F";
+        Assert.Equal(Secret, MinioMode.FindDerivedSecret(Parse(On + Root).GetValueOrDefault));
+        Assert.Null(MinioMode.FindDerivedSecret(Parse(Root).GetValueOrDefault));
+        Assert.Equal(Secret, Read(On + Root + Cluster).Model!.ClusterSecret);
         Assert.Equal("given", Read(On + Root + Cluster + "CAIRN_CLUSTER_SECRET=given").Model!.ClusterSecret);
         Assert.Null(Read(On + Root).Model!.ClusterSecret);
         Assert.Null(Read(On + Root + Cluster + "MINIO_API_ROOT_ACCESS=off").Model);
         Assert.Null(Read(On + Cluster).Model);
     }
 
+    [Theory]
+    [InlineData(On, "gateway s3", true)]
+    [InlineData(On, "gateway s3 https://s3.example.com", true)]
+    [InlineData(On, "gateway nas /share", true)]
+    [InlineData(On, "gateway s3 /data", false)]
+    [InlineData(On, "server /data", false)]
+    [InlineData("", "gateway s3", false)]
+    public void A_gateway_does_not_become_a_local_store(string mode, string command, bool isRefused) => Assert.Equal(
+        isRefused, MinioMode.FindGatewayProblem(command.Split(' '), Parse(mode).GetValueOrDefault) is not null);
+
+    private static Dictionary<string, string> Parse(string text) => text
+        .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        .Select(assignment => assignment.Split('='))
+        .ToDictionary(parts => parts[0], parts => parts[1]);
+
     private static Outcome Read(string text)
     {
-        var variables = text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            .Select(assignment => assignment.Split('='))
-            .ToDictionary(parts => parts[0], parts => parts[1]);
+        Dictionary<string, string> variables = Parse(text);
         variables.TryAdd("MINIO_VOLUMES", "/data");
         var options = ServerOptions.Read([], _ => null, variables.GetValueOrDefault, variables.Keys);
         IReadOnlyList<string> problems = ServerOptionsValidator.Validate(options, out ServerModel? model);
