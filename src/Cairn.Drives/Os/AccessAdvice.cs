@@ -91,6 +91,10 @@ public static partial class AccessAdvice
         not null when Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null =>
             $"set the pod's securityContext.fsGroup to {GetGroupId()}, or {DescribeCommand($"{command} {NewOwner}", path)}",
         { FileSystem: "tmpfs", Root: "/" } => $"mount the tmpfs with the options uid={GetUserId()},gid={GetGroupId()}",
+
+        // Docker gives an empty volume the owner of the image's folder each time it creates a container.
+        { Root: var root } when root.EndsWith("/_data", StringComparison.Ordinal) =>
+            $"mount the volume with the option nocopy, and {DescribeCommand($"{command} {NewOwner}", path)}",
         _ => DescribeCommand($"{command} {NewOwner}", path),
     };
 
