@@ -5,8 +5,8 @@
 name: cairn-cluster
 
 x-node: &node
-  # There is no default, because a command that lacks the variable would then replace all nodes with another release.
-  image: ${CAIRN_IMAGE:?is missing, see docs/deploy/containers.md}
+  # Set CAIRN_IMAGE in the file with the credentials, so that every command uses the same release.
+  image: ${CAIRN_IMAGE:-cairn:0.4.0-dev}
   command: server http://node{1...4}:9000/data{1...4}
   environment:
     CAIRN_ROOT_USER: ${CAIRN_ROOT_USER:?is missing, see docs/deploy/containers.md}

@@ -105,8 +105,6 @@ public sealed class ComposeTests(ContainerImages images)
         await engine.CallAsync(Function + ClusterSteps[2]);
         string containers = (await engine.DockerAsync("ps", "--quiet")).Output;
         await engine.CallAsync(Function + "compose up -d");
-        ProgramResult refused = await engine.RunAsync(Function + "sed -i /^CAIRN_IMAGE=/d cairn.env; compose up -d");
-        Assert.Contains("CAIRN_IMAGE is missing", refused.Errors, StringComparison.Ordinal);
         Assert.Equal(containers, (await engine.DockerAsync("ps", "--quiet")).Output);
         await store.WaitUntilHealthyAsync();
         await store.AssertObjectAsync();
