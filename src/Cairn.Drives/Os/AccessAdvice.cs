@@ -1,19 +1,20 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 
 namespace Cairn.Drives.Os;
 
 /// <summary>Explains why this process may not use a folder, and gives the command that fixes it.</summary>
 /// <remarks>The advice for a container is for its host, which knows neither the container's users nor its paths.</remarks>
-public static partial class AccessAdvice
+public static class AccessAdvice
 {
     private const string Users = "/etc/passwd";
 
+    private static UnixUser Own => ProcessUser.Current;
+
     private static bool HasName => ContainerMounts.Own is null && Environment.UserName.Length > 0;
 
-    private static string Me => HasName ? Environment.UserName : $"user {GetUserId()}";
+    private static string Me => HasName ? Environment.UserName : $"user {Own.Id}";
 
-    private static string NewOwner => HasName ? Environment.UserName + ":" : $"{GetUserId()}:{GetGroupId()}";
+    private static string NewOwner => HasName ? Environment.UserName + ":" : $"{Own.Id}:{Own.Group}";
 
     /// <summary>
     /// Returns the text that completes "The drive at P cannot be used: ", or null if the permissions are sufficient.
@@ -52,7 +53,7 @@ public static partial class AccessAdvice
         string? denied = Denied(folder) is null ? inside : folder;
         string flag = inside is null ? "" : " -R";
         return denied is null ? null
-            : PathStatus.Find(denied)?.Owner == GetUserId()
+            : PathStatus.Find(denied)?.Owner == Own.Id
                 ? $"{denied} denies access to its owner; {DescribeCommand($"chmod{flag} u+rwX", folder)}"
             : $"{denied} belongs to {OwnerOf(denied)}; {DescribeChown("chown" + flag, folder)}";
     }
@@ -89,8 +90,8 @@ public static partial class AccessAdvice
     private static string DescribeChown(string command, string path) => ContainerMounts.Own?.Find(path) switch
     {
         not null when Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null =>
-            $"set the pod's securityContext.fsGroup to {GetGroupId()}, or {DescribeCommand($"{command} {NewOwner}", path)}",
-        { FileSystem: "tmpfs", Root: "/" } => $"mount the tmpfs with the options uid={GetUserId()},gid={GetGroupId()}",
+            $"set the pod's securityContext.fsGroup to {Own.Group}, or {DescribeCommand($"{command} {NewOwner}", path)}",
+        { FileSystem: "tmpfs", Root: "/" } => $"mount the tmpfs with the options uid={Own.Id},gid={Own.Group}",
 
         // Docker gives an empty volume the owner of the image's folder each time it creates a container.
         { Root: var root } when root.EndsWith("/_data", StringComparison.Ordinal) =>
@@ -101,12 +102,6 @@ public static partial class AccessAdvice
     private static string Quote(string path) => path.All(c => char.IsLetterOrDigit(c) || c is '/' or '.' or '-' or '_')
         ? path
         : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
-
-    [LibraryImport("libc", EntryPoint = "geteuid")]
-    private static partial uint GetUserId();
-
-    [LibraryImport("libc", EntryPoint = "getegid")]
-    private static partial uint GetGroupId();
 
     // The parents are ordered from the root down, because the first one that denies access is the one to fix.
     private static Stack<string> Above(string folder)

@@ -11,6 +11,8 @@ public static partial class ProcessUser
 {
     private const int SetDumpable = 4;
 
+    public static UnixUser Current => new(GetUser(), GetGroup());
+
     public static bool IsRoot => GetUser() == 0;
 
     /// <summary>Whether the current user may read a file, or list and enter a folder.</summary>

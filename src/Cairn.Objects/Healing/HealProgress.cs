@@ -136,6 +136,12 @@ internal sealed class HealProgress(TimeProvider time)
     /// <summary>Something could not be healed; another attempt follows.</summary>
     public void Retry(string reason)
     {
+        // The first attempt can fail before it has begun a run.
+        if (Activity == HealActivity.Idle)
+        {
+            _started = time.GetTimestamp();
+        }
+
         _activity = (int)HealActivity.Waiting;
         _waitsFor = reason;
         _lastFailures = _failures.Count;

@@ -453,7 +453,7 @@ public sealed class IdentityStore(
 
         string done = renewed.Wraps.Count > 1
             ? "The new root password decrypts the users' secret keys. The old password also decrypts them "
-                + "until a node starts without CAIRN_ROOT_PASSWORD_OLD."
+                + "until a node starts without CAIRN_ROOT_PASSWORD_OLD and without a spare key of that password."
             : "The old root password no longer decrypts the users' secret keys.";
         bool isOvertaken = false;
         IdentityProblem? problem = await ReplaceAsync(
