@@ -1,5 +1,4 @@
 using Cairn.Drives.Mounting;
-using Cairn.Drives.Os;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,3 @@
-using Xunit;
-
 namespace Cairn.SystemTests.Containers;
 
 /// <summary>Follows docs/deploy/container-state.md under a real engine.</summary>
