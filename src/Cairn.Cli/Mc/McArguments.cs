@@ -99,6 +99,7 @@ internal sealed class McArguments
     private static string Expand(string flag) => flag switch
     {
         "C" or "config-folder" => "config-dir",
+        "c" => "count",
         "q" => "quiet",
         "dp" => "disable-pager",
         "h" => "help",

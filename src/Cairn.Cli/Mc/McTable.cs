@@ -10,6 +10,8 @@ internal static class McTable
     public static readonly McCommand[] Commands =
     [
         new("ready", "ALIAS", McReady.RunAsync, "cluster-read maintenance"),
+        new("ping", "ALIAS", McStatus.PingAsync, "count="),
+        new("admin info", "ALIAS", McStatus.ShowAsync),
         new("alias set|s", "ALIAS URL [KEY] [SECRET]", McAliases.SetAsync, "api= path="),
         new("alias list|ls", "[ALIAS]", McAliases.ListAsync),
         new("alias remove|rm", "ALIAS", McAliases.RemoveAsync),
