@@ -44,6 +44,11 @@ public sealed partial record UnknownVariables(IReadOnlyList<string> Refused, IRe
             string? reason = Protections.FirstOrDefault(protection => protection.Names.IsMatch(name[family.Length..])).Reason;
             string? meant = NearestName.Find(
                 name, known.Keys.Where(other => other.StartsWith(family, StringComparison.Ordinal)));
+            if (meant is not null && known[meant] && IsOfApplication(name, meant))
+            {
+                meant = null;
+            }
+
             if (reason is not null && !Off.Contains(value.ToLowerInvariant()))
             {
                 refused.Add($"{name}: {reason}; unset this variable to start without it");
@@ -65,6 +70,17 @@ public sealed partial record UnknownVariables(IReadOnlyList<string> Refused, IRe
     public static bool IsOfKubernetes(string name, string value) =>
         ServiceLink().IsMatch(name)
         || (name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal));
+
+    // Compose files often give MinIO the application's variables too. MINIO_STORAGE_ACCESS_KEY is close to
+    // MINIO_STORAGE_CLASS_RRS, but a different word is no typo.
+    private static bool IsOfApplication(string name, string similar)
+    {
+        string[] words = name.Split('_');
+        string[] similarWords = similar.Split('_');
+        return words[0] == "MINIO"
+            && words.Length == similarWords.Length
+            && words.Zip(similarWords).Any(pair => NearestName.Find(pair.First, [pair.Second]) is null);
+    }
 
     [GeneratedRegex("_SERVICE_HOST$|_SERVICE_PORT(_[A-Z0-9_]+)?$|_PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?$")]
     private static partial Regex ServiceLink();

@@ -33,6 +33,7 @@ public sealed class UnknownVariablesTests
     [InlineData("MINIO_REGOIN", "; did you mean MINIO_REGION?")]
     [InlineData("CAIRN_ROOT_PASWORD_FILE", "; did you mean CAIRN_ROOT_PASSWORD_FILE?")]
     [InlineData("MINIO_PROMETHEUS_URL", "")]
+    [InlineData("MINIO_STORAGE_ACCESS_KEY", "")]
     [InlineData("RUSTFS_SCANNER_SPEED", "")]
     public void Other_unknown_names_are_told_with_the_nearest_one(string name, string end)
     {
