@@ -82,7 +82,6 @@ public sealed class NamesakeTests : IAsyncDisposable
         await JoinAsync();
         await AddAsync(_north, "ben");
         await GrantAsync(_north, "ben", "readwrite");
-        await _north.ReachAsync(_south);
         await PartitionAsync(isNorthFirst, () => AddAsync(_north, "ana"), async () =>
         {
             await AddAsync(_south, "ana");
@@ -109,7 +108,6 @@ public sealed class NamesakeTests : IAsyncDisposable
     {
         await JoinAsync();
         await AddAsync(_north, "ana");
-        await _north.ReachAsync(_south);
         await PartitionAsync(
             isNorthFirst,
             async () =>
@@ -172,6 +170,9 @@ public sealed class NamesakeTests : IAsyncDisposable
 
     private async Task PartitionAsync(bool isNorthFirst, Func<Task> atNorth, Func<Task> atSouth)
     {
+        // Each site completes its own half of the join. Until then, a clash stops all replication to it.
+        await _south.ReachAsync(_north);
+        await _north.ReachAsync(_south);
         (TestSite Site, Func<Task> Change)[] turns =
             isNorthFirst ? [(_north, atNorth), (_south, atSouth)] : [(_south, atSouth), (_north, atNorth)];
         await turns[1].Site.StopAsync();
