@@ -11,7 +11,8 @@ namespace Cairn.Cli.Commands;
 /// <summary><c>cairn sql</c>: runs statements on the tables, and loads files into them.</summary>
 internal sealed class SqlCommand
 {
-    private const string KeyVariable = "TABLES_API_KEY";
+    public const string KeyVariable = "TABLES_API_KEY";
+
     private const string EndpointVariable = "TABLES_ENDPOINT";
     private const string DefaultEndpoint = "http://127.0.0.1:8081";
 
@@ -61,6 +62,7 @@ internal sealed class SqlCommand
         command.Add(sql._insecure);
         command.Add(sql._region);
         command.Add(sql.BuildImport());
+        command.Add(new SourceCommand(sql.RunAsync).Build());
         command.SetAction((parsed, _) => sql.RunAsync(parsed, client =>
             new SqlSession(client, parsed.GetRequiredValue(format)).RunAsync(parsed.GetValue(statement))));
         return command;
@@ -164,6 +166,11 @@ internal sealed class SqlCommand
             string hint = refusal.NeedsKey ? $" Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or {KeyVariable}." : "";
             await Console.Error.WriteLineAsync($"cairn sql: {refusal.Describe()}{hint}");
             return ExitCodes.Failure;
+        }
+        catch (UsageException problem)
+        {
+            await Console.Error.WriteLineAsync($"cairn sql: {problem.Message}");
+            return ExitCodes.Usage;
         }
         catch (HttpRequestException failure)
         {

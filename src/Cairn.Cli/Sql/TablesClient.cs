@@ -1,4 +1,3 @@
-using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -31,8 +30,17 @@ internal sealed class TablesClient : IDisposable
         }
     }
 
+    public bool HasKey => _http.DefaultRequestHeaders.Contains("X-API-Key");
+
     public async Task<JsonElement> GetAsync(string path, CancellationToken cancellationToken) =>
         await ReadAsync(await SendAsync(new(HttpMethod.Get, path), null, cancellationToken));
+
+    public async Task<JsonElement> CallAsync(HttpMethod method, string path, JsonObject? body = null)
+    {
+        using HttpRequestMessage request = new(method, path);
+        request.Content = body is null ? null : new StringContent(body.ToJsonString());
+        return await ReadAsync(await SendAsync(request, null, CancellationToken.None));
+    }
 
     /// <summary>The first page of a result.</summary>
     public async Task<JsonElement> QueryAsync(string sql, int limit, CancellationToken cancellationToken) =>
@@ -125,7 +133,7 @@ internal sealed class TablesClient : IDisposable
         bool isOurs = failure.ValueKind == JsonValueKind.Object && failure.TryGetProperty("error", out _);
         throw new TablesException(isOurs ? failure.GetProperty("error").ToString() : $"The server returned {(int)answer.StatusCode}.")
         {
-            NeedsKey = answer.StatusCode == HttpStatusCode.Unauthorized,
+            Status = answer.StatusCode,
             Place = isOurs && failure.TryGetProperty("position", out JsonElement given) && given.TryGetInt32(out int place)
                 && place <= sql?.Length
                 ? (sql[..place], sql[place..])

@@ -1,3 +1,4 @@
+using System.Net;
 using Cairn.Cli.Output;
 
 namespace Cairn.Cli.Sql;
@@ -5,7 +6,10 @@ namespace Cairn.Cli.Sql;
 /// <summary>The server has refused a request about tables.</summary>
 internal sealed class TablesException(string message) : Exception(message)
 {
-    public bool NeedsKey { get; init; }
+    /// <summary>The status of the response, or null if it is unknown.</summary>
+    public HttpStatusCode? Status { get; init; }
+
+    public bool NeedsKey => Status == HttpStatusCode.Unauthorized;
 
     /// <summary>The statement up to the place of the mistake, and from there on; null if no place is known.</summary>
     public (string Before, string After)? Place { get; init; }
