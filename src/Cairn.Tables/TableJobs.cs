@@ -7,4 +7,5 @@ internal static class TableJobs
     public const string Flush = "tables-flush";
     public const string Maintenance = "tables-maintenance";
     public const string Backup = "tables-backup";
+    public const string Sources = "tables-sources";
 }

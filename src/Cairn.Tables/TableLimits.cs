@@ -42,6 +42,12 @@ public static class TableLimits
     /// <summary>Each lane is an entry in the table's metadata.</summary>
     public const int Lanes = 10_000;
 
+    /// <summary>Each Kafka source has its own connections, threads and buffers on every node.</summary>
+    public const int Sources = 64;
+
+    /// <summary>Each partition is a lane.</summary>
+    public const int SourcePartitions = 1_000;
+
     /// <summary>A paged result is computed once and kept in the store.</summary>
     public const int PagedRows = 100_000;
 

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Cairn.Tables.Backups;
 
 /// <param name="Id">The table's id.</param>
@@ -6,4 +8,9 @@ namespace Cairn.Tables.Backups;
 /// <param name="Snapshot">Null if it had no rows.</param>
 /// <param name="Schema">The id of its schema.</param>
 /// <param name="Settings">As the table's property holds them; null for tables of other engines.</param>
-internal sealed record BackupEntry(string Id, string Name, string Metadata, long? Snapshot, int Schema, string? Settings);
+internal sealed record BackupEntry(string Id, string Name, string Metadata, long? Snapshot, int Schema, string? Settings)
+{
+    /// <summary>The Kafka offsets that belong to the snapshot, as the table's property holds them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Offsets { get; init; }
+}

@@ -30,13 +30,7 @@ public sealed class TableBackups
             try
             {
                 TableState state = await FoldAsync(table, cancellationToken);
-                state = await _core.Roots.EditAsync(
-                    state.Id,
-                    newest => newest.Metadata.Current is { } current
-                        ? _core.Roots.Edit(newest).SetRef(BackupName.TagOf(name), current.Id)
-                        : null,
-                    cancellationToken) ?? state;
-                entries.Add(EntryOf(state, state.Metadata.Refs.TryGetValue(BackupName.TagOf(name), out long snapshot) ? snapshot : null));
+                entries.Add(await TagAsync(state, BackupName.TagOf(name), cancellationToken));
             }
             catch (TableException failure) when (failure.Error == TableError.NotFound)
             {
@@ -114,13 +108,28 @@ public sealed class TableBackups
                 TableError.NotFound, $"There is no backup {wanted}. List the backups with GET /api/v1/metadata/backups, "
                 + "or set from_latest, which needs no backup.");
 
-    private static BackupEntry EntryOf(TableState state, long? snapshot) => new(
+    private static BackupEntry EntryOf(TableState state) => new(
         state.Id,
         state.Name.ToString(),
         state.Root.Metadata,
-        snapshot,
+        state.Metadata.Current?.Id,
         state.Metadata.SchemaId,
-        state.Metadata.Properties.GetValueOrDefault(TableProperties.Settings));
+        state.Metadata.Properties.GetValueOrDefault(TableProperties.Settings))
+    {
+        Offsets = state.Metadata.Properties.GetValueOrDefault(TableProperties.Offsets),
+    };
+
+    private async Task<BackupEntry> TagAsync(TableState table, string tag, CancellationToken cancellationToken)
+    {
+        // A commit whose response was lost returns a later state, whose offsets do not belong to the tagged snapshot.
+        TableState tagged = table;
+        TableState? committed = await _core.Roots.EditAsync(table.Id, newest =>
+        {
+            tagged = newest;
+            return newest.Metadata.Current is { } current ? _core.Roots.Edit(newest).SetRef(tag, current.Id) : null;
+        }, cancellationToken);
+        return EntryOf(tagged) with { Metadata = (committed ?? tagged).Root.Metadata };
+    }
 
     private async Task<List<TableState>> ListTablesAsync(CancellationToken cancellationToken) =>
         (await _core.Names.ListAsync(null, _ => true, cancellationToken)).FindAll(table => table.Settings.IsBackupEnabled);
@@ -159,7 +168,7 @@ public sealed class TableBackups
         {
             (_, BackupFile saved) = await ReadAsync(backup.Name, cancellationToken);
             List<TableState> tables = await ListTablesAsync(cancellationToken);
-            List<BackupEntry> entries = tables.ConvertAll(table => EntryOf(table, table.Metadata.Current?.Id));
+            List<BackupEntry> entries = tables.ConvertAll(EntryOf);
             return !saved.Holds(entries, await ReadViewsAsync(entries, cancellationToken));
         }
         catch (TableException failure) when (failure.Error is TableError.Damaged or TableError.NotFound)

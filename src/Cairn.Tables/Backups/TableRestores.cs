@@ -219,6 +219,7 @@ public sealed class TableRestores
         {
             MetadataEdit edit = _core.Roots.Edit(state).SetProperty(TableProperties.Settings, past.Settings);
             edit["current-schema-id"] = past.Schema;
+            TableOffsets.Rewind(edit, state, past.Offsets);
             return past.Snapshot is { } id ? edit.SetRef(TableMetadata.MainBranch, id) : edit.SetRef(TableMetadata.MainBranch, null);
         }, cancellationToken);
     }

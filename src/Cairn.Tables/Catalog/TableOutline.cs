@@ -28,6 +28,9 @@ internal sealed class TableOutline
     /// <summary>For each lane, the number of the last object that is in the files.</summary>
     public required IReadOnlyDictionary<string, long> Folded { get; init; }
 
+    /// <inheritdoc cref="TableProperties.Offsets"/>
+    public required IReadOnlyDictionary<string, PartitionOffset> Offsets { get; init; }
+
     /// <summary>Whether the table has the property <see cref="TableProperties.Fence"/>.</summary>
     public bool IsFenced { get; init; }
 
@@ -47,7 +50,7 @@ internal sealed class TableOutline
         !IsExact || Shape.IdColumn is { Type: "string" or "int" or "long" or "uuid", Rules.Type: not ColumnRules.Json };
 
     /// <summary>An estimate of its memory.</summary>
-    public long SizeBytes => BaseBytes + ((long)ItemBytes * (ColumnCount + Folded.Count));
+    public long SizeBytes => BaseBytes + ((long)ItemBytes * (ColumnCount + Folded.Count + Offsets.Count));
 
     public bool IsCalled(TableName name) => Dropped is null && Name == name;
 

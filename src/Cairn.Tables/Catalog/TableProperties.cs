@@ -16,6 +16,9 @@ internal static class TableProperties
     /// <summary>For each lane, the last number that is in the files.</summary>
     public const string Folded = "cairn.log.folded";
 
+    /// <summary>For each lane of a Kafka source, the offset up to which its messages are in the files.</summary>
+    public const string Offsets = "cairn.log.offsets";
+
     /// <summary>A writer of the log must remove this property before it acknowledges rows.</summary>
     public const string Fence = "cairn.log.fence";
 

@@ -26,6 +26,7 @@ internal sealed class TableState
             IsManaged = properties.ContainsKey(TableProperties.Settings),
             Settings = Decode<TableSettings>(TableProperties.Settings) ?? new(),
             Folded = Decode<Dictionary<string, long>>(TableProperties.Folded) ?? [],
+            Offsets = Decode<Dictionary<string, PartitionOffset>>(TableProperties.Offsets) ?? [],
             IsFenced = properties.ContainsKey(TableProperties.Fence),
             SchemaId = metadata.SchemaId,
             ColumnCount = metadata.Columns.Count,

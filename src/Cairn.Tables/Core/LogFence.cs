@@ -23,6 +23,19 @@ internal static class LogFence
     /// <exception cref="TableException">Unavailable: the rows are written, but must not be acknowledged.</exception>
     public static async Task PassAsync(TableRoots roots, TableOutline before, CancellationToken cancellationToken)
     {
+        if (!await TryPassAsync(roots, before, cancellationToken))
+        {
+            throw new TableException(
+                TableError.Unavailable,
+                $"The table {before.Name} was dropped, renamed or replaced during the write. The rows went to the "
+                + "former table, and a copy of it may or may not have them. Check before you write them again.");
+        }
+    }
+
+    /// <summary>Call this after the put. It returns whether the rows may be acknowledged.</summary>
+    public static async Task<bool> TryPassAsync(
+        TableRoots roots, TableOutline before, CancellationToken cancellationToken)
+    {
         TableOutline? table = await roots.ReadOutlineAsync(before.Id, cancellationToken);
         try
         {
@@ -41,12 +54,6 @@ internal static class LogFence
             table = null;
         }
 
-        if (table?.IsCalled(before.Name) != true)
-        {
-            throw new TableException(
-                TableError.Unavailable,
-                $"The table {before.Name} was dropped, renamed or replaced during the write. The rows went to the "
-                + "former table, and a copy of it may or may not have them. Check before you write them again.");
-        }
+        return table?.IsCalled(before.Name) == true;
     }
 }

@@ -26,9 +26,11 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
 
     private TableDrafts? Drafts { get; init; }
 
+    private TableRoots? SharedRoots { get; init; }
+
     /// <summary>Returns a reader for the tables as one session sees them. It shares the cache of this one.</summary>
     public LogReader ForSession(TableNames ownNames, TableRoots ownRoots, TableDrafts drafts) =>
-        new(store, ownNames, ownRoots, memory) { Objects = Objects, Drafts = drafts };
+        new(store, ownNames, ownRoots, memory) { Objects = Objects, Drafts = drafts, SharedRoots = roots };
 
     public async Task<TableView> ReadAsync(TableName name, CancellationToken cancellationToken) =>
         await FindAsync(name, cancellationToken) ?? throw await names.ExplainMissingAsync(name, cancellationToken);
@@ -79,8 +81,8 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
 
     /// <exception cref="FileGoneException">An object was folded in the meantime.</exception>
     public Task<List<LogObject>> LoadAsync(IEnumerable<LogEntry> entries, CancellationToken cancellationToken) =>
-        StoreCalls.MapAsync(entries, async entry => Objects.Find(entry.Identity) ?? Remember(LogObject.Decode(
-            entry.Identity, (await store.ReadAsync(entry.Key, cancellationToken) ?? throw new FileGoneException(entry.Key)).Content)));
+        StoreCalls.MapAsync(entries, async entry =>
+            Objects.Find(entry.Identity) ?? Remember(await ReadObjectAsync(entry, cancellationToken)));
 
     /// <summary>Returns the table's columns, including those that exist only in its log.</summary>
     public async Task<IReadOnlyList<Column>> ReadColumnsAsync(TableView table, CancellationToken cancellationToken) =>
@@ -106,4 +108,21 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
         Array.ForEach(entries, entry => Objects.Remove(entry.Identity));
         return roots.TidyAsync(entries.Select(entry => entry.Key), cancellationToken);
     }
+
+    private async Task<LogObject> ReadObjectAsync(LogEntry entry, CancellationToken cancellationToken)
+    {
+        StoredObject? stored = await store.ReadAsync(entry.Key, cancellationToken);
+
+        // Once a flush has removed the listed object, a late consumer can put other rows under its key.
+        if (stored is null || (LogEntry.IsOfSource(entry.Lane) && await IsFlushedAsync(entry, cancellationToken)))
+        {
+            throw new FileGoneException(entry.Key);
+        }
+
+        return LogObject.Decode(entry.Identity, stored.Content);
+    }
+
+    private async Task<bool> IsFlushedAsync(LogEntry entry, CancellationToken cancellationToken) =>
+        await (SharedRoots ?? roots).ReadOutlineAsync(entry.TableId, cancellationToken) is not { } table
+        || entry.Number <= table.Folded.GetValueOrDefault(entry.Lane);
 }

@@ -136,7 +136,8 @@ public sealed class TableDefinitions
         long? Bound(IReadOnlyDictionary<int, byte[]> bounds) => FileFilter.ReadWhole(bounds.GetValueOrDefault(timeId ?? -1));
         static DateTimeOffset? Time(long? microseconds) => microseconds is { } known ? TimeText.FromMicroseconds(known) : null;
 
-        LogHeader[] timed = [.. log.Where(item => !item.HasFieldIds).Select(item => item.Header)];
+        LogHeader[] timed =
+            [.. log.Where(item => !item.HasFieldIds && item.Header.Rows > 0).Select(item => item.Header)];
         long logRows = log.Sum(item => (long)item.Header.Rows);
         return new TableStatistics
         {

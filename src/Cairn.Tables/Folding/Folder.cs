@@ -8,8 +8,8 @@ namespace Cairn.Tables.Folding;
 
 /// <summary>Turns log objects into Parquet files.</summary>
 /// <remarks>
-/// Steps: (1) read the table with its log; (2) commit new columns; (3) write the files; (4) commit them together with the number that
-/// each lane has reached, unless another fold has moved one of these lanes; (5) remove the objects.
+/// Steps: (1) read the table with its log; (2) commit new columns; (3) write the files; (4) commit them together with the number and
+/// the Kafka offset that each lane has reached, unless another fold has moved one of these lanes; (5) remove the objects.
 /// Failure: before (4) nothing has happened. After it, readers skip the objects, and the next fold removes them.
 /// </remarks>
 internal sealed class Folder(TableCore core)
@@ -76,7 +76,7 @@ internal sealed class Folder(TableCore core)
             return view.State;
         }
 
-        LogObject[] rows = [.. chosen.Select(item => item.Rows)];
+        LogObject[] rows = [.. chosen.Select(item => item.Rows).Where(item => item.Header.Rows > 0)];
         FoldReport report = new($"{view.State.Name}", trigger, rows.Sum(item => (long)item.Header.Rows), 0, TimeSpan.Zero, false);
         try
         {
@@ -99,7 +99,7 @@ internal sealed class Folder(TableCore core)
             await core.Log.RemoveAsync(view.Folded.Concat(entries), cancellationToken); // (5)
             return folded;
 
-            MetadataEdit? Begin(TableState newest) => KeepsIdsUnique(state, newest) ? Advance(view, newest, entries) : null;
+            MetadataEdit? Begin(TableState newest) => KeepsIdsUnique(state, newest) ? Advance(view, newest, chosen) : null;
         }
         catch (TableException)
         {
@@ -112,6 +112,11 @@ internal sealed class Folder(TableCore core)
     public Task<IReadOnlyList<DataFile>> WriteAsync(
         TableState state, IReadOnlyList<LogObject> rows, IReadOnlyList<ScanFile> replaced, CancellationToken cancellationToken)
     {
+        if (rows.Count == 0)
+        {
+            return Task.FromResult<IReadOnlyList<DataFile>>([]);
+        }
+
         TableScan scan = new(
             state.Id, state.Metadata.Columns, [], [.. rows.Select(item => item.NamedAsIn(state.Metadata))], state.Settings.HasUniqueIds);
         return core.Parts.Engine.WriteAsync(new WriteJob(scan, state.Target, replaced), cancellationToken);
@@ -139,8 +144,9 @@ internal sealed class Folder(TableCore core)
     }
 
     /// <returns>Null: another fold has taken some of these objects.</returns>
-    private MetadataEdit? Advance(TableView view, TableState newest, LogEntry[] entries)
+    private MetadataEdit? Advance(TableView view, TableState newest, List<(LogEntry Entry, LogObject Rows)> chosen)
     {
+        LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
         if (entries.Any(entry => newest.Folded.GetValueOrDefault(entry.Lane) != view.State.Folded.GetValueOrDefault(entry.Lane)))
         {
             return null;
@@ -148,13 +154,16 @@ internal sealed class Folder(TableCore core)
 
         HashSet<string> listed = [.. view.Listed.Select(entry => entry.Lane)];
         Dictionary<(string Lane, long Number), long> known = _idle.Find(newest.Id) ?? [], idle = newest.Folded
-            .Where(lane => !listed.Contains(lane.Key))
+            .Where(lane => !listed.Contains(lane.Key) && !LogEntry.IsOfSource(lane.Key))
             .Select(lane => (lane.Key, lane.Value))
             .ToDictionary(lane => lane, lane => known.GetValueOrDefault(lane, core.Time.GetTimestamp()));
         _idle.Put(newest.Id, idle, idle.Count * IdleLaneBytes);
         Dictionary<string, long> folded = new(newest.Folded.Where(lane => !idle.TryGetValue((lane.Key, lane.Value), out long since)
             || core.Time.GetElapsedTime(since) < (LogEntry.IsOfNode(lane.Key) ? NodeLaneLife : ProducerLaneLife)));
         Array.ForEach(entries, entry => folded[entry.Lane] = entry.Number);
-        return core.Roots.Edit(newest).SetProperty(TableProperties.Folded, JsonText.EncodeText(folded));
+        MetadataEdit edit = core.Roots.Edit(newest).SetProperty(TableProperties.Folded, JsonText.EncodeText(folded));
+        return TableOffsets.Set(edit, newest, chosen
+            .Where(item => item.Rows.Header.Offset is not null)
+            .Select(item => (item.Entry.Lane, item.Rows.Header.Offset!)));
     }
 }

@@ -8,6 +8,7 @@ internal sealed record LogEntry(string TableId, string Lane, long Number, long S
 {
     public const string ProducerPrefix = "p-";
     public const string NodePrefix = "n-";
+    public const string SourcePrefix = "k-";
 
     public string Key => string.Create(CultureInfo.InvariantCulture, $"{StoreKeys.LogOf(TableId)}{Lane}/{Number:D12}");
 
@@ -15,6 +16,8 @@ internal sealed record LogEntry(string TableId, string Lane, long Number, long S
     public string Identity => IsOfNode(Lane) ? Key : $"{Key} of {Modified:O}";
 
     public static bool IsOfNode(string lane) => lane.StartsWith(NodePrefix, StringComparison.Ordinal);
+
+    public static bool IsOfSource(string lane) => lane.StartsWith(SourcePrefix, StringComparison.Ordinal);
 
     /// <summary>Leaves out objects that are no log objects by their names.</summary>
     /// <remarks>The logs of a thousand tables have 60,000 objects. So no key outlives its page, and a lane's entries share names.</remarks>

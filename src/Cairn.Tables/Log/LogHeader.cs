@@ -1,9 +1,11 @@
+using System.Text.Json.Serialization;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Log;
 
 /// <summary>The first line of a log object. Times are microseconds since 1970.</summary>
-/// <param name="Format">1, or 2 for an exact table.</param>
+/// <param name="Format">One of the constants of this type.</param>
 /// <param name="Rows">The number of lines that follow.</param>
 /// <param name="SizeBytes">Their size.</param>
 /// <param name="Written">When the node wrote the object. It orders the rows of different lanes.</param>
@@ -19,4 +21,14 @@ internal sealed record LogHeader(
 
     /// <summary>The keys of a row are field IDs, its values are converted, and Kinds is empty.</summary>
     public const int ExactFormat = 2;
+
+    /// <summary>Format 1 with an offset. Earlier releases must refuse it, because they would lose the offset.</summary>
+    public const int SourceFormat = 3;
+
+    /// <summary>Format 2 with an offset.</summary>
+    public const int ExactSourceFormat = 4;
+
+    /// <summary>In the lane of a Kafka source, how far the partition has been read with this object.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PartitionOffset? Offset { get; init; }
 }

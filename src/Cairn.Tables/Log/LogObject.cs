@@ -1,4 +1,5 @@
 using System.Buffers;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
@@ -29,7 +30,7 @@ public sealed class LogObject
     public bool IsInTimeOrder { get; private init; }
 
     /// <summary>The keys of its rows are the field IDs of their columns, and not the names.</summary>
-    public bool HasFieldIds => Header.Format == LogHeader.ExactFormat;
+    public bool HasFieldIds => Header.Format is LogHeader.ExactFormat or LogHeader.ExactSourceFormat;
 
     internal LogHeader Header { get; }
 
@@ -74,6 +75,19 @@ public sealed class LogObject
         return new LogObject(key, header, GzipLines.Pack(JsonText.Encode(header), batches.Select(batch => batch.Lines)));
     }
 
+    /// <summary>Encodes the rows of a Kafka source together with their offset. The batch may be empty.</summary>
+    internal static byte[] EncodeWithOffset(RowBatch batch, PartitionOffset offset, long written, int schema)
+    {
+        LogHeader header = Describe([batch], written, schema) with
+        {
+            Format = batch.IsExact ? LogHeader.ExactSourceFormat : LogHeader.SourceFormat,
+            Offset = offset,
+        };
+        return batch.Rows == 0
+            ? GzipLines.Pack(JsonText.Encode(header with { Oldest = written, Newest = written }), [])
+            : GzipLines.Pack(JsonText.Encode(header), [batch.Lines]);
+    }
+
     /// <summary>For rows that go straight to a worker. They stay in the batch's buffer.</summary>
     internal static LogObject Hold(string key, RowBatch batch, int schema) =>
         new(key, Describe([batch], 0, schema), null, batch.Lines) { IsInTimeOrder = batch.IsInTimeOrder };
@@ -83,7 +97,7 @@ public sealed class LogObject
     {
         (ReadOnlyMemory<byte> first, ReadOnlyMemory<byte> lines) = GzipLines.Unpack(content, Name(key));
         LogHeader header = JsonText.Decode<LogHeader>(first.Span, Name(key));
-        return header.Format is not (LogHeader.CurrentFormat or LogHeader.ExactFormat)
+        return header.Format is < LogHeader.CurrentFormat or > LogHeader.ExactSourceFormat
             ? throw new TableException(TableError.Damaged, $"A newer version of Cairn wrote {key}. Upgrade this node.")
             : header.SizeBytes == lines.Length ? new LogObject(key, header, content) : throw GzipLines.Damaged(Name(key));
     }

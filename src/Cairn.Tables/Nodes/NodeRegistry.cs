@@ -48,6 +48,9 @@ internal sealed class NodeRegistry(TableEnvironment parts)
         TableError.Unavailable,
         $"This node's clock differs from the store's by {Deviation.TotalMinutes:0} minutes. Synchronize the clocks."));
 
+    /// <summary>Before this node has listed the others, it assumes that all of them are running.</summary>
+    public bool IsRunning(string nodeId) => !IsInUse || _running.Contains(KeyOf(nodeId));
+
     /// <summary>Rendezvous hashing: when a node comes or goes, only its own share moves.</summary>
     public bool Owns(string subject) =>
         (_running.MaxBy(key => BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(key + subject)))) ?? _key) == _key;

@@ -102,6 +102,20 @@ public sealed class JsonMembers
 
     public void RemoveAt(int index) => _items.RemoveAt(index);
 
+    /// <summary>Reads a text that begins with an object and contains nothing else. False for another value.</summary>
+    /// <exception cref="JsonException">It is not valid.</exception>
+    internal bool TryReadWhole(ReadOnlySpan<byte> json)
+    {
+        if (TryScan(json) is > 0 and var length && length == json.Length)
+        {
+            return true;
+        }
+
+        // The last Read throws if anything follows the object.
+        Utf8JsonReader reader = new(json);
+        return reader.Read() && reader.TokenType == JsonTokenType.StartObject && TryRead(ref reader) && !reader.Read();
+    }
+
     /// <summary>Leaves one value to the reader.</summary>
     /// <returns>The end of the value; 0 if it is cut off or invalid.</returns>
     private int TryAddOther(ReadOnlySpan<byte> json, int key, int keyEnd, int start)

@@ -39,6 +39,9 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     /// <summary>Supplies the values of SERIAL columns. A table with such a column needs it.</summary>
     public SerialNumbers? Serials { get; init; }
 
+    /// <summary>Refuses single rows that would make the table too wide. Null if the caller checks the width.</summary>
+    public ColumnBudget? Budget { get; init; }
+
     public int Rows { get; private set; }
 
     /// <summary>How many of the rows' columns the table does not have yet.</summary>
@@ -83,6 +86,11 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
         if (misfit is not null && table.Settings.RejectsMisfits)
         {
             throw TableException.Invalid($"{misfit}. Send a value of that type.");
+        }
+
+        if (_newKinds.Count > 0)
+        {
+            Budget?.Take(table, _newKinds.Where(each => each.Key.Column is null).Select(each => each.Key.Name));
         }
 
         _lines.Advance(length);
@@ -255,16 +263,12 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     private JsonMembers ReadMembers(ReadOnlySpan<byte> payload)
     {
         _members ??= new();
-        if (_members.TryScan(payload) is > 0 and var length && length == payload.Length)
+        if (!_members.TryReadWhole(payload))
         {
-            return _members;
+            throw NoObject();
         }
 
-        Utf8JsonReader reader = new(payload);
-        // The last Read throws if anything follows the object.
-        return reader.Read() && reader.TokenType == JsonTokenType.StartObject && _members.TryRead(ref reader) && !reader.Read()
-            ? _members
-            : throw NoObject();
+        return _members;
     }
 
     /// <summary>Most rows have the keys of the row before, in the same order. A key's name depends only on the keys before it.</summary>

@@ -15,6 +15,7 @@ using Cairn.Tables.Nodes;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Statements;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Streaming;
 using Cairn.Tables.Transactions;
 using Cairn.Tables.Writing;
 
@@ -39,6 +40,7 @@ public sealed class TableService : IAsyncDisposable
     private readonly LogWatch _watch;
     private readonly TableMaintenance _maintenance;
     private readonly BackgroundWork _background;
+    private readonly SourceSupervisor _sources;
 
     public TableService(TableServiceParts parts)
     {
@@ -58,6 +60,9 @@ public sealed class TableService : IAsyncDisposable
         Iceberg = new IcebergCatalog(_core, _folder, planner);
         _maintenance = new TableMaintenance(_core, _nodes, Backups);
         _background = new BackgroundWork(parts.Work, failure => Events.OnFailed("Background work", failure));
+        SourceParts sourceParts = new(_core, _folder, Writes);
+        _sources = new SourceSupervisor(sourceParts, _background);
+        Sources = new TableSources(sourceParts, _sources);
     }
 
     public TableDefinitions Definitions { get; }
@@ -65,6 +70,8 @@ public sealed class TableService : IAsyncDisposable
     public TableWrites Writes { get; }
 
     public TableLoads Loads { get; }
+
+    public TableSources Sources { get; }
 
     public TableQueries Queries { get; }
 
@@ -106,6 +113,10 @@ public sealed class TableService : IAsyncDisposable
         StartPeriodic(TableJobs.Maintenance, "Maintenance", options.MaintenanceInterval, MaintainAsync);
         StartPeriodic(TableJobs.Backup, "The backup", backupPause, stop =>
             _nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() ? Backups.KeepAsync(_nodes.CanAskAll, stop) : Task.CompletedTask);
+        if (_core.Parts.Sources is not null)
+        {
+            StartJob(TableJobs.Sources, PolicyOf("Reading the Kafka sources", FailurePause), _sources.StepAsync);
+        }
     }
 
     /// <inheritdoc cref="TableEnvironment.ReserveAsync"/>

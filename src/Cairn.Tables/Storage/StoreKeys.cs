@@ -13,6 +13,8 @@ public static class StoreKeys
     public const string Backups = "_cairn/backups/";
     public const string Results = "_cairn/results/";
     public const string Nodes = "_cairn/nodes/";
+    public const string Sources = "_cairn/sources/definitions";
+    public const string SourceNodes = "_cairn/sources/nodes/";
     public const string Turns = "_cairn/turns/";
     public const string Inventories = InventoryModel.FilePrefix;
     public const string Tables = "tables/";

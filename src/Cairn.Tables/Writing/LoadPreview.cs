@@ -43,6 +43,7 @@ public sealed class LoadPreview
             IsManaged = true,
             Settings = new TableSettings(),
             Folded = new Dictionary<string, long>(),
+            Offsets = new Dictionary<string, PartitionOffset>(),
             SchemaId = 0,
             Shape = new RowShape(Columns),
             ColumnCount = Columns.Count,

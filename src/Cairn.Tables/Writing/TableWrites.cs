@@ -46,6 +46,9 @@ public sealed class TableWrites
         _tables = new(core.Parts.Memory.ScaleCache(TableRoots.OutlineCacheBytes));
     }
 
+    /// <summary>The width of the widest table that this node can flush.</summary>
+    internal long MaxColumns => _core.Parts.WriterBytes / WriterBytesPerColumn;
+
     /// <summary>Writes the rows that are acceptable, all of them or none. The first write makes the table.</summary>
     /// <remarks>A producer's batch is refused whole if one of its rows is, so that the producer can mend it and keep its number.</remarks>
     public async Task<WriteReceipt> WriteAsync(
@@ -86,6 +89,23 @@ public sealed class TableWrites
         }
     }
 
+    /// <summary>Checks and converts rows for a caller that puts them into a lane of its own.</summary>
+    /// <returns>The result of the put, or null if the table has changed.</returns>
+    internal async Task<T?> TryWriteWithAsync<T>(
+        TableOutline table, IReadOnlyList<RowInput> rows, ColumnBudget budget,
+        Func<RowBatch, IReadOnlyList<RowProblem>, Task<T?>> putAsync, CancellationToken cancellationToken)
+        where T : class
+    {
+        using SerialRequest? numbering = table.Shape.HasSerials ? NewNumbering(table, rows) : null;
+        if (await TryFillAsync(table, rows, numbering, budget, cancellationToken) is not var (batch, receipt))
+        {
+            return null;
+        }
+
+        _watch.Admit(table, batch);
+        return await putAsync(batch, receipt.Refused);
+    }
+
     /// <returns>Null if no row was written, because the table has changed.</returns>
     private async Task<WriteReceipt?> TryWriteAsync(
         TableName name, IReadOnlyList<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
@@ -94,7 +114,7 @@ public sealed class TableWrites
         table = _core.Roots.FindCached(table.Id) ?? table;
         using SerialRequest? numbering = table.Shape.HasSerials ? NewNumbering(table, rows) : null;
         if (!table.IsCalled(name)
-            || await TryFillAsync(table, rows, numbering, cancellationToken) is not var (batch, receipt))
+            || await TryFillAsync(table, rows, numbering, budget: null, cancellationToken) is not var (batch, receipt))
         {
             _tables.Remove(name.Key);
             return null;
@@ -115,10 +135,9 @@ public sealed class TableWrites
                 : throw TableException.Invalid($"No row was written. Row {receipt.Refused[0].Index}: {receipt.Refused[0].Message}");
         }
 
-        long maxColumns = _core.Parts.WriterBytes / WriterBytesPerColumn;
-        if (Math.Min(TableLimits.Columns, table.ColumnCount + batch.NewColumns) > maxColumns)
+        if (Math.Min(TableLimits.Columns, table.ColumnCount + batch.NewColumns) > MaxColumns)
         {
-            throw TableException.Invalid($"No row was written. This node only has enough memory to flush up to {maxColumns} columns. "
+            throw TableException.Invalid($"No row was written. This node only has enough memory to flush up to {MaxColumns} columns. "
                 + "Use fewer columns, or give the node more memory.");
         }
 
@@ -148,11 +167,12 @@ public sealed class TableWrites
 
     /// <returns>Null if the table has changed.</returns>
     private async ValueTask<(RowBatch, WriteReceipt)?> TryFillAsync(
-        TableOutline table, IReadOnlyList<RowInput> rows, SerialRequest? numbering, CancellationToken cancellationToken)
+        TableOutline table, IReadOnlyList<RowInput> rows, SerialRequest? numbering, ColumnBudget? budget,
+        CancellationToken cancellationToken)
     {
         if (!table.IsExact)
         {
-            return Fill(table, rows, null);
+            return Fill(table, rows, null, budget);
         }
 
         await _core.Parts.RequireFullExactTablesAsync("rows that the API writes to an exact table", cancellationToken);
@@ -173,9 +193,10 @@ public sealed class TableWrites
     private SerialRequest NewNumbering(TableOutline table, IReadOnlyList<RowInput> rows) =>
         new(numbers => Fill(table, rows, numbers));
 
-    private (RowBatch, WriteReceipt) Fill(TableOutline table, IReadOnlyList<RowInput> rows, SerialNumbers? serials)
+    private (RowBatch, WriteReceipt) Fill(
+        TableOutline table, IReadOnlyList<RowInput> rows, SerialNumbers? serials, ColumnBudget? budget = null)
     {
-        RowBatch batch = new(table, _ids) { Serials = serials };
+        RowBatch batch = new(table, _ids) { Serials = serials, Budget = budget };
         DateTimeOffset now = _core.Time.GetUtcNow();
         string?[] ids = new string?[rows.Count];
         List<RowProblem> refused = [], misfits = [];

@@ -1,0 +1,190 @@
+using Cairn.Primitives.Scheduling;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Folding;
+using Cairn.Tables.Storage;
+using Cairn.Tables.Topics;
+
+namespace Cairn.Tables.Streaming;
+
+/// <summary>Consumes this node's partitions for one revision of a source.</summary>
+/// <remarks>
+/// Steps of a round: (1) find the positions; (2) fetch; (3) describe the topic, which proves that the messages are not
+/// from a recreated one; (4) write; (5) look for lost messages and new partitions. A round holds one fetch in memory,
+/// so a slow store slows it down. A source that is paused or stopped fetches nothing, but still measures its lag.
+/// Failure: the round is repeated from the table's offsets.
+/// </remarks>
+internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopicReader reader)
+{
+    private const int PartitionsAtOnce = 8;
+
+    // With fewer messages waiting, a round lets them gather, because each log object costs a synced put.
+    private const int BacklogMessages = 1000;
+    private const double GatheredPutsPerSecond = 20;
+
+    private static readonly TimeSpan FetchWait = TimeSpan.FromSeconds(3);
+    private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(5));
+
+    private readonly SourceDefinition _source = local.Definition;
+    private readonly TopicLanes _lanes = parts.LanesOf(local.Definition);
+    private readonly SourceWriter _writer = new(parts, local.Definition, local.Counters);
+    private readonly TimeProvider _time = parts.Core.Time;
+    private List<LanePosition> _positions = [];
+    private int[] _owned = [];
+    private bool _isOutdated;
+
+    private IEnumerable<LanePosition> Own => _owned.Select(partition => _positions[partition]);
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        int failures = 0;
+        while (true)
+        {
+            try
+            {
+                // A fetch from a recreated topic can fail, so the topic is checked first.
+                _isOutdated = true;
+                await RefreshAsync(cancellationToken);
+                await InspectAsync(await DescribeAsync(cancellationToken), cancellationToken);
+                while (true)
+                {
+                    await Task.Delay(await RunRoundAsync(cancellationToken), _time, cancellationToken);
+                    failures = 0;
+                }
+            }
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                local.NoteOutcome(failure);
+                await Task.Delay(Retries.After(++failures), _time, cancellationToken);
+            }
+        }
+    }
+
+    /// <returns>The delay before the next round.</returns>
+    private async Task<TimeSpan> RunRoundAsync(CancellationToken cancellationToken)
+    {
+        long logShare = parts.Core.Parts.ScaleJob(FoldPlan.FoldBytes) / Math.Max(1, local.Assignment.NodeCount);
+        await _writer.WaitForFlushAsync(logShare, cancellationToken);
+        await RefreshAsync(cancellationToken); // (1)
+        Dictionary<int, long> offsets = _source is { IsPaused: false, Stop: null }
+            ? Own.ToDictionary(position => position.Partition, position => position.Offset.Next)
+            : [];
+        IReadOnlyList<MessageRun> runs =
+            await reader.FetchAsync(offsets, local.FetchBytes, FetchWait, cancellationToken); // (2)
+        TopicDescription topic = await DescribeAsync(cancellationToken); // (3)
+        if (runs.Count > 0 && !await TryWriteAsync(runs, topic, cancellationToken)) // (4)
+        {
+            await InspectAsync(topic, cancellationToken);
+            return FetchWait;
+        }
+
+        await InspectAsync(topic, cancellationToken); // (5)
+        local.NoteOutcome(TopicCheck.FindProblem(topic));
+        bool hasBacklog = Own.Sum(position => TopicCheck.ComputeLag(topic, position)) >= BacklogMessages
+            || runs.Sum(run => run.Messages.Sum(message => message.SizeBytes)) >= local.FetchBytes / 16;
+        return runs.Count == 0 || hasBacklog
+            ? TimeSpan.Zero
+            : TimeSpan.FromSeconds(Math.Clamp(runs.Count / GatheredPutsPerSecond, 0.5, 10));
+    }
+
+    private async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        TableOutline? table = await _lanes.FindTableAsync(cancellationToken);
+        local.HasTable = table is not null;
+        if (table is null)
+        {
+            throw new TableException(TableError.NotFound, TopicLanes.Dropped);
+        }
+
+        if (_isOutdated || !_owned.SequenceEqual(ListOwned()) || !Own.All(position => position.HoldsIn(table)))
+        {
+            _positions = await _lanes.ReadForAppendAsync(cancellationToken);
+            _owned = ListOwned();
+            _isOutdated = false;
+        }
+    }
+
+    private int[] ListOwned() => [.. Enumerable.Range(0, _positions.Count)
+        .Where(partition => local.Assignment.FindNode(partition) == parts.Core.Parts.Options.NodeId)];
+
+    private async Task<TopicDescription> DescribeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            TopicDescription topic = await reader.DescribeAsync(cancellationToken);
+            local.IsConnected = true;
+            return topic;
+        }
+        catch (TableException)
+        {
+            local.IsConnected = false;
+            local.Lag = null;
+            throw;
+        }
+    }
+
+    /// <returns>False if the messages must not be written, because the source or the topic has changed.</returns>
+    private async Task<bool> TryWriteAsync(
+        IReadOnlyList<MessageRun> runs, TopicDescription topic, CancellationToken cancellationToken)
+    {
+        if (IsRecreated(topic)
+            || !(await parts.Catalog.ListAsync(cancellationToken)).Exists(each => each.Revision == _source.Revision))
+        {
+            return false;
+        }
+
+        if (runs.FirstOrDefault(run => run.IsTruncated) is { } truncated)
+        {
+            await StopAsync(TopicCheck.Truncated(_positions[truncated.Partition]), cancellationToken);
+            return false;
+        }
+
+        List<LanePosition?> reached = await StoreCalls.MapAsync(
+            runs,
+            run => _writer.TryWriteAsync(_positions[run.Partition], run, topic.Id, cancellationToken),
+            PartitionsAtOnce);
+        _isOutdated = reached.Contains(null);
+        foreach (LanePosition position in reached.OfType<LanePosition>())
+        {
+            _positions[position.Partition] = position;
+        }
+
+        return true;
+    }
+
+    private bool IsRecreated(TopicDescription topic) => _positions.Exists(each => each.Offset.IsOfOtherTopic(topic.Id));
+
+    private async Task InspectAsync(TopicDescription topic, CancellationToken cancellationToken)
+    {
+        local.Lag = TopicCheck.SumLags(Own.Select(position => TopicCheck.ComputeLag(topic, position)));
+        if (_source.Stop is not null)
+        {
+            return;
+        }
+
+        int count = Math.Min(topic.Partitions.Count, TableLimits.SourcePartitions);
+        if (IsRecreated(topic) || TopicCheck.FindLoss(topic, [.. Own]) is not null)
+        {
+            // Another node may have moved on in the meantime, so only a position that stands still proves a loss.
+            _isOutdated = true;
+            List<LanePosition> before = await _lanes.ReadAsync(cancellationToken);
+            TopicDescription now = await DescribeAsync(cancellationToken);
+            List<LanePosition> after = await _lanes.ReadAsync(cancellationToken);
+            LanePosition[] still =
+                [.. after.Where(position => position.Offset == before.ElementAtOrDefault(position.Partition)?.Offset)];
+            if (TopicCheck.FindLoss(now, still) is { } loss)
+            {
+                await StopAsync(loss, cancellationToken);
+            }
+        }
+        else if (count > _positions.Count)
+        {
+            _isOutdated = true;
+            await _lanes.RegisterAsync(topic.Id, new long[count], cancellationToken);
+        }
+    }
+
+    private Task StopAsync(SourceStop stop, CancellationToken cancellationToken) => parts.Catalog.ChangeAsync(
+        _source.Name,
+        (present, _) => present?.Revision == _source.Revision ? present with { Stop = stop } : present,
+        cancellationToken);
+}
