@@ -86,13 +86,13 @@ ensure_kubelet() {
 
 case ${1:-} in
   system)
-    ensure_packages curl haproxy
+    ensure_packages curl haproxy kcat
     ensure_environment postgres python=3.13 boto3=1.43.107 postgresql=16.14 psycopg=3.2.3
     ;;
   interop)
     # The conda-forge packages of OpenLDAP and Prometheus have neither slapd nor promtool.
     ensure_packages curl chromium default-jdk-headless haproxy iproute2 libpostgresql-jdbc-java nats-server openssl prometheus slapd
-    ensure_packages ansible python3-boto3
+    ensure_packages ansible kcat python3-boto3
     ensure_current_programs
     # The last versions that send Content-MD5 and sign the whole payload.
     ensure_environment older awscli=2.22.15 boto3=1.35.99
@@ -125,7 +125,7 @@ case ${1:-} in
     ensure_current_programs
     ;;
   soak)
-    ensure_packages curl e2fsprogs exfat-fuse exfatprogs haproxy iproute2 mount nftables slapd
+    ensure_packages curl e2fsprogs exfat-fuse exfatprogs haproxy iproute2 kcat mount nftables slapd
     ensure_current_programs
     ensure_environment rabbitmq rabbitmq-server=4.2.5
     ensure_npm_packages "$clients/JavaScript"

@@ -15,29 +15,13 @@ internal sealed class KafkaLink(BrokerOptions options) : IBrokerLink
 
     public Task OpenAsync(CancellationToken cancellationToken)
     {
-        bool signsIn = options.IsOn("SASL", byDefault: options["SASL_USERNAME"] is not null);
-        ProducerConfig config = new()
+        ProducerConfig config = new(KafkaConnection.Configure(options))
         {
-            BootstrapServers = options["BROKERS"],
-            ClientId = "cairn",
             Acks = Acks.All,
             MessageTimeoutMs = DeliveryMs,
-            EnableMetricsPush = false,
-            SecurityProtocol = options.IsOn("TLS")
-                ? signsIn ? SecurityProtocol.SaslSsl : SecurityProtocol.Ssl
-                : signsIn ? SecurityProtocol.SaslPlaintext : SecurityProtocol.Plaintext,
-            SaslMechanism = options["SASL_MECHANISM"]?.ToLowerInvariant() switch
-            {
-                "sha256" => SaslMechanism.ScramSha256,
-                "sha512" => SaslMechanism.ScramSha512,
-                _ => SaslMechanism.Plain,
-            },
-            SaslUsername = options["SASL_USERNAME"],
-            SaslPassword = options["SASL_PASSWORD"],
             SslCaLocation = options[BrokerOptions.Authority],
             SslCertificateLocation = options["CLIENT_TLS_CERT"],
             SslKeyLocation = options["CLIENT_TLS_KEY"],
-            EnableSslCertificateVerification = !options.IsOn("TLS_SKIP_VERIFY"),
         };
 
         // Without a handler the library writes to standard error.

@@ -48,15 +48,12 @@ internal static class BrokerSettings
         ]),
         Define(BrokerKind.Kafka, "KAFKA",
         [
-            Address("BROKERS", "A comma-separated list of Kafka brokers.") with
-            {
-                IsValid = static text => text.Split(',', StringSplitOptions.TrimEntries).All(IsAddress),
-            },
+            Address("BROKERS", "A comma-separated list of Kafka brokers.") with { IsValid = BrokerRules.IsAddressList },
             Row("TOPIC", "name", "The topic to publish to.") with { IsRequired = true },
             Row("SASL", Switch, "Authenticates with a user name and password. On by default if a user name is set."),
             Row("SASL_USERNAME", "name", "The user name for authentication."),
             Password with { Name = "SASL_PASSWORD" },
-            Row("SASL_MECHANISM", "plain|sha256|sha512", "The SASL mechanism: PLAIN (the default), or SCRAM with SHA-256 or SHA-512."),
+            Row("SASL_MECHANISM", BrokerRules.SaslMechanisms, "The SASL mechanism: PLAIN (the default), or SCRAM with SHA-256 or SHA-512."),
             Tls, SkipVerify, Authority,
             ClientCertificate with { Name = "CLIENT_TLS_CERT" },
             ClientKey with { Name = "CLIENT_TLS_KEY" },
@@ -139,9 +136,7 @@ internal static class BrokerSettings
                     Refuse(settings[0], $"a target name can have at most {EventWebhook.LongestId} characters: letters, digits, _ and -");
                 }
 
-                // An operator who configures a certificate expects encryption, and must not get an unencrypted connection.
-                bool lacksTls = values.Keys.Any(name => name.Contains("CERT", StringComparison.Ordinal))
-                    && values.GetValueOrDefault(Tls.Name)?.ToLowerInvariant() is not ("on" or "true");
+                bool lacksTls = BrokerRules.LacksTls(values);
                 foreach (Setting row in settings)
                 {
                     if (!Accepts(row, ValueOf(row)))
@@ -150,7 +145,7 @@ internal static class BrokerSettings
                     }
                     else if (lacksTls && row.Name == start + Tls.Name)
                     {
-                        Refuse(row, "TLS must be on because a certificate is configured");
+                        Refuse(row, BrokerRules.TlsRequired);
                     }
                 }
 
@@ -187,7 +182,7 @@ internal static class BrokerSettings
     }
 
     private static Setting Address(string name, string description) =>
-        new(name, "host:port", description, "host:port") { IsRequired = true, IsValid = IsAddress };
+        new(name, "host:port", description, "host:port") { IsRequired = true, IsValid = BrokerRules.IsAddress };
 
     private static string[]? FindChoices(string valueName) =>
         valueName.Contains('|', StringComparison.Ordinal) ? valueName.Split('|') : null;
@@ -202,12 +197,8 @@ internal static class BrokerSettings
         return setting.IsValid?.Invoke(value) ?? setting.ValueName switch
         {
             "file" => File.Exists(value),
-            Switch => value.ToLowerInvariant() is "on" or "off" or "true" or "false",
+            Switch => BrokerRules.IsSwitch(value),
             _ => FindChoices(setting.ValueName)?.Contains(value, StringComparer.OrdinalIgnoreCase) ?? true,
         };
     }
-
-    private static bool IsAddress(string text) => !text.Any(letter => letter is '/' or '@' or ',' or '?' or '#' or ' ')
-        && Uri.TryCreate("tcp://" + text, UriKind.Absolute, out Uri? address)
-        && address.Port > 0;
 }

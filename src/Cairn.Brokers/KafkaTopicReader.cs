@@ -1,0 +1,77 @@
+using Cairn.Tables;
+using Cairn.Tables.Topics;
+
+namespace Cairn.Brokers;
+
+/// <summary>Reads a topic with librdkafka, which is loaded when the first reader is opened.</summary>
+/// <remarks>
+/// Purpose: messages and metadata use separate clients. Kafka handles the requests of a connection in order, so a
+/// request for offsets would otherwise wait behind a long poll.
+/// Concurrency: calls that block run on threads of their own. The native clients are destroyed only after the last
+/// operation has ended, even if its caller has stopped waiting.
+/// </remarks>
+public sealed class KafkaTopicReader : ITopicReader
+{
+    private readonly Lock _gate = new();
+    private readonly List<Task> _operations = [];
+    private readonly KafkaMetadataClient _metadata;
+    private readonly KafkaFetcher _fetcher;
+    private Task? _disposal;
+
+    private KafkaTopicReader(KafkaSourceOptions options)
+    {
+        _metadata = new KafkaMetadataClient(options);
+        _fetcher = new KafkaFetcher(options);
+    }
+
+    /// <summary>Does not wait for the brokers. It throws a TableException with Invalid for wrong settings.</summary>
+    public static ITopicReader Open(TopicAddress address) => new KafkaTopicReader(new KafkaSourceOptions(address));
+
+    public Task<TopicDescription> DescribeAsync(CancellationToken cancellationToken) =>
+        TrackAsync(_metadata.DescribeAsync).WaitAsync(cancellationToken);
+
+    public Task<IReadOnlyList<long>> FindOffsetsAsync(DateTimeOffset time, CancellationToken cancellationToken) =>
+        TrackAsync(() => _metadata.FindOffsetsAsync(time)).WaitAsync(cancellationToken);
+
+    public Task<IReadOnlyList<MessageRun>> FetchAsync(
+        IReadOnlyDictionary<int, long> offsets, long maxBytes, TimeSpan maxWait, CancellationToken cancellationToken) =>
+        TrackAsync(() => Task.Factory.StartNew<IReadOnlyList<MessageRun>>(
+            () => _fetcher.Fetch(_metadata.TopicVersion, offsets, maxBytes, maxWait, cancellationToken),
+            cancellationToken,
+            TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+            TaskScheduler.Default));
+
+    public ValueTask DisposeAsync()
+    {
+        lock (_gate)
+        {
+            _disposal ??= Task.WhenAll(_operations).ContinueWith(
+                _ =>
+                {
+                    _fetcher.Dispose();
+                    _metadata.Dispose();
+                },
+                CancellationToken.None,
+                TaskContinuationOptions.LongRunning,
+                TaskScheduler.Default);
+            return new ValueTask(_disposal);
+        }
+    }
+
+    private Task<T> TrackAsync<T>(Func<Task<T>> start)
+    {
+        lock (_gate)
+        {
+            if (_disposal is not null)
+            {
+                return Task.FromException<T>(
+                    new TableException(TableError.Unavailable, "The connection to Kafka was closed. Try again."));
+            }
+
+            _operations.RemoveAll(earlier => earlier.IsCompleted);
+            Task<T> operation = start();
+            _operations.Add(operation);
+            return operation;
+        }
+    }
+}
