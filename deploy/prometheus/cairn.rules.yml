@@ -210,3 +210,59 @@ groups:
         annotations:
           summary: "The table logs have been growing for 30 minutes."
           description: "Flushes are failing or falling behind. Queries slow down, and writes will eventually be rejected with status 429."
+
+  # If a scrape may not see the names of tables, all sources are added up under the name _other.
+  - name: sources
+    rules:
+      - alert: SourceStopped
+        expr: max by (source) (miniodb_source_stopped) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The Kafka source {{ $labels.source }} has stopped."
+          description: "Messages are missing, or its table is gone. Run 'cairn sql source list' to see the remedy."
+
+      - alert: SourceFails
+        expr: max by (source) (max_over_time(miniodb_source_failing[2m])) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The Kafka source {{ $labels.source }} is failing."
+          description: "Run 'cairn sql source list' to see the error, and fix it before Kafka deletes unread messages."
+
+      - alert: SourceStalled
+        expr: >-
+          sum by (source) (miniodb_source_lag > 0
+          and rate(miniodb_source_rows_total[5m]) + rate(miniodb_source_rejected_total[5m]) == 0)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The Kafka source {{ $labels.source }} has unread messages, but a node stores none of them."
+          description: "Run 'cairn sql source status NAME' to see which partitions lag, and check their node's log."
+
+      # A source is catching up if its lag falls by a tenth in 15 minutes.
+      - alert: SourceLags
+        expr: >-
+          sum by (source) (miniodb_source_lag) > 100000
+          and sum by (source) (miniodb_source_lag) > 0.9 * sum by (source) (miniodb_source_lag offset 15m)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The Kafka source {{ $labels.source }} is over 100,000 messages behind and is not catching up."
+          description: "Check the speed of the object store and of flushes, or add nodes and partitions."
+
+      # The function increase would miss messages that a new source rejects before its first scrape.
+      # It would also fire when the removal of a source lowers the sum in _other.
+      - alert: SourceRejectsMessages
+        expr: >-
+          sum by (source) (miniodb_source_rejected_total > min_over_time(miniodb_source_rejected_total[15m])
+          or (miniodb_source_rejected_total > 0 unless max_over_time(miniodb_source_rejected_total[1d] offset 15m)))
+        labels:
+          severity: warning
+        annotations:
+          summary: "The Kafka source {{ $labels.source }} has rejected messages in the last 15 minutes."
+          description: "Query the table TABLE_rejected, which has each message and the reason."

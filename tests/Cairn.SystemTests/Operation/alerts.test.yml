@@ -190,3 +190,88 @@ tests:
             exp_annotations:
               summary: "The store has not been healthy for an hour."
               description: "Run 'cairn admin verdict' to see the cause and the remedy."
+
+  # Two nodes report the same stopped sources without their names. A short failure raises no alert.
+  - interval: 1m
+    input_series:
+      - series: 'miniodb_source_stopped{instance="node1:9090", source="_other"}'
+        values: "0x10 2x20"
+      - series: 'miniodb_source_stopped{instance="node2:9090", source="_other"}'
+        values: "0x10 2x20"
+      - series: 'miniodb_source_failing{instance="node1:9090", source="broken"}'
+        values: "0x10 1x5 0 1x20"
+      - series: 'miniodb_source_failing{instance="node1:9090", source="brief"}'
+        values: "1x3 0x30"
+    promql_expr_test:
+      - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - labels: '{alertname="SourceStopped", source="_other"}'
+            value: 1
+          - labels: '{alertname="SourceFails", source="broken"}'
+            value: 1
+
+  # A lag raises an alert if it grows or stays, but not if it shrinks or belongs to the normal flow.
+  - interval: 1m
+    input_series:
+      - series: 'miniodb_source_lag{instance="node1:9090", source="growing"}'
+        values: "0+20000x40"
+      - series: 'miniodb_source_lag{instance="node1:9090", source="behind"}'
+        values: "500000x40"
+      - series: 'miniodb_source_lag{instance="node1:9090", source="shrinking"}'
+        values: "900000-10000x40"
+      - series: 'miniodb_source_lag{instance="node1:9090", source="busy"}'
+        values: "500x40"
+      - series: 'miniodb_source_rows_total{instance="node1:9090", source="busy"}'
+        values: "0+9000x40"
+      - series: 'miniodb_source_rejected_total{instance="node1:9090", source="busy"}'
+        values: "0x40"
+      - series: 'miniodb_source_lag{instance="node1:9090", source="stuck"}'
+        values: "3x40"
+      - series: 'miniodb_source_rows_total{instance="node1:9090", source="stuck"}'
+        values: "70x40"
+      - series: 'miniodb_source_rejected_total{instance="node1:9090", source="stuck"}'
+        values: "0x40"
+      - series: 'miniodb_source_lag{instance="node1:9090", source="idle"}'
+        values: "0x40"
+      - series: 'miniodb_source_rows_total{instance="node1:9090", source="idle"}'
+        values: "70x40"
+      - series: 'miniodb_source_rejected_total{instance="node1:9090", source="idle"}'
+        values: "0x40"
+    promql_expr_test:
+      - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - labels: '{alertname="SourceLags", source="growing"}'
+            value: 1
+          - labels: '{alertname="SourceLags", source="behind"}'
+            value: 1
+          - labels: '{alertname="SourceStalled", source="stuck"}'
+            value: 1
+
+  # A new source rejects messages before its first scrape. The sum in _other falls because a source is removed.
+  - interval: 1m
+    input_series:
+      - series: 'miniodb_source_rejected_total{instance="node1:9090", source="old"}'
+        values: "0x30 1x30"
+      - series: 'miniodb_source_rejected_total{instance="node1:9090", source="new"}'
+        values: "_x30 4x30"
+      - series: 'miniodb_source_rejected_total{instance="node1:9090", source="_other"}'
+        values: "9x30 5x30"
+    promql_expr_test:
+      - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - labels: '{alertname="SourceRejectsMessages", source="old"}'
+            value: 1
+          - labels: '{alertname="SourceRejectsMessages", source="new"}'
+            value: 1
+      - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples: []

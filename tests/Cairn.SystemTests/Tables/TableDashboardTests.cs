@@ -80,6 +80,10 @@ public sealed partial class TableDashboardTests
         }
 
         string metrics = await client.GetStringAsync($"http://127.0.0.1:{port + 1}/metrics", Cancellation);
+
+        // A scrape without a key has the totals of the Kafka sources, even if there are none.
+        client.DefaultRequestHeaders.Clear();
+        metrics += await client.GetStringAsync($"http://127.0.0.1:{port + 1}/metrics", Cancellation);
         return [.. metrics.Split('\n').Where(line => !line.StartsWith('#'))];
     }
 
