@@ -62,6 +62,8 @@ public static class TableOperations
         new TableCredentials(services, call.Options.Region, call.Signature.Signer, call.Signature.Identity.Name).VendAsync)
     {
         Origin = await RecordOriginAsync(call, services),
+        MaySetTargets = () =>
+            call.Signature.Identity.Account.IsStore && AdminCall.Authorize(call, TableUser.TargetAction) is null,
         MayUseObjects = () => UserBuckets.MayUseAny(call),
         OpenBucketAsync = bucket => UserBuckets.OpenAsync(call, bucket, services.Uploads),
         FindInventoryAsync = (bucket, prefix, token) => InventoryPermissions.FindAsync(call, bucket, prefix, token),

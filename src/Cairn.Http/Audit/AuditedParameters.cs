@@ -34,7 +34,7 @@ internal static class AuditedParameters
         "action", "dry-run", "node",
 
         // Tables; never their rows.
-        "sql", "table", "table_name", "cascade", "backup_file", "overwrite", "dry_run",
+        "sql", "table", "table_name", "cascade", "backup_file", "overwrite", "dry_run", "topic", "start",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     public static void Write(Utf8JsonWriter json, ReadOnlySpan<KeyValuePair<string, string>> query, ReadOnlyMemory<byte> document)

@@ -9,6 +9,12 @@ namespace Cairn.Http.Tables;
 /// <param name="VendAsync">Issues S3 credentials in the user's name.</param>
 public sealed record TableUser(string Name, Func<TablePermission, string, bool> May, Func<Task> RefreshAsync, CredentialVendor VendAsync)
 {
+    /// <summary>The permission to add a replication target, which also allows naming a Kafka broker.</summary>
+    public const string TargetAction = "admin:SetBucketTarget";
+
+    /// <summary>Whether the user has <see cref="TargetAction"/> in the store's own account.</summary>
+    public required Func<bool> MaySetTargets { get; init; }
+
     /// <summary>Whether the user's policies might allow reading or listing some object, which is enough to send queries.</summary>
     public required Func<bool> MayUseObjects { get; init; }
 

@@ -46,4 +46,7 @@ public enum StoreFeature
 
     /// <summary>The defaults, the log and the retention of exact tables.</summary>
     FullExactTables = ProtocolRange.WithRecovery,
+
+    /// <summary>Kafka sources, and their offsets in the logs of tables.</summary>
+    KafkaSources = FullExactTables,
 }

@@ -285,15 +285,13 @@ public sealed class IdentityStore(
     /// <returns>Text to store; null when the key cannot be had.</returns>
     public async ValueTask<string?> SealAsync(string kind, string name, string secret, CancellationToken cancellationToken) =>
         (await LoadWithSessionKeyAsync(cancellationToken)).Directory?.StoreKey is { } key
-            ? Convert.ToBase64String(key.Seal(kind, name, Encoding.UTF8.GetBytes(secret), environment.Entropy))
+            ? key.SealText(kind, name, secret, environment.Entropy)
             : null;
 
     /// <summary>Decrypts what SealAsync has returned.</summary>
-    /// <returns>Null when the key cannot be had, or is another one.</returns>
+    /// <returns>Null if the key is unavailable or is another one, or if the text is damaged.</returns>
     public async ValueTask<string?> UnsealAsync(string kind, string name, string box, CancellationToken cancellationToken) =>
-        (await LoadAsync(cancellationToken)).Directory?.StoreKey?.TryOpen(kind, name, Convert.FromBase64String(box)) is { } secret
-            ? Encoding.UTF8.GetString(secret)
-            : null;
+        (await LoadAsync(cancellationToken)).Directory?.StoreKey?.TryOpenText(kind, name, box);
 
     /// <summary>Checks the chain of a caller who signed in earlier, and finds the present permissions.</summary>
     /// <returns>The caller as it is now, or the reason why it has no access.</returns>

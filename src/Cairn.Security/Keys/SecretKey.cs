@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using Cairn.Primitives;
@@ -57,6 +58,16 @@ public sealed class SecretKey(byte[] key)
             return null;
         }
     }
+
+    /// <summary>Encrypts text for one record, and encodes the result as Base64.</summary>
+    public string SealText(string kind, string name, string secret, IEntropy entropy) =>
+        Convert.ToBase64String(Seal(kind, name, Encoding.UTF8.GetBytes(secret), entropy));
+
+    /// <summary>Decrypts the result of SealText for the same record. Returns null for any other text.</summary>
+    public string? TryOpenText(string kind, string name, string box) =>
+        Base64.IsValid(box) && TryOpen(kind, name, Convert.FromBase64String(box)) is { } secret
+            ? Encoding.UTF8.GetString(secret)
+            : null;
 
     /// <summary>32 bytes that follow from this key for one record, and say nothing of it or of others.</summary>
     public byte[] Derive(string kind, string name) => HMACSHA256.HashData(key, Describe(kind, name));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cairn.Brokers;
 using Cairn.Cli;
 using Cairn.Cluster.Security;
 using Cairn.Drives.Os;
@@ -75,6 +76,7 @@ internal static class TablesCommand
             {
                 Memory = memory,
                 Connections = limits.Connections,
+                Sources = new(KafkaTopicReader.Open, new DerivedSourceSecrets(model, new SystemEntropy())),
             };
             return problems.Count > 0 ? ExitCodes.Usage : await TableProcess.RunAsync(parts, audit);
         }

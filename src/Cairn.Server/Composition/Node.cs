@@ -1,6 +1,7 @@
 using System.Reflection;
 using Cairn.Admin.Calls;
 using Cairn.Admin.Status;
+using Cairn.Brokers;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Delivery.Events;
@@ -326,6 +327,7 @@ internal sealed class Node : IAsyncDisposable
             Time = node.Environment.Time,
             Connections = node.Environment.Connections,
             Resources = node.Environment.Resources,
+            Sources = new(KafkaTopicReader.Open, new StoreSourceSecrets(credentials.Identities!)),
             Store = node.Formation.Store,
             AskNodesAsync = new TableNodeTopic(node.Formation.Questions).AskAsync,
             HasOlderNode = () => node.Formation.Questions.IsOlderConnected(ProtocolRange.WithPostgresTables),

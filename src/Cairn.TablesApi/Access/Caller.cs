@@ -21,6 +21,9 @@ internal sealed record Caller(string Name, Func<TablePermission, string, bool> M
     /// <summary>Null unless the caller is a user of the store.</summary>
     public TableUser? User { get; private init; }
 
+    /// <summary>Whether the caller may make the nodes connect to an address of its choice.</summary>
+    public Func<bool> MayNameBrokers { get; init; } = static () => false;
+
     /// <summary>Null if no store can end this caller.</summary>
     public CallerOrigin? Origin { get; init; }
 
@@ -41,6 +44,7 @@ internal sealed record Caller(string Name, Func<TablePermission, string, bool> M
     public static Caller Of(TableUser user) => new("user " + user.Name, user.May)
     {
         User = user,
+        MayNameBrokers = user.MaySetTargets,
         Origin = user.Origin,
         RecheckAsync = _ => user.RefreshAsync(),
     };

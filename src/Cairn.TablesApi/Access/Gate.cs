@@ -116,7 +116,16 @@ internal sealed class Gate
             return Caller.Nobody;
         }
 
-        Caller caller = IsOpen ? Caller.Anybody : await AuthenticateAsync(request);
+        Caller caller = Caller.Anybody;
+        if (operation == Operation.PutSource)
+        {
+            caller = await AuthenticateAdministratorAsync(request);
+        }
+        else if (!IsOpen)
+        {
+            caller = await AuthenticateAsync(request);
+        }
+
         Rights.Demand(caller, operation);
         if (!IsOpen)
         {
@@ -190,6 +199,39 @@ internal sealed class Gate
         ? new TableException(TableError.Unavailable, failure.Error.Message, failure)
         : new NotSignedInException(failure.Error.Message);
 
+    private static string ReadBearer(string header) =>
+        header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header[Bearer.Length..] : header;
+
+    /// <summary>Authenticates a caller who names a broker, which needs credentials even on an open node.</summary>
+    private async ValueTask<Caller> AuthenticateAdministratorAsync(HttpRequest request)
+    {
+        string authorization = request.Headers.Authorization.ToString();
+        string proof = (string?)request.Headers["X-API-Key"]
+            ?? (ReadBasic(authorization) is var (user, password) ? $"{user}:{password}" : ReadBearer(authorization));
+
+        // A separate node has no users, so its own key for the store identifies the administrator.
+        if (Users is null && _model.Store is { } store)
+        {
+            if (ApiKey.NameOf(proof) != ApiKey.NameOf($"{store.AccessKey}:{store.SecretKey}"))
+            {
+                throw new NotSignedInException("Adding or changing a source needs the credentials that this node uses "
+                    + "for its store. Send them as ACCESS_KEY:SECRET_KEY in place of the API key. "
+                    + "For cairn sql, set TABLES_API_KEY=ACCESS_KEY:SECRET_KEY.");
+            }
+
+            Caller holder = new("store credentials", static (_, _) => true);
+            Caller admitted = await Keys.AdmitAsync(holder, isLasting: false, request.HttpContext.RequestAborted);
+            return admitted with { MayNameBrokers = static () => true };
+        }
+
+        if (proof.Length == 0)
+        {
+            throw new NotSignedInException($"{Rights.BrokerRule} Send ACCESS_KEY:SECRET_KEY in the header X-API-Key.");
+        }
+
+        return await AuthenticateAsync(request);
+    }
+
     private ValueTask<Caller> AuthenticateAsync(HttpRequest request)
     {
         string? proof = request.Headers["X-API-Key"];
@@ -205,7 +247,7 @@ internal sealed class Gate
                 return AuthenticateAsync(request.HttpContext, new KeyProof(user, password, request.Headers[KeyProof.TokenHeader]));
             }
 
-            proof = authorization.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? authorization[Bearer.Length..] : authorization;
+            proof = ReadBearer(authorization);
         }
 
         // A secret key of the store is not accepted in the URL, which proxies log.

@@ -33,4 +33,10 @@ internal enum Operation
     BackupMetadata,
     RestoreMetadata,
     ChangeCatalog,
+    ListSources,
+    GetSource,
+    PutSource,
+    PauseSource,
+    ResumeSource,
+    RemoveSource,
 }

@@ -7,6 +7,9 @@ namespace Cairn.TablesApi.Access;
 /// <remarks>An operation that names tables checks them itself, through <see cref="Caller.Access"/>.</remarks>
 internal static class Rights
 {
+    public const string BrokerRule = "Only a user of the store's own account with the permission "
+        + $"{TableUser.TargetAction} can add or change a source. An API key is not enough.";
+
     private static readonly TablePermission[] CatalogChanges =
         [TablePermission.Drop, TablePermission.CreateNamespace, TablePermission.AlterNamespace, TablePermission.DropNamespace];
 
@@ -23,6 +26,11 @@ internal static class Rights
     /// <exception cref="TableException">Forbidden: the caller cannot use the operation, whichever table the request names.</exception>
     public static void Demand(Caller caller, Operation operation)
     {
+        if (operation == Operation.PutSource && !caller.MayNameBrokers())
+        {
+            throw new TableException(TableError.Forbidden, $"{BrokerRule} Sign in as such a user.");
+        }
+
         (IReadOnlyList<TablePermission> permissions, bool isOnAll) = RuleOf(operation);
         TablePermission? missing = null;
         if (isOnAll)
@@ -65,6 +73,7 @@ internal static class Rights
         Operation.ChangeCatalog => (CatalogChanges, false),
         Operation.ListBackups or Operation.GetMetadataStatus or Operation.GetStatus or Operation.GetMetrics =>
             ([TablePermission.Read], true),
+        Operation.ListSources or Operation.GetSource => ([TablePermission.Read], true),
         Operation.BackupMetadata => ([TablePermission.Alter], true),
         _ => (AllOnTables, true),
     };

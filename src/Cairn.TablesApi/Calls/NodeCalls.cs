@@ -1,6 +1,8 @@
 using System.Runtime.InteropServices;
+using Cairn.Tables;
 using Cairn.Tables.Log;
 using Cairn.Tables.Service;
+using Cairn.Tables.Streaming;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
@@ -45,6 +47,36 @@ internal sealed class NodeCalls(TableService service, ServiceModel model, NodeHe
             RedisStats = [],
             MinioStats = metrics.SummarizeStore(),
         };
+    }
+
+    public async Task<Answers.Status> ReadStatusWithSourcesAsync(CancellationToken cancellationToken)
+    {
+        Answers.Status status = await ReadStatusAsync(cancellationToken);
+        try
+        {
+            IReadOnlyList<SourceStatus> sources = await service.Sources.ListAsync(cancellationToken);
+            return sources.Count == 0 ? status : status with { Sources = sources };
+        }
+        catch (TableException failure)
+        {
+            string warning = $"The state of the Kafka sources cannot be read. {failure.Message}";
+            return status with { Warnings = [.. status.Warnings, warning] };
+        }
+    }
+
+    /// <summary>Returns what the verdict and the doctor report about this node's tables, or null.</summary>
+    public async Task<string?> FindProblemAsync()
+    {
+        if (await health.FindProblemAsync() == "unreachable")
+        {
+            return "The tables bucket cannot be read, so all requests for tables fail. "
+                + "See this node's log for the cause.";
+        }
+
+        // The message names no source, because its reader may have no permission on tables.
+        return service.Sources.GetMetrics().Any(source => source.State is SourceState.Failing or SourceState.Stopped)
+            ? "A Kafka source is failing or has stopped. See 'cairn sql source list'."
+            : null;
     }
 
     public Answers.Figures GetFigures() => new(

@@ -22,11 +22,13 @@ internal sealed class PrometheusEndpoint(TableCalls calls)
 
         bool isHealthy = await calls.Health.FindProblemAsync() is null;
         MetricText text = new();
-        foreach (Series series in await MaySeeNamesAsync(context, isHealthy) ? calls.Metrics.All : calls.Metrics.WithoutTableNames)
+        bool showsNames = await MaySeeNamesAsync(context, isHealthy);
+        foreach (Series series in showsNames ? calls.Metrics.All : calls.Metrics.WithoutTableNames)
         {
             series.Write(text);
         }
 
+        SourceSeries.Write(text, calls.Service.Sources.GetMetrics(), showsNames);
         (int, int)? nodes = isHealthy ? await calls.Health.CountNodesAsync() : null;
         foreach ((MetricFamily family, double? value) in calls.Metrics.ReadGauges(calls.Service.Backlog, isHealthy, nodes))
         {

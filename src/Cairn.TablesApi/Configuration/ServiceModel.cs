@@ -77,6 +77,10 @@ public sealed record ServiceModel
     public string? FindDerivedKey(Func<string> rootPassword) =>
         IsOpen || Keys.Count > 0 ? null : SecretOf(rootPassword).ApiKey;
 
+    /// <summary>Derives the key with which cairn tables encrypts the settings of Kafka sources.</summary>
+    public byte[] DeriveSourceKey() =>
+        SecretOf(static () => throw new InvalidOperationException("No store is configured.")).Derive("kafka sources");
+
     /// <summary>Omits the secrets.</summary>
     public override string ToString() => $"Tables in {Bucket}";
 

@@ -1,5 +1,6 @@
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Streaming;
 
 namespace Cairn.TablesApi.Contracts;
 
@@ -84,7 +85,10 @@ internal static class Answers
         public required Dictionary<string, long> BufferStats { get; init; }
         public required Dictionary<string, long> RedisStats { get; init; }
         public required Dictionary<string, long> MinioStats { get; init; }
+        public IReadOnlyList<SourceStatus>? Sources { get; init; }
     }
+
+    public sealed record SourceList(IReadOnlyList<SourceStatus> Sources);
 
     public sealed record Figures(
         DateTimeOffset Timestamp, Dictionary<string, double> PerformanceMetrics, Dictionary<string, long> ResourceUsage,

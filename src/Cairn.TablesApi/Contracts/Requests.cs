@@ -88,6 +88,29 @@ internal static class Requests
         public List<string>? MetadataFiles { get; set; }
     }
 
+    /// <summary>This is not a record, because a record would print its secrets.</summary>
+    public sealed class PutSource
+    {
+        public string? Table { get; set; }
+        public string? Topic { get; set; }
+        public string? Brokers { get; set; }
+        public string? Start { get; set; }
+        public bool? Sasl { get; set; }
+        public string? SaslUsername { get; set; }
+        public string? SaslPassword { get; set; }
+        public string? SaslMechanism { get; set; }
+        public bool? Tls { get; set; }
+        public bool? TlsSkipVerify { get; set; }
+        public string? CertAuthority { get; set; }
+        public string? ClientTlsCert { get; set; }
+        public string? ClientTlsKey { get; set; }
+    }
+
+    public sealed record ResumeSource
+    {
+        public string? Start { get; set; }
+    }
+
     public sealed record SignIn
     {
         public string? ApiKey { get; set; }

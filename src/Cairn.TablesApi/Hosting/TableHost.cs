@@ -89,6 +89,10 @@ public sealed class TableHost : IAsyncDisposable
             AllowPostgresTablesAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.PostgresTables, subject, token),
             AllowFullExactTablesAsync =
                 (subject, token) => RequireAsync(parts.Store, StoreFeature.FullExactTables, subject, token),
+            Sources = parts.Sources is null ? null : parts.Sources with
+            {
+                AllowAsync = token => RequireAsync(parts.Store, StoreFeature.KafkaSources, "Kafka sources", token),
+            },
         });
         service.Events.Folded += metrics.CountFold;
         service.Events.Noted += sentence => Log.Noted(logger, sentence);
@@ -116,9 +120,7 @@ public sealed class TableHost : IAsyncDisposable
         audit => _calls.Audit = audit,
         _gate.UseUsers)
     {
-        FindProblemAsync = async () => await _calls.Health.FindProblemAsync() == "unreachable"
-            ? "The tables bucket cannot be read, so all requests for tables fail. See this node's log for the cause."
-            : null,
+        FindProblemAsync = _calls.Node.FindProblemAsync,
     };
 
     /// <summary>True once requests are served; false if the store or the memory is not fit for tables, or after disposal.</summary>

@@ -6,6 +6,7 @@ using Cairn.Primitives;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Resources;
 using Cairn.Primitives.Scheduling;
+using Cairn.Tables.Topics;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Stores;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -27,6 +28,9 @@ public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkS
 
     /// <summary>Receives the check of the space for temporary files.</summary>
     public NodeResources Resources { get; init; } = new();
+
+    /// <summary>Null if the process cannot read from Kafka. The host adds the check of the nodes' versions.</summary>
+    public SourceEnvironment? Sources { get; init; }
 
     public ObjectStore? Store { get; init; }
 

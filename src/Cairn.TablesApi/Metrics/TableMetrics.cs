@@ -10,9 +10,10 @@ namespace Cairn.TablesApi.Metrics;
 /// <remarks>Invariant: no caller can make labels grow without bound. Only a call that succeeded gives a table a label of its own.</remarks>
 internal sealed class TableMetrics
 {
+    public const string OtherTables = "_other";
+
     /// <summary>Further tables share one label.</summary>
     private const int MaxTables = 100;
-    private const string OtherTables = "_other";
 
     private static readonly TimeSpan SlowQuery = TimeSpan.FromSeconds(1);
 

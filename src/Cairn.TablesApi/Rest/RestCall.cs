@@ -89,12 +89,17 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
     }
 
     /// <summary>Reads the body as JSON, whatever its content type says. An empty body is an empty object.</summary>
-    public async ValueTask<T> ReadAsync<T>()
+    /// <param name="hasSecrets">Keeps the body out of the audit log and out of error messages.</param>
+    public async ValueTask<T> ReadAsync<T>(bool hasSecrets = false)
         where T : new()
     {
         ReadOnlyMemory<byte> body = await ReadBodyAsync();
         body = body.Span.StartsWith("\uFEFF"u8) ? body[3..] : body;
-        Record?.Invoke(body);
+        if (!hasSecrets)
+        {
+            Record?.Invoke(body);
+        }
+
         try
         {
             return body.IsEmpty ? new T()
@@ -105,7 +110,7 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
         }
         catch (JsonException failure)
         {
-            throw TableException.Invalid(RestJson.Explain<T>(failure));
+            throw TableException.Invalid(RestJson.Explain<T>(failure, hasSecrets));
         }
     }
 

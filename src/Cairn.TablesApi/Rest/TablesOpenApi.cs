@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using Cairn.Http.OpenApi;
+using Cairn.Tables.Streaming;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Contracts;
@@ -21,6 +22,9 @@ internal static class TablesOpenApi
         // These fields are read as JSON of any kind and checked later, so the exporter cannot know their types.
         TransformSchemaNode = static (context, schema) => context.PropertyInfo?.Name switch
         {
+            // The exporter lists the values of an enum without a type, which would make the field optional.
+            _ when context.TypeInfo.Type == typeof(SourceState) =>
+                new JsonObject { ["type"] = "string", ["enum"] = schema["enum"]!.DeepClone() },
             _ when context.TypeInfo.Type != typeof(JsonElement) => schema,
             "id" => new JsonObject { ["type"] = "string" },
             "timestamp" => new JsonObject { ["type"] = "string", ["format"] = "date-time" },
@@ -87,6 +91,12 @@ internal static class TablesOpenApi
         {
             JsonNode request = RestJson.Options.GetJsonSchemaAsNode(route.Takes, Exporter);
             described["requestBody"] = new JsonObject { ["content"] = Content(request) };
+        }
+
+        if (route.Operation == Operation.PutSource)
+        {
+            described["description"] = $"{described["description"]} {Rights.BrokerRule} "
+                + "In cairn tables, send the node's store credentials as ACCESS_KEY:SECRET_KEY.";
         }
 
         if (Rights.Of(route.Operation) is null)

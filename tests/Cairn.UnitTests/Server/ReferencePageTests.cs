@@ -105,6 +105,7 @@ public sealed class ReferencePageTests
         page.Append("\n## Metrics\n\n| name | kind | labels | description |\n|---|---|---|---|\n");
         TableMetrics metrics = new();
         foreach ((MetricFamily family, IReadOnlyList<string> labels) in metrics.All.Select(series => (series.Family, series.Labels))
+            .Concat(SourceSeries.Families.Select(family => (family, (IReadOnlyList<string>)[SourceSeries.Label])))
             .Concat(metrics.ReadGauges(new LogBacklog(0, 0, 0, 0), true, null).Select(gauge => (gauge.Family, (IReadOnlyList<string>)[]))))
         {
             page.Append(null, $"| `{family.Name}` | {family.Kind} | {Code(labels)} | {family.Help} |\n");
