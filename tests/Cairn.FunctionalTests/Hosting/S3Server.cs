@@ -62,6 +62,8 @@ public sealed class S3Server : IAsyncLifetime
 
     internal ObjectStore Store => Parts.Store;
 
+    internal IdentityStore Identities => Parts.Credentials.Identities!;
+
     internal string NodeName => Parts.Cluster.OwnNode;
 
     internal Client.S3.S3ClientOptions OwnApi => ((Node)_node).OwnApi.Options;

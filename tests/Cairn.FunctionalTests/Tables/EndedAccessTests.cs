@@ -105,8 +105,8 @@ public sealed class EndedAccessTests(S3Server server)
         await using S3Server own = new();
         await own.InitializeAsync();
         CredentialDirectory? root = null;
-        await using TestTables node =
-            await TestTables.StartAsync(own, [], rootPassword: () => root?.Root.SecretKey ?? S3Server.SecretKey);
+        await using TestTables node = await TestTables.StartAsync(
+            own, [], change: parts => parts with { RootPassword = () => root?.Root.SecretKey ?? S3Server.SecretKey });
         await own.StartAsync(new(), change: parts =>
         {
             root = parts.Credentials;

@@ -60,10 +60,10 @@ internal sealed class TestTables : IAsyncDisposable
     /// <param name="bucket">Null: a new one.</param>
     /// <param name="waits">Whether to wait until the node serves.</param>
     /// <param name="memory">Null: plenty.</param>
-    /// <param name="rootPassword">Null: that of the shared store.</param>
+    /// <param name="change">Replaces parts of the node.</param>
     public static async Task<TestTables> StartAsync(
         S3Server server, (string Name, string Value)[]? variables = null, string? bucket = null, bool waits = true,
-        MemoryBudget? memory = null, Func<string>? rootPassword = null)
+        MemoryBudget? memory = null, Func<TableHostParts, TableHostParts>? change = null)
     {
         int number = Interlocked.Increment(ref _last);
         Dictionary<string, string> environment = (variables ?? Keys).ToDictionary();
@@ -74,13 +74,14 @@ internal sealed class TestTables : IAsyncDisposable
         Assert.Empty(problems);
         model =
             model with { Engine = model.Engine with { WorkerCommand = [Path.Combine(AppContext.BaseDirectory, "cairn"), "sql-worker"] } };
-        TableHost host = new(new TableHostParts(model, new SystemEntropy(), new ThreadPoolScheduler(), Errors)
+        TableHostParts parts = new(model, new SystemEntropy(), new ThreadPoolScheduler(), Errors)
         {
             Store = server.Store, StoreAddress = new(server.Address), Host = IPAddress.Loopback,
-            RootPassword = rootPassword ?? (() => S3Server.SecretKey),
+            RootPassword = () => S3Server.SecretKey,
             ApplyBucketSettings = BucketDefaults.ApplyAsync,
             Memory = memory ?? MemoryBudget.CreateAmple(TimeProvider.System),
-        });
+        };
+        TableHost host = new(change?.Invoke(parts) ?? parts);
         await host.StartAsync();
         Assert.True(!waits || await host.Started);
         return new TestTables(host, bucket);
