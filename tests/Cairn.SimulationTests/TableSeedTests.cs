@@ -24,6 +24,10 @@ public sealed class TableSeedTests
         seed => TablesRun.Run(new World(seed), Enum.Parse<TableMutation>(mutation)), "The row .* must be between");
 
     [Fact]
+    public void Every_kafka_message_becomes_one_row() =>
+        Sweep.Pass(60, seed => SourcesRun.Run(new World(seed), TableMutation.None));
+
+    [Fact]
     public void Tables_replay_a_seed_exactly()
     {
         World first = new(3), second = new(3);

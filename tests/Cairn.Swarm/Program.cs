@@ -24,7 +24,7 @@ static int Usage()
               Runs one seed twice, checks that both runs are the same, and prints its end.
 
         Workloads: store (unless named), origins, links, elastic, drive, members, cluster, elastic-cluster, documents, tables, sites,
-        cluster-sites, memory, memory-links, safety, recode, recode-cluster, recovery.
+        cluster-sites, memory, memory-links, safety, recode, recode-cluster, recovery, sources.
         Mutations: see docs/internals/simulation.md.
         """);
     return 2;

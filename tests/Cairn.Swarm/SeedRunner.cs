@@ -34,6 +34,10 @@ internal static class SeedRunner
         {
             TablesRun.Run(world, TableMutation.None);
         }
+        else if (arguments.Workload == "sources")
+        {
+            SourcesRun.Run(world, TableMutation.None);
+        }
         else if (arguments.Workload is "sites" or "cluster-sites")
         {
             SitesRun.Run(world, arguments.SiteMutation, hasCluster: arguments.Workload == "cluster-sites");

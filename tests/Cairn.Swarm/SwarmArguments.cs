@@ -43,7 +43,7 @@ internal sealed record SwarmArguments
                 "--trace" when isNumber && number > 0 => arguments with { Trace = number },
                 "--workload" when value is "store" or "origins" or "links" or "elastic" or "drive" or "members" or "cluster"
                     or "elastic-cluster" or "documents" or "tables" or "sites" or "cluster-sites" or "memory" or "memory-links"
-                    or "safety" or "recode" or "recode-cluster" or "recovery" =>
+                    or "safety" or "recode" or "recode-cluster" or "recovery" or "sources" =>
                     arguments with { Workload = value },
                 "--mutation" when StoreMutation.Find(value) is { } mutation => arguments with { Mutation = mutation },
                 "--mutation" when Enum.TryParse(value, out SiteMutation mutation) => arguments with { SiteMutation = mutation },

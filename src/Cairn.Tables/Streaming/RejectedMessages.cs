@@ -39,8 +39,10 @@ internal sealed class RejectedMessages(TableCore core, TableWrites writes)
     /// <exception cref="TableException">Exists: the name belongs to a table with another purpose.</exception>
     public async Task EnsureTableAsync(string name, CancellationToken cancellationToken)
     {
-        (TableState table, _) = await core.EnsureTableAsync(
-            TableName.Parse(name), new TableSettings { HasUniqueIds = true }, Columns, cancellationToken);
+        // A restore rolls tables back one by one. It would lose what the source rejects again in between.
+        TableSettings settings = new() { HasUniqueIds = true, IsBackupEnabled = false };
+        (TableState table, _) =
+            await core.EnsureTableAsync(TableName.Parse(name), settings, Columns, cancellationToken);
         if (!table.Settings.HasUniqueIds || table.Outline.IsExact || table.Outline.Shape.Find("kafka_offset") is null)
         {
             throw new TableException(

@@ -151,7 +151,9 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         return true;
     }
 
-    private bool IsRecreated(TopicDescription topic) => _positions.Exists(each => each.Offset.IsOfOtherTopic(topic.Id));
+    private bool IsRecreated(TopicDescription topic) => topic.Id.Length > 0
+        ? _positions.Exists(position => position.Offset.IsOfOtherTopic(topic.Id))
+        : TopicCheck.FindLoss(topic, _positions)?.VoidOffsets.Count > 0;
 
     private async Task InspectAsync(TopicDescription topic, CancellationToken cancellationToken)
     {

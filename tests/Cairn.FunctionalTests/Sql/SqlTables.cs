@@ -44,6 +44,7 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
         {
             Memory = options.Budget,
             WriterBytes = _engine.WriterBytes,
+            Sources = new(_ => Topic.Open(TimeProvider.System), new PlainSecrets()),
         });
     }
 
@@ -52,6 +53,9 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
     internal SqlEngine Engine => _engine;
 
     internal MemoryBucket Bucket { get; }
+
+    /// <summary>The topic that every Kafka source reads.</summary>
+    internal MemoryTopic Topic { get; } = new();
 
     internal OtherEngine Other => new(
         new(Bucket, new() { NodeId = "other" }, TimeProvider.System, this, this), request => Service.Iceberg.AnswerAsync(request, default));

@@ -15,6 +15,8 @@ internal sealed class MemoryTopic
 
     public MemoryTopic(int partitions = 1, string id = "first") => Recreate(partitions, id);
 
+    public static TopicAddress Address { get; } = new("topic", new Dictionary<string, string> { ["BROKERS"] = "b:1" });
+
     public bool IsDown { get; set; }
 
     /// <summary>Limits the offsets that one fetch covers in a partition.</summary>

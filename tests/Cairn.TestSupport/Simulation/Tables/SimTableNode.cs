@@ -4,6 +4,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Topics;
 
 namespace Cairn.TestSupport.Simulation.Tables;
 
@@ -14,17 +15,24 @@ internal sealed class SimTableNode
     private readonly ITableStore _store;
     private readonly TableOptions _options;
     private readonly IEnumerable<string>? _responding;
+    private readonly Func<TimeProvider, SourceEnvironment>? _sources;
     private TableService _service;
     private int _starts;
 
     /// <summary>Starts the node. If it is given the IDs of the responding nodes, it acts as a node of the store.</summary>
-    public SimTableNode(World world, ITableStore store, TableOptions options, IEnumerable<string>? responding = null)
+    public SimTableNode(
+        World world, ITableStore store, TableOptions options, IEnumerable<string>? responding = null,
+        Func<TimeProvider, SourceEnvironment>? sources = null)
     {
+        _sources = sources;
         (_world, _store, _options, _responding) = (world, store, options, responding);
         (Process, _service) = Start();
     }
 
     public SimProcess Process { get; private set; }
+
+    /// <summary>If set, it collects the failures of background work that would otherwise fail the run.</summary>
+    public List<string>? Failures { get; set; }
 
     public void Restart()
     {
@@ -45,24 +53,36 @@ internal sealed class SimTableNode
     }
 
     /// <summary>The ids and values of all rows of table t.</summary>
-    public Task<List<(string Id, int Value)>> ReadAllAsync() => RunAsync(async tables =>
+    public async Task<List<(string Id, int Value)>> ReadAllAsync() =>
+        (await ReadAsync("t")).ConvertAll(row => ((string)row["id"]!, (int)row["value"]!));
+
+    public Task<List<JsonNode>> ReadAsync(string table) => RunAsync(async tables =>
     {
         QueryPage page = await tables.Queries.QueryAsync(
-            new("SELECT * FROM t", TableAccess.Full) { Limit = TableLimits.PageRows }, CancellationToken.None);
-        return page.Rows.Select(row => JsonNode.Parse(row.Span)!).Select(row => ((string)row["id"]!, (int)row["value"]!)).ToList();
+            new($"SELECT * FROM {table}", TableAccess.Full) { Limit = TableLimits.PageRows }, CancellationToken.None);
+        return page.Rows.Select(row => JsonNode.Parse(row.Span)!).ToList();
     });
 
     private (SimProcess, TableService) Start()
     {
         SimProcess process = new(_world, $"{_options.NodeId} start {++_starts}");
+        ModelEngine engine = new(_store, process.Entropy)
+        {
+            ChooseTable = sql => sql.EndsWith("t_rejected", StringComparison.Ordinal) ? "t_rejected" : "t",
+        };
         TableService service =
-            new(new(_store, new ModelEngine(_store, process.Entropy), _options, process.Time, process.Entropy, process.Work)
+            new(new(_store, engine, _options, process.Time, process.Entropy, process.Work)
             {
                 AskNodesAsync = _responding is { } ids ? _ => Task.FromResult(ids) : null,
+                Sources = _sources?.Invoke(process.Time),
             });
         service.Events.Failed += (step, failure) =>
         {
-            if (failure is not (TableException { Error: TableError.Unavailable or TableError.Busy or TableError.NotFound }
+            if (Failures is not null && failure is TableException)
+            {
+                Failures.Add(failure.Message);
+            }
+            else if (failure is not (TableException { Error: TableError.Unavailable or TableError.Busy or TableError.NotFound }
                 or FileGoneException))
             {
                 _world.Fail($"{step} failed: {failure.Message}", failure);

@@ -1,4 +1,5 @@
 using Cairn.Tables;
+using Cairn.Tables.Log;
 using Cairn.Tables.Storage;
 
 namespace Cairn.TestSupport.Simulation.Tables;
@@ -17,6 +18,9 @@ internal sealed class SimTableStore(World world, MemoryBucket bucket, TableMutat
     /// <summary>What a listing of the logs of all tables takes beside the call.</summary>
     public TimeSpan LogListingDelay { get; set; }
 
+    /// <summary>Each node then believes that it alone consumes the partitions of a Kafka source.</summary>
+    public bool HidesConsumers { get; set; }
+
     public Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken) => CallAsync("read", key, () =>
         mutation == TableMutation.EarlyRoot && _formerRoots.TryGetValue(key, out var former) && former.Root is not null
         && world.Now - former.Replaced < TimeSpan.FromMilliseconds(100)
@@ -28,6 +32,12 @@ internal sealed class SimTableStore(World world, MemoryBucket bucket, TableMutat
 
     public Task<string?> PutAsync(string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
     {
+        if (mutation is TableMutation.OffsetAfterRows or TableMutation.OffsetBeforeRows
+            && condition.MustBeAbsent && key.Contains("/" + LogEntry.SourcePrefix, StringComparison.Ordinal))
+        {
+            return PutApartAsync(key, content.ToArray());
+        }
+
         Task<string?> put = CallAsync("put", key, async () =>
         {
             StoredObject? former = await bucket.ReadAsync(key, CancellationToken.None);
@@ -50,6 +60,11 @@ internal sealed class SimTableStore(World world, MemoryBucket bucket, TableMutat
 
     public async Task<StorePage> ListAsync(string prefix, string after, CancellationToken cancellationToken)
     {
+        if (HidesConsumers && prefix == StoreKeys.SourceNodes)
+        {
+            return new StorePage([], false);
+        }
+
         await (LogListingDelay > TimeSpan.Zero && prefix == StoreKeys.Log ? world.DelayAsync(LogListingDelay) : Task.CompletedTask);
         return await CallAsync("list", prefix, () => bucket.ListAsync(prefix, after, CancellationToken.None));
     }
@@ -59,6 +74,21 @@ internal sealed class SimTableStore(World world, MemoryBucket bucket, TableMutat
         await bucket.DeleteAsync(key, CancellationToken.None);
         return true;
     });
+
+    private async Task<string?> PutApartAsync(string key, byte[] content)
+    {
+        LogHeader header = LogObject.Decode(key, content).Header;
+        LogHeader behind = header with { Offset = header.Offset! with { Next = header.Offset.Next - header.Rows } };
+        byte[] half = mutation == TableMutation.OffsetAfterRows && header.Rows > 0
+            ? GzipLines.Pack(JsonText.Encode(behind), [GzipLines.Unpack(content, key).Lines])
+            : GzipLines.Pack(JsonText.Encode(header with { Rows = 0, SizeBytes = 0 }), []);
+        if (await CallAsync("put", key, () => bucket.PutAsync(key, half, PutCondition.Absent, default)) is null)
+        {
+            return null;
+        }
+
+        return await CallAsync("put", key, () => bucket.PutAsync(key, content, PutCondition.None, default));
+    }
 
     private async Task<T> CallAsync<T>(string what, string key, Func<Task<T>> effect)
     {

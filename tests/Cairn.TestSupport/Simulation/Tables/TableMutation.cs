@@ -13,4 +13,10 @@ internal enum TableMutation
 
     /// <summary>A log object is acknowledged before it is stored.</summary>
     EarlyAnswer,
+
+    /// <summary>The rows of a Kafka source are stored first, and their offset by a second put.</summary>
+    OffsetAfterRows,
+
+    /// <summary>The offset of a Kafka source is stored first, and its rows by a second put.</summary>
+    OffsetBeforeRows,
 }

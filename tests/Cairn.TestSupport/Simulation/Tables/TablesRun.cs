@@ -52,7 +52,7 @@ internal sealed class TablesRun
         new(id, null, Encoding.UTF8.GetBytes($"{{\"value\":{value},\"c{id.Length}\":true}}"));
 
     /// <returns>Whether the call was acknowledged.</returns>
-    private static async Task<bool> AttemptAsync(Func<Task> call)
+    internal static async Task<bool> AttemptAsync(Func<Task> call)
     {
         try
         {
