@@ -16,8 +16,14 @@ internal sealed class FaultyTableStore(ITableStore store, StoreFault fault, int 
 
     public Func<Task> BeforeWrite { get; init; } = static () => Task.CompletedTask;
 
-    public Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken) =>
-        store.ReadAsync(key, cancellationToken);
+    /// <summary>Is called with the key before each read or put of a whole object.</summary>
+    public Func<string, Task> BeforeKey { get; set; } = static _ => Task.CompletedTask;
+
+    public async Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken)
+    {
+        await BeforeKey(key);
+        return await store.ReadAsync(key, cancellationToken);
+    }
 
     public Task<bool> CopyToAsync(
         string key, long offset, long length, Stream destination, CancellationToken cancellationToken) =>
@@ -29,6 +35,7 @@ internal sealed class FaultyTableStore(ITableStore store, StoreFault fault, int 
     public async Task<string?> PutAsync(
         string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
     {
+        await BeforeKey(key);
         string? etag = null;
         await WriteAsync(async () => etag = await store.PutAsync(key, content, condition, cancellationToken));
         return etag;

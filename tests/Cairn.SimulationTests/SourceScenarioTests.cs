@@ -4,7 +4,6 @@ using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Streaming;
-using Cairn.Tables.Topics;
 using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
@@ -22,7 +21,7 @@ public sealed class SourceScenarioTests
 
     public SourceScenarioTests() => _bucket = new MemoryBucket(_world.Root.Time);
 
-    private SimTableNode Node => field ??= Start("a");
+    private SimTableNode Node { get => field ??= Start("a"); set; }
 
     [Theory]
     [InlineData(null, "1 2 3 4")]
@@ -90,9 +89,57 @@ public sealed class SourceScenarioTests
         Produce(1, 4, 5);
         await ExpectAsync(SourceState.Stopped, "1 2 3");
         Produce(0, 6, 7, 8);
+        await Node.RunAsync(tables => tables.Sources.RemoveAsync("s", default));
+        await AddAsync();
+        await ExpectAsync(SourceState.Stopped, "1 2 3");
         await Assert.ThrowsAsync<TableException>(() => ResumeAsync(null));
         await ResumeAsync("earliest");
         await ExpectAsync(SourceState.Running, "1 2 3 4 5 6 7 8");
+    });
+
+    [Fact]
+    public void Truncated_partitions_that_have_grown_again_continue_from_a_time() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        _topic.Truncate(0, 1);
+        _topic.Truncate(1, 0);
+        Produce(0, 4, 5);
+        Produce(1, 6, 7);
+        Assert.EndsWith("--start TIME", (await ExpectAsync(SourceState.Stopped, "1 2 3")).Error);
+        await ResumeAsync("2000-01-04");
+        await ExpectAsync(SourceState.Running, "1 2 3 4 5 6 7");
+    });
+
+    [Fact]
+    public void A_copy_of_a_busy_bucket_continues_from_its_own_offsets() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        MemoryBucket copy = new(_world.Root.Time);
+        int added = 0;
+        SimProcess root = _world.Root;
+        ConsistentCopy copying = new(new(_bucket, new() { NodeId = "" }, root.Time, root.Entropy, root.Work), CopyAsync);
+        await copying.RunAsync((_, problem) => Assert.Fail(problem), default);
+
+        SimTableNode restored = Start("restored", store: copy);
+        await _world.DelayAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(3 + added, (await restored.ReadAllAsync()).Count);
+        Assert.Equal(added, (await restored.ReadAsync("t_rejected")).Count);
+
+        async Task CopyAsync(string from, string? to)
+        {
+            bool IsInRange(string key) =>
+                string.CompareOrdinal(key, from) >= 0 && (to is null || string.CompareOrdinal(key, to) < 0);
+            await copy.DeleteAllAsync(copy.Keys("").Where(IsInRange), default);
+            foreach (string key in _bucket.Keys("").Where(IsInRange))
+            {
+                await copy.PutAsync(key, (await _bucket.ReadAsync(key, default))!.Content, PutCondition.None, default);
+            }
+
+            Produce(0, 9);
+            _topic.Produce(0, $"invalid {++added}");
+            await _world.DelayAsync(TimeSpan.FromSeconds(1));
+            await Node.RunAsync(tables => tables.FoldAsync("t", default));
+        }
     });
 
     [Fact]
@@ -165,11 +212,59 @@ public sealed class SourceScenarioTests
     {
         await ConsumeAsync();
         string json = Encoding.UTF8.GetString((await _bucket.ReadAsync(StoreKeys.Sources, default))!.Content)
-            .Replace("\"t_rejected\"", "\"other\"", StringComparison.Ordinal);
+            .Replace(":\"topic\"", ":\"other\"", StringComparison.Ordinal);
         await _bucket.PutAsync(StoreKeys.Sources, Encoding.UTF8.GetBytes(json), PutCondition.None, default);
         Node.Restart();
         Produce(0, 4);
         Assert.Contains("cannot be decrypted", (await ExpectAsync(SourceState.Failing, "1 2 3")).Error);
+    });
+
+    [Fact]
+    public void A_query_ignores_a_late_put_under_a_key_that_it_has_listed() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        await Node.RunAsync(tables => tables.FoldAsync("t", default));
+        Produce(0, 4);
+        Produce(1, 5);
+        await _world.DelayAsync(TimeSpan.FromSeconds(2));
+        string[] keys = _bucket.Keys(StoreKeys.Log);
+        byte[] late = (await _bucket.ReadAsync(keys[1], default))!.Content;
+        Lazy<Task> race = new(async () =>
+        {
+            await _world.DelayAsync(TimeSpan.FromSeconds(1));
+            await Node.RunAsync(tables => tables.FoldAsync("t", default));
+            await Task.WhenAll(keys.Select(key => _bucket.PutAsync(key, late, PutCondition.Absent, default)));
+        });
+        SimTableNode reader = Start("reader", "another key", new FaultyTableStore(_bucket, default, writes: -1)
+        {
+            BeforeKey = key => keys.Contains(key) ? race.Value : Task.CompletedTask,
+        });
+
+        Assert.Equal([1, 2, 3, 4, 5], (await reader.ReadAllAsync()).Select(row => row.Value).Order());
+        Assert.True(race.IsValueCreated);
+    });
+
+    [Fact]
+    public void A_store_that_cannot_flush_holds_the_consumer_back() => _world.Run(async () =>
+    {
+        FaultyTableStore store = new(_bucket, default, writes: -1)
+        {
+            BeforeKey = key => key.Contains("/data/", StringComparison.Ordinal)
+                ? Task.FromException(new TableException(TableError.Unavailable, "The drives are full."))
+                : Task.CompletedTask,
+        };
+        Node = Start("a", store: store);
+        _topic.ChooseRunLength = () => 1;
+        for (int count = 0; count < 15; count++)
+        {
+            _topic.Produce(0, $"{{\"text\":\"{new string('x', 100_000)}\"}}");
+        }
+
+        await AddAsync();
+        SourceStatus status = await ExpectAsync(SourceState.Failing, null);
+        Assert.Equal((9, "Node a: The drives are full."), (status.Lag, status.Error));
+        store.BeforeKey = _ => Task.CompletedTask;
+        Assert.Equal(15, (await ExpectAsync(SourceState.Running, null)).Rows);
     });
 
     [Fact]
@@ -183,9 +278,15 @@ public sealed class SourceScenarioTests
         Assert.Equal(StoreKeys.Nodes + "a", Assert.Single(written).Key);
     });
 
-    private SimTableNode Start(string id, string key = "key") => new(
-        _world, _bucket, new TableOptions { NodeId = id, BackupInterval = null },
-        sources: time => new SourceEnvironment(_ => _topic.Open(time, () => _cutOff.Contains(id)), new PlainSecrets(key)))
+    private SimTableNode Start(string id, string key = "key", ITableStore? store = null) => new(
+        _world, store ?? _bucket, new TableOptions { NodeId = id, BackupInterval = null },
+        adjust: parts => parts with
+        {
+            Sources = new(_ => _topic.Open(parts.Time, () => _cutOff.Contains(id)), new PlainSecrets(key)),
+
+            // A source may then have 512 KiB in the log.
+            WriterBytes = 8 << 20,
+        })
     {
         Failures = [],
     };

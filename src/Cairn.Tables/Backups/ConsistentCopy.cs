@@ -1,5 +1,6 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Streaming;
 
 namespace Cairn.Tables.Backups;
 
@@ -30,10 +31,20 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
         string[] pending = [.. before.Keys.Union(await ListIdsAsync(cancellationToken))];
         HashSet<string> seen = [.. pending];
         await copyRange(EndOf(StoreKeys.Roots), null);
+        HashSet<string> rejectedTables = [];
         for (int attempt = 1; pending.Length > 0; attempt++)
         {
-            Dictionary<string, Footprint> after = await ReadAsync(pending, fail, cancellationToken); // (3)
+            Dictionary<string, Footprint> after =
+                await ReadAsync([.. pending.Union(rejectedTables)], fail, cancellationToken); // (3)
+            rejectedTables.UnionWith(after.Where(table => table.Value.HoldsRejected).Select(table => table.Key));
+            bool hasCopiedOffsets = pending.Any(id => after.GetValueOrDefault(id)?.HasOffsets == true);
             pending = [.. pending.Where(id => !IsPreserved(before.GetValueOrDefault(id), after.GetValueOrDefault(id)))];
+            if (hasCopiedOffsets)
+            {
+                // The copy must have every message that was rejected before the copied Kafka offsets.
+                pending = [.. pending.Union(rejectedTables)];
+            }
+
             if (attempt == MaxAttempts)
             {
                 Array.ForEach(pending, id => fail(id, "The table changed too quickly to be copied in a consistent state."));
@@ -104,6 +115,10 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
         public bool IsDropped { get; } = state.Dropped is not null;
 
         public bool IsPurged { get; } = state.IsPurged;
+
+        public bool HasOffsets { get; } = state.Outline.Offsets.Count > 0;
+
+        public bool HoldsRejected { get; } = RejectedMessages.AreKeptIn(state.Outline);
 
         public long Version { get; } = state.Root.Version;
 

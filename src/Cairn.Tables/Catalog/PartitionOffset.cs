@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Cairn.Tables.Catalog;
 
 /// <summary>How much of a Kafka partition a table holds.</summary>
@@ -8,5 +10,9 @@ namespace Cairn.Tables.Catalog;
 /// <param name="Rejected">The number of all other messages.</param>
 internal sealed record PartitionOffset(string TopicId, long First, long Next, long Rows = 0, long Rejected = 0)
 {
+    /// <summary>Kafka has lost the messages before Next. This stays true when the partition grows again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsVoid { get; init; }
+
     public bool IsOfOtherTopic(string topicId) => TopicId.Length > 0 && topicId.Length > 0 && TopicId != topicId;
 }

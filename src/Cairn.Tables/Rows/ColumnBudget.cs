@@ -1,20 +1,42 @@
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Rows;
 
 /// <summary>Keeps a stream of rows from adding more columns than the node has memory to flush.</summary>
-/// <remarks>Concurrency: any caller. It does not know the unflushed columns of other writers.</remarks>
+/// <remarks>Concurrency: any caller. Writers that add columns at the same moment can still exceed it.</remarks>
 internal sealed class ColumnBudget(long maxColumns)
 {
     private readonly Lock _gate = new();
     private readonly HashSet<string> _unflushed = [];
 
+    /// <summary>Beyond the general limit, new keys go to the column _rest.</summary>
+    public bool IsLimited => maxColumns < TableLimits.Columns;
+
+    /// <summary>Checks a batch against the columns that all writers have added.</summary>
+    /// <returns>False if the batch must be filled again. The budget then knows those columns.</returns>
+    public bool TryConfirm(IEnumerable<string> batchColumns, IReadOnlyList<Column> present)
+    {
+        string[] names = [.. present.Select(column => ColumnName.Fold(column.Name))];
+        int added = batchColumns.Except(names).Count();
+        if (added == 0 || names.Length + added < maxColumns)
+        {
+            return true;
+        }
+
+        lock (_gate)
+        {
+            _unflushed.Clear();
+            _unflushed.UnionWith(names);
+            return false;
+        }
+    }
+
     /// <summary>Admits the new columns of one row, all of them or none.</summary>
     /// <exception cref="TableException">Invalid: the table would become too wide.</exception>
     public void Take(TableOutline table, IEnumerable<string> newColumns)
     {
-        // Beyond the general limit, new keys go to the column _rest.
-        if (maxColumns >= TableLimits.Columns)
+        if (!IsLimited)
         {
             return;
         }

@@ -4,6 +4,6 @@ namespace Cairn.Tables.Streaming;
 /// <param name="Node">The ID of the node.</param>
 /// <param name="Source">The name of the source.</param>
 /// <param name="Revision">The revision of the source to which the error belongs.</param>
-/// <param name="IsConnected">False if the node's last request to the brokers failed.</param>
+/// <param name="IsConnected">False if the node cannot reach every partition.</param>
 /// <param name="Error">Null if its last round succeeded.</param>
 internal sealed record ConsumerReport(string Node, string Source, string Revision, bool IsConnected, string? Error);

@@ -13,9 +13,17 @@ internal static class ConsumerReports
         TableCore core, ConsumerReport[] own, CancellationToken cancellationToken)
     {
         string ownKey = StoreKeys.SourceNodes + Uri.EscapeDataString(core.Parts.Options.NodeId);
-        if (!(await ReadAsync(ownKey)).SequenceEqual(own))
+        if (!(await ReadAsync(core.Store, ownKey, cancellationToken)).SequenceEqual(own))
         {
-            await core.Store.PutAsync(ownKey, JsonText.Encode(own), PutCondition.None, cancellationToken);
+            try
+            {
+                await core.Store.PutAsync(ownKey, JsonText.Encode(own), PutCondition.None, cancellationToken);
+            }
+            catch (TableException failure)
+            {
+                // The status must stay readable while the bucket is full.
+                core.NoteFailure(TableJobs.Sources, "Reporting the state of the Kafka sources", failure);
+            }
         }
 
         List<ConsumerReport> all = [.. own];
@@ -24,7 +32,7 @@ internal static class ConsumerReports
         {
             if (core.Nodes.IsRunning(Uri.UnescapeDataString(other.Key[StoreKeys.SourceNodes.Length..])))
             {
-                all.AddRange(await ReadAsync(other.Key));
+                all.AddRange(await ReadAsync(core.Store, other.Key, cancellationToken));
             }
             else if (core.Time.GetUtcNow() - other.Modified > MaxAge)
             {
@@ -33,10 +41,20 @@ internal static class ConsumerReports
         }
 
         return all;
+    }
 
-        async Task<ConsumerReport[]> ReadAsync(string key) =>
-            await core.Store.ReadAsync(key, cancellationToken) is { } stored
-                ? JsonText.Decode<ConsumerReport[]>(stored.Content, $"The object {key}")
-                : [];
+    private static async Task<ConsumerReport[]> ReadAsync(
+        ITableStore store, string key, CancellationToken cancellationToken)
+    {
+        StoredObject? stored = await store.ReadAsync(key, cancellationToken);
+        try
+        {
+            return stored is null ? [] : JsonText.Decode<ConsumerReport[]>(stored.Content, key);
+        }
+        catch (TableException)
+        {
+            // Its node reads it as empty too, and then replaces it.
+            return [];
+        }
     }
 }

@@ -61,10 +61,10 @@ internal sealed class LocalSource(TableCore core, SourceDefinition definition, S
     public ConsumerReport ToReport() =>
         new(core.Parts.Options.NodeId, definition.Name, definition.Revision, IsConnected, Error);
 
-    public SourceMetrics ToMetrics()
+    public SourceMetrics ToMetrics(string? supervisorError)
     {
         // A node with another key is not at fault, as long as some node can consume the topic.
-        string? error = Assignment.NodeCount == 0 ? SourceCatalog.Undecryptable : Error;
+        string? error = Assignment.NodeCount == 0 ? SourceCatalog.Undecryptable : Error ?? supervisorError;
         return counters.ToMetrics(definition.Name, definition.ComputeState(HasTable, error), Lag);
     }
 }

@@ -18,8 +18,7 @@ internal static class LossRecovery
         TopicLanes lanes = parts.LanesOf(source);
         List<LanePosition> positions = await lanes.ReadForAppendAsync(cancellationToken);
         TopicDescription topic = await reader.DescribeAsync(cancellationToken);
-        List<LanePosition> affected = positions.FindAll(position => TopicCheck.FindLoss(topic, position) is not null
-            || source.Stop?.VoidOffsets.GetValueOrDefault(position.Partition, -1) == position.Offset.Next);
+        List<LanePosition> affected = positions.FindAll(position => TopicCheck.IsLost(topic, position));
         if (affected.Count == 0)
         {
             return 0;
@@ -27,8 +26,7 @@ internal static class LossRecovery
 
         if (start is null)
         {
-            SourceStop loss = TopicCheck.FindLoss(topic, affected) ?? source.Stop!;
-            throw new TableException(TableError.Conflict, loss.Explain(source.Name));
+            throw new TableException(TableError.Conflict, TopicCheck.Explain(source.Name, topic, affected));
         }
 
         IReadOnlyList<long> offsets = await start.FindOffsetsAsync(reader, topic, cancellationToken);
@@ -47,6 +45,7 @@ internal static class LossRecovery
                 TopicId = topic.Id,
                 First = position.Offset.IsOfOtherTopic(topic.Id) ? next : Math.Min(position.Offset.First, next),
                 Next = next,
+                IsVoid = false,
             };
             if (await writer.TryAppendAsync(position, [], moved, cancellationToken) is null)
             {

@@ -11,11 +11,15 @@ namespace Cairn.Tables.Streaming;
 /// <summary>Presents Kafka messages as rows of the row API.</summary>
 /// <remarks>
 /// Invariant: a row is valid only until the next one is read, because all rows share one list of members.
-/// Failure: reading a message without a value throws a TableException. All other checks are those of the row API.
+/// Failure: reading a tombstone or a binary message throws a TableException. The row API checks all others.
 /// </remarks>
 internal sealed class MessageRows(TableOutline table, IReadOnlyList<TopicMessage> messages) : IReadOnlyList<RowInput>
 {
     private readonly JsonMembers _members = new();
+
+    // A column that some message has added must not change the meaning of the others.
+    private readonly bool _isPayloadAColumn =
+        table.Shape.Find("payload") is { } column && (table.IsExact || column.IsRequired);
 
     public int Count => messages.Count;
 
@@ -42,6 +46,12 @@ internal sealed class MessageRows(TableOutline table, IReadOnlyList<TopicMessage
     {
         ReadOnlyMemory<byte> json = message.Value ?? throw TableException.Invalid(
             "The message is a tombstone, which has no value. A source does not delete rows.");
+        if (json.Span is [0, ..])
+        {
+            throw TableException.Invalid("The message begins with a zero byte, as those of a schema registry do. "
+                + "A source reads only plain JSON in UTF-8, so change the producer's serializer.");
+        }
+
         json = json[(json.Span.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0)..];
         RowInput whole = new(null, table.IsExact ? null : message.Time, json.Trim(" \t\r\n"u8));
         try
@@ -80,7 +90,7 @@ internal sealed class MessageRows(TableOutline table, IReadOnlyList<TopicMessage
 
         RowInput row = whole with { Id = id, Timestamp = time ?? whole.Timestamp };
         if (!_members.IsCut && _members.Items is [var only] && only.KeyIn(json).SequenceEqual("\"payload\""u8)
-            && only.ValueIn(json)[0] == '{' && !(table.IsExact && table.Shape.Find("payload") is not null))
+            && only.ValueIn(json)[0] == '{' && !_isPayloadAColumn)
         {
             return row with { Payload = only.ValueIn(json).ToArray() };
         }

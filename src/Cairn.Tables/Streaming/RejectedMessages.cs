@@ -33,36 +33,53 @@ internal sealed class RejectedMessages(TableCore core, TableWrites writes)
         new("part", "int"), new("parts", "int"),
     ];
 
-    public static string NameFor(TableName table) =>
-        TableName.Of(table.Namespace, table.Table[..Math.Min(table.Table.Length, MaxStemLength)] + Suffix).ToString();
+    /// <summary>The name follows the table's present name, so that the same policies tend to cover both.</summary>
+    public static string NameFor(TableName table)
+    {
+        string stem = table.Table;
+        if (stem.Length > MaxStemLength)
+        {
+            string hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(stem)), 0, 4);
+            stem = stem[..(MaxStemLength - hash.Length)] + hash;
+        }
+
+        return TableName.Of(table.Namespace, stem + Suffix).ToString();
+    }
+
+    public static bool AreKeptIn(TableOutline table) =>
+        table is { Settings.HasUniqueIds: true, IsExact: false, Offsets.Count: 0 }
+        && table.Name.Table.EndsWith(Suffix, StringComparison.Ordinal)
+        && table.Shape.Find("kafka_offset") is not null;
 
     /// <exception cref="TableException">Exists: the name belongs to a table with another purpose.</exception>
-    public async Task EnsureTableAsync(string name, CancellationToken cancellationToken)
+    public async Task EnsureTableAsync(TableName target, CancellationToken cancellationToken)
     {
+        string name = NameFor(target);
+
         // A restore rolls tables back one by one. It would lose what the source rejects again in between.
         TableSettings settings = new() { HasUniqueIds = true, IsBackupEnabled = false };
         (TableState table, _) =
             await core.EnsureTableAsync(TableName.Parse(name), settings, Columns, cancellationToken);
-        if (!table.Settings.HasUniqueIds || table.Outline.IsExact || table.Outline.Shape.Find("kafka_offset") is null)
+        if (!AreKeptIn(table.Outline))
         {
             throw new TableException(
                 TableError.Exists,
-                $"The source needs the name {name} for rejected messages, but another table has it. Rename that table.");
+                $"Rejected messages need the name {name}, but another table has it. Rename that table.");
         }
     }
 
     public async Task KeepAsync(
-        SourceDefinition source, LanePosition position, IEnumerable<(TopicMessage Message, string Reason)> rejected,
-        CancellationToken cancellationToken)
+        SourceDefinition source, TableName target, LanePosition position,
+        IEnumerable<(TopicMessage Message, string Reason)> rejected, CancellationToken cancellationToken)
     {
-        await EnsureTableAsync(source.RejectedTable, cancellationToken);
+        await EnsureTableAsync(target, cancellationToken);
         List<RowInput> batch = [];
         long sizeBytes = 0;
         foreach (RowInput row in rejected.SelectMany(each => ToRows(source, position, each.Message, each.Reason)))
         {
             if (batch.Count == TableLimits.BatchRows || sizeBytes >= BatchBytes)
             {
-                await WriteAsync(source.RejectedTable, batch, cancellationToken);
+                await WriteAsync(NameFor(target), batch, cancellationToken);
                 batch = [];
                 sizeBytes = 0;
             }
@@ -71,7 +88,7 @@ internal sealed class RejectedMessages(TableCore core, TableWrites writes)
             sizeBytes += row.Payload.Length;
         }
 
-        await WriteAsync(source.RejectedTable, batch, cancellationToken);
+        await WriteAsync(NameFor(target), batch, cancellationToken);
     }
 
     private static IEnumerable<RowInput> ToRows(

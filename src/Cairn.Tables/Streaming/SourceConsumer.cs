@@ -31,12 +31,14 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
     private List<LanePosition> _positions = [];
     private int[] _owned = [];
     private bool _isOutdated;
+    private int _failures;
 
     private IEnumerable<LanePosition> Own => _owned.Select(partition => _positions[partition]);
 
+    private bool HasVoidOffset => _positions.Exists(position => position.Offset.IsVoid);
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        int failures = 0;
         while (true)
         {
             try
@@ -48,13 +50,13 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
                 while (true)
                 {
                     await Task.Delay(await RunRoundAsync(cancellationToken), _time, cancellationToken);
-                    failures = 0;
+                    _failures = 0;
                 }
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
                 local.NoteOutcome(failure);
-                await Task.Delay(Retries.After(++failures), _time, cancellationToken);
+                await Task.Delay(Retries.After(++_failures), _time, cancellationToken);
             }
         }
     }
@@ -65,11 +67,23 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         long logShare = parts.Core.Parts.ScaleJob(FoldPlan.FoldBytes) / Math.Max(1, local.Assignment.NodeCount);
         await _writer.WaitForFlushAsync(logShare, cancellationToken);
         await RefreshAsync(cancellationToken); // (1)
-        Dictionary<int, long> offsets = _source is { IsPaused: false, Stop: null }
+        Dictionary<int, long> offsets = _source is { IsPaused: false, Stop: null } && !HasVoidOffset
             ? Own.ToDictionary(position => position.Partition, position => position.Offset.Next)
             : [];
         IReadOnlyList<MessageRun> runs =
             await reader.FetchAsync(offsets, local.FetchBytes, FetchWait, cancellationToken); // (2)
+        if (runs.Any(run => run.IsTruncated))
+        {
+            // Only this reader has seen the truncation, so it must be recorded even if the source is being stopped.
+            _isOutdated = true;
+            foreach (MessageRun run in runs.Where(run => run.IsTruncated))
+            {
+                await _writer.VoidAsync(_positions[run.Partition], CancellationToken.None);
+            }
+
+            return TimeSpan.Zero;
+        }
+
         TopicDescription topic = await DescribeAsync(cancellationToken); // (3)
         if (runs.Count > 0 && !await TryWriteAsync(runs, topic, cancellationToken)) // (4)
         {
@@ -111,7 +125,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         try
         {
             TopicDescription topic = await reader.DescribeAsync(cancellationToken);
-            local.IsConnected = true;
+            local.IsConnected = !topic.Partitions.Contains(null);
             return topic;
         }
         catch (TableException)
@@ -126,21 +140,14 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
     private async Task<bool> TryWriteAsync(
         IReadOnlyList<MessageRun> runs, TopicDescription topic, CancellationToken cancellationToken)
     {
-        if (IsRecreated(topic)
-            || !(await parts.Catalog.ListAsync(cancellationToken)).Exists(each => each.Revision == _source.Revision))
+        if (IsRecreated(topic) || !await IsCurrentAsync(cancellationToken))
         {
-            return false;
-        }
-
-        if (runs.FirstOrDefault(run => run.IsTruncated) is { } truncated)
-        {
-            await StopAsync(TopicCheck.Truncated(_positions[truncated.Partition]), cancellationToken);
             return false;
         }
 
         List<LanePosition?> reached = await StoreCalls.MapAsync(
             runs,
-            run => _writer.TryWriteAsync(_positions[run.Partition], run, topic.Id, cancellationToken),
+            run => _writer.TryWriteAsync(_positions[run.Partition], run, topic.Id, _failures > 0, cancellationToken),
             PartitionsAtOnce);
         _isOutdated = reached.Contains(null);
         foreach (LanePosition position in reached.OfType<LanePosition>())
@@ -153,30 +160,16 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
 
     private bool IsRecreated(TopicDescription topic) => topic.Id.Length > 0
         ? _positions.Exists(position => position.Offset.IsOfOtherTopic(topic.Id))
-        : TopicCheck.FindLoss(topic, _positions)?.VoidOffsets.Count > 0;
+        : _positions.Exists(position => TopicCheck.IsBeyondEnd(topic, position));
 
     private async Task InspectAsync(TopicDescription topic, CancellationToken cancellationToken)
     {
         local.Lag = TopicCheck.SumLags(Own.Select(position => TopicCheck.ComputeLag(topic, position)));
-        if (_source.Stop is not null)
-        {
-            return;
-        }
-
         int count = Math.Min(topic.Partitions.Count, TableLimits.SourcePartitions);
-        if (IsRecreated(topic) || TopicCheck.FindLoss(topic, [.. Own]) is not null)
+        if (HasVoidOffset || IsRecreated(topic) || Own.Any(position => TopicCheck.IsLost(topic, position)))
         {
-            // Another node may have moved on in the meantime, so only a position that stands still proves a loss.
             _isOutdated = true;
-            List<LanePosition> before = await _lanes.ReadAsync(cancellationToken);
-            TopicDescription now = await DescribeAsync(cancellationToken);
-            List<LanePosition> after = await _lanes.ReadAsync(cancellationToken);
-            LanePosition[] still =
-                [.. after.Where(position => position.Offset == before.ElementAtOrDefault(position.Partition)?.Offset)];
-            if (TopicCheck.FindLoss(now, still) is { } loss)
-            {
-                await StopAsync(loss, cancellationToken);
-            }
+            await StopIfLostAsync(cancellationToken);
         }
         else if (count > _positions.Count)
         {
@@ -185,8 +178,39 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         }
     }
 
-    private Task StopAsync(SourceStop stop, CancellationToken cancellationToken) => parts.Catalog.ChangeAsync(
-        _source.Name,
-        (present, _) => present?.Revision == _source.Revision ? present with { Stop = stop } : present,
-        cancellationToken);
+    private async Task StopIfLostAsync(CancellationToken cancellationToken)
+    {
+        if (_source.Stop is not null)
+        {
+            return;
+        }
+
+        // Another node may have moved on in the meantime, so only a position that stands still proves a loss.
+        List<LanePosition> before = await _lanes.ReadAsync(cancellationToken);
+        TopicDescription topic = await DescribeAsync(cancellationToken);
+        List<LanePosition> after = await _lanes.ReadForAppendAsync(cancellationToken);
+        List<LanePosition> lost = after.FindAll(position => TopicCheck.IsLost(topic, position)
+            && position.Offset == before.ElementAtOrDefault(position.Partition)?.Offset);
+        if (lost.Count == 0 || !await IsCurrentAsync(cancellationToken))
+        {
+            return;
+        }
+
+        // Without an ID, one short partition is the only sign that all of them are new.
+        List<LanePosition> overrun = lost.FindAll(position => TopicCheck.IsBeyondEnd(topic, position));
+        overrun = overrun.Count > 0 && topic.Id.Length == 0 ? after : overrun;
+        foreach (LanePosition position in overrun)
+        {
+            await _writer.VoidAsync(position, cancellationToken);
+        }
+
+        string reason = TopicCheck.Explain(_source.Name, topic, [.. lost.Union(overrun)]);
+        await parts.Catalog.ChangeAsync(
+            _source.Name,
+            (present, _) => present?.Revision == _source.Revision ? present with { Stop = reason } : present,
+            cancellationToken);
+    }
+
+    private async Task<bool> IsCurrentAsync(CancellationToken cancellationToken) =>
+        (await parts.Catalog.ListAsync(cancellationToken)).Exists(source => source.Revision == _source.Revision);
 }

@@ -4,11 +4,9 @@ namespace Cairn.Tables.Streaming;
 /// <param name="Name">The name of the source.</param>
 /// <param name="TableId">The table, whatever its name becomes.</param>
 /// <param name="Table">The name that the table had when the source was created.</param>
-/// <param name="RejectedTable">The name of the table for rejected messages.</param>
 /// <param name="Topic">The name of the topic.</param>
 /// <param name="Brokers">A copy for display. Connections use only the encrypted settings.</param>
-internal sealed record SourceDefinition(
-    string Name, string TableId, string Table, string RejectedTable, string Topic, string Brokers)
+internal sealed record SourceDefinition(string Name, string TableId, string Table, string Topic, string Brokers)
 {
     /// <summary>The encrypted connection settings.</summary>
     public string Connection { get; init; } = "";
@@ -18,10 +16,11 @@ internal sealed record SourceDefinition(
 
     public bool IsPaused { get; init; }
 
-    public SourceStop? Stop { get; init; }
+    /// <summary>Why the source waits for an operator, or null.</summary>
+    public string? Stop { get; init; }
 
     /// <summary>The settings are bound to this text, so that a writer of the bucket cannot redirect them.</summary>
-    public string GetOwner() => $"{Name} {TableId} {RejectedTable} {Topic}";
+    public string GetOwner() => $"{Name} {TableId} {Topic}";
 
     public SourceState ComputeState(bool hasTable, string? error)
     {

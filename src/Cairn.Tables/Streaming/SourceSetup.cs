@@ -17,23 +17,28 @@ internal sealed partial class SourceSetup(SourceParts parts)
         CheckNames(request); // (1)
         TableName name = TableName.Parse(request.Table);
         SourceStart start = new(request.Start, parts.Core.Time.GetUtcNow());
-        if (await parts.Catalog.Environment.AllowAsync(cancellationToken) is { } obstacle)
+        TableOutline? found = (await parts.Core.Names.FindOutlineAsync(name, cancellationToken))?.RequireManaged();
+        if (found is not null && RejectedMessages.AreKeptIn(found))
         {
-            throw TableException.Invalid(SqlCondition.NotInPrerequisiteState, obstacle);
+            throw TableException.Invalid($"The table {name} holds rejected messages. Choose another table.");
         }
 
-        TableOutline? found = (await parts.Core.Names.FindOutlineAsync(name, cancellationToken))?.RequireManaged();
         List<SourceDefinition> all = await parts.Catalog.ListAsync(cancellationToken);
         SourceDefinition? former = all.Find(each => each.Name == request.Name);
-        string rejected = former?.RejectedTable ?? RejectedMessages.NameFor(name);
-        SourceDefinition source = new(request.Name, found?.Id ?? "", $"{name}", rejected, request.Address.Topic, "");
+        SourceDefinition source = new(request.Name, found?.Id ?? "", $"{name}", request.Address.Topic, "");
         CheckConflicts(source, former, all.FindAll(each => each != former));
         await using ITopicReader reader = parts.Catalog.Environment.OpenTopic(request.Address);
         TopicDescription topic = await reader.DescribeAsync(cancellationToken);
         IReadOnlyList<long> offsets = await start.FindOffsetsAsync(reader, topic, cancellationToken);
 
+        // This check prevents a rollback to an earlier release, so it comes last.
+        if (await parts.Catalog.Environment.AllowAsync(cancellationToken) is { } obstacle)
+        {
+            throw TableException.Invalid(SqlCondition.NotInPrerequisiteState, obstacle);
+        }
+
         (TableState table, _) = await parts.Core.EnsureTableAsync(name, new(), [], cancellationToken); // (2)
-        await parts.Rejected.EnsureTableAsync(rejected, cancellationToken);
+        await parts.Rejected.EnsureTableAsync(name, cancellationToken);
         source = source with { TableId = table.RequireManaged().Id };
         source = await parts.Catalog.SealAsync(source, request.Address, cancellationToken);
         bool hasOffsets = (await parts.LanesOf(source).ReadAsync(cancellationToken)).Count > 0;
@@ -54,7 +59,7 @@ internal sealed partial class SourceSetup(SourceParts parts)
     {
         string text = former is null
             ? $"The source {source.Name} now reads the topic {source.Topic} into the table {source.Table}. "
-                + $"Rejected messages go to the table {source.RejectedTable}."
+                + $"Rejected messages go to the table {RejectedMessages.NameFor(TableName.Parse(source.Table))}."
             : $"The connection settings of the source {source.Name} were replaced.";
         if (hasOffsets)
         {
@@ -85,8 +90,9 @@ internal sealed partial class SourceSetup(SourceParts parts)
         bool IsSameFlow(SourceDefinition other) => other.TableId == wanted.TableId && other.Topic == wanted.Topic;
         if (former is not null && !IsSameFlow(former))
         {
-            throw new TableException(TableError.Exists, $"The source {wanted.Name} already exists, with another topic "
-                + "or table. Choose another name, or remove that source first.");
+            throw new TableException(TableError.Exists, $"The source {wanted.Name} already exists. It reads the topic "
+                + $"{former.Topic} into the table that was named {former.Table} when it was added, even if that table "
+                + "has been renamed or dropped. Choose another name, or remove the source first.");
         }
 
         if (others.Find(IsSameFlow) is { } rival)

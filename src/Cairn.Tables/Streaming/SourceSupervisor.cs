@@ -18,11 +18,24 @@ internal sealed class SourceSupervisor(SourceParts parts, BackgroundWork backgro
     private readonly AsyncLock _turn = new();
     private readonly Dictionary<LocalSource, CancellationTokenSource> _running = [];
     private volatile LocalSource[] _sources = [];
+    private volatile string? _error;
 
-    public IReadOnlyList<LocalSource> Sources => _sources;
+    public IReadOnlyList<SourceMetrics> GetMetrics() => [.. _sources.Select(source => source.ToMetrics(_error))];
 
-    public async ValueTask<TimeSpan?> StepAsync(CancellationToken cancellationToken) =>
-        (await RefreshAsync(cancellationToken)).Count == 0 ? IdlePause : BusyPause;
+    public async ValueTask<TimeSpan?> StepAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RefreshAsync(cancellationToken);
+            _error = null;
+            return _sources.Length == 0 ? IdlePause : BusyPause;
+        }
+        catch (TableException failure)
+        {
+            _error = failure.Message;
+            throw;
+        }
+    }
 
     /// <summary>Applies the stored definitions and the other nodes' reports, and returns all sources.</summary>
     public async Task<IReadOnlyList<LocalSource>> RefreshAsync(CancellationToken cancellationToken)
@@ -75,7 +88,7 @@ internal sealed class SourceSupervisor(SourceParts parts, BackgroundWork backgro
 
         if (definition.Stop is { } stop)
         {
-            TableException cause = new(TableError.Conflict, $"It has stopped. {stop.Explain(definition.Name)}");
+            TableException cause = new(TableError.Conflict, $"It has stopped. {stop}");
             parts.Core.NoteFailure(TableJobs.Sources, $"The Kafka source {definition.Name}", cause);
         }
 

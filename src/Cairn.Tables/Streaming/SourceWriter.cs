@@ -9,6 +9,8 @@ namespace Cairn.Tables.Streaming;
 /// <remarks>Concurrency: different partitions may be written at the same time.</remarks>
 internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, SourceCounters counters)
 {
+    private const int RetryGrowth = 16;
+
     private static readonly TimeSpan FlushPoll = TimeSpan.FromMilliseconds(100);
 
     // The table's owner flushes sooner than this, unless it is dead or the log is below its thresholds.
@@ -39,14 +41,18 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
     /// <summary>Appends the messages that follow a position.</summary>
     /// <returns>The new position, or null if it must be read again.</returns>
     public async Task<LanePosition?> TryWriteAsync(
-        LanePosition position, MessageRun run, string topicId, CancellationToken cancellationToken)
+        LanePosition position, MessageRun run, string topicId, bool isRetry, CancellationToken cancellationToken)
     {
         // The partitions of a round use several cores, even if the store responds synchronously.
         await Task.Yield();
         LanePosition? reached = position;
+
+        // A failed append uses up its SERIAL numbers, so a retry begins with one row.
+        int maxRows = isRetry ? 1 : TableLimits.BatchRows;
         for (int taken = 0; reached is not null && reached.Offset.Next < run.Next;)
         {
-            TopicMessage[] messages = [.. run.Messages.Skip(taken).Take(TableLimits.BatchRows)];
+            TopicMessage[] messages = [.. run.Messages.Skip(taken).Take(maxRows)];
+            maxRows = Math.Min(RetryGrowth * maxRows, TableLimits.BatchRows);
             taken += messages.Length;
             PartitionOffset after = reached.Offset with
             {
@@ -57,6 +63,17 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
         }
 
         return reached;
+    }
+
+    /// <summary>Marks an offset as void, even if a rival has read on from it.</summary>
+    public async Task VoidAsync(LanePosition position, CancellationToken cancellationToken)
+    {
+        LanePosition end = position;
+        while (!end.Offset.IsVoid && end.Offset.Next >= position.Offset.Next
+            && await TryAppendAsync(end, [], end.Offset with { IsVoid = true }, cancellationToken) is null)
+        {
+            end = (await _lanes.ReadForAppendAsync(cancellationToken))[position.Partition];
+        }
     }
 
     /// <summary>Appends one log object. Without messages, it only moves the offset.</summary>
@@ -74,10 +91,16 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
 
         async Task<LanePosition?> PutAsync(RowBatch batch, IReadOnlyList<RowProblem> refused)
         {
+            if (batch.NewColumns > 0 && _columns.IsLimited
+                && !_columns.TryConfirm(batch.Kinds.Keys, await _lanes.ReadColumnsAsync(cancellationToken)))
+            {
+                return null;
+            }
+
             if (refused.Count > 0)
             {
-                await parts.Rejected.KeepAsync(
-                    source, position, refused.Select(row => (messages[row.Index], row.Message)), cancellationToken);
+                var rejected = refused.Select(row => (messages[row.Index], row.Message));
+                await parts.Rejected.KeepAsync(source, table.Name, position, rejected, cancellationToken);
             }
 
             PartitionOffset offset =

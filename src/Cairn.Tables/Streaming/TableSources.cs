@@ -50,7 +50,7 @@ public sealed class TableSources
         await ChangeAsync(name, present => present with
         {
             IsPaused = false,
-            Stop = present.Stop?.Reason == source.Stop?.Reason ? null : present.Stop,
+            Stop = present.Stop == source.Stop ? null : present.Stop,
         }, cancellationToken);
         return $"The source {name} was resumed." + moved switch
         {
@@ -62,7 +62,9 @@ public sealed class TableSources
 
     public async Task<IReadOnlyList<SourceStatus>> ListAsync(CancellationToken cancellationToken) =>
         await StoreCalls.MapAsync(
-            await _supervisor.RefreshAsync(cancellationToken), source => ReadStatusAsync(source, cancellationToken));
+            await _supervisor.RefreshAsync(cancellationToken),
+            source => ReadStatusAsync(source, cancellationToken),
+            atOnce: TableLimits.Sources);
 
     public async Task<SourceStatus> DescribeAsync(string name, CancellationToken cancellationToken)
     {
@@ -72,7 +74,7 @@ public sealed class TableSources
             cancellationToken);
     }
 
-    public IReadOnlyList<SourceMetrics> GetMetrics() => [.. _supervisor.Sources.Select(source => source.ToMetrics())];
+    public IReadOnlyList<SourceMetrics> GetMetrics() => _supervisor.GetMetrics();
 
     /// <summary>A status does not wait for brokers that are known to be unreachable.</summary>
     private static async Task<(TopicDescription? Topic, string? Error)> AskBrokersAsync(
@@ -105,7 +107,8 @@ public sealed class TableSources
     private async Task<SourceStatus> ReadStatusAsync(LocalSource local, CancellationToken cancellationToken)
     {
         SourceDefinition source = local.Definition;
-        SourceStatus status = new(source.Name, source.Table, source.RejectedTable, source.Topic, source.Brokers);
+        string rejected = RejectedMessages.NameFor(TableName.Parse(source.Table));
+        SourceStatus status = new(source.Name, source.Table, rejected, source.Topic, source.Brokers);
         TableOutline? table;
         List<LanePosition> positions;
         try
@@ -124,7 +127,7 @@ public sealed class TableSources
         }
 
         (TopicDescription? topic, string? ownError) = await AskBrokersAsync(local, cancellationToken);
-        string? error = source.Stop?.Explain(source.Name) ?? local.Assignment.Reports
+        string? error = source.Stop ?? local.Assignment.Reports
             .Where(report => report.Revision == source.Revision && report.Error is not null)
             .Select(report => $"Node {report.Node}: {report.Error}")
             .FirstOrDefault(ownError);
@@ -141,6 +144,7 @@ public sealed class TableSources
         return status with
         {
             Table = table.Name.ToString(),
+            RejectedTable = RejectedMessages.NameFor(table.Name),
             State = source.ComputeState(hasTable: true, error),
             Error = error,
             Lag = TopicCheck.SumLags(partitions.Select(partition => partition.Lag)),

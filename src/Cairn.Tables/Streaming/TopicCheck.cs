@@ -22,7 +22,7 @@ internal static class TopicCheck
     /// <summary>Returns null if the lag is unknown.</summary>
     public static long? ComputeLag(TopicDescription? topic, LanePosition position)
     {
-        if (topic is null || position.Offset.IsOfOtherTopic(topic.Id))
+        if (topic is null || position.Offset.IsVoid || position.Offset.IsOfOtherTopic(topic.Id))
         {
             return null;
         }
@@ -34,55 +34,47 @@ internal static class TopicCheck
 
     public static long? SumLags(IEnumerable<long?> lags) => lags.Aggregate((long?)0, (sum, lag) => sum + lag);
 
-    /// <summary>Says why a partition cannot continue at its position, or returns null if it can.</summary>
+    /// <summary>Returns whether a partition cannot continue at its position.</summary>
     /// <remarks>The result is certain only if the position was the same before and after the description.</remarks>
-    public static SourceStop? FindLoss(TopicDescription topic, LanePosition position)
+    public static bool IsLost(TopicDescription topic, LanePosition position) =>
+        position.Offset.IsVoid || position.Offset.IsOfOtherTopic(topic.Id) || IsBeyondEnd(topic, position)
+        || position.Offset.Next < topic.Partitions.ElementAtOrDefault(position.Partition)?.First;
+
+    /// <summary>Names the cause and the remedy for positions that are lost.</summary>
+    public static string Explain(string source, TopicDescription topic, List<LanePosition> lost)
     {
-        int partition = position.Partition;
-        long next = position.Offset.Next;
-        Dictionary<int, long> none = [];
-        if (position.Offset.IsOfOtherTopic(topic.Id))
+        string others = lost.Count == 1 ? "" : $" In all, {lost.Count} partitions are affected.";
+        string command = $"cairn sql source resume {source} --start";
+        if (lost.Exists(position => position.Offset.IsOfOtherTopic(topic.Id)))
         {
-            return new("The topic was recreated, or the brokers belong to another cluster. The table's offsets do "
-                + "not apply to it, and the table lacks any unread messages of the former topic.", none);
+            return "The topic was recreated, or the brokers belong to another cluster. The table lacks any unread "
+                + $"messages of the former topic. If the new topic has only new messages, run: {command} earliest";
         }
 
-        OffsetRange? range = topic.Partitions.ElementAtOrDefault(partition);
-        if (next < range?.First)
+        if (lost.Find(position => position.Offset.IsVoid || IsBeyondEnd(topic, position)) is { } ahead)
         {
-            return new($"Kafka deleted the messages at offsets {next} to {range.First - 1} of partition {partition} "
-                + "before they were read.", none);
+            return $"The table has read partition {ahead.Partition} up to offset {ahead.Offset.Next}, but the topic "
+                + $"was recreated or the brokers lost their newest messages.{others} Find out when that happened, "
+                + $"because an earlier start can repeat rows. Then run: {command} TIME";
+        }
+
+        LanePosition first = lost[0];
+        return $"Kafka deleted the messages at offsets {first.Offset.Next} to "
+            + $"{topic.Partitions[first.Partition]!.First - 1} of partition {first.Partition} before they were read."
+            + $"{others} To continue without them, run: {command} earliest";
+    }
+
+    /// <summary>Returns whether Kafka will give offsets that the table has read to other messages.</summary>
+    public static bool IsBeyondEnd(TopicDescription topic, LanePosition position)
+    {
+        if (position.Offset.IsOfOtherTopic(topic.Id))
+        {
+            return false;
         }
 
         // With a known ID, a partition can be missing only because a broker has not heard of it yet.
-        bool isGone = topic.Id.Length == 0 && partition >= topic.Partitions.Count && next > 0;
-        return isGone || next > range?.End ? Truncated(position) : null;
-    }
-
-    public static SourceStop Truncated(LanePosition position) => new(
-        $"The table has read partition {position.Partition} up to offset {position.Offset.Next}, but Kafka no longer "
-        + "has the end of it. The topic was recreated, or the brokers lost messages. In the second case, choose the "
-        + "time of the loss as the start, because an earlier start repeats rows.",
-        new Dictionary<int, long> { [position.Partition] = position.Offset.Next });
-
-    /// <summary>Combines the losses of all partitions, or returns null if there are none.</summary>
-    public static SourceStop? FindLoss(TopicDescription topic, IReadOnlyList<LanePosition> positions)
-    {
-        SourceStop[] losses = [.. positions.Select(position => FindLoss(topic, position)).OfType<SourceStop>()];
-        if (losses.Length == 0)
-        {
-            return null;
-        }
-
-        Dictionary<int, long> voided = new(losses.SelectMany(loss => loss.VoidOffsets));
-        if (voided.Count > 0 && topic.Id.Length == 0)
-        {
-            // Without an ID, one short partition is the only sign that all of them are new.
-            voided = positions.ToDictionary(position => position.Partition, position => position.Offset.Next);
-        }
-
-        int count = Math.Max(losses.Length, voided.Count);
-        string reason = losses.MaxBy(loss => loss.VoidOffsets.Count)!.Reason;
-        return new SourceStop(count == 1 ? reason : $"{reason} In all, {count} partitions are affected.", voided);
+        return position.Partition < topic.Partitions.Count
+            ? position.Offset.Next > topic.Partitions[position.Partition]?.End
+            : topic.Id.Length == 0 && position.Offset.Next > 0;
     }
 }

@@ -4,6 +4,7 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
+using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Streaming;
@@ -19,7 +20,8 @@ namespace Cairn.Tables.Streaming;
 /// </remarks>
 internal sealed class TopicLanes(TableCore core, Folder folder, string tableId, string topic)
 {
-    public const string Dropped = "The table of this source was dropped. Restore the table, or remove the source.";
+    public const string Dropped = "The table of this source was dropped. Restore the table, or remove the source. "
+        + "A copy of the table has no offsets, so a new source for it needs a start after the copied rows.";
 
     /// <exception cref="TableException">NotFound: the table was dropped.</exception>
     public async Task<TableOutline> ReadTableAsync(CancellationToken cancellationToken) =>
@@ -27,6 +29,11 @@ internal sealed class TopicLanes(TableCore core, Folder folder, string tableId, 
 
     public async Task<TableOutline?> FindTableAsync(CancellationToken cancellationToken) =>
         await core.Roots.ReadOutlineAsync(tableId, cancellationToken) is { Dropped: null } table ? table : null;
+
+    public Task<IReadOnlyList<Column>> ReadColumnsAsync(CancellationToken cancellationToken) =>
+        TableCore.PlanAsync(async () => await core.Log.FindAsync(tableId, cancellationToken) is { } view
+            ? await core.Log.ReadColumnsAsync(view, cancellationToken)
+            : []);
 
     public Task FlushAsync(CancellationToken cancellationToken) => folder.FoldAsync(tableId, "size", cancellationToken);
 

@@ -100,6 +100,18 @@ public sealed class SourceRowTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_message_is_rejected_if_unflushed_rows_of_others_have_used_up_the_columns()
+    {
+        static string Wide(char stem) =>
+            $"{{{string.Join(',', Enumerable.Range(0, 200).Select(n => $"'{stem}{n}':1"))}}}";
+        await _tables.WriteAsync("t", $"a now {Wide('a')}");
+
+        Assert.Equal(2, (await ConsumeAsync(Wide('a'), Wide('b'), "{'c':1}")).Rows);
+        Assert.Equal(2, (await ConsumeAsync(Wide('d'))).Rows);
+        Assert.Equal("1 3", await _tables.ReadAsync("SELECT kafka_offset FROM t_rejected ORDER BY 1"));
+    }
+
+    [Fact]
     public async Task Every_mutated_message_is_either_a_row_or_rejected()
     {
         const int Count = 12_000;

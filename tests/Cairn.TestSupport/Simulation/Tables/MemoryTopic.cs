@@ -46,6 +46,13 @@ internal sealed class MemoryTopic
 
     public void DeleteBefore(int partition, int offset) => Change(() => _partitions[partition].First = offset);
 
+    /// <summary>Loses the newest messages, as in an unclean election. Only the next fetch notices it.</summary>
+    public void Truncate(int partition, int end) => Change(() =>
+    {
+        _partitions[partition].Log.RemoveRange(end, _partitions[partition].Log.Count - end);
+        _partitions[partition].IsTruncated = true;
+    });
+
     /// <summary>Opens a reader, which fails while the topic is down or the given function returns true.</summary>
     public ITopicReader Open(TimeProvider time, Func<bool>? isCutOff = null) => new Reader(this, time, isCutOff);
 
@@ -64,6 +71,13 @@ internal sealed class MemoryTopic
         {
             if (_partitions.ElementAtOrDefault(number) is not { } partition || offset < partition.First)
             {
+                continue;
+            }
+
+            if (partition.IsTruncated)
+            {
+                partition.IsTruncated = false;
+                runs.Add(new MessageRun(number, [], offset) { IsTruncated = true });
                 continue;
             }
 
@@ -93,6 +107,8 @@ internal sealed class MemoryTopic
         public List<TopicMessage?> Log { get; } = [];
 
         public int First { get; set; }
+
+        public bool IsTruncated { get; set; }
 
         public long Find(DateTimeOffset time) =>
             Log.Skip(First).FirstOrDefault(message => message?.Time >= time)?.Offset ?? Log.Count;

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
-using Cairn.Tables.Topics;
 
 namespace Cairn.TestSupport.Simulation.Tables;
 
@@ -15,16 +15,16 @@ internal sealed class SimTableNode
     private readonly ITableStore _store;
     private readonly TableOptions _options;
     private readonly IEnumerable<string>? _responding;
-    private readonly Func<TimeProvider, SourceEnvironment>? _sources;
+    private readonly Func<TableServiceParts, TableServiceParts>? _adjust;
     private TableService _service;
     private int _starts;
 
     /// <summary>Starts the node. If it is given the IDs of the responding nodes, it acts as a node of the store.</summary>
     public SimTableNode(
         World world, ITableStore store, TableOptions options, IEnumerable<string>? responding = null,
-        Func<TimeProvider, SourceEnvironment>? sources = null)
+        Func<TableServiceParts, TableServiceParts>? adjust = null)
     {
-        _sources = sources;
+        _adjust = adjust;
         (_world, _store, _options, _responding) = (world, store, options, responding);
         (Process, _service) = Start();
     }
@@ -70,12 +70,11 @@ internal sealed class SimTableNode
         {
             ChooseTable = sql => sql.EndsWith("t_rejected", StringComparison.Ordinal) ? "t_rejected" : "t",
         };
-        TableService service =
-            new(new(_store, engine, _options, process.Time, process.Entropy, process.Work)
-            {
-                AskNodesAsync = _responding is { } ids ? _ => Task.FromResult(ids) : null,
-                Sources = _sources?.Invoke(process.Time),
-            });
+        TableServiceParts parts = new(_store, engine, _options, process.Time, process.Entropy, process.Work)
+        {
+            AskNodesAsync = _responding is { } ids ? _ => Task.FromResult(ids) : null,
+        };
+        TableService service = new(_adjust?.Invoke(parts) ?? parts);
         service.Events.Failed += (step, failure) =>
         {
             if (Failures is not null && failure is TableException)

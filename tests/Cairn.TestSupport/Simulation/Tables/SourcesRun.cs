@@ -4,7 +4,6 @@ using Cairn.Tables.Backups;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Streaming;
-using Cairn.Tables.Topics;
 
 namespace Cairn.TestSupport.Simulation.Tables;
 
@@ -47,7 +46,7 @@ internal sealed class SourcesRun
         };
         _nodes = [.. Enumerable.Range(1, 3).Select(number => new SimTableNode(
             world, _store, options with { NodeId = $"node{number}" },
-            sources: time => new SourceEnvironment(_ => _topic.Open(time), new PlainSecrets())))];
+            adjust: parts => parts with { Sources = new(_ => _topic.Open(parts.Time), new PlainSecrets()) }))];
     }
 
     public static void Run(World world, TableMutation mutation) =>
