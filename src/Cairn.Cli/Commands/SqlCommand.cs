@@ -163,7 +163,9 @@ internal sealed class SqlCommand
         }
         catch (TablesException refusal)
         {
-            string hint = refusal.NeedsKey ? $" Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or {KeyVariable}." : "";
+            // The server's own advice on the variable is more precise.
+            bool needsHint = refusal.NeedsKey && !refusal.Message.Contains(KeyVariable, StringComparison.Ordinal);
+            string hint = needsHint ? $" Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or {KeyVariable}." : "";
             await Console.Error.WriteLineAsync($"cairn sql: {refusal.Describe()}{hint}");
             return ExitCodes.Failure;
         }

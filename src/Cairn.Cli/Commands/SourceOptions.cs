@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Cairn.Cli.Commands.Admin.Identities;
 using Cairn.Client.Sql;
 
-namespace Cairn.Cli.Sql;
+namespace Cairn.Cli.Commands;
 
 /// <summary>The options of <c>cairn sql source add</c>, and the request that they describe.</summary>
 /// <remarks>Failure: an error names the option but not its value, which may be a secret given by mistake.</remarks>
@@ -26,7 +26,7 @@ internal sealed class SourceOptions
         "--sasl-password-file", "file", "A file whose first line is the password; - reads it from standard input.");
 
     private readonly Option<string?> _mechanism =
-        new("--sasl-mechanism") { Description = "PLAIN (the default), SCRAM-SHA-256 or SCRAM-SHA-512." };
+        new("--sasl-mechanism") { Description = "The default is plain; sha256 and sha512 select SCRAM." };
 
     private readonly Option<bool> _tls =
         new("--tls") { Description = "Connect to the brokers with TLS. Each of the next four options implies this." };
