@@ -1,21 +1,23 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Cairn.SystemTests.Events;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Clients;
 
-/// <summary>Runs the commands of the first-steps pages and the page on leaks, and compares their output.</summary>
+/// <summary>Runs the commands of the pages on first steps, leaks and Kafka, and compares their output.</summary>
 /// <remarks>
 /// Method: the first block of a page starts the store, and each later block runs in a new shell. The test changes only
 /// the ports, so that it can run beside other tests.
-/// Not checked: the section "Install", which needs a package, and lines of output that a page does not show.
+/// Not checked: the section "Install", which needs a package, indented examples, and output that a page does not show.
 /// </remarks>
 [Trait("suite", "system")]
 public sealed partial class FirstStepsTests : IDisposable
 {
     private const int FirstPortOfPages = 9000;
     private const int TablesPortOfPages = 8081;
+    private const int KafkaPortOfPages = 9092;
 
     // The four nodes of the cluster use the first 40 ports, and the tables use the next three.
     private const int TablesOffset = 40;
@@ -24,6 +26,7 @@ public sealed partial class FirstStepsTests : IDisposable
     private readonly ScratchFolder _home = new();
     private readonly int _port = FreePorts.Pick(TablesOffset + 3);
     private readonly ForeignProgram _shell;
+    private MockKafka? _kafka;
 
     public FirstStepsTests() => _shell = new ForeignProgram("/bin/bash", _home.Location, new Dictionary<string, string>
     {
@@ -60,15 +63,28 @@ public sealed partial class FirstStepsTests : IDisposable
         }
     }
 
-    public void Dispose() => _home.Dispose();
+    [Fact]
+    public Task The_page_on_Kafka_leads_from_a_topic_to_a_query()
+    {
+        ForeignProgram.Require(Kcat.FilePath);
+        _kafka = new MockKafka();
+        _kafka.CreateTopic("orders", partitions: 2);
+        return The_commands_of_a_page_print_what_it_shows("tables/kafka");
+    }
+
+    public void Dispose()
+    {
+        _kafka?.Dispose();
+        _home.Dispose();
+    }
 
     private async Task RunAsync(PageStep step)
     {
         string commands = LoopbackAddress().Replace(step.Commands, MoveAddress);
         string[] arguments = ["-e", "-o", "pipefail", "-c", $"exec 2>&1\n{commands}"];
-        if (commands == "cairn admin verdict")
+        if (commands is "cairn admin verdict" or "cairn sql source list")
         {
-            // The verdict follows an event after a moment, and its exit code is 4 while a drive is missing.
+            // Both follow an event after a moment, and the verdict's exit code is 4 while a drive is missing.
             await Eventually.HoldsAsync(async () => Shows(await _shell.RunAsync(arguments), step), step.Output[0]);
             return;
         }
@@ -101,6 +117,11 @@ public sealed partial class FirstStepsTests : IDisposable
     private string MoveAddress(Match address)
     {
         int port = int.Parse(address.Groups[1].Value, CultureInfo.InvariantCulture);
+        if (port == KafkaPortOfPages)
+        {
+            return _kafka!.Address;
+        }
+
         int offset = port == TablesPortOfPages ? TablesOffset : port - FirstPortOfPages;
         Assert.InRange(offset, 0, TablesOffset);
         return Address(offset);
