@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Tables;
 
@@ -16,13 +17,15 @@ internal sealed class TableClient(int port, string key = TableClient.Key) : IDis
     /// <summary>A backup folds every log, and a node makes one soon after its start.</summary>
     public bool HasBackups { get; init; } = true;
 
+    public int? MetricsPort { get; init; }
+
     /// <summary>Makes a node serve tables to this client, on no other port.</summary>
     public Dictionary<string, string> NodeEnvironment => new()
     {
         ["CAIRN_TABLES"] = "on",
         ["CAIRN_TABLES_ADDRESS"] = $"127.0.0.1:{port}",
         ["CAIRN_TABLES_GRPC_ADDRESS"] = "off",
-        ["CAIRN_TABLES_METRICS_ADDRESS"] = "off",
+        ["CAIRN_TABLES_METRICS_ADDRESS"] = MetricsPort is null ? "off" : $"127.0.0.1:{MetricsPort}",
         ["CAIRN_TABLES_BACKUP"] = HasBackups ? "on" : "off",
         ["CAIRN_TABLES_API_KEYS"] = Key,
     };
@@ -37,6 +40,27 @@ internal sealed class TableClient(int port, string key = TableClient.Key) : IDis
         (HttpStatusCode status, string text) = await SendAsync(Post(path, body));
         Assert.True(status == HttpStatusCode.OK, $"{path}: {status} {text}");
         return text;
+    }
+
+    /// <summary>Creates a source with the name of its topic and table. It needs the store's credentials.</summary>
+    public async Task AddSourceAsync(ProcessNode store, string brokers, string name)
+    {
+        HttpRequestMessage request = Post($"sources/{name}", new { table = name, topic = name, brokers });
+        request.Method = HttpMethod.Put;
+        request.Headers.Add("X-API-Key", $"{store.AccessKey}:{store.SecretKey}");
+        (HttpStatusCode status, string text) = await SendAsync(request);
+        Assert.True(status == HttpStatusCode.OK, $"{status} {text}");
+    }
+
+    /// <summary>Returns the sum of all series of a metric.</summary>
+    public async Task<long> ReadMetricAsync(string name)
+    {
+        (HttpStatusCode status, string text) =
+            await SendAsync(new(HttpMethod.Get, $"http://127.0.0.1:{MetricsPort}/metrics"));
+        Assert.True(status == HttpStatusCode.OK, $"{status} {text}");
+        return text.Split('\n')
+            .Where(line => line.StartsWith(name, StringComparison.Ordinal))
+            .Sum(line => long.Parse(line.Split(' ')[^1]));
     }
 
     /// <returns>Null if the node, its worker or its store is away or busy. Any other refusal fails the test.</returns>

@@ -12,9 +12,9 @@ internal sealed class TableNodeProcess : IAsyncDisposable
     private readonly ForeignProgram _program;
     private Process? _process;
 
-    public TableNodeProcess(ProcessNode store, bool hasBackups = true)
+    public TableNodeProcess(ProcessNode store, bool hasBackups = true, int? metricsPort = null)
     {
-        Client = new TableClient(FreePorts.Pick()) { HasBackups = hasBackups };
+        Client = new TableClient(FreePorts.Pick()) { HasBackups = hasBackups, MetricsPort = metricsPort };
         _program = new ForeignProgram(CairnExecutable.FilePath, _scratch.Location, new Dictionary<string, string>(Client.NodeEnvironment)
         {
             ["CAIRN_TABLES_STORE"] = store.Endpoint.GetLeftPart(UriPartial.Authority),
@@ -46,6 +46,9 @@ internal sealed class TableNodeProcess : IAsyncDisposable
         _process!.Kill();
         return _process.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(90));
     }
+
+    public bool HasLoaded(string library) => File.ReadLines($"/proc/{_process!.Id}/maps")
+        .Any(line => Path.GetFileName(line).Contains(library, StringComparison.OrdinalIgnoreCase));
 
     /// <returns>Whether the node had a SQL worker to kill.</returns>
     public bool KillWorker()
