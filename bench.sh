@@ -3,7 +3,7 @@
 # ./bench.sh tables, ./bench.sh tables queries clickhouse postgresql, ./bench.sh sites, ./bench.sh transfers,
 # ./bench.sh minio --rows get-64m --nodes 1, ./bench.sh tpch --scale 1 --trino, ./bench.sh replication,
 # ./bench.sh idle --nodes 4 --seconds 3600, ./bench.sh in-process, ./bench.sh aged --percent 10, ./bench.sh copy --pairs 7,
-# ./bench.sh hard-disks --rows get1m,rebuild, ./bench.sh scale.
+# ./bench.sh hard-disks --rows get1m,rebuild, ./bench.sh scale, ./bench.sh tables kafka.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using DuckDB.NET.Data;
 
 namespace Cairn.Benchmarks.Tables;
@@ -36,6 +37,19 @@ internal sealed class EventRows : IDisposable
         SELECT * REPLACE ("timestamp"::TIMESTAMP::TIMESTAMPTZ AS "timestamp", tenant_id::BIGINT AS tenant_id, user_id::BIGINT AS user_id,
             latency_ms::BIGINT AS latency_ms, bytes_out::BIGINT AS bytes_out) FROM ({Select(day, rows)})
         """;
+
+    /// <summary>Converts a JSON line to a record of the row API.</summary>
+    public static string ToRecord(string line)
+    {
+        JsonObject record = new() { ["payload"] = JsonNode.Parse(line) };
+        foreach (string name in (string[])["id", "timestamp"])
+        {
+            record["payload"]!.AsObject().Remove(name, out JsonNode? value);
+            record[name] = value?.DeepClone();
+        }
+
+        return record.ToJsonString();
+    }
 
     public string IdOf(long row) => (string)Run($"SELECT {Id} FROM (SELECT {row} i)")!;
 

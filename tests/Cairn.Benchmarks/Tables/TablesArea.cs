@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Cairn.Benchmarks.Http;
 
 namespace Cairn.Benchmarks.Tables;
@@ -17,7 +16,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
     private string Packed => Path.Combine(folder, "limit.parquet");
 
     /// <param name="args">
-    /// Any of queries, lookup, load, import, rows, folds and many (default: all), and a number: the millions of rows to query
+    /// Any of queries, lookup, load, import, rows, kafka, folds and many (default: all), and a number: the millions of rows to query
     /// (default: 20), or the minutes of many (default: 6). With clickhouse or postgresql the queries run there too, and with
     /// --against PROGRAM the lookups also run in another build.
     /// </param>
@@ -33,6 +32,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
             ("queries", node => area.QueryAsync(node, given ?? 20, args)), ("load", area.LoadAsync), ("rows", WriteAsync),
             ("lookup", node => new IdLookups(folder, duck, other).MeasureAsync(node, given ?? 20)),
             ("import", new ParquetImports(folder, duck).MeasureAsync),
+            ("kafka", node => new KafkaRows(node).MeasureAsync(duck, area.Lines)),
             ("folds", area.FoldAsync), ("many", node => WriteManyAsync(node, given ?? 6)),
         ];
         try
@@ -152,7 +152,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
     private async Task FoldAsync(TablesNode node)
     {
         duck.Write(Lines, 0, FoldRows);
-        string[] batches = [.. File.ReadLines(Lines).Select(line => new JsonObject { ["payload"] = JsonNode.Parse(line) }).Select(Lift)
+        string[] batches = [.. File.ReadLines(Lines).Select(EventRows.ToRecord)
             .Chunk(10_000).Select(rows => string.Join(',', rows))];
         List<(double, double)> folds = [], compactions = [];
         for (int run = 0; run < 3; run++)
@@ -178,16 +178,5 @@ internal sealed class TablesArea(string folder, EventRows duck)
 
         Report($"fold of {FoldRows:N0} rows", "ms", folds);
         Report("compaction of 8 such files", "ms", compactions);
-
-        static string Lift(JsonObject record)
-        {
-            foreach (string name in (string[])["id", "timestamp"])
-            {
-                record["payload"]!.AsObject().Remove(name, out JsonNode? value);
-                record[name] = value?.DeepClone();
-            }
-
-            return record.ToJsonString();
-        }
     }
 }

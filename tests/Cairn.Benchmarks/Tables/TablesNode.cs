@@ -68,10 +68,10 @@ internal sealed class TablesNode(ServerProcess process, int port, int metricsPor
     public Task<byte[]> PostAsync(string path, object body) =>
         SendAsync(path, new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body)));
 
-    public async Task<byte[]> SendAsync(string path, HttpContent body)
+    public async Task<byte[]> SendAsync(string path, HttpContent? body, HttpMethod? method = null)
     {
-        using HttpResponseMessage answer = await _http.PostAsync(path, body);
-        body.Dispose();
+        using HttpRequestMessage request = new(method ?? HttpMethod.Post, path) { Content = body };
+        using HttpResponseMessage answer = await _http.SendAsync(request);
         return answer.IsSuccessStatusCode
             ? await answer.Content.ReadAsByteArrayAsync()
             : throw new InvalidOperationException($"{path}: {await answer.Content.ReadAsStringAsync()}");
