@@ -143,6 +143,29 @@ public sealed class SourceScenarioTests
     });
 
     [Fact]
+    public void An_election_is_no_error_but_a_partition_that_stays_short_is() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        _topic.Distort = topic => topic with { Partitions = [new(0, 1), null] };
+        await _world.DelayAsync(TimeSpan.FromSeconds(20));
+        Assert.Empty(Node.Failures!);
+        await ExpectAsync(SourceState.Stopped, "1 2 3");
+    });
+
+    [Fact]
+    public void A_migrated_topic_continues_at_the_current_offsets() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        _topic.Recreate(2, "second");
+        await ExpectAsync(SourceState.Stopped, "1 2 3");
+        await Assert.ThrowsAsync<TableException>(() => ResumeAsync("current"));
+        Produce(0, 1, 2, 4);
+        Produce(1, 3);
+        await ResumeAsync("current");
+        await ExpectAsync(SourceState.Running, "1 2 3 4");
+    });
+
+    [Fact]
     public void A_table_returns_to_a_backup_from_before_its_source() => _world.Run(async () =>
     {
         await Node.RunAsync(tables => tables.Definitions.CreateAsync("t", new(), [], true, default));

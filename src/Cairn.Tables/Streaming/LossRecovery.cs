@@ -7,11 +7,16 @@ namespace Cairn.Tables.Streaming;
 /// <remarks>Failure: a partition that has moved is no longer affected, so a second attempt repeats no row.</remarks>
 internal static class LossRecovery
 {
+    /// <summary>With this start, the operator confirms that the offsets of the table are still right.</summary>
+    private const string Current = "current";
+
     /// <returns>The number of partitions that were moved.</returns>
     /// <exception cref="TableException">Conflict: a partition must move, but there is no start.</exception>
     public static async Task<int> MoveAsync(
-        SourceParts parts, SourceDefinition source, SourceStart? start, CancellationToken cancellationToken)
+        SourceParts parts, SourceDefinition source, string? start, CancellationToken cancellationToken)
     {
+        bool keepsOffsets = string.Equals(start, Current, StringComparison.OrdinalIgnoreCase);
+        SourceStart wanted = new(keepsOffsets ? null : start, parts.Core.Time.GetUtcNow());
         TopicAddress address = await parts.Catalog.TryUnsealAsync(source, cancellationToken)
             ?? throw new TableException(TableError.Unavailable, SourceCatalog.Undecryptable);
         await using ITopicReader reader = parts.Catalog.Environment.OpenTopic(address);
@@ -29,30 +34,41 @@ internal static class LossRecovery
             throw new TableException(TableError.Conflict, TopicCheck.Explain(source.Name, topic, affected));
         }
 
-        IReadOnlyList<long> offsets = await start.FindOffsetsAsync(reader, topic, cancellationToken);
-        if (affected.Exists(position => position.Offset.IsOfOtherTopic(topic.Id)))
+        IReadOnlyList<long> offsets = await wanted.FindOffsetsAsync(reader, topic, cancellationToken);
+        List<LanePosition> targets = affected.ConvertAll(position =>
+            Move(position, topic, keepsOffsets ? null : offsets.ElementAtOrDefault(position.Partition)));
+        if (keepsOffsets && targets.FindAll(target => TopicCheck.IsLost(topic, target)) is [_, ..] lost)
+        {
+            throw new TableException(TableError.Conflict, TopicCheck.Explain(source.Name, topic, lost));
+        }
+
+        if (!keepsOffsets && affected.Exists(position => position.Offset.IsOfOtherTopic(topic.Id)))
         {
             // The start also applies to partitions that the former topic did not have.
             await lanes.RegisterAsync(topic.Id, offsets, cancellationToken);
         }
 
         SourceWriter writer = new(parts, source, new SourceCounters());
-        foreach (LanePosition position in affected)
+        foreach ((LanePosition position, LanePosition target) in affected.Zip(targets))
         {
-            long next = offsets.ElementAtOrDefault(position.Partition);
-            PartitionOffset moved = position.Offset with
-            {
-                TopicId = topic.Id,
-                First = position.Offset.IsOfOtherTopic(topic.Id) ? next : Math.Min(position.Offset.First, next),
-                Next = next,
-                IsVoid = false,
-            };
-            if (await writer.TryAppendAsync(position, [], moved, cancellationToken) is null)
+            if (await writer.TryAppendAsync(position, [], target.Offset, cancellationToken) is null)
             {
                 throw new TableException(TableError.Busy, "The offsets changed during the request. Try again.");
             }
         }
 
         return affected.Count;
+    }
+
+    private static LanePosition Move(LanePosition position, TopicDescription topic, long? start)
+    {
+        PartitionOffset offset = position.Offset with { TopicId = topic.Id, IsVoid = false };
+        if (start is { } next)
+        {
+            long first = position.Offset.IsOfOtherTopic(topic.Id) ? next : Math.Min(offset.First, next);
+            offset = offset with { First = first, Next = next };
+        }
+
+        return position with { Offset = offset };
     }
 }

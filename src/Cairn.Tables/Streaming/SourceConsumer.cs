@@ -28,6 +28,8 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
     private readonly TopicLanes _lanes = parts.LanesOf(local.Definition);
     private readonly SourceWriter _writer = new(parts, local.Definition, local.Counters);
     private readonly TimeProvider _time = parts.Core.Time;
+    private readonly ElectionGrace _missingLeader = new(parts.Core.Time);
+    private readonly ElectionGrace _shortPartition = new(parts.Core.Time);
     private List<LanePosition> _positions = [];
     private int[] _owned = [];
     private bool _isOutdated;
@@ -92,7 +94,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         }
 
         await InspectAsync(topic, cancellationToken); // (5)
-        local.NoteOutcome(TopicCheck.FindProblem(topic));
+        local.NoteOutcome(TopicCheck.FindProblem(topic, needsLeaders: !local.IsConnected));
         bool hasBacklog = Own.Sum(position => TopicCheck.ComputeLag(topic, position)) >= BacklogMessages
             || runs.Sum(run => run.Messages.Sum(message => message.SizeBytes)) >= local.FetchBytes / 16;
         return runs.Count == 0 || hasBacklog
@@ -125,7 +127,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         try
         {
             TopicDescription topic = await reader.DescribeAsync(cancellationToken);
-            local.IsConnected = !topic.Partitions.Contains(null);
+            local.IsConnected = !_missingLeader.Persists(topic.Partitions.Contains(null));
             return topic;
         }
         catch (TableException)
@@ -166,7 +168,10 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
     {
         local.Lag = TopicCheck.SumLags(Own.Select(position => TopicCheck.ComputeLag(topic, position)));
         int count = Math.Min(topic.Partitions.Count, TableLimits.SourcePartitions);
-        if (HasVoidOffset || IsRecreated(topic) || Own.Any(position => TopicCheck.IsLost(topic, position)))
+
+        // A deposed leader can report an outdated end.
+        bool isShort = _shortPartition.Persists(Own.Any(position => TopicCheck.IsBeyondEnd(topic, position)));
+        if (isShort || HasVoidOffset || IsRecreated(topic) || Own.Any(each => TopicCheck.IsDeleted(topic, each)))
         {
             _isOutdated = true;
             await StopIfLostAsync(cancellationToken);

@@ -14,7 +14,7 @@ internal sealed partial class SourceSetup(SourceParts parts)
 {
     public async Task<string> PutAsync(SourceRequest request, CancellationToken cancellationToken)
     {
-        CheckNames(request); // (1)
+        CheckName(request.Name); // (1)
         TableName name = TableName.Parse(request.Table);
         SourceStart start = new(request.Start, parts.Core.Time.GetUtcNow());
         TableOutline? found = (await parts.Core.Names.FindOutlineAsync(name, cancellationToken))?.RequireManaged();
@@ -70,18 +70,12 @@ internal sealed partial class SourceSetup(SourceParts parts)
         return former is null or { IsPaused: false, Stop: null } ? text : text + " It waits until you resume it.";
     }
 
-    private static void CheckNames(SourceRequest request)
+    private static void CheckName(string name)
     {
-        if (!SourceName().IsMatch(request.Name))
+        if (!SourceName().IsMatch(name))
         {
             throw TableException.Invalid("A source name must have 1 to 64 letters, digits, periods, hyphens or "
                 + "underscores, and begin with a letter or a digit.");
-        }
-
-        if (!TopicName().IsMatch(request.Address.Topic))
-        {
-            throw TableException.Invalid("A topic name must have 1 to 249 letters, digits, periods, hyphens or "
-                + "underscores. For several topics, add several sources.");
         }
     }
 
@@ -109,7 +103,4 @@ internal sealed partial class SourceSetup(SourceParts parts)
 
     [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}\z")]
     private static partial Regex SourceName();
-
-    [GeneratedRegex(@"^[A-Za-z0-9._-]{1,249}\z")]
-    private static partial Regex TopicName();
 }

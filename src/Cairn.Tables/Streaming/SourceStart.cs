@@ -30,7 +30,7 @@ internal sealed class SourceStart
     public async Task<IReadOnlyList<long>> FindOffsetsAsync(
         ITopicReader reader, TopicDescription topic, CancellationToken cancellationToken)
     {
-        if (TopicCheck.FindProblem(topic) is { } problem)
+        if (TopicCheck.FindProblem(topic, needsLeaders: true) is { } problem)
         {
             throw problem;
         }

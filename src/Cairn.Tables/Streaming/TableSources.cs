@@ -37,13 +37,12 @@ public sealed class TableSources
     /// <returns>A message for the user.</returns>
     public async Task<string> ResumeAsync(string name, string? start, CancellationToken cancellationToken)
     {
-        SourceStart? wanted = start is null ? null : new(start, _parts.Core.Time.GetUtcNow());
         SourceDefinition source = await _parts.Catalog.ReadAsync(name, cancellationToken);
         await _parts.LanesOf(source).ReadTableAsync(cancellationToken);
         int moved = 0;
-        if (source.Stop is not null || wanted is not null)
+        if (source.Stop is not null || start is not null)
         {
-            moved = await LossRecovery.MoveAsync(_parts, source, wanted, cancellationToken);
+            moved = await LossRecovery.MoveAsync(_parts, source, start, cancellationToken);
         }
 
         // A stop that came later has not been dealt with.
@@ -54,9 +53,9 @@ public sealed class TableSources
         }, cancellationToken);
         return $"The source {name} was resumed." + moved switch
         {
-            0 => wanted is null ? "" : " The start was ignored, because every partition can continue at its offset.",
-            1 => $" One partition continues from {start}.",
-            _ => $" {moved} partitions continue from {start}.",
+            0 => start is null ? "" : " The start was ignored, because every partition can continue at its offset.",
+            1 => $" One partition continues with the start '{start}'.",
+            _ => $" {moved} partitions continue with the start '{start}'.",
         };
     }
 

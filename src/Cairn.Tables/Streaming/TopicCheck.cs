@@ -6,7 +6,7 @@ namespace Cairn.Tables.Streaming;
 internal static class TopicCheck
 {
     /// <summary>Says why a part of the topic cannot be read, or returns null.</summary>
-    public static TableException? FindProblem(TopicDescription topic)
+    public static TableException? FindProblem(TopicDescription topic, bool needsLeaders)
     {
         if (topic.Partitions.Count > TableLimits.SourcePartitions)
         {
@@ -15,7 +15,7 @@ internal static class TopicCheck
         }
 
         int offline = topic.Partitions.ToList().IndexOf(null);
-        return offline < 0 ? null : new TableException(
+        return offline < 0 || !needsLeaders ? null : new TableException(
             TableError.Unavailable, $"The leader of partition {offline} does not respond. Check the Kafka brokers.");
     }
 
@@ -38,7 +38,10 @@ internal static class TopicCheck
     /// <remarks>The result is certain only if the position was the same before and after the description.</remarks>
     public static bool IsLost(TopicDescription topic, LanePosition position) =>
         position.Offset.IsVoid || position.Offset.IsOfOtherTopic(topic.Id) || IsBeyondEnd(topic, position)
-        || position.Offset.Next < topic.Partitions.ElementAtOrDefault(position.Partition)?.First;
+        || IsDeleted(topic, position);
+
+    public static bool IsDeleted(TopicDescription topic, LanePosition position) =>
+        position.Offset.Next < topic.Partitions.ElementAtOrDefault(position.Partition)?.First;
 
     /// <summary>Names the cause and the remedy for positions that are lost.</summary>
     public static string Explain(string source, TopicDescription topic, List<LanePosition> lost)
@@ -48,7 +51,8 @@ internal static class TopicCheck
         if (lost.Exists(position => position.Offset.IsOfOtherTopic(topic.Id)))
         {
             return "The topic was recreated, or the brokers belong to another cluster. The table lacks any unread "
-                + $"messages of the former topic. If the new topic has only new messages, run: {command} earliest";
+                + "messages of the former topic. If a migration has kept all messages at their offsets, resume with "
+                + $"--start current. If the topic has only new messages, run: {command} earliest";
         }
 
         if (lost.Find(position => position.Offset.IsVoid || IsBeyondEnd(topic, position)) is { } ahead)

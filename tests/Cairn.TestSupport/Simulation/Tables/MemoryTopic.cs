@@ -22,6 +22,9 @@ internal sealed class MemoryTopic
     /// <summary>Limits the offsets that one fetch covers in a partition.</summary>
     public Func<int> ChooseRunLength { get; set; } = static () => int.MaxValue;
 
+    /// <summary>Changes what the brokers report.</summary>
+    public Func<TopicDescription, TopicDescription> Distort { get; set; } = static topic => topic;
+
     public void Recreate(int partitions, string id)
     {
         lock (_gate)
@@ -117,7 +120,7 @@ internal sealed class MemoryTopic
     private sealed class Reader(MemoryTopic topic, TimeProvider clock, Func<bool>? isCutOff) : ITopicReader
     {
         public Task<TopicDescription> DescribeAsync(CancellationToken cancellationToken) => AskAsync(() =>
-            new TopicDescription(topic._id, topic._partitions.ConvertAll(p => new OffsetRange(p.First, p.Log.Count))));
+            topic.Distort(new(topic._id, topic._partitions.ConvertAll(p => new OffsetRange(p.First, p.Log.Count)))));
 
         public Task<IReadOnlyList<long>> FindOffsetsAsync(DateTimeOffset time, CancellationToken cancellationToken) =>
             AskAsync<IReadOnlyList<long>>(() => topic._partitions.ConvertAll(partition => partition.Find(time)));
