@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Runs the mock cluster of the Kafka client that a Cairn build contains, and prints its address.
 
-The mock creates a topic with four partitions when a producer first uses it. The mock in Debian's kcat cannot feed a
-source: it names no controller, and its response to a request for several offsets is malformed.
+The mock creates a topic with four partitions when a producer first uses it. Unlike the mock in Debian's kcat,
+it has a controller and topic IDs, as a real cluster does.
 """
 
 import argparse

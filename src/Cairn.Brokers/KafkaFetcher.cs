@@ -11,7 +11,7 @@ namespace Cairn.Brokers;
 /// Failure: an error discards the consumer. It would otherwise continue after a batch with a wrong checksum, and it
 /// reports a missing permission only once.
 /// </remarks>
-internal sealed class KafkaFetcher(KafkaSourceOptions options) : IDisposable
+internal sealed class KafkaFetcher(KafkaSourceOptions options, StallDetector stalls) : IDisposable
 {
     /// <summary>The queue can exceed its size by one decompressed response from each broker.</summary>
     private const int MinQueueBytes = 256 << 10, MaxQueueBytes = 16 << 20;
@@ -22,8 +22,11 @@ internal sealed class KafkaFetcher(KafkaSourceOptions options) : IDisposable
     /// <summary>With the default of a second, a small queue would be empty most of the time.</summary>
     private const int QueueBackoffMs = 10;
 
-    /// <summary>A cancellation and a newly assigned partition each wait for the end of a poll.</summary>
+    /// <summary>A cancellation waits for the end of a poll.</summary>
     private const int PollMs = 100;
+
+    /// <summary>Before Kafka 3.8, a read from tiered storage must finish within this time (KIP-1018).</summary>
+    private const int BrokerWaitMs = 1000;
 
     private static readonly long MaxTimeMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
@@ -34,11 +37,12 @@ internal sealed class KafkaFetcher(KafkaSourceOptions options) : IDisposable
     private readonly PartitionRotation _rotation = new();
     private IConsumer<byte[], byte[]>? _consumer;
     private string? _topicVersion;
+    private string? _lastError;
     private int _queueBytes;
     private Error? _unreported;
 
     public List<MessageRun> Fetch(
-        string topicVersion,
+        TopicDescription topic,
         IReadOnlyDictionary<int, long> offsets,
         long maxBytes,
         TimeSpan maxWait,
@@ -58,10 +62,16 @@ internal sealed class KafkaFetcher(KafkaSourceOptions options) : IDisposable
         {
             if (_unreported is null)
             {
-                EnsureConsumer(topicVersion, (int)Math.Clamp(maxBytes, MinQueueBytes, MaxQueueBytes));
+                EnsureConsumer(topic, (int)Math.Clamp(maxBytes, MinQueueBytes, MaxQueueBytes));
                 Assign(_rotation.Choose(new(offsets.Except(_truncations)), _queueBytes, HasBacklog));
+                long started = Stopwatch.GetTimestamp();
                 long sizeBytes = Drain(offsets, runs, maxBytes, maxWait, cancellationToken);
                 _rotation.Record(runs.Keys, sizeBytes);
+                if (stalls.Record(topic, _positions, runs.Keys, Stopwatch.GetElapsedTime(started)) is { } stalled)
+                {
+                    throw new KafkaException(new Error(ErrorCode.Local_TimedOut, $"Partition {stalled} has unread "
+                        + $"messages, but its leader delivers none (last error: {_lastError ?? "none"})"));
+                }
             }
         }
         catch (KafkaException failure)
@@ -105,11 +115,15 @@ internal sealed class KafkaFetcher(KafkaSourceOptions options) : IDisposable
         _consumer?.Dispose();
         _consumer = null;
         _positions.Clear();
+        _lastError = null;
         _unreported = null;
     }
 
-    private void EnsureConsumer(string topicVersion, int queueBytes)
+    private void EnsureConsumer(TopicDescription topic, int queueBytes)
     {
+        // A running consumer would learn of a recreated topic or a new partition only later.
+        string topicVersion = $"{topic.Id}/{topic.Partitions.Count}";
+
         // A consumer cannot resize its queue, and a small change is not worth new connections.
         bool hasSimilarSize = queueBytes < 2 * _queueBytes && _queueBytes < 2 * queueBytes;
         if (_consumer is not null && hasSimilarSize && topicVersion == _topicVersion)
@@ -134,13 +148,17 @@ internal sealed class KafkaFetcher(KafkaSourceOptions options) : IDisposable
             QueuedMaxMessagesKbytes = queueBytes >> 10,
             QueuedMinMessages = queueBytes / MessageOverheadBytes,
             FetchQueueBackoffMs = QueueBackoffMs,
-            FetchWaitMaxMs = PollMs,
+            FetchWaitMaxMs = BrokerWaitMs,
 
             // The second limit must not exceed the first. A broker still returns a larger batch (KIP-74).
             FetchMaxBytes = queueBytes / 2,
             MessageMaxBytes = queueBytes / 2,
         };
-        _consumer = new ConsumerBuilder<byte[], byte[]>(config).SetLogHandler(static (_, _) => { }).Build();
+        _consumer = new ConsumerBuilder<byte[], byte[]>(config)
+            .SetLogHandler(static (_, _) => { })
+            .SetErrorHandler((_, error) =>
+                _lastError = error.Code == ErrorCode.Local_AllBrokersDown ? _lastError : error.Reason)
+            .Build();
     }
 
     /// <summary>Every fetch response updates the high watermark, even if it has no messages of the partition.</summary>

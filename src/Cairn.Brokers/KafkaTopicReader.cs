@@ -12,20 +12,27 @@ namespace Cairn.Brokers;
 /// </remarks>
 public sealed class KafkaTopicReader : ITopicReader
 {
+    internal const TaskCreationOptions OwnThread =
+        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
+
+    /// <summary>It is much longer than the election of a leader.</summary>
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
+
     private readonly Lock _gate = new();
     private readonly List<Task> _operations = [];
     private readonly KafkaMetadataClient _metadata;
     private readonly KafkaFetcher _fetcher;
     private Task? _disposal;
 
-    private KafkaTopicReader(KafkaSourceOptions options)
+    internal KafkaTopicReader(TopicAddress address, TimeSpan stallTimeout)
     {
+        KafkaSourceOptions options = new(address);
         _metadata = new KafkaMetadataClient(options);
-        _fetcher = new KafkaFetcher(options);
+        _fetcher = new KafkaFetcher(options, new StallDetector(stallTimeout));
     }
 
     /// <summary>Does not wait for the brokers. It throws a TableException with Invalid for wrong settings.</summary>
-    public static ITopicReader Open(TopicAddress address) => new KafkaTopicReader(new KafkaSourceOptions(address));
+    public static ITopicReader Open(TopicAddress address) => new KafkaTopicReader(address, StallTimeout);
 
     public Task<TopicDescription> DescribeAsync(CancellationToken cancellationToken) =>
         TrackAsync(_metadata.DescribeAsync).WaitAsync(cancellationToken);
@@ -36,9 +43,9 @@ public sealed class KafkaTopicReader : ITopicReader
     public Task<IReadOnlyList<MessageRun>> FetchAsync(
         IReadOnlyDictionary<int, long> offsets, long maxBytes, TimeSpan maxWait, CancellationToken cancellationToken) =>
         TrackAsync(() => Task.Factory.StartNew<IReadOnlyList<MessageRun>>(
-            () => _fetcher.Fetch(_metadata.TopicVersion, offsets, maxBytes, maxWait, cancellationToken),
+            () => _fetcher.Fetch(_metadata.Latest, offsets, maxBytes, maxWait, cancellationToken),
             cancellationToken,
-            TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+            OwnThread,
             TaskScheduler.Default));
 
     public ValueTask DisposeAsync()

@@ -53,7 +53,10 @@ internal static class BrokerSettings
             Row("SASL", Switch, "Authenticates with a user name and password. On by default if a user name is set."),
             Row("SASL_USERNAME", "name", "The user name for authentication."),
             Password with { Name = "SASL_PASSWORD" },
-            Row("SASL_MECHANISM", BrokerRules.SaslMechanisms, "The SASL mechanism: PLAIN (the default), or SCRAM with SHA-256 or SHA-512."),
+            Row(
+                "SASL_MECHANISM",
+                BrokerRules.SaslMechanisms,
+                "The SASL mechanism: PLAIN (the default), or SCRAM with SHA-256 or SHA-512."),
             Tls, SkipVerify, Authority,
             ClientCertificate with { Name = "CLIENT_TLS_CERT" },
             ClientKey with { Name = "CLIENT_TLS_KEY" },

@@ -16,9 +16,9 @@ internal sealed class TablesArea(string folder, EventRows duck)
     private string Packed => Path.Combine(folder, "limit.parquet");
 
     /// <param name="args">
-    /// Any of queries, lookup, load, import, rows, kafka, folds and many (default: all), and a number: the millions of rows to query
-    /// (default: 20), or the minutes of many (default: 6). With clickhouse or postgresql the queries run there too, and with
-    /// --against PROGRAM the lookups also run in another build.
+    /// Any of queries, lookup, load, import, rows, kafka, folds and many (default: all), and a number: the millions
+    /// of rows to query (default: 20), or the minutes of many (default: 6). With clickhouse or postgresql the queries
+    /// run there too, and with --against PROGRAM the lookups also run in another build.
     /// </param>
     public static int Run(string[] args)
     {

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography.X509Certificates;
 using Cairn.Brokers;
 using Cairn.SystemTests.Events;
@@ -164,6 +165,48 @@ public sealed class KafkaConnectionTests
         await topic.Reader.DisposeAsync();
         await Task.WhenAll(requests);
         await AssertFailsAsync(topic, TableError.Unavailable, "closed");
+    }
+
+    [Fact]
+    public async Task Only_a_mock_is_read_without_a_controller()
+    {
+        await using MockTopic mock = new(), other = new();
+        mock.Kafka.SetController(0);
+        other.Kafka.SetController(0);
+        await using KafkaProxy proxy = other.StartProxy();
+        proxy.Edit = (_, response) =>
+        {
+            if (response.AsSpan().IndexOf("mockCluster"u8) is > 0 and int index)
+            {
+                "real"u8.CopyTo(response.AsSpan(index));
+            }
+        };
+        Task refused = AssertFailsAsync(other, TableError.Unavailable, "controller");
+        Assert.True(await mock.DescribeAsync() is { Id: "", Partitions: [{ End: 0 }] });
+        await refused;
+    }
+
+    [Fact]
+    public async Task The_older_mock_in_kcat_can_be_read()
+    {
+        // The mock in kcat replaces the address that kcat demands.
+        await using MockTopic topic = new(partitions: 4);
+        using Process kcat = new ForeignProgram(Kcat.FilePath, Path.GetTempPath(), new Dictionary<string, string>())
+            .Start(["-P", "-b", topic.Kafka.Address, "-t", MockTopic.Name, "-X", "test.mock.num.brokers=1"]);
+        try
+        {
+            string? notice = await kcat.StandardError.ReadLineAsync(TestContext.Current.CancellationToken);
+            Assert.Matches("replaced with 127.0.0.1:", notice);
+            topic.Settings["BROKERS"] = notice!.Split(' ')[^1];
+            await new Kcat(topic.Settings["BROKERS"], MockTopic.Name).ProduceAsync(2, ["a"]);
+            Assert.Equal([0, 0, 1, 0], (await topic.DescribeAsync()).Partitions.Select(range => range!.End));
+            await topic.ReadToAsync(1);
+            Assert.Equal(["a"], topic.Values);
+        }
+        finally
+        {
+            kcat.Kill();
+        }
     }
 
     private static async Task AssertFailsAsync(MockTopic topic, TableError error, string cause)

@@ -228,6 +228,36 @@ public sealed class KafkaReaderTests
         Assert.Equal([3], await topic.Reader.FindOffsetsAsync(DateTimeOffset.MaxValue, Token));
     }
 
+    [Fact]
+    public async Task A_failed_search_for_a_time_does_not_give_the_end()
+    {
+        await using MockTopic topic = new();
+        topic.Kafka.LimitVersion(ListOffsetsRequest, 3);
+        await using KafkaProxy proxy = topic.StartProxy();
+        proxy.Edit = (key, _) =>
+        {
+            if (key == ListOffsetsRequest && proxy.Requests.Last().Body is [.., 0])
+            {
+                throw new IOException("The leader closes the connection when it is asked for the time 0.");
+            }
+        };
+        await Assert.ThrowsAsync<TableException>(() => topic.Reader.FindOffsetsAsync(DateTimeOffset.UnixEpoch, Token));
+    }
+
+    [Fact]
+    public async Task An_error_that_the_client_retries_silently_is_reported_if_messages_are_waiting()
+    {
+        await using MockTopic topic = new() { StallTimeout = TimeSpan.FromMilliseconds(500) };
+        topic.Kafka.Fail(MockKafka.FetchRequest, ErrorCode.KafkaStorageError, 1000);
+        await topic.DescribeAsync();
+        Assert.Empty(await topic.FetchAsync());
+
+        await topic.Producer.ProduceAsync(0, ["a"]);
+        await topic.DescribeAsync();
+        TableException failure = await Assert.ThrowsAsync<TableException>(() => topic.ReadToAsync(1));
+        Assert.Matches("Partition 0 has unread messages", failure.Message);
+    }
+
     private static IProducer<string?, string?> CreateProducer(MockTopic topic, CompressionType codec)
     {
         ProducerConfig config = new() { BootstrapServers = topic.Kafka.Address, CompressionType = codec };

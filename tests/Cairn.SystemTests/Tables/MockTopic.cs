@@ -35,7 +35,9 @@ internal sealed class MockTopic : IAsyncDisposable
 
     public IEnumerable<string> Values => Messages.Select(message => Encoding.UTF8.GetString(message.Value!));
 
-    public ITopicReader Reader => _reader ??= KafkaTopicReader.Open(new TopicAddress(Name, Settings));
+    public TimeSpan StallTimeout { get; init; } = TimeSpan.FromMinutes(1);
+
+    public ITopicReader Reader => _reader ??= new KafkaTopicReader(new TopicAddress(Name, Settings), StallTimeout);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
