@@ -124,7 +124,12 @@ internal sealed class SourceCommand(Func<ParseResult, Func<TablesClient, Task<in
 
     private CommandWithExamples BuildResume()
     {
-        Option<string?> start = SourceOptions.BuildStart("Where to continue in the partitions that lost messages");
+        Option<string?> start = new("--start")
+        {
+            Description = "Where to continue in the partitions that stopped the source: earliest, latest, a time such "
+                + "as 2026-01-31T08:00:00Z, or current, which keeps the table's offsets.",
+            HelpName = "position",
+        };
         CommandWithExamples command = new(
             "resume",
             "Resumes a paused or stopped source.",

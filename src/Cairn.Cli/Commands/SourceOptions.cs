@@ -19,7 +19,11 @@ internal sealed class SourceOptions
         NamedCommand.Text("--table", "name", "The table that gets the rows; created if missing."),
     ];
 
-    private readonly Option<string?> _start = BuildStart("Where a new source begins (default: earliest)");
+    private readonly Option<string?> _start = NamedCommand.Text(
+        "--start",
+        "position",
+        "Where to begin: earliest (the default), latest, or a time such as 2026-01-31T08:00:00Z.");
+
     private readonly Option<string?> _username = NamedCommand.Text("--sasl-username", "name", "The SASL user.");
 
     private readonly Option<string?> _password = NamedCommand.Text(
@@ -49,9 +53,6 @@ internal sealed class SourceOptions
         Option[] all = [.. _required, _start, _username, _password, _mechanism, _tls, _skipVerify, .. _pemFiles];
         Array.ForEach(all, command.Add);
     }
-
-    public static Option<string?> BuildStart(string purpose) => NamedCommand.Text(
-        "--start", "position", $"{purpose}: earliest, latest, or a time such as 2026-01-31T08:00:00Z.");
 
     /// <exception cref="UsageException">An option is missing, or a file cannot be used.</exception>
     public async Task<JsonObject> ReadAsync(ParseResult parsed)
