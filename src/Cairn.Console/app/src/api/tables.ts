@@ -5,6 +5,7 @@ import { ApiError, query, retryAfter, send } from './request';
 
 /** The name includes the namespace, unless that is the default one. Only `describe` returns the snapshots. */
 export type Table = Responses['GetTable']['table_info'];
+export type Source = Responses['ListSources']['sources'][number];
 export type ResultPage = Extract<Responses['QueryData'], { result_json: string }>;
 export type Column = ResultPage['columns'][number];
 /** An upper bound on what a statement reads. */
@@ -64,6 +65,7 @@ export const tables = {
   describe: async (name: string, signal: AbortSignal) =>
     (await json<Responses['GetTable']>(`tables/${encodeURIComponent(name)}`, null, signal)).table_info,
   nodes: async (signal: AbortSignal) => (await json<Responses['GetStatus']>('status', null, signal)).nodes,
+  sources: async (signal: AbortSignal) => (await json<Responses['ListSources']>('sources', null, signal)).sources,
   estimate: (sql: string, signal: AbortSignal) => json<Estimate>('query', { sql, dry_run: true }, signal),
   page: (from: { sql: string; limit?: number } | { cursor: string }, signal: AbortSignal) =>
     json<ResultPage>('query', { limit: PageRows, ...from }, signal),

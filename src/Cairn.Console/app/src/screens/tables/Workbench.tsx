@@ -9,6 +9,7 @@ import { Ask } from '../../parts/Dialog';
 import { Menu } from '../../parts/Menu';
 import { useValues } from '../../routes';
 import { Editor, type EditorHandle } from './Editor';
+import { KafkaSources } from './KafkaSources';
 import { takeLaunched } from './launch';
 import { Moment } from './Moment';
 import { NoTables } from './NoTables';
@@ -75,10 +76,12 @@ export function Workbench({ tables }: { tables: Table[] }) {
     setSql(firstRowsOf(table));
     start(firstRowsOf(table));
   };
-  const fileImport = useImport(tables, table => {
+  const showRows = (text: string) => {
     change({ view: 'rows' }, { replace: true });
-    show(table);
-  });
+    setSql(text);
+    start(text);
+  };
+  const fileImport = useImport(tables, table => showRows(firstRowsOf(table)));
   useEffect(() => {
     // The timer skips the trial mount of React's strict mode, whose cleanup would cancel the statement.
     const timer = setTimeout(() => takeLaunched() === sql && start(sql));
@@ -100,7 +103,12 @@ export function Workbench({ tables }: { tables: Table[] }) {
       <Schema
         tables={tables}
         inUse={mentions[0]?.table}
-        action={fileImport.button}
+        action={
+          <>
+            {fileImport.button}
+            <KafkaSources onQuery={showRows} />
+          </>
+        }
         onInsert={text => editor.current!.insert(text)}
         onShow={show}
       />

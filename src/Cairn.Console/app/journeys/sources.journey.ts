@@ -1,0 +1,95 @@
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { findings, openBrowser, openPage, picture, signIn } from './browser.ts';
+import { freePort, password, program, Store, user } from './nodes.ts';
+
+let store: Store;
+let browser: Browser;
+let kafka: ChildProcess;
+let brokers: string;
+let tables: string;
+
+/** Starts a mock broker, and returns its address. */
+async function startKafka(): Promise<string> {
+  const script = resolve(import.meta.dirname, '../../../../eng/mock-kafka.py');
+  kafka = spawn(script, [program], { stdio: ['ignore', 'pipe', 'inherit'] });
+  for await (const line of createInterface(kafka.stdout!)) return line;
+  throw new Error('The mock broker has exited.');
+}
+
+function cairn(words: string, input = ''): void {
+  const endpoint = words.startsWith('sql') ? tables : store.nodes[0]!.name;
+  const env = { ...process.env, TABLES_API_KEY: '', AWS_ACCESS_KEY_ID: user, AWS_SECRET_ACCESS_KEY: password };
+  execFileSync(program, [...words.split(' '), '--endpoint', `http://${endpoint}`], { env, input });
+}
+
+beforeAll(async () => {
+  tables = `127.0.0.1:${await freePort()}`;
+  brokers = await startKafka();
+  browser = await openBrowser();
+  store = await Store.start(1, 1, () => ({
+    CAIRN_TABLES: 'on',
+    CAIRN_TABLES_ADDRESS: tables,
+    CAIRN_TABLES_GRPC_ADDRESS: 'off',
+    CAIRN_TABLES_METRICS_ADDRESS: 'off',
+  }));
+  execFileSync('kcat', ['-P', '-b', brokers, '-t', 'orders'], { input: '{"n": 1}\n{"n": 2}\n<b>not JSON</b>\n' });
+  cairn(`sql source add shop --brokers ${brokers} --topic orders --table orders`);
+  cairn(`sql source add archive --brokers ${brokers} --topic orders --table dropped --start latest`);
+});
+
+afterAll(async () => {
+  kafka?.kill('SIGKILL');
+  await browser?.close();
+  await store?.end();
+});
+
+it('shows sources, their errors and their rejected messages', async () => {
+  const { page, faults } = await openPage(browser);
+  page.setDefaultTimeout(60_000);
+  await signIn(page, `${store.nodes[0]!.console}/tables`);
+  await page.getByRole('button', { name: 'Kafka sources 2 running' }).click();
+  const shop = page.getByRole('region', { name: 'Source shop' });
+  await expect
+    .poll(() => shop.getByRole('definition').allInnerTexts(), { timeout: 60_000 })
+    .toEqual(['orders', 'orders', '0', '2', '1', brokers]);
+  await shop.getByText('4 partitions').click();
+  expect(await shop.getByRole('row').count()).toBe(5);
+
+  cairn('sql', 'DROP TABLE dropped;');
+  const archive = page.getByRole('region', { name: 'Source archive' });
+  await archive.getByText('stopped', { exact: true }).waitFor();
+  await archive.getByText(/remove the source/i).waitFor();
+  for (const [width, colorScheme] of [[390, 'dark'], [1440, 'light']] as const) {
+    await page.setViewportSize({ width, height: 900 });
+    await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
+    expect(await findings(page)).toEqual([]);
+    await picture(page, `sources-${width}`);
+  }
+
+  await shop.getByRole('button', { name: 'Query rejected messages' }).click();
+  await page.getByRole('gridcell', { name: '<b>not JSON</b>' }).waitFor();
+  await page.getByRole('button', { name: 'Kafka sources 1 stopped' }).waitFor();
+  await picture(page, 'sources-rejected');
+  expect(faults).toEqual([]);
+});
+
+it('shows neither sources nor an error to a user who may read only one table', async () => {
+  const table = 'arn:aws:s3tables:::bucket/cairn-tables/table/default/orders';
+  const statement = { Effect: 'Allow', Action: 's3tables:GetTableData', Resource: table };
+  cairn('admin policy put orders -', JSON.stringify({ Version: '2012-10-17', Statement: [statement] }));
+  cairn('admin user add analyst --policy orders --secret-file -', password);
+
+  const { page, faults } = await openPage(browser);
+  const listing = page.waitForResponse(/tables\/sources$/);
+  await signIn(page, `${store.nodes[0]!.console}/tables`, 'analyst');
+  expect((await listing).status()).toBe(403);
+  await page.getByRole('button', { name: /^orders/ }).click();
+  await page.getByRole('button', { name: 'Preview rows' }).click();
+  await page.getByRole('grid').waitFor();
+  expect(await page.getByText('Kafka').or(page.getByRole('alert')).count()).toBe(0);
+  expect(faults).toEqual([]);
+});
