@@ -38,7 +38,7 @@ public sealed class SourceCommandTests : IDisposable
         kafka.DeleteMessages("orders", 0, before: 1);
         await Eventually.HoldsAsync(async () => (await RunAsync("status shop")).ExitCode == 4);
         await ExpectAsync("resume shop", 1, "cairn sql source resume shop --start earliest");
-        await ExpectAsync("resume shop --start earliest", 0, "continues from earliest");
+        await ExpectAsync("resume shop --start earliest", 0, "One partition continues");
         await ExpectAsync("status shop", 0, "running");
         await ExpectAsync("remove shop", 0, "Removed");
         await ExpectAsync("list", 0, "There are no sources");

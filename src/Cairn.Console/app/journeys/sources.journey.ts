@@ -1,5 +1,4 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
-import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -12,12 +11,16 @@ let kafka: ChildProcess;
 let brokers: string;
 let tables: string;
 
-/** Starts a mock broker, and returns its address. */
+/** Starts the mock cluster in kcat, which runs until its standard input is closed, and returns its address. */
 async function startKafka(): Promise<string> {
-  const script = resolve(import.meta.dirname, '../../../../eng/mock-kafka.py');
-  kafka = spawn(script, [program], { stdio: ['ignore', 'pipe', 'inherit'] });
-  for await (const line of createInterface(kafka.stdout!)) return line;
-  throw new Error('The mock broker has exited.');
+  // kcat demands an address, but the mock cluster replaces it.
+  kafka = spawn('kcat', ['-P', '-b', '127.0.0.1:1', '-t', 'orders', '-X', 'test.mock.num.brokers=1']);
+  for await (const line of createInterface(kafka.stderr!)) {
+    const address = /replaced with (\S+)/.exec(line)?.[1];
+    if (address !== undefined) return address;
+  }
+
+  throw new Error('kcat has exited without starting its mock cluster.');
 }
 
 function cairn(words: string, input = ''): void {
