@@ -12,7 +12,7 @@ internal sealed class MockTopic : IAsyncDisposable
 {
     public const string Name = "events";
 
-    private ITopicReader? _reader;
+    private KafkaTopicReader? _reader;
 
     public MockTopic(int partitions = 1, int brokers = 1)
     {
