@@ -120,6 +120,11 @@ public sealed class TableSources
             return status with { State = SourceState.Failing, Error = failure.Message };
         }
 
+        status = status with
+        {
+            Rows = positions.Sum(position => position.Offset.Rows),
+            Rejected = positions.Sum(position => position.Offset.Rejected),
+        };
         if (table is null)
         {
             return status with { State = SourceState.Stopped, Error = TopicLanes.Dropped };
@@ -147,8 +152,6 @@ public sealed class TableSources
             State = source.ComputeState(hasTable: true, error),
             Error = error,
             Lag = TopicCheck.SumLags(partitions.Select(partition => partition.Lag)),
-            Rows = positions.Sum(position => position.Offset.Rows),
-            Rejected = positions.Sum(position => position.Offset.Rejected),
             Partitions = partitions,
         };
     }
