@@ -11,6 +11,11 @@ public sealed class TableEvents
     /// <summary>Compaction, retention, expiry or a backup did something. The text is a sentence.</summary>
     public event Action<string>? Noted;
 
+    /// <summary>Something has stopped until an operator acts. The text names the cause and the remedy.</summary>
+    public event Action<string>? Warned;
+
+    internal void OnWarned(string text) => Warned?.Invoke(text);
+
     internal void OnFolded(FoldReport report) => Folded?.Invoke(report);
 
     internal void OnFailed(string step, Exception failure) => Failed?.Invoke(step, failure);

@@ -117,7 +117,8 @@ public sealed class SourceScenarioTests
         MemoryBucket copy = new(_world.Root.Time);
         int added = 0;
         SimProcess root = _world.Root;
-        ConsistentCopy copying = new(new(_bucket, new() { NodeId = "" }, root.Time, root.Entropy, root.Work), CopyAsync);
+        ConsistentCopy copying =
+            new(new(_bucket, new() { NodeId = "" }, root.Time, root.Entropy, root.Work), CopyAsync);
         await copying.RunAsync((_, problem) => Assert.Fail(problem), default);
 
         SimTableNode restored = Start("restored", store: copy);
@@ -140,6 +141,35 @@ public sealed class SourceScenarioTests
             await _world.DelayAsync(TimeSpan.FromSeconds(1));
             await Node.RunAsync(tables => tables.FoldAsync("t", default));
         }
+    });
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("first")]
+    public void Offsets_that_were_reused_while_no_node_ran_stop_the_source(string id) => _world.Run(async () =>
+    {
+        _topic.Recreate(2, id);
+        await ConsumeAsync();
+        _topic.Recreate(2, id);
+        Produce(0, 4, 5, 6);
+        Produce(1, 7);
+        Node.Restart();
+        await ExpectAsync(SourceState.Stopped, "1 2 3");
+        await ResumeAsync("earliest");
+        await ExpectAsync(SourceState.Running, "1 2 3 4 5 6 7");
+    });
+
+    [Fact]
+    public void A_source_continues_after_its_last_message_was_deleted_or_compacted() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        _topic.Recreate(2, "first");
+        Produce(0, 1, 2, 4);
+        _topic.DeleteBefore(0, 2);
+        _topic.Produce(1, message: null);
+        Produce(1, 5);
+        Node.Restart();
+        await ExpectAsync(SourceState.Running, "1 2 3 4 5");
     });
 
     [Fact]

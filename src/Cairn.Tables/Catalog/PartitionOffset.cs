@@ -10,6 +10,10 @@ namespace Cairn.Tables.Catalog;
 /// <param name="Rejected">The number of all other messages.</param>
 internal sealed record PartitionOffset(string TopicId, long First, long Next, long Rows = 0, long Rejected = 0)
 {
+    /// <summary>The last message that was read. It is null at first, and after a loss.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MessageMark? LastMessage { get; init; }
+
     /// <summary>Kafka has lost the messages before Next. This stays true when the partition grows again.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsVoid { get; init; }

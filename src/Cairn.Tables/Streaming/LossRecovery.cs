@@ -62,7 +62,7 @@ internal static class LossRecovery
 
     private static LanePosition Move(LanePosition position, TopicDescription topic, long? start)
     {
-        PartitionOffset offset = position.Offset with { TopicId = topic.Id, IsVoid = false };
+        PartitionOffset offset = position.Offset with { TopicId = topic.Id, IsVoid = false, LastMessage = null };
         if (start is { } next)
         {
             long first = position.Offset.IsOfOtherTopic(topic.Id) ? next : Math.Min(offset.First, next);

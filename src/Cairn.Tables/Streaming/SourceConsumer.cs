@@ -30,6 +30,8 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
     private readonly TimeProvider _time = parts.Core.Time;
     private readonly ElectionGrace _missingLeader = new(parts.Core.Time);
     private readonly ElectionGrace _shortPartition = new(parts.Core.Time);
+    private readonly OverlapCheck _overlap = new();
+    private TopicDescription _topic = new("", []);
     private List<LanePosition> _positions = [];
     private int[] _owned = [];
     private bool _isOutdated;
@@ -52,7 +54,6 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
                 while (true)
                 {
                     await Task.Delay(await RunRoundAsync(cancellationToken), _time, cancellationToken);
-                    _failures = 0;
                 }
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -69,20 +70,17 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         long logShare = parts.Core.Parts.ScaleJob(FoldPlan.FoldBytes) / Math.Max(1, local.Assignment.NodeCount);
         await _writer.WaitForFlushAsync(logShare, cancellationToken);
         await RefreshAsync(cancellationToken); // (1)
-        Dictionary<int, long> offsets = _source is { IsPaused: false, Stop: null } && !HasVoidOffset
-            ? Own.ToDictionary(position => position.Partition, position => position.Offset.Next)
+        bool mayRead = _source is { IsPaused: false, Stop: null } && !HasVoidOffset && !IsRecreated(_topic);
+        Dictionary<int, long> offsets = mayRead
+            ? Own.ToDictionary(position => position.Partition, position => _overlap.ChooseOffset(_topic, position))
             : [];
         IReadOnlyList<MessageRun> runs =
             await reader.FetchAsync(offsets, local.FetchBytes, FetchWait, cancellationToken); // (2)
-        if (runs.Any(run => run.IsTruncated))
+        runs = [.. runs.Select(run => _overlap.Trim(run, _positions[run.Partition].Offset))];
+        if (runs.Where(run => run.IsTruncated).Select(run => _positions[run.Partition]).ToList() is [_, ..] truncated)
         {
-            // Only this reader has seen the truncation, so it must be recorded even if the source is being stopped.
-            _isOutdated = true;
-            foreach (MessageRun run in runs.Where(run => run.IsTruncated))
-            {
-                await _writer.VoidAsync(_positions[run.Partition], CancellationToken.None);
-            }
-
+            // Only this reader may have seen it, so it must be recorded even if the source is being stopped.
+            await VoidAsync(truncated, CancellationToken.None);
             return TimeSpan.Zero;
         }
 
@@ -94,7 +92,14 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         }
 
         await InspectAsync(topic, cancellationToken); // (5)
-        local.NoteOutcome(TopicCheck.FindProblem(topic, needsLeaders: !local.IsConnected));
+
+        // An earlier error stands until a round makes progress or has nothing to do.
+        if (offsets.Count == 0 || local.Lag is not > 0 || runs.Any(run => run.Messages.Count > 0))
+        {
+            _failures = 0;
+            local.NoteOutcome(TopicCheck.FindProblem(topic, needsLeaders: !local.IsConnected));
+        }
+
         bool hasBacklog = Own.Sum(position => TopicCheck.ComputeLag(topic, position)) >= BacklogMessages
             || runs.Sum(run => run.Messages.Sum(message => message.SizeBytes)) >= local.FetchBytes / 16;
         return runs.Count == 0 || hasBacklog
@@ -115,6 +120,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         {
             _positions = await _lanes.ReadForAppendAsync(cancellationToken);
             _owned = ListOwned();
+            _overlap.Reset();
             _isOutdated = false;
         }
     }
@@ -128,6 +134,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         {
             TopicDescription topic = await reader.DescribeAsync(cancellationToken);
             local.IsConnected = !_missingLeader.Persists(topic.Partitions.Contains(null));
+            _topic = topic;
             return topic;
         }
         catch (TableException)
@@ -201,19 +208,29 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
             return;
         }
 
-        // Without an ID, one short partition is the only sign that all of them are new.
         List<LanePosition> overrun = lost.FindAll(position => TopicCheck.IsBeyondEnd(topic, position));
-        overrun = overrun.Count > 0 && topic.Id.Length == 0 ? after : overrun;
-        foreach (LanePosition position in overrun)
+        if (overrun.Exists(position => !position.Offset.IsVoid))
         {
-            await _writer.VoidAsync(position, cancellationToken);
+            // The next round finds the void offsets, and stops the source.
+            await VoidAsync(overrun, cancellationToken);
+            return;
         }
 
-        string reason = TopicCheck.Explain(_source.Name, topic, [.. lost.Union(overrun)]);
+        string reason = TopicCheck.Explain(_source.Name, topic, lost);
         await parts.Catalog.ChangeAsync(
             _source.Name,
             (present, _) => present?.Revision == _source.Revision ? present with { Stop = reason } : present,
             cancellationToken);
+    }
+
+    private async Task VoidAsync(List<LanePosition> positions, CancellationToken cancellationToken)
+    {
+        // Without an ID, one changed partition is the only sign that all of them are new.
+        _isOutdated = true;
+        foreach (LanePosition position in _topic.Id.Length == 0 ? _positions : positions)
+        {
+            await _writer.VoidAsync(position, cancellationToken);
+        }
     }
 
     private async Task<bool> IsCurrentAsync(CancellationToken cancellationToken) =>

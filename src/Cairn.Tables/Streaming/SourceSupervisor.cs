@@ -88,8 +88,7 @@ internal sealed class SourceSupervisor(SourceParts parts, BackgroundWork backgro
 
         if (definition.Stop is { } stop)
         {
-            TableException cause = new(TableError.Conflict, $"It has stopped. {stop}");
-            parts.Core.NoteFailure(TableJobs.Sources, $"The Kafka source {definition.Name}", cause);
+            parts.Core.Events.OnWarned($"The Kafka source {definition.Name} has stopped. {stop}");
         }
 
         return new LocalSource(parts.Core, definition, known?.Counters ?? new());

@@ -58,6 +58,7 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
             {
                 TopicId = topicId.Length > 0 ? topicId : reached.Offset.TopicId,
                 Next = taken < run.Messages.Count ? run.Messages[taken].Offset : run.Next,
+                LastMessage = messages is [.., var last] ? OverlapCheck.MarkOf(last) : reached.Offset.LastMessage,
             };
             reached = await TryAppendAsync(reached, messages, after, cancellationToken);
         }
@@ -70,6 +71,7 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
     {
         LanePosition end = position;
         while (!end.Offset.IsVoid && end.Offset.Next >= position.Offset.Next
+            && !end.Offset.IsOfOtherTopic(position.Offset.TopicId)
             && await TryAppendAsync(end, [], end.Offset with { IsVoid = true }, cancellationToken) is null)
         {
             end = (await _lanes.ReadForAppendAsync(cancellationToken))[position.Partition];

@@ -96,6 +96,7 @@ public sealed class TableHost : IAsyncDisposable
         });
         service.Events.Folded += metrics.CountFold;
         service.Events.Noted += sentence => Log.Noted(logger, sentence);
+        service.Events.Warned += text => Log.Warned(logger, text);
         service.Events.Failed += (step, failure) =>
         {
             metrics.CountFailure();

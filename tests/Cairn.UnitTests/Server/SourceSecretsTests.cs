@@ -46,13 +46,14 @@ public sealed class SourceSecretsTests
     [Fact]
     public async Task The_key_of_a_separate_node_depends_on_a_secret_even_if_it_is_open()
     {
+        CancellationToken token = TestContext.Current.CancellationToken;
         string box = await SealAndCheckAsync(OpenSeparate("first"));
-        Assert.Equal(Secret, await OpenSeparate("first").UnsealAsync(Owner, box, default));
-        Assert.Null(await OpenSeparate("second").UnsealAsync(Owner, box, default));
+        Assert.Equal(Secret, await OpenSeparate("first").UnsealAsync(Owner, box, token));
+        Assert.Null(await OpenSeparate("second").UnsealAsync(Owner, box, token));
 
         const string TokenSecret = "a token secret of at least 32 characters";
         box = await SealAndCheckAsync(OpenSeparate("first", TokenSecret));
-        Assert.Equal(Secret, await OpenSeparate("second", TokenSecret).UnsealAsync(Owner, box, default));
+        Assert.Equal(Secret, await OpenSeparate("second", TokenSecret).UnsealAsync(Owner, box, token));
     }
 
     private static DerivedSourceSecrets OpenSeparate(string secretKey, string tokenSecret = "")

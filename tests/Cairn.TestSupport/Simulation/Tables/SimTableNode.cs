@@ -87,6 +87,15 @@ internal sealed class SimTableNode
                 _world.Fail($"{step} failed: {failure.Message}", failure);
             }
         };
+        service.Events.Warned += text =>
+        {
+            if (Failures is null)
+            {
+                _world.Fail(text);
+            }
+
+            Failures?.Add(text);
+        };
         service.Start();
         return (process, service);
     }

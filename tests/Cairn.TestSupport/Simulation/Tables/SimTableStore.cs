@@ -78,7 +78,10 @@ internal sealed class SimTableStore(World world, MemoryBucket bucket, TableMutat
     private async Task<string?> PutApartAsync(string key, byte[] content)
     {
         LogHeader header = LogObject.Decode(key, content).Header;
-        LogHeader behind = header with { Offset = header.Offset! with { Next = header.Offset.Next - header.Rows } };
+        LogHeader behind = header with
+        {
+            Offset = header.Offset! with { Next = header.Offset.Next - header.Rows, LastMessage = null },
+        };
         byte[] half = mutation == TableMutation.OffsetAfterRows && header.Rows > 0
             ? GzipLines.Pack(JsonText.Encode(behind), [GzipLines.Unpack(content, key).Lines])
             : GzipLines.Pack(JsonText.Encode(header with { Rows = 0, SizeBytes = 0 }), []);

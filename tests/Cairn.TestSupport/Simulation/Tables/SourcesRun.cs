@@ -7,7 +7,7 @@ using Cairn.Tables.Streaming;
 
 namespace Cairn.TestSupport.Simulation.Tables;
 
-/// <summary>Three nodes consume a topic into a table, while they are killed and the store and the broker fail.</summary>
+/// <summary>Three nodes consume a topic, while they are killed and the store and the broker fail.</summary>
 /// <remarks>
 /// The topic gains partitions, and has invalid messages and offsets without messages. The source is paused, removed
 /// and added again, and the table is restored from backups. In some runs, every node consumes every partition.
