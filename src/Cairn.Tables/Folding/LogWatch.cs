@@ -65,6 +65,15 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         }
     }
 
+    /// <summary>Ends the pause before the next round, because a writer is waiting for a flush.</summary>
+    public void Wake()
+    {
+        lock (_gate)
+        {
+            _wake.TrySetResult();
+        }
+    }
+
     /// <summary>Lists the logs once and flushes those that are due. Returns the delay before the next round.</summary>
     public async ValueTask<TimeSpan?> StepAsync(CancellationToken cancellationToken)
     {

@@ -60,7 +60,7 @@ public sealed class TableService : IAsyncDisposable
         Iceberg = new IcebergCatalog(_core, _folder, planner);
         _maintenance = new TableMaintenance(_core, _nodes, Backups);
         _background = new BackgroundWork(parts.Work, failure => Events.OnFailed("Background work", failure));
-        SourceParts sourceParts = new(_core, _folder, Writes);
+        SourceParts sourceParts = new(_core, _folder, _watch, Writes);
         _sources = new SourceSupervisor(sourceParts, _background);
         Sources = new TableSources(sourceParts, _sources);
     }

@@ -5,7 +5,7 @@ using Cairn.Tables.Writing;
 namespace Cairn.Tables.Streaming;
 
 /// <summary>What all sources of a node share.</summary>
-internal sealed record SourceParts(TableCore Core, Folder Folder, TableWrites Writes)
+internal sealed record SourceParts(TableCore Core, Folder Folder, LogWatch Watch, TableWrites Writes)
 {
     public SourceCatalog Catalog { get; } = new(Core.Parts);
 

@@ -26,9 +26,13 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
     {
         TimeProvider time = parts.Core.Time;
         long began = time.GetTimestamp();
-        while (CountUnflushedBytes(await _lanes.ReadTableAsync(cancellationToken)) > maxBytes)
+        for (int look = 0; CountUnflushedBytes(await _lanes.ReadTableAsync(cancellationToken)) > maxBytes; look++)
         {
-            if (time.GetElapsedTime(began) > MaxFlushWait)
+            if (look == 0)
+            {
+                parts.Watch.Wake();
+            }
+            else if (time.GetElapsedTime(began) > MaxFlushWait)
             {
                 await _lanes.FlushAsync(cancellationToken);
                 return;
