@@ -173,6 +173,31 @@ public sealed class SourceScenarioTests
     });
 
     [Fact]
+    public void The_time_of_a_truncation_skips_no_unread_message() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        Produce(0, 4, 5);
+        _topic.Truncate(0, 3);
+        Produce(0, 6);
+        await ExpectAsync(SourceState.Stopped, "1 2 3");
+        await ResumeAsync("2000-01-06");
+        await ExpectAsync(SourceState.Running, "1 2 3 4 6");
+    });
+
+    [Fact]
+    public void Accepting_a_deletion_does_not_rewind_a_partition_that_looks_short() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        Produce(0, 4, 5);
+        _topic.DeleteBefore(0, 3);
+        _topic.Distort = topic => topic with { Partitions = [topic.Partitions[0], new(0, 0)] };
+        await ExpectAsync(SourceState.Stopped, "1 2 3");
+        await ResumeAsync("earliest");
+        _topic.Distort = topic => topic;
+        await ExpectAsync(SourceState.Running, "1 2 3 5");
+    });
+
+    [Fact]
     public void An_election_is_no_error_but_a_partition_that_stays_short_is() => _world.Run(async () =>
     {
         await ConsumeAsync();

@@ -9,6 +9,7 @@ internal sealed class ColumnBudget(long maxColumns)
 {
     private readonly Lock _gate = new();
     private readonly HashSet<string> _unflushed = [];
+    private string? _etag;
 
     /// <summary>Beyond the general limit, new keys go to the column _rest.</summary>
     public bool IsLimited => maxColumns < TableLimits.Columns;
@@ -43,6 +44,13 @@ internal sealed class ColumnBudget(long maxColumns)
 
         lock (_gate)
         {
+            if (_etag != table.ETag)
+            {
+                // The names may belong to columns that have been flushed and dropped since.
+                _etag = table.ETag;
+                _unflushed.Clear();
+            }
+
             _unflushed.RemoveWhere(name => table.Shape.Find(name) is not null);
             string[] added = [.. newColumns.Where(name => !_unflushed.Contains(name))];
 

@@ -23,7 +23,10 @@ internal static class LossRecovery
         TopicLanes lanes = parts.LanesOf(source);
         List<LanePosition> positions = await lanes.ReadForAppendAsync(cancellationToken);
         TopicDescription topic = await reader.DescribeAsync(cancellationToken);
-        List<LanePosition> affected = positions.FindAll(position => TopicCheck.IsLost(topic, position));
+
+        // A partition that only looks short must not move. A consumer will void it if it stays so.
+        List<LanePosition> affected = positions.FindAll(position =>
+            position.Offset.IsVoid || (TopicCheck.IsLost(topic, position) && !TopicCheck.IsBeyondEnd(topic, position)));
         if (affected.Count == 0)
         {
             return 0;
@@ -35,8 +38,9 @@ internal static class LossRecovery
         }
 
         IReadOnlyList<long> offsets = await wanted.FindOffsetsAsync(reader, topic, cancellationToken);
+        bool isTimeOfLoss = wanted.IsTime && affected.Exists(position => position.Offset.IsVoid);
         List<LanePosition> targets = affected.ConvertAll(position =>
-            Move(position, topic, keepsOffsets ? null : offsets.ElementAtOrDefault(position.Partition)));
+            Move(position, topic, keepsOffsets ? null : offsets.ElementAtOrDefault(position.Partition), isTimeOfLoss));
         if (keepsOffsets && targets.FindAll(target => TopicCheck.IsLost(topic, target)) is [_, ..] lost)
         {
             throw new TableException(TableError.Conflict, TopicCheck.Explain(source.Name, topic, lost));
@@ -60,11 +64,18 @@ internal static class LossRecovery
         return affected.Count;
     }
 
-    private static LanePosition Move(LanePosition position, TopicDescription topic, long? start)
+    private static LanePosition Move(LanePosition position, TopicDescription topic, long? start, bool isTimeOfLoss)
     {
         PartitionOffset offset = position.Offset with { TopicId = topic.Id, IsVoid = false, LastMessage = null };
         if (start is { } next)
         {
+            if (isTimeOfLoss && !position.Offset.IsOfOtherTopic(topic.Id))
+            {
+                // A partition that was behind at that time must not skip what Kafka still has.
+                long oldest = topic.Partitions.ElementAtOrDefault(position.Partition)?.First ?? 0;
+                next = Math.Max(oldest, Math.Min(next, offset.Next));
+            }
+
             long first = position.Offset.IsOfOtherTopic(topic.Id) ? next : Math.Min(offset.First, next);
             offset = offset with { First = first, Next = next };
         }

@@ -27,12 +27,13 @@ internal sealed class OverlapCheck
     /// <summary>Returns the offset from which to fetch.</summary>
     public long ChooseOffset(TopicDescription topic, LanePosition position)
     {
-        if (TopicCheck.IsBeyondEnd(topic, position))
+        OffsetRange? range = topic.Partitions[position.Partition];
+        if (range is null || TopicCheck.IsBeyondEnd(topic, position))
         {
             _checked.Remove(position.Partition);
         }
 
-        long first = topic.Partitions.ElementAtOrDefault(position.Partition)?.First ?? 0;
+        long first = range?.First ?? 0;
         return !_checked.Contains(position.Partition) && position.Offset.LastMessage is { } last && last.Offset >= first
             ? last.Offset
             : position.Offset.Next;

@@ -71,9 +71,9 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         await _writer.WaitForFlushAsync(logShare, cancellationToken);
         await RefreshAsync(cancellationToken); // (1)
         bool mayRead = _source is { IsPaused: false, Stop: null } && !HasVoidOffset && !IsRecreated(_topic);
-        Dictionary<int, long> offsets = mayRead
-            ? Own.ToDictionary(position => position.Partition, position => _overlap.ChooseOffset(_topic, position))
-            : [];
+        Dictionary<int, long> offsets = Own
+            .Where(position => mayRead && position.Partition < _topic.Partitions.Count)
+            .ToDictionary(position => position.Partition, position => _overlap.ChooseOffset(_topic, position));
         IReadOnlyList<MessageRun> runs =
             await reader.FetchAsync(offsets, local.FetchBytes, FetchWait, cancellationToken); // (2)
         runs = [.. runs.Select(run => _overlap.Trim(run, _positions[run.Partition].Offset))];
@@ -181,7 +181,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         if (isShort || HasVoidOffset || IsRecreated(topic) || Own.Any(each => TopicCheck.IsDeleted(topic, each)))
         {
             _isOutdated = true;
-            await StopIfLostAsync(cancellationToken);
+            await StopIfLostAsync(trustsEnds: isShort || topic.Id.Length == 0, cancellationToken);
         }
         else if (count > _positions.Count)
         {
@@ -190,7 +190,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         }
     }
 
-    private async Task StopIfLostAsync(CancellationToken cancellationToken)
+    private async Task StopIfLostAsync(bool trustsEnds, CancellationToken cancellationToken)
     {
         if (_source.Stop is not null)
         {
@@ -202,6 +202,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         TopicDescription topic = await DescribeAsync(cancellationToken);
         List<LanePosition> after = await _lanes.ReadForAppendAsync(cancellationToken);
         List<LanePosition> lost = after.FindAll(position => TopicCheck.IsLost(topic, position)
+            && (trustsEnds || position.Offset.IsVoid || !TopicCheck.IsBeyondEnd(topic, position))
             && position.Offset == before.ElementAtOrDefault(position.Partition)?.Offset);
         if (lost.Count == 0 || !await IsCurrentAsync(cancellationToken))
         {

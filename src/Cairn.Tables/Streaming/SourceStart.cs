@@ -27,6 +27,8 @@ internal sealed class SourceStart
         _time = time;
     }
 
+    public bool IsTime => _time is not null;
+
     public async Task<IReadOnlyList<long>> FindOffsetsAsync(
         ITopicReader reader, TopicDescription topic, CancellationToken cancellationToken)
     {

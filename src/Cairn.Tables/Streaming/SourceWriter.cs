@@ -79,6 +79,12 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
             && await TryAppendAsync(end, [], end.Offset with { IsVoid = true }, cancellationToken) is null)
         {
             end = (await _lanes.ReadForAppendAsync(cancellationToken))[position.Partition];
+            SourceDefinition present = await parts.Catalog.ReadAsync(source.Name, cancellationToken);
+            if (present is { Stop: null, IsPaused: false } && present.Revision != source.Revision)
+            {
+                // An operator has already resumed the source from a new offset.
+                return;
+            }
         }
     }
 

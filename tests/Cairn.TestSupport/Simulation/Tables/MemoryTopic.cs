@@ -72,7 +72,9 @@ internal sealed class MemoryTopic
         List<MessageRun> runs = [];
         foreach ((int number, long offset) in offsets)
         {
-            if (_partitions.ElementAtOrDefault(number) is not { } partition || offset < partition.First)
+            Partition partition = _partitions.ElementAtOrDefault(number)
+                ?? throw new TableException(TableError.Unavailable, "The partition does not exist.");
+            if (offset < partition.First)
             {
                 continue;
             }
