@@ -9,7 +9,12 @@ using Cairn.Tables.Topics;
 namespace Cairn.SystemTests.Tables;
 
 /// <summary>The settings of the reader of topics, and its view of a changing cluster.</summary>
-/// <remarks>Not checked: a successful SASL exchange, and certificates that the system trusts.</remarks>
+/// <remarks>
+/// Concurrency: a process that another test starts would inherit the mock's connections, and keep them open during an
+/// outage.
+/// Not checked: a successful SASL exchange, and certificates that the system trusts.
+/// </remarks>
+[Collection(AloneGroup.Name)]
 [Trait("suite", "system")]
 public sealed class KafkaConnectionTests
 {
