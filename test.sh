@@ -7,7 +7,7 @@ cd "$(dirname "$(readlink -f "$0")")" || exit
 . eng/testing/parts.sh
 
 usage='Usage: ./test.sh [--no-build] [--continue] [NAME...]
-       ./test.sh [--no-build] CLASS...
+       ./test.sh [--no-build] [--stress ROUNDS] CLASS...
        ./test.sh --list | --status [NAME...]
 A NAME is a suite: gate (the default), slow, system, sim, interop, release, soak, all.
 It can also be a part of a suite, such as interop/sql, which takes at most 20 minutes.
@@ -20,7 +20,9 @@ Only the projects that it needs are built, without analyzers.
   --list      Prints the names of the parts.
   --long      Adds soak to a project; alone it is the same as all.
   --no-build  Uses the last build.
-Example: ./test.sh interop/sql; ./test.sh --continue interop; ./test.sh --status'
+  --stress    Runs the classes that many times while all processors are busy, and stops at the first failure.
+              Use it on every new test that depends on timing.
+Examples: ./test.sh interop/sql; ./test.sh --continue interop; ./test.sh --status; ./test.sh --stress 20 ElasticTests'
 
 refuse() {
   echo "test.sh: $1" >&2
@@ -43,8 +45,16 @@ action=run
 is_long=false
 must_build=true
 continues=false
-for argument; do
+stress_rounds=0
+while [ $# -gt 0 ]; do
+  argument=$1
+  shift
   case $argument in
+    --stress)
+      [[ ${1:-} =~ ^[1-9][0-9]{0,5}$ ]] || refuse '--stress needs the number of rounds, as in --stress 20 ElasticTests.'
+      stress_rounds=$1
+      shift
+      ;;
     --long) is_long=true ;;
     --no-build) must_build=false ;;
     --continue) continues=true ;;
@@ -70,6 +80,8 @@ if [ ${#classes[@]} -gt 0 ]; then
     refuse '--continue, --list and --status take suites and parts, not classes.'
   fi
   names=("${classes[@]}")
+elif [ "$stress_rounds" -gt 0 ]; then
+  refuse '--stress takes test classes, not suites or parts.'
 elif [ ${#names[@]} -eq 0 ] && { $is_long || [ "$action" != run ]; }; then
   names=(all)
 elif [ ${#names[@]} -eq 0 ]; then
@@ -157,6 +169,23 @@ prepare_suite() {
   esac
 }
 
+run_classes() {
+  local project
+  reports=()
+  for project in "${projects[@]}"; do
+    : >"$results/class.journal"
+    run_part "class/$project" "$project" 1 "$results/class.journal" "${filter[@]}"
+  done
+}
+
+# Starts a busy loop for each processor. The loops end with this script, even if it is killed.
+occupy_processors() {
+  local _
+  for _ in $(seq "$(nproc)"); do
+    while kill -0 $$; do :; done >/dev/null 2>&1 &
+  done
+}
+
 ensure_dotnet
 # The tests of time zones read the system's zone files, which a minimal image lacks.
 if [ ! -e /usr/share/zoneinfo/Europe/Berlin ]; then
@@ -170,16 +199,25 @@ trap 'printf "\nThe run was interrupted. To resume it, add --continue.\n"; disca
 
 if [ ${#classes[@]} -gt 0 ]; then
   mapfile -t filter < <(find_classes "${classes[@]}" | sed -E 's|.*/(.*)[.]cs$|-class\n*.\1|')
-  for project in $(find_classes "${classes[@]}" | cut -d/ -f2 | sort -u); do
-    if $must_build && [ "$project" = Cairn.SystemTests ]; then
-      # These tests start the server's executable, which they do not reference.
-      prepare 'build Cairn.Server' build_program || finish
-    fi
-    if $must_build; then
+  mapfile -t projects < <(find_classes "${classes[@]}" | cut -d/ -f2 | sort -u)
+  if $must_build; then
+    for project in "${projects[@]}"; do
+      if [ "$project" = Cairn.SystemTests ]; then
+        # These tests start the server's executable, which they do not reference.
+        prepare 'build Cairn.Server' build_program || finish
+      fi
       prepare "build $project" build_project "tests/$project/$project.csproj" || finish
-    fi
-    : >"$results/class.journal"
-    run_part "class/$project" "$project" 1 "$results/class.journal" "${filter[@]}"
+    done
+  fi
+  if [ "$stress_rounds" -eq 0 ]; then
+    run_classes
+    finish
+  fi
+
+  occupy_processors
+  for ((round = 1; round <= stress_rounds && failed == 0; round++)); do
+    echo "Round $round of $stress_rounds"
+    run_classes
   done
   finish
 fi

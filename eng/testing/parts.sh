@@ -59,7 +59,7 @@ run_tests() {
 
   # These tests spend much of their time waiting for timers, drives and other processes.
   case $suite/$project in
-    system/*) command+=(-maxThreads 5) ;;
+    system/*) command+=(-maxThreads 8) ;;
     gate/Cairn.UnitTests | gate/Cairn.FunctionalTests | slow/*) command+=(-maxThreads 2x) ;;
   esac
 

@@ -36,7 +36,6 @@ public sealed partial class FirstStepsTests : IDisposable
 
     [Theory]
     [InlineData("start/first-bucket")]
-    [InlineData("start/first-cluster")]
     [InlineData("start/first-table")]
     [InlineData("access/leaks")]
     public async Task The_commands_of_a_page_print_what_it_shows(string page)
@@ -62,6 +61,11 @@ public sealed partial class FirstStepsTests : IDisposable
             TestContext.Current.TestOutputHelper?.WriteLine(ReadLog());
         }
     }
+
+    [Fact]
+    [Nodes(4)]
+    public Task The_page_on_a_first_cluster_prints_what_it_shows() =>
+        The_commands_of_a_page_print_what_it_shows("start/first-cluster");
 
     [Fact]
     public Task The_page_on_Kafka_leads_from_a_topic_to_a_query()

@@ -6,6 +6,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>Nodes are taken in, drained and given up, while clients write and read without a pause.</summary>
+[Nodes(5)]
 [Trait("suite", "system")]
 public sealed class ElasticTests
 {
@@ -76,6 +77,7 @@ public sealed class ElasticTests
     }
 
     [Fact]
+    [Nodes(4)]
     public async Task Drives_added_to_a_node_are_taken_in_under_load()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(nodes: 4, drivesPerNode: 1);
@@ -116,6 +118,7 @@ public sealed class ElasticTests
     }
 
     [Fact]
+    [Nodes(1)]
     public async Task Node_alone_gets_two_more_drives_and_the_code_for_six()
     {
         await using ProcessNode node = ProcessNode.Prepare(new ProcessNodeOptions { DriveCount = 6 });

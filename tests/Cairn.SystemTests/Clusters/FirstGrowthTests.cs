@@ -57,6 +57,7 @@ public sealed class FirstGrowthTests
     }
 
     [Fact]
+    [Nodes(4)]
     public async Task Single_node_becomes_a_cluster_and_can_then_be_lost()
     {
         await using ProcessCluster cluster = ProcessCluster.Prepare(

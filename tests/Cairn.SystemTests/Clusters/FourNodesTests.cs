@@ -6,6 +6,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>Four processes are one store: any of them serves, two may die, and what comes back is brought up to date.</summary>
+[Nodes(4)]
 [Trait("suite", "system")]
 public sealed class FourNodesTests
 {
@@ -105,6 +106,7 @@ public sealed class FourNodesTests
     }
 
     [Fact]
+    [Nodes(5)]
     public async Task Node_without_the_secret_gets_nothing_and_says_why()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(nodes: 4, drivesPerNode: 1);

@@ -7,6 +7,7 @@ using Cairn.TestSupport.Replication;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>Four nodes take what MinIO replicated to a target of its own, each request through the next node.</summary>
+[Nodes(4)]
 [Trait("suite", "system")]
 public sealed class ReplicationTests
 {

@@ -4,6 +4,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>One of four processes starts on an old copy of its drive, as after the restore of a virtual machine.</summary>
+[Nodes(4)]
 [Trait("suite", "system")]
 public sealed class RestoredNodeTests
 {

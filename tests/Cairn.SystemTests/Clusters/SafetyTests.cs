@@ -4,6 +4,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>A cluster is put into states in which all of its nodes run, and every node must report the same danger.</summary>
+[Nodes(4)]
 [Trait("suite", "system")]
 public sealed class SafetyTests
 {

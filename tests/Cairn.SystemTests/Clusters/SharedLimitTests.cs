@@ -4,6 +4,7 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Clusters;
 
+[Nodes(3)]
 [Trait("suite", "system")]
 public sealed class SharedLimitTests
 {

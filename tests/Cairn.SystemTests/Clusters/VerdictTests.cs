@@ -20,6 +20,7 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    [Nodes(4)]
     public async Task Each_node_that_dies_makes_the_verdict_worse_and_is_named()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(nodes: 4, drivesPerNode: 1);

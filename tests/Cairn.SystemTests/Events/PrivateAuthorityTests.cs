@@ -4,6 +4,7 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Events;
 
+[Nodes(2)]
 [Trait("suite", "system")]
 public sealed class PrivateAuthorityTests
 {

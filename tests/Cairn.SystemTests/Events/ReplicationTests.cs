@@ -9,6 +9,7 @@ using static Cairn.SystemTests.Events.ReplicatingNode;
 namespace Cairn.SystemTests.Events;
 
 /// <summary>Replication rules between real nodes, and to a bad server.</summary>
+[Nodes(2)]
 [Trait("suite", "system")]
 public sealed class ReplicationTests
 {
@@ -61,6 +62,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    [Nodes(4)]
     public async Task Another_node_of_a_cluster_goes_on_when_the_one_that_sends_is_lost()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(3, 1);
@@ -80,6 +82,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    [Nodes(4)]
     public async Task All_nodes_send_and_the_versions_of_each_key_arrive_once_and_in_order()
     {
         await using ProcessCluster cluster =
@@ -113,6 +116,7 @@ public sealed class ReplicationTests
 
     // The limit allows eight of these objects in flight, and the last ones wait for so long that they are postponed.
     [Fact]
+    [Nodes(4)]
     public async Task A_bandwidth_limit_applies_to_the_whole_cluster()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(3, 1);

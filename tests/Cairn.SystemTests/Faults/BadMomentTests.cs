@@ -187,6 +187,7 @@ public sealed class BadMomentTests
     }
 
     [Fact]
+    [Nodes(2)]
     public async Task Second_node_on_the_same_drives_is_told_that_they_are_in_use()
     {
         await using ProcessNode node = await PrepareAsync([]);

@@ -163,6 +163,7 @@ internal sealed class ProcessNode : IAsyncDisposable
         // A test disposes its nodes before the runner knows whether it has failed, so every log is kept.
         KeepLog(TestContext.Current.TestMethod?.MethodName ?? "node");
         _process?.Dispose();
+        _process = null;
         _probe.Dispose();
         _scratch.Dispose();
     }
@@ -208,6 +209,7 @@ internal sealed class ProcessNode : IAsyncDisposable
         _process.ErrorDataReceived += (_, line) => Append(line.Data);
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
+        NodeAdmissionAttribute.CheckLaunch(this);
     }
 
     private IEnumerable<string> Arguments()

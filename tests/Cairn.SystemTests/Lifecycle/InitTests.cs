@@ -42,6 +42,7 @@ public sealed class InitTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Nodes(3)]
     public async Task All_nodes_start_at_once_and_none_is_ready_before_everything_exists_once()
     {
         await using ProcessCluster cluster = ProcessCluster.Prepare(nodes: 3, drivesPerNode: 1, _ => _variables);

@@ -75,6 +75,7 @@ public sealed class MirrorTests
     }
 
     [Fact]
+    [Nodes(2)]
     public async Task Watch_brings_the_changes_that_a_target_missed_while_it_was_away()
     {
         await using ProcessNode source = await ProcessNode.StartNewAsync();

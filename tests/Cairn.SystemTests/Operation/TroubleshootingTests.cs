@@ -6,6 +6,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Operation;
 
 /// <summary>Method: an operator asks one node what another one does, how it is set up, and why it is gone.</summary>
+[Nodes(2)]
 [Trait("suite", "system")]
 public sealed class TroubleshootingTests
 {

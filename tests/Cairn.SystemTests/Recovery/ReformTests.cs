@@ -5,7 +5,8 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Recovery;
 
 /// <summary>Two of four nodes lose their drives, and the operator runs the command that the log names.</summary>
-[Trait("suite", "interop")]
+[Nodes(4)]
+[Trait("suite", "system")]
 public sealed partial class ReformTests
 {
     [Fact]

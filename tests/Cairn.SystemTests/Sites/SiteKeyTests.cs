@@ -7,6 +7,7 @@ using static Cairn.SystemTests.Sites.SiteProcesses;
 namespace Cairn.SystemTests.Sites;
 
 /// <summary>Method: two real sites have different master keys with the same name, and the operator merges the files.</summary>
+[Nodes(2)]
 [Trait("suite", "system")]
 public sealed class SiteKeyTests
 {

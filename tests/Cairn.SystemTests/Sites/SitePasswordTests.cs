@@ -4,6 +4,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Sites;
 
 /// <summary>Sites without a secret of their own admit each other by the root password.</summary>
+[Nodes(2)]
 [Trait("suite", "system")]
 public sealed class SitePasswordTests
 {

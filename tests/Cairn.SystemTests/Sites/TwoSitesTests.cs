@@ -13,6 +13,7 @@ using static Cairn.SystemTests.Sites.SiteProcesses;
 namespace Cairn.SystemTests.Sites;
 
 /// <summary>Two real stores that replicate with each other.</summary>
+[Nodes(2)]
 [Trait("suite", "system")]
 public sealed class TwoSitesTests
 {
@@ -110,6 +111,7 @@ public sealed class TwoSitesTests
     }
 
     [Fact]
+    [Nodes(3)]
     public async Task Sites_with_a_secret_shut_out_one_without_it_and_a_request_can_ask_to_wait_for_all()
     {
         await using ProcessNode north = await StartWithSecretAsync("north", _northPort);
@@ -216,6 +218,7 @@ public sealed class TwoSitesTests
     }
 
     [Fact]
+    [Nodes(4)]
     public async Task Cluster_is_one_site_and_goes_on_without_the_node_that_worked_for_it()
     {
         int[] ports = [.. Enumerable.Range(0, 3).Select(_ => FreePorts.Pick())];

@@ -3,6 +3,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Tables;
 
 /// <summary>A real node stops its source when Kafka has lost messages, and continues only on request.</summary>
+[Nodes(2)]
 [Trait("suite", "system")]
 public sealed class KafkaLossTests
 {

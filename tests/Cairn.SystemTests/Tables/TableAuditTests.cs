@@ -7,6 +7,7 @@ namespace Cairn.SystemTests.Tables;
 public sealed class TableAuditTests
 {
     [Fact]
+    [Nodes(2)]
     public async Task A_process_that_serves_only_tables_records_its_calls_without_keys_and_rows()
     {
         using ScratchFolder folder = new();
