@@ -1,6 +1,6 @@
 #!/bin/bash
 # Builds old commits into artifacts/releases/COMMIT, unless they are there: eng/release.sh [COMMIT... | previous]
-# Without an argument it builds those that the suite "release" updates from: the releases in RELEASES.txt and one more.
+# Without an argument it builds those that the suite "release" updates from: the releases in RELEASES.txt.
 # "previous" is the newest release. The script needs the history of this clone.
 # CAIRN_RELEASE_<COMMIT> names the executable of a commit that is already built somewhere else.
 set -euo pipefail
@@ -9,8 +9,7 @@ cd "$(dirname "$(readlink -f "$0")")/.."
 ensure_dotnet
 mapfile -t releases < <(awk '/^[0-9]/ { print $2 }' RELEASES.txt)
 if [ $# -eq 0 ]; then
-  # RollingUpdateTests also needs 48af523, which was never released.
-  set -- "${releases[@]}" 48af523
+  set -- "${releases[@]}"
 elif [ "$*" = previous ]; then
   set -- "${releases[-1]}"
 fi

@@ -125,11 +125,6 @@ public interface IDrive : IAsyncDisposable
     /// Starts writing a replacement for a lost or damaged shard file. The old file stays readable and unchanged until
     /// the new one is sealed. Sealing puts the new file in its place durably.
     /// </summary>
-    /// <remarks>
-    /// Nodes of the previous release do not support this call. On those nodes the damaged shard is dropped first, and
-    /// an accept must then refer to the new one, as after CreateShardAsync. So always follow this call with an accept
-    /// of an entry that refers to the shard.
-    /// </remarks>
     /// <param name="data">An entry on the drive must refer to this ID. Otherwise this call or the seal returns
     /// NotFound.</param>
     /// <param name="size">The exact length in bytes. A shard of any other length cannot be sealed.</param>
@@ -180,8 +175,7 @@ public interface IDrive : IAsyncDisposable
     /// <summary>Lists the latest gate request that this drive has applied for each bucket, in bucket order.</summary>
     /// <param name="after">The listing starts after this bucket, or at the first bucket if null.</param>
     /// <param name="limit">
-    /// How many gates to return. A page may be shorter, and nodes of the previous release return all gates. Only an
-    /// empty page marks the end.
+    /// How many gates to return. A page may be shorter. Only an empty page marks the end.
     /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
     ValueTask<DriveResult<IReadOnlyList<BucketGate>>> ListBucketGatesAsync(

@@ -28,8 +28,7 @@ public interface IShardWriter : IAsyncDisposable
     /// Makes the shard durable: first the file's data, then its directory entry. The shard stays invisible until an
     /// accept refers to its data ID. If none does, the next start removes it.
     /// </summary>
-    /// <param name="checksum">The <see cref="ShardChecksum"/> of the bytes that the sender meant to write. Older nodes
-    /// send none.</param>
+    /// <param name="checksum">The <see cref="ShardChecksum"/> of the bytes that the sender meant to write.</param>
     /// <param name="cancellationToken">After a cancellation, the shard may or may not be sealed.</param>
     /// <returns>Corrupt if the drive has received other bytes than the checksum describes. The shard is then not sealed.</returns>
     ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken);

@@ -54,7 +54,7 @@ internal static class Diagnosis
         return
         [
             new("safety", [.. told["safety"]]),
-            new("nodes", [.. missing.Select(Describe), .. FindVersions(machines), .. told["nodes"]]),
+            new("nodes", [.. FindAway(missing, verdict), .. FindVersions(machines), .. told["nodes"]]),
             new("clocks", [.. machines.SelectMany(FindClock)]),
             new("network", [.. machines.SelectMany(machine => FindLinks(machine, missing))]),
             new("drives", [.. told["drives"]]),
@@ -72,9 +72,11 @@ internal static class Diagnosis
     public static string Describe(ILookup<string, string> nodesByValue) =>
         string.Join("; ", nodesByValue.Select(nodes => $"{nodes.Key} on {string.Join(", ", nodes)}"));
 
-    private static Advice Describe(MissingNode node) => node.IsOlder
-        ? new Advice("nodeOlder", node.Node, "The node runs an older release that cannot be examined. Upgrade it.", Warn)
-        : new Advice(
+    // The verdict explains why a node of an unsupported release is missing.
+    private static IEnumerable<Advice> FindAway(IReadOnlyList<MissingNode> missing, IReadOnlyList<Advice> verdict) =>
+        from node in missing
+        where !verdict.Any(advice => advice.Code == SafetyAdvice.NodeOlder && advice.Subject == node.Node)
+        select new Advice(
             "nodeAway", node.Node, "The node is not responding and was not examined. Start it, or check its power and network.", Bad);
 
     private static IEnumerable<Advice> FindVersions(IReadOnlyList<MachineReport> machines)
@@ -102,7 +104,7 @@ internal static class Diagnosis
     // A node that answers nobody has its own finding.
     private static IEnumerable<Advice> FindLinks(MachineReport machine, IReadOnlyList<MissingNode> missing) =>
         from link in machine.RoundTripsMs
-        where link.Value is null or > SlowLinkMs && !missing.Contains(new MissingNode(link.Key, IsOlder: false))
+        where link.Value is null or > SlowLinkMs && missing.All(node => node.Node != link.Key)
         let subject = $"{machine.Node} to {link.Key}"
         select link.Value is { } ms
             ? new Advice("linkSlow", subject, $"A round trip takes {Round(ms)} ms. Check the network and the load on both nodes.", Warn)

@@ -75,12 +75,7 @@ internal static class MinioServers
             ["results"] = new JsonArray([.. nodes.Select(node => new JsonObject
             {
                 ["host"] = node,
-                ["err"] = missing.FirstOrDefault(one => one.Node == node) switch
-                {
-                    null => "",
-                    { IsOlder: true } => "The node runs an older release. Use 'cairn admin restart'.",
-                    _ => "The node is not responding.",
-                },
+                ["err"] = missing.Any(one => one.Node == node) ? "The node is not responding." : "",
             })]),
         });
     }

@@ -38,6 +38,7 @@ public static class VerdictSource
         {
             StoreAdvice = [.. await FindLostAsync(await safety, services, time, cancellationToken), .. advice],
             Backup = backup,
+            UnsupportedNodes = [.. services.Questions.GetUnsupported()],
         };
         return ClusterVerdict.Of(facts, time.GetUtcNow());
     }

@@ -21,9 +21,8 @@ internal static class JobReports
         }
 
         CheckReport[] parts = [.. checks.Where(check => check.Request.Id == last.Request.Id)];
-        HashSet<string> covered = [.. parts.SelectMany(part => part.Request.OtherNodes)];
         HealNodeReport[] reports =
-            [.. nodes.OrderBy(node => node.Node, StringComparer.Ordinal).Select(node => Of(node, last.Request.Id, covered))];
+            [.. nodes.OrderBy(node => node.Node, StringComparer.Ordinal).Select(node => Of(node, last.Request.Id))];
         bool isRunning = parts.Any(part => part.IsRunning);
         return new HealReport
         {
@@ -61,7 +60,7 @@ internal static class JobReports
         ],
     };
 
-    private static HealNodeReport Of(NodeJobs node, string id, HashSet<string> covered) =>
+    private static HealNodeReport Of(NodeJobs node, string id) =>
         node.Check is { } check && check.Request.Id == id
             ? new HealNodeReport
             {
@@ -75,7 +74,7 @@ internal static class JobReports
                 UnrepairedObjects = check.UnrepairedNames,
                 AbsentDrives = check.AbsentDrives,
             }
-            : new HealNodeReport { Node = node.Node, State = covered.Contains(node.Node) ? "other" : "absent" };
+            : new HealNodeReport { Node = node.Node, State = "absent" };
 
     private static JobReport Of(JobStatus job) => new()
     {

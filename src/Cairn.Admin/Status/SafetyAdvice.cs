@@ -1,4 +1,5 @@
 using Cairn.Client.Admin;
+using Cairn.Cluster.Transport;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Safety;
@@ -10,6 +11,7 @@ namespace Cairn.Admin.Status;
 internal static class SafetyAdvice
 {
     public const string NoRedundancy = "noRedundancy";
+    public const string NodeOlder = "nodeOlder";
     public const string Unknown = "unknown";
 
     /// <param name="facts">The reports of the nodes.</param>
@@ -18,7 +20,12 @@ internal static class SafetyAdvice
     {
         StoreSafety safety = facts.Safety;
         string urgency = safety.Quorum is { CanRead: true, CanWrite: true } ? ClusterAdvice.Warn : ClusterAdvice.Bad;
-        foreach (string node in away)
+        foreach (string node in facts.UnsupportedNodes)
+        {
+            yield return new Advice(NodeOlder, node, PeerRelease.DescribeUnsupported(node), ClusterAdvice.Bad);
+        }
+
+        foreach (string node in away.Except(facts.UnsupportedNodes))
         {
             yield return new Advice("nodeAway", node, "The node is not responding. Start it, or check its power and network.", urgency);
         }
@@ -40,18 +47,14 @@ internal static class SafetyAdvice
                 ClusterAdvice.Bad);
         }
 
-        foreach (var node in facts.Nodes.Missing.Concat(safety.Unreported).DistinctBy(node => node.Node))
+        foreach (string node in facts.Nodes.Missing.Select(node => node.Node).Union(safety.Unreported))
         {
-            bool hasDrives = safety.Layout.HasNode(node.Node);
-            if (hasDrives && !away.Contains(node.Node))
+            if (safety.Layout.HasNode(node) && !away.Contains(node) && !facts.UnsupportedNodes.Contains(node))
             {
-                string cause = (node.IsOlder, safety.SpareVoters) switch
-                {
-                    (true, _) => "The node runs an older release, which does not report its health. Upgrade it.",
-                    (_, null) => "The node does not report its health. It may be waiting for a majority of the voters.",
-                    _ => "The node did not report its health in time. If this persists, check its load and its log.",
-                };
-                yield return new Advice(Unknown, node.Node, cause, ClusterAdvice.Warn);
+                string cause = safety.SpareVoters is null
+                    ? "The node does not report its health. It may be waiting for a majority of the voters."
+                    : "The node did not report its health in time. If this persists, check its load and its log.";
+                yield return new Advice(Unknown, node, cause, ClusterAdvice.Warn);
             }
         }
 
@@ -91,7 +94,7 @@ internal static class SafetyAdvice
         string[] nodes = [.. safety.Layout.Drives.Select(drive => drive.Node).Distinct().Where(safety.Layout.HasNode)];
         if (safety.SpareVoters is null && nodes.Length > 1)
         {
-            string running = nodes.Except(safety.Unreported.Select(node => node.Node)).FirstOrDefault(nodes[0]);
+            string running = nodes.Except(safety.Unreported).FirstOrDefault(nodes[0]);
             Remedy remedy = ClusterReform.RemedyFor(running);
             string message = "Too few voters are working, so no node can start and the layout cannot change. Do not "
                 + "restart the healthy nodes. Start the others, with empty drives if theirs are lost for good. "

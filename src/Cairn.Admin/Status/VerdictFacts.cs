@@ -13,6 +13,9 @@ internal sealed record VerdictFacts(StoreSafety Safety, NodeAnswers<NodeAdvice> 
     /// <summary>The problems of the whole store that no single node reports, such as a failing backup.</summary>
     public IReadOnlyList<Advice> StoreAdvice { get; init; } = [];
 
+    /// <summary>The nodes whose release is too old to connect to.</summary>
+    public IReadOnlyList<string> UnsupportedNodes { get; init; } = [];
+
     /// <summary>Null if the status of the scheduled backup could not be read.</summary>
     public BackupReport? Backup { get; init; }
 }

@@ -48,12 +48,13 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
     /// <summary>The names of all nodes that a question goes to.</summary>
     public IReadOnlyList<string> Nodes => [.. Others().Select(other => other.Node).Append(node).Order(StringComparer.Ordinal)];
 
-    /// <summary>Returns the other nodes that are connected and speak at least this version of the messages.</summary>
-    public IEnumerable<string> GetConnected(byte version) =>
-        Others().Where(other => other.Link.Peer?.Versions.Newest >= version).Select(other => other.Node);
+    /// <summary>Returns the other nodes that are connected.</summary>
+    public IEnumerable<string> GetConnected() =>
+        Others().Where(other => other.Link.IsConnected).Select(other => other.Node);
 
-    /// <summary>Whether a connected node does not speak this version of the messages. This does no I/O.</summary>
-    public bool IsOlderConnected(byte version) => Others().Any(other => other.Link.Peer?.Versions.Newest < version);
+    /// <summary>Returns the other nodes that run a release that is too old to connect to.</summary>
+    public IEnumerable<string> GetUnsupported() =>
+        Others().Where(other => other.Link.IsPeerUnsupported).Select(other => other.Node);
 
     /// <summary>Returns the other nodes to which at least one lane of the link is down.</summary>
     public IEnumerable<string> GetDisconnected() => Others().Where(other => !other.Link.IsFullyConnected).Select(other => other.Node);

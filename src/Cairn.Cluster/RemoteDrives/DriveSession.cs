@@ -172,7 +172,6 @@ internal sealed partial class DriveSession : IServiceSession
             DriveCallKind.AdmitLostShard => AdmitLostShardAsync(drive, body, token),
             DriveCallKind.SetBucketGate =>
                 FaultAsync(drive, drive.SetBucketGateAsync(Read(body, DriveRequestCodec.ReadGate), token)),
-            DriveCallKind.ListBucketGates => ListBucketGatesAsync(drive, token),
             DriveCallKind.ListBucketGatesFrom => ListBucketGatesFromAsync(drive, body, token),
             DriveCallKind.ListMissed => ListMissedAsync(drive, body, token),
             DriveCallKind.ClearMissed =>
@@ -255,10 +254,6 @@ internal sealed partial class DriveSession : IServiceSession
         return FaultAsync(drive, drive.RestoreInlineAsync(key, data, shard, token));
     }
 
-    // Nodes before wire version 3 request all gates at once. A response that exceeds one frame becomes a fault.
-    private static async ValueTask<CallReply> ListBucketGatesAsync(IDrive drive, CancellationToken token) =>
-        Answer(drive, await drive.ListBucketGatesAsync(null, int.MaxValue, token), DriveRequestCodec.WriteGates);
-
     private static async ValueTask<CallReply> ListBucketGatesFromAsync(
         IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
@@ -269,19 +264,11 @@ internal sealed partial class DriveSession : IServiceSession
             DriveRequestCodec.WriteGates);
     }
 
-    private async ValueTask<CallReply> ListMissedAsync(
+    private static async ValueTask<CallReply> ListMissedAsync(
         IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (DriveId missing, RegisterKey? after, int limit) = Read(body, DriveRequestCodec.ReadListMissed);
         DriveResult<IReadOnlyList<MissedWrite>> page = await drive.ListMissedAsync(missing, after, limit, token);
-
-        // If the page ends within a register, an older node would skip the rest of that register and declare its drive
-        // healed. Busy makes it retry instead.
-        if (_peer.Version < ProtocolRange.WithSafety && page is { IsOk: true, Value.Count: >= MissedWrite.MaxPageLines })
-        {
-            return Answer(DriveFault.Busy, drive.State);
-        }
-
         return Answer(drive, page, DriveRequestCodec.WriteMissed);
     }
 

@@ -16,11 +16,12 @@ public sealed partial class RemoteDrive
             return DriveFault.Offline;
         }
 
-        // Commits ask for change notes only once every node supports them, so an older node misses none here.
-        bool isNoted = session.Version >= ProtocolRange.WithChanges && HasNoted(requests);
-        if (!isNoted && (requests.Count == 1 || session.Version < ProtocolRange.WithBundles))
+        bool isNoted = HasNoted(requests);
+        if (!isNoted && requests is [var only])
         {
-            return await SendOneByOneAsync(session, requests, cancellationToken);
+            Frame single = Request(DriveCallKind.Commit, CommitCapacity(only));
+            DriveRequestCodec.WriteCommit(single, only);
+            return new[] { await CallForFaultAsync(session, single, cancellationToken) };
         }
 
         Frame frame = Request(
@@ -37,26 +38,6 @@ public sealed partial class RemoteDrive
         using DriveReply reply = await CallAsync(session, frame, cancellationToken);
         DriveResult<DriveFault[]> faults = reply.Read(DriveReplyCodec.ReadFaults);
         return faults.IsOk && faults.Value.Length != requests.Count ? DriveFault.Io : faults;
-    }
-
-    private async ValueTask<DriveResult<DriveFault[]>> SendOneByOneAsync(
-        LinkSession session, IReadOnlyList<CommitRequest> requests, CancellationToken cancellationToken)
-    {
-        DriveFault[] faults = new DriveFault[requests.Count];
-#pragma warning disable CA2012 // All are sent before the first is awaited.
-        ValueTask<DriveFault>[] calls = [.. requests.Select(request =>
-        {
-            Frame frame = Request(DriveCallKind.Commit, CommitCapacity(request));
-            DriveRequestCodec.WriteCommit(frame, request);
-            return CallForFaultAsync(session, frame, cancellationToken);
-        })];
-        for (int i = 0; i < faults.Length; i++)
-        {
-            faults[i] = await calls[i];
-        }
-#pragma warning restore CA2012
-
-        return faults;
     }
 
     private static bool HasNoted(IReadOnlyList<CommitRequest> requests)

@@ -56,13 +56,8 @@ public sealed partial class RemoteDrive : IDrive
     /// <summary>All small calls to a drive share a lane, so they start in order.</summary>
     private LinkSession? CallSession => _node.Link.Session(LinkLane.Calls, _laneHash);
 
-    private bool KnowsNotes => CallSession is not { Version: < ProtocolRange.WithChanges };
-
     /// <inheritdoc/>
-    /// <remarks>
-    /// Epoch 0 means that the layout has never changed. Its calls carry no epoch, so nodes of the first release
-    /// understand them.
-    /// </remarks>
+    /// <remarks>Epoch 0 means that the layout has never changed. Its calls carry no epoch.</remarks>
     public IDrive At(long epoch)
     {
         if (epoch == 0)
@@ -97,7 +92,7 @@ public sealed partial class RemoteDrive : IDrive
         DriveRequestCodec.WriteAccept(frame, request.For(session.Version));
         if (request.HasInline)
         {
-            DriveRequestCodec.WriteInlineChecksum(frame, request.Inline.Span, session.Version);
+            DriveRequestCodec.WriteInlineChecksum(frame, request.Inline.Span);
         }
 
         using DriveReply reply = await CallAsync(session, frame, cancellationToken);
@@ -142,9 +137,7 @@ public sealed partial class RemoteDrive : IDrive
             return DriveFault.Offline;
         }
 
-        // Nodes of wire version 1 do not accept an epoch with this call.
-        bool isKnown = session.Version >= ProtocolRange.WithFencedDrops;
-        Frame frame = Request(DriveCallKind.Evict, key.Encoded.Length, isKnown ? epoch : 0);
+        Frame frame = Request(DriveCallKind.Evict, key.Encoded.Length, epoch);
         ByteWriter writer = new(frame);
         writer.Key(key);
         return await CallForFaultAsync(session, frame, cancellationToken);
@@ -176,7 +169,7 @@ public sealed partial class RemoteDrive : IDrive
             return DriveFault.Offline;
         }
 
-        PartitionFilter? partitions = session.Version >= ProtocolRange.WithReplacement ? request.Partitions : null;
+        PartitionFilter? partitions = request.Partitions;
         Frame frame = Request(
             partitions is null ? DriveCallKind.List : DriveCallKind.ListSome, request.Prefix.Length + request.From.Length, epoch);
         if (partitions is null)
@@ -196,23 +189,9 @@ public sealed partial class RemoteDrive : IDrive
         DataId data, long sizeHint, CancellationToken cancellationToken) =>
         BeginShardAsync(DriveCallKind.CreateShard, data, sizeHint, cancellationToken);
 
-    public async ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(
-        DataId data, long size, CancellationToken cancellationToken)
-    {
-        if (GetBulkSession(data) is not { } session)
-        {
-            return DriveFault.Offline;
-        }
-
-        if (session.Version >= ProtocolRange.WithReplacement)
-        {
-            return await BeginShardAsync(DriveCallKind.ReplaceShard, data, size, cancellationToken);
-        }
-
-        // A node before wire version 3 cannot replace a shard in place, so the old shard must be dropped first.
-        DriveFault fault = await DropShardAsync(data, cancellationToken);
-        return fault == DriveFault.None ? await CreateShardAsync(data, size, cancellationToken) : fault;
-    }
+    public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(
+        DataId data, long size, CancellationToken cancellationToken) =>
+        BeginShardAsync(DriveCallKind.ReplaceShard, data, size, cancellationToken);
 
     private async ValueTask<DriveResult<IShardWriter>> BeginShardAsync(
         DriveCallKind kind, DataId data, long size, CancellationToken cancellationToken)
@@ -283,13 +262,13 @@ public sealed partial class RemoteDrive : IDrive
 
         Frame frame = Request(DriveCallKind.RestoreInline, shard.Length + key.Encoded.Length);
         DriveRequestCodec.WriteRestoreInline(frame, key, data, shard.Span);
-        DriveRequestCodec.WriteInlineChecksum(frame, shard.Span, session.Version);
+        DriveRequestCodec.WriteInlineChecksum(frame, shard.Span);
         return await CallForFaultAsync(session, frame, cancellationToken);
     }
 
     public async ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken)
     {
-        if (GetBulkSession(data) is not { Version: >= ProtocolRange.WithCodeChanges })
+        if (GetBulkSession(data) is not { } session)
         {
             return DriveFault.NotFound;
         }
@@ -298,7 +277,7 @@ public sealed partial class RemoteDrive : IDrive
         ByteWriter writer = new(frame);
         writer.DataId(data);
         writer.Number(size);
-        return await TryCallForFaultAsync(GetBulkSession(data), frame, cancellationToken);
+        return await TryCallForFaultAsync(session, frame, cancellationToken);
     }
 
     public async ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken)
@@ -326,19 +305,11 @@ public sealed partial class RemoteDrive : IDrive
             return DriveFault.Offline;
         }
 
-        // A node before wire version 3 returns all gates at once.
-        bool hasPages = session.Version >= ProtocolRange.WithReplacement;
-        Frame frame = Request(hasPages ? DriveCallKind.ListBucketGatesFrom : DriveCallKind.ListBucketGates, 0);
-        if (hasPages)
-        {
-            DriveRequestCodec.WriteListGates(frame, after, limit);
-        }
-
+        Frame frame = Request(DriveCallKind.ListBucketGatesFrom, 0);
+        DriveRequestCodec.WriteListGates(frame, after, limit);
         using DriveReply reply = await CallAsync(session, frame, cancellationToken);
         DriveResult<BucketGate[]> gates = reply.Read(DriveRequestCodec.ReadGates);
-        return !gates.IsOk ? gates.Fault
-            : hasPages || after is not { } bucket ? gates.Value
-            : Array.FindAll(gates.Value, gate => gate.Bucket.Value > bucket.Value);
+        return gates.IsOk ? gates.Value : gates.Fault;
     }
 
     public async ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListMissedAsync(
@@ -363,11 +334,6 @@ public sealed partial class RemoteDrive : IDrive
     public async ValueTask<DriveResult<IReadOnlyList<ChangeNote>>> ListNotesAsync(
         Ballot after, int limit, CancellationToken cancellationToken)
     {
-        if (!KnowsNotes)
-        {
-            return DriveFault.NotFound;
-        }
-
         Frame frame = Request(DriveCallKind.ListNotes, 0);
         DriveRequestCodec.WriteListNotes(frame, after, limit);
         using DriveReply reply = await TryCallAsync(CallSession, frame, cancellationToken);
@@ -378,11 +344,6 @@ public sealed partial class RemoteDrive : IDrive
     public async ValueTask<DriveFault> AddNotesAsync(IReadOnlyList<ChangeNote> notes, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(notes);
-        if (!KnowsNotes)
-        {
-            return DriveFault.NotFound;
-        }
-
         Frame frame = Request(DriveCallKind.AddNotes, notes.Count * RequestCapacity / 4);
         DriveRequestCodec.WriteNotes(frame, notes);
         return await TryCallForFaultAsync(CallSession, frame, cancellationToken);
@@ -391,11 +352,6 @@ public sealed partial class RemoteDrive : IDrive
     public async ValueTask<DriveFault> ClearNotesAsync(IReadOnlyList<Ballot> changes, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(changes);
-        if (!KnowsNotes)
-        {
-            return DriveFault.NotFound;
-        }
-
         Frame frame = Request(DriveCallKind.ClearNotes, changes.Count * Ballot.Size);
         DriveRequestCodec.WriteClearNotes(frame, changes);
         return await TryCallForFaultAsync(CallSession, frame, cancellationToken);
@@ -409,8 +365,8 @@ public sealed partial class RemoteDrive : IDrive
         using DriveReply reply = await TryCallAsync(CallSession, Request(DriveCallKind.Stat, 0), cancellationToken);
         DriveResult<DriveUsage> usage = reply.Read(DriveReplyCodec.ReadUsage);
 
-        // The message has only sizes, and nodes of the first release refuse a longer one. This node can compute IsFull
-        // itself, because all nodes reserve the same amount of free space.
+        // The message does not say whether the drive is full. This node can compute that itself, because all nodes
+        // reserve the same amount of free space.
         return usage.IsOk
             ? new DriveResult<DriveUsage>(DriveFault.None, usage.Value with { IsFull = Kept.IsNearlyFull(usage.Value) })
             : usage;

@@ -79,7 +79,7 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
         Frame frame = handle.Request(DriveCallKind.SealShard);
         ByteWriter writer = new(frame);
         writer.Number(_sent);
-        if (checksum is { } expected && handle.Version >= ProtocolRange.WithShardChecksums)
+        if (checksum is { } expected)
         {
             writer.LittleEndian64(expected);
         }

@@ -31,14 +31,10 @@ internal sealed class StreamConnection : IFrameConnection
 
     public bool TrySend(Frame frame) => _outbox.TrySend(frame);
 
-    public void Speak(byte version)
+    public void EndHandshake()
     {
-        if (version >= ProtocolRange.WithBundles)
-        {
-            _outbox.BeginBundles();
-        }
-
-        if (HasPlainShards && version >= ProtocolRange.WithPlainFrames)
+        _outbox.BeginBundles();
+        if (HasPlainShards)
         {
             _outbox.BeginPlainShards();
         }

@@ -20,10 +20,10 @@ public interface IFrameConnection : IAsyncDisposable
     /// <summary>Queues a frame if the queue has space right now. Always takes ownership of the frame.</summary>
     bool TrySend(Frame frame);
 
-    /// <summary>Sets the wire version that both ends agreed on. Later frames may use its features.</summary>
-    void Speak(byte version)
+    /// <summary>Reports that both ends have agreed on a wire version. Later frames may be bundled.</summary>
+    void EndHandshake()
     {
-        // A connection that sends frames the same way in all versions has nothing to do.
+        // A connection that sends all frames the same way has nothing to do.
     }
 
     /// <summary>Returns the next frame, which the caller must dispose, or null if the connection has ended.</summary>

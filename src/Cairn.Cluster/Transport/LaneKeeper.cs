@@ -48,8 +48,8 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
             long started = parts.Time.GetTimestamp();
             if (link.IsWanted(lane))
             {
-                string problem = await ConnectAndRunAsync();
-                link.NoteLost(lane, problem);
+                (string problem, bool isPeerUnsupported) = await ConnectAndRunAsync();
+                link.NoteLost(lane, problem, isPeerUnsupported);
             }
 
             if (parts.Time.GetElapsedTime(started) > parts.Options.LongestPause)
@@ -64,8 +64,8 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
         _stopped.SetResult();
     }
 
-    /// <returns>The reason why the connection failed or ended.</returns>
-    private async ValueTask<string> ConnectAndRunAsync()
+    /// <returns>The reason why the connection failed or ended, and whether the other node is too old.</returns>
+    private async ValueTask<(string Problem, bool IsPeerUnsupported)> ConnectAndRunAsync()
     {
         try
         {
@@ -82,19 +82,19 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
                 await session.RunAsync();
             }
 
-            return "the connection ended";
+            return ("the connection ended", false);
         }
         catch (TransportException e)
         {
-            return e.Message;
+            return (e.Message, e.OlderVersions is not null);
         }
         catch (OperationCanceledException)
         {
-            return $"no response within {parts.Options.ConnectTimeout.TotalSeconds:0.#} s";
+            return ($"no response within {parts.Options.ConnectTimeout.TotalSeconds:0.#} s", false);
         }
         catch (OutOfMemoryException)
         {
-            return "this node ran out of memory";
+            return ("this node ran out of memory", false);
         }
         finally
         {

@@ -53,7 +53,11 @@ internal sealed class LinkSession : IAsyncDisposable
     {
         try
         {
-            if (!await connection.SendAsync(hello.Encode(), cancellationToken))
+            // A refusal is only text. The hello therefore offers all earlier versions too, so that a node that is too
+            // old responds with a welcome, which names its versions.
+            ProtocolRange own = hello.Sender.Versions;
+            Hello offer = hello with { Sender = hello.Sender with { Versions = own with { Oldest = 1 } } };
+            if (!await connection.SendAsync(offer.Encode(), cancellationToken))
             {
                 throw Gone(connection);
             }
@@ -65,13 +69,21 @@ internal sealed class LinkSession : IAsyncDisposable
             }
 
             (NodeIdentity peer, byte version) = Hello.DecodeWelcome(answer);
-            if (version < hello.Sender.Versions.Oldest || version > hello.Sender.Versions.Newest)
+            if (peer.Versions.Newest < ProtocolRange.OldestSupported)
+            {
+                throw new TransportException(TransportFault.Incompatible, PeerRelease.DescribeUnsupported(peer.Name))
+                {
+                    OlderVersions = peer.Versions,
+                };
+            }
+
+            if (version < own.Oldest || version > own.Newest)
             {
                 throw new TransportException(
                     TransportFault.Incompatible, $"Node {peer.Name} responded with cluster protocol version {version}.");
             }
 
-            connection.Speak(version);
+            connection.EndHandshake();
             return new LinkSession(connection, parts, onMessage, peer, version);
         }
         catch (MessageFormatException e)

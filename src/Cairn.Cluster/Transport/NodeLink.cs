@@ -66,6 +66,9 @@ public sealed class NodeLink : IAsyncDisposable
     /// </summary>
     public string? Problem { get; private set; } = "not connected yet";
 
+    /// <summary>Whether the last attempt to connect reached a node whose release is too old.</summary>
+    public bool IsPeerUnsupported { get; private set; }
+
     /// <summary>Starts connecting, and keeps reconnecting until the link is disposed. Call Subscribe first.</summary>
     public void Start() => Array.ForEach(_lanes, lane => lane.Start());
 
@@ -187,6 +190,7 @@ public sealed class NodeLink : IAsyncDisposable
         if (lane == LinkLane.Calls)
         {
             Problem = null;
+            IsPeerUnsupported = false;
             TransportLog.LinkConnected(_parts.Logger, Address, session.Version);
         }
 
@@ -196,11 +200,12 @@ public sealed class NodeLink : IAsyncDisposable
         Changed?.Invoke(this);
     }
 
-    internal void NoteLost(LinkLane lane, string problem)
+    internal void NoteLost(LinkLane lane, string problem, bool isPeerUnsupported)
     {
         if (lane == LinkLane.Calls)
         {
             _hasFurtherLanes = false;
+            IsPeerUnsupported = isPeerUnsupported;
         }
 
         if (lane == LinkLane.Calls && problem != Problem && Volatile.Read(ref _isDisposed) == 0)

@@ -194,10 +194,15 @@ public sealed class NodeServer : IAsyncDisposable
 
     private string Disagreement(NodeIdentity other)
     {
+        if (other.Versions.Newest < ProtocolRange.OldestSupported)
+        {
+            return PeerRelease.DescribeUnsupported(other.Name);
+        }
+
         bool isOther = other.Versions.Newest < _parts.Identity.Versions.Oldest;
         string older = isOther ? other.Name : _parts.Identity.Name;
         return $"Node {_parts.Identity.Name} supports cluster protocol {_parts.Identity.Versions}, but node "
-            + $"{other.Name} supports {other.Versions}. Update {older} to a newer release; nodes may be at most one version apart.";
+            + $"{other.Name} supports {other.Versions}. Update {older} to a newer release.";
     }
 
     private async ValueTask<bool> EnterAsync(ServedSession session)

@@ -4,24 +4,14 @@ namespace Cairn.Cluster.Transport;
 /// The range of wire versions that a release supports. A wire version defines the messages between nodes.
 /// </summary>
 /// <remarks>
-/// A release supports every version from the oldest to its own, so that nodes can be upgraded one at a time. A
-/// connection uses the highest version that both ends support.
+/// A release supports a range of versions, so that nodes can be upgraded one at a time. A connection uses the highest
+/// version that both ends support. Features up to OldestSupported only guard rollbacks: the layout records their
+/// version before the store holds a record that an older release cannot read.
 /// </remarks>
 public readonly record struct ProtocolRange(byte Oldest, byte Newest)
 {
-    /// <summary>The first version that supports bundles of frames, and several commits in one call.</summary>
-    public const byte WithBundles = 2;
-
-    /// <summary>
-    /// The first version in which a request to evict a register carries the epoch of the layout that requires it.
-    /// </summary>
-    public const byte WithFencedDrops = 2;
-
-    /// <summary>
-    /// The first version that can replace a shard in place, list selected partitions, and list bucket gates in pages.
-    /// Its nodes also share the work of moving data after a layout change.
-    /// </summary>
-    public const byte WithReplacement = 3;
+    /// <summary>The version of release 0.3.0. This release does not work with older nodes or sites.</summary>
+    public const byte OldestSupported = 22;
 
     /// <summary>The first version whose nodes heal, move and check documents. It has no new messages.</summary>
     public const byte WithDocuments = 4;
@@ -64,9 +54,6 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// </summary>
     public const byte WithPackedSegments = 13;
 
-    /// <summary>The first version in which a shard comes with a checksum, which the receiving node checks before it stores it.</summary>
-    public const byte WithShardChecksums = 14;
-
     /// <summary>The first version whose nodes read policies with "ID", a repeated Sid, or actions of other services.</summary>
     public const byte WithNewPolicySyntax = 14;
 
@@ -94,20 +81,8 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes enforce limits per account and per access key.</summary>
     public const byte WithLimits = 20;
 
-    /// <summary>The first version whose nodes share the delivery of changes.</summary>
-    public const byte WithSharedDelivery = 20;
-
-    /// <summary>The first version in which a node can ask for the version of the layout without its content.</summary>
-    public const byte WithVersionPeek = 20;
-
     /// <summary>The first version whose nodes enforce the storage limits of access keys. It has no new messages.</summary>
     public const byte WithKeyStorageLimits = 21;
-
-    /// <summary>The first version whose nodes report what the safety model needs to know about them.</summary>
-    public const byte WithSafety = 22;
-
-    /// <summary>The first version whose nodes can convert the drives of a MinIO cluster together.</summary>
-    public const byte WithConversion = 22;
 
     /// <summary>The first version that enforces roles.</summary>
     public const byte WithRoles = 22;
@@ -121,17 +96,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The erasure code of a store can change: layout format 4, and pieces that were re-encoded.</summary>
     public const byte WithCodeChanges = 22;
 
-    /// <summary>The first version in which the description of a node includes its zone and the sizes of its drives.</summary>
-    public const byte WithZones = 22;
-
-    /// <summary>The first version that accepts frames that are authenticated but not encrypted.</summary>
-    public const byte WithPlainFrames = 22;
-
     /// <summary>The first version with the messages and records that recovery needs. See versions.md.</summary>
     public const byte WithRecovery = 23;
 
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithRecovery);
+    public static ProtocolRange Current => new(OldestSupported, WithRecovery);
 
     /// <summary>Returns the highest version in both ranges, or null if there is none.</summary>
     public byte? Agree(ProtocolRange other)

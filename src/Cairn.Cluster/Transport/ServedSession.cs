@@ -70,7 +70,7 @@ internal sealed class ServedSession : IServicePeer
         try
         {
             await _connection.SendAsync(Hello.EncodeWelcome(_parts.Identity, Version), CancellationToken.None);
-            _connection.Speak(Version);
+            _connection.EndHandshake();
             OpenServices();
             while (!_isFenced && await _connection.ReceiveAsync(CancellationToken.None) is { } frame)
             {

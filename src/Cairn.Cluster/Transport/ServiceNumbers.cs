@@ -18,7 +18,7 @@ public static class ServiceNumbers
     public const byte Jobs = 4;
 
     /// <summary>
-    /// Named requests (questions) from the upper layers. Nodes of older releases do not have this service.
+    /// Named requests (questions) from the upper layers.
     /// </summary>
     public const byte Questions = 5;
 

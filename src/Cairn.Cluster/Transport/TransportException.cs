@@ -7,4 +7,7 @@ public sealed class TransportException(TransportFault fault, string message, Exc
     : Exception(message, inner)
 {
     public TransportFault Fault => fault;
+
+    /// <summary>The versions that the other node supports, if they are all too old. Otherwise null.</summary>
+    public ProtocolRange? OlderVersions { get; init; }
 }

@@ -39,9 +39,8 @@ public sealed record ListRequest
     public bool OnlyIfClosed { get; init; }
 
     /// <summary>
-    /// Limits the listing to these partitions; null means all. The response may still contain other registers. Nodes of
-    /// the previous release ignore the filter, and a drive that skips many registers returns one to show how far it
-    /// got.
+    /// Limits the listing to these partitions; null means all. The response may still contain other registers,
+    /// because a drive that skips many of them returns one to show how far it got.
     /// </summary>
     public PartitionFilter? Partitions { get; init; }
 

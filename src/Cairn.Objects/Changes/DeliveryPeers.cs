@@ -86,8 +86,7 @@ public sealed class DeliveryPeers
 
     /// <summary>Returns the other nodes that can take a task now.</summary>
     internal IEnumerable<string> GetAvailable() =>
-        _questions?.GetConnected(ProtocolRange.WithSharedDelivery)
-            .Where(node => _bytesInFlight.GetValueOrDefault(node) < MaxBytesPerNode) ?? [];
+        _questions?.GetConnected().Where(node => _bytesInFlight.GetValueOrDefault(node) < MaxBytesPerNode) ?? [];
 
     /// <summary>Runs a task on another node. There is no timeout, because a transfer can take hours and has its own timeouts.</summary>
     /// <returns>Null if the node has declined the task or is lost. It may have done any part of the task.</returns>

@@ -18,6 +18,6 @@ public sealed record CheckRequest
     /// <summary>The objects whose contents this node compares with their ETags and checksums; null for none.</summary>
     public ContentShare? Contents { get; init; }
 
-    /// <summary>Other nodes whose drives this node checks, because their release cannot do it themselves.</summary>
+    /// <summary>Always empty. Nodes of releases 0.3.0 and 0.4.0 expect this field in the message.</summary>
     public IReadOnlyList<string> OtherNodes { get; init; } = [];
 }

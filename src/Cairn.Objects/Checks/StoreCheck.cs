@@ -191,7 +191,7 @@ internal sealed class StoreCheck
             }
         }
 
-        foreach (DriveHandle drive in DrivesOf(request))
+        foreach (DriveHandle drive in GetOwnDrives())
         {
             foreach (CheckRange range in ranges)
             {
@@ -235,20 +235,19 @@ internal sealed class StoreCheck
         }
     }
 
-    private DriveHandle[] DrivesOf(CheckRequest request)
+    private DriveHandle[] GetOwnDrives()
     {
         StoreLayout layout = _engine.Layout;
         return
         [
-            .. _engine.Drives.Where(drive => layout.Drives[drive.Index].Duty != LayoutDuty.Left
-                && (drive.IsOwn || request.OtherNodes.Contains(layout.Drives[drive.Index].Node))),
+            .. _engine.Drives.Where(drive => layout.Drives[drive.Index].Duty != LayoutDuty.Left && drive.IsOwn),
         ];
     }
 
     private async ValueTask CheckAsync(
         CheckRange range, IReadOnlyList<RegisterRow> rows, bool verifies, CancellationToken stopping)
     {
-        HashSet<DriveHandle> drives = [.. DrivesOf(_report!.Request)];
+        HashSet<DriveHandle> drives = [.. GetOwnDrives()];
         CheckItem[] items =
         [
             .. from row in rows

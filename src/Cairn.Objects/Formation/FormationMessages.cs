@@ -31,10 +31,10 @@ internal static class FormationMessages
     /// <summary>The newest epoch that the caller knows -> how far the node has come with the layout.</summary>
     public const byte Standing = 6;
 
-    /// <summary>The same as Agree, but the document in the reply has no content. It needs ProtocolRange.WithVersionPeek.</summary>
+    /// <summary>The same as Agree, but the document in the reply has no content.</summary>
     public const byte PeekVersion = 7;
 
-    /// <summary>A report of marks -> a report of marks. It needs ProtocolRange.WithSafety.</summary>
+    /// <summary>A report of marks -> a report of marks.</summary>
     public const byte Marks = 8;
 
     /// <summary>Nothing -> the node's history. It needs ProtocolRange.WithRecovery.</summary>
@@ -80,19 +80,16 @@ internal static class FormationMessages
             writer.Uuid(drive.Value);
         }
 
-        // An older node rejects a message with further bytes.
-        if (version >= ProtocolRange.WithZones)
+        writer.Text(description.Zone);
+        writer.Number(description.Usages.Count);
+        foreach ((DriveId drive, DriveUsage usage) in description.Usages)
         {
-            writer.Text(description.Zone);
-            writer.Number(description.Usages.Count);
-            foreach ((DriveId drive, DriveUsage usage) in description.Usages)
-            {
-                writer.Uuid(drive.Value);
-                writer.Number(usage.TotalBytes);
-                writer.Number(usage.FreeBytes);
-            }
+            writer.Uuid(drive.Value);
+            writer.Number(usage.TotalBytes);
+            writer.Number(usage.FreeBytes);
         }
 
+        // An older node rejects a message with further bytes.
         if (version >= ProtocolRange.WithRecovery)
         {
             var located = description.Usages.Where(drive => drive.Value.Location is not null).ToArray();
@@ -129,11 +126,6 @@ internal static class FormationMessages
         }
 
         NodeDescription description = new(name, new ClusterArguments(endpoints, settings), drives);
-        if (reader.IsAtEnd)
-        {
-            return description with { IsOlder = true };
-        }
-
         string zone = reader.Text(MaxNameBytes);
         Dictionary<DriveId, DriveUsage> usages = [];
         for (int left = reader.Count(16); left > 0; left--)

@@ -158,7 +158,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
             string? obstacle = null;
             if (wish.Code is not null || wish.KeepsCode || added.Length > 0)
             {
-                obstacle = await FindNodeObstacleAsync(layout, added, cancellationToken);
+                obstacle = await FindNodeObstacleAsync(layout, cancellationToken);
             }
 
             CodePlanner planner = new(layout, ChangeOf(layout, wish, added))
@@ -195,16 +195,10 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
             + $"They can take over the data of the drained drives. {replace.Describe()}";
     }
 
-    private async ValueTask<string?> FindNodeObstacleAsync(
-        StoreLayout layout, NodeDescription[] added, CancellationToken cancellationToken)
+    private async ValueTask<string?> FindNodeObstacleAsync(StoreLayout layout, CancellationToken cancellationToken)
     {
         IReadOnlyList<NodeStanding> standings = await register.AskAsync(cancellationToken);
         string? obstacle = VersionRequirement.FindObstacle(layout, standings, ProtocolRange.WithCodeChanges);
-        if (added.FirstOrDefault(node => node.IsOlder) is { } older)
-        {
-            obstacle ??= $"{older.Name} runs an older version: update it first.";
-        }
-
         return obstacle is null ? null : $"Every node must support a change of the erasure code, but {obstacle}";
     }
 

@@ -88,9 +88,9 @@ public sealed class LinkedNodes(
 
         try
         {
-            Frame frame = !request.NeedsContent && link.Peer?.Versions.Newest >= ProtocolRange.WithVersionPeek
-                ? FormationMessages.EncodeVersionRequest(request)
-                : FormationMessages.EncodeRequest(request);
+            Frame frame = request.NeedsContent
+                ? FormationMessages.EncodeRequest(request)
+                : FormationMessages.EncodeVersionRequest(request);
             TimeSpan timeout = _votes.Stretch(Deadline, VotesPerDeadline);
             using CallReply reply = await CallAsync(link, frame, timeout, cancellationToken);
             return reply.IsOk ? AgreementCodec.DecodeReply(reply.Payload.Span) : null;
@@ -173,11 +173,7 @@ public sealed class LinkedNodes(
                 link, FormationMessages.EncodeStandingRequest(epoch), cancellationToken);
             byte version = link.Peer?.Versions.Newest ?? 0;
             return reply.IsOk
-                ? FormationMessages.DecodeStanding(reply.Payload) with
-                {
-                    Version = version,
-                    IsMoving = version >= ProtocolRange.WithReplacement,
-                }
+                ? FormationMessages.DecodeStanding(reply.Payload) with { Version = version, IsMoving = true }
                 : null;
         }
         catch (MessageFormatException)
@@ -199,11 +195,6 @@ public sealed class LinkedNodes(
         if (Find(name) is not { } node || _links[node] is not { Peer: { } peer } link)
         {
             return null;
-        }
-
-        if (peer.Versions.Newest < ProtocolRange.WithSafety)
-        {
-            return new MarkReport([], []) { IsOlder = true };
         }
 
         try

@@ -10,12 +10,9 @@ namespace Cairn.Objects.Formation;
 /// <param name="Drives">Its drives by position.</param>
 public sealed record NodeDescription(string Name, ClusterArguments Arguments, IReadOnlyList<DriveId> Drives)
 {
-    /// <summary>The zone that the node was started with. It is empty if there is none, or if the node is older.</summary>
+    /// <summary>The zone that the node was started with. It is empty if there is none.</summary>
     public string Zone { get; init; } = "";
 
     /// <summary>The sizes of its drives when it started. Drives that did not respond are missing.</summary>
     public IReadOnlyDictionary<DriveId, DriveUsage> Usages { get; init; } = new Dictionary<DriveId, DriveUsage>();
-
-    /// <summary>Whether the node runs a release that reports neither its zone nor the sizes of its drives.</summary>
-    public bool IsOlder { get; init; }
 }

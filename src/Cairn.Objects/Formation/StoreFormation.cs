@@ -13,6 +13,7 @@ using Cairn.Objects.Rebalance;
 using Cairn.Objects.Snapshots;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Remedies;
 using Cairn.Primitives.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -105,7 +106,7 @@ public sealed class StoreFormation : IAsyncDisposable
             connections?.Linked = nodes.Add;
             nodes.Connect = name => connections?.Reach(name);
             reform.Reform = new ClusterReform(nodes, reform, environment, parts.Logger);
-            FormedLayout formed = await AgreeAsync(parts, nodes, acceptor, stop); // (2)
+            FormedLayout formed = await AgreeAsync(parts, nodes, connections, acceptor, stop); // (2)
             StoreLayout layout = formed.Layout;
             if (parts.Drives.Plan.IsNew)
             {
@@ -178,11 +179,25 @@ public sealed class StoreFormation : IAsyncDisposable
         Connections?.GetOthers().Where(other => other.Link.IsConnected || Layout.HasNode(other.Node)) ?? [];
 
     private static Task<FormedLayout> AgreeAsync(
-        StoreFormationParts parts, LinkedNodes nodes, AgreementAcceptor acceptor, CancellationToken stop)
+        StoreFormationParts parts, LinkedNodes nodes, ClusterConnections? connections, AgreementAcceptor acceptor,
+        CancellationToken stop)
     {
+        TimeProvider time = parts.Environment.Time;
+        long started = time.GetTimestamp();
         WaitingLog log = new(parts.Logger);
         (int?, int?) parity = (parts.Standard.Parity, parts.Reduced.Parity);
-        return LayoutFormation.RunAsync(nodes, acceptor, parity, parts.Environment, (what, _) => log.Tell(what), stop);
+        return LayoutFormation.RunAsync(nodes, acceptor, parity, parts.Environment, NoteWaiting, stop);
+
+        void NoteWaiting(string what, Remedy? remedy)
+        {
+            // The links get time to connect, because an older node may respond before the majority does.
+            if (connections is not null && time.GetElapsedTime(started) > ReleaseCheck.Timeout)
+            {
+                ReleaseCheck.CheckLinks(connections.GetOthers());
+            }
+
+            log.Tell(what);
+        }
     }
 
     private static ObjectStore OpenStore(
@@ -233,17 +248,9 @@ public sealed class StoreFormation : IAsyncDisposable
     /// <returns>The delay before the next attempt, or null if no further attempt is needed.</returns>
     private async ValueTask<TimeSpan?> TrySetUpAsync(bool isRestored, CancellationToken stop)
     {
-        IReadOnlyList<NodeStanding> nodes = await _formed.Register.AskAsync(stop);
-        bool staysOpen = isRestored || nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithTablePermissions);
-        string? problem = staysOpen ? null : await TablesBucketMark.CloseAsync(Store.Documents, stop);
+        string? problem = isRestored ? null : await TablesBucketMark.CloseAsync(Store.Documents, stop);
         problem ??= await EndSetupAsync(stop);
-
-        // If the store began with an older release, updating that node later must not prevent a rollback.
-        if (!nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithUsage))
-        {
-            problem ??= await Store.Usage.KeepAsync(stop);
-        }
-
+        problem ??= await Store.Usage.KeepAsync(stop);
         if (problem is null)
         {
             return null;

@@ -6,9 +6,9 @@ namespace Cairn.Objects.Jobs;
 
 /// <summary>The background work of all nodes, as an administrator sees and starts it through one of them.</summary>
 /// <remarks>
-/// A check is shared out: each node looks at its own drives. Nodes whose release cannot do that have theirs looked at by the
-/// node that was asked. Two checks that are started at once on two nodes may each get a part of the nodes; both end, and
-/// say which nodes they lack. The nodes that can compare contents divide all objects among themselves.
+/// A check is shared out: each node looks at its own drives. Two checks that are started at once on two nodes may each
+/// get a part of the nodes; both end, and say which nodes they lack. To compare contents, the nodes divide all objects
+/// among themselves.
 /// </remarks>
 /// <param name="store">Of this node.</param>
 /// <param name="node">What the layout calls this node.</param>
@@ -48,8 +48,7 @@ public sealed class ClusterJobs(
             JobMessages.Encode(
                 Frame.To(ServiceNumbers.Jobs, JobMessages.StartCheck), RequestFor(other.Node), JobsJson.Default.CheckRequest),
             cancellationToken)));
-        string[] older = [.. present.Where(told => told.IsOlder).Select(told => told.Node)];
-        store.Healing.StartCheck(RequestFor(node) with { OtherNodes = older });
+        store.Healing.StartCheck(RequestFor(node));
         return ([Own, .. started, .. present.Where(told => told.Jobs is null)], true);
 
         CheckRequest RequestFor(string name) =>
@@ -67,7 +66,7 @@ public sealed class ClusterJobs(
             using CallReply reply = await other.Link.CallAsync(request, either.Token);
             return reply.IsOk
                 ? JobMessages.Decode(reply.Payload, JobsJson.Default.NodeJobs) with { Node = other.Node }
-                : silent with { IsOlder = reply.Status == CallStatus.Unknown };
+                : silent;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -10,6 +10,6 @@ public sealed record NodeStanding(string Node, long Epoch, long Floor, MoveCount
     /// <summary>The newest version of the messages between nodes that it speaks.</summary>
     public byte Version { get; init; }
 
-    /// <summary>It fills and empties its own drives when partitions move. Nodes of the release before leave that to one.</summary>
+    /// <summary>It fills and empties its own drives when partitions move. Otherwise the leading node does that.</summary>
     public bool IsMoving { get; init; }
 }

@@ -13,8 +13,7 @@ namespace Cairn.Objects.Listing;
 /// <remarks>
 /// Cost: the drives cannot tell a delete marker from an object, so a page reads every marker in its range of keys.
 /// </remarks>
-internal sealed class ObjectLister(
-    RegisterQuorum registers, BucketCatalog buckets, VersionRequirement requirement, TimeProvider time)
+internal sealed class ObjectLister(RegisterQuorum registers, BucketCatalog buckets, TimeProvider time)
 {
     public async ValueTask<ObjectResult<ObjectPage>> ListAsync(ObjectQuery query, CancellationToken cancellationToken)
     {
@@ -43,7 +42,7 @@ internal sealed class ObjectLister(
         }
 
         ObjectPageBuilder page = new(request, query.Limit, bucket.Value.ShowsVersions(), query.WithMetadata);
-        ListingDeadline deadline = new(query.TimeLimit, time, requirement);
+        ListingDeadline deadline = new(query.TimeLimit, time);
 
         // One entry more than wanted tells whether there is a next page.
         int limit = Math.Min(query.Limit, ListLimits.MostEntries - 1) + 1;
@@ -109,7 +108,7 @@ internal sealed class ObjectLister(
         CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> prefix = page.CommonPrefixOf(marker);
-        while (!await deadline.MayEndInsidePrefixAsync(cancellationToken))
+        while (!deadline.HasPassed)
         {
             ObjectResult<RegisterRow?> found = await keys.FindAsync(
                 RegisterNames.After(marker.Name.Span), cancellationToken);

@@ -10,8 +10,7 @@ namespace Cairn.Objects.Safety;
 /// </remarks>
 /// <param name="WaitsFor">A sentence for each reason to wait.</param>
 /// <param name="Warnings">A sentence for each effect of a restart that waiting does not prevent.</param>
-/// <param name="IsVerified">False if a node runs a release that does not report to the safety model.</param>
-public sealed record RestartVerdict(IReadOnlyList<string> WaitsFor, IReadOnlyList<string> Warnings, bool IsVerified)
+public sealed record RestartVerdict(IReadOnlyList<string> WaitsFor, IReadOnlyList<string> Warnings)
 {
     public const string Healing = "A drive is offline or is still catching up on writes that it missed.";
 
@@ -20,10 +19,9 @@ public sealed record RestartVerdict(IReadOnlyList<string> WaitsFor, IReadOnlyLis
     internal static RestartVerdict Compute(StoreSafety safety)
     {
         List<string> waitsFor = [.. FindFaults(safety).Distinct()];
-        bool isVerified = !safety.Unreported.Any(node => node.IsOlder);
-        if (waitsFor.Count > 0 || !isVerified)
+        if (waitsFor.Count > 0)
         {
-            return new RestartVerdict(waitsFor, [], isVerified);
+            return new RestartVerdict(waitsFor, []);
         }
 
         List<string> warnings = [];
@@ -50,14 +48,14 @@ public sealed record RestartVerdict(IReadOnlyList<string> WaitsFor, IReadOnlyLis
             warnings.Add("REDUCED_REDUNDANCY objects may be unreadable while a node is down.");
         }
 
-        return new RestartVerdict(waitsFor, warnings, isVerified);
+        return new RestartVerdict(waitsFor, warnings);
     }
 
     private static IEnumerable<string> FindFaults(StoreSafety safety)
     {
         foreach (LayoutDrive drive in safety.Layout.Drives.Where(drive => safety.Drives.Unavailable.Contains(drive.Id)))
         {
-            if (safety.Unreported.Any(node => node.Node == drive.Node && !node.IsOlder))
+            if (safety.Unreported.Contains(drive.Node))
             {
                 yield return DescribeAbsent(drive.Node);
             }

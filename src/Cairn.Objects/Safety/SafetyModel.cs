@@ -23,7 +23,7 @@ internal sealed class SafetyModel
     private readonly Dictionary<string, NodeView> _views;
     private readonly string[] _ids;
     private readonly string[] _stalled;
-    private readonly MissingNode[] _unreported;
+    private readonly string[] _unreported;
 
     private SafetyModel(StorePlacement placement, NodeAnswers<NodeView> answers, StoreSpace space)
     {
@@ -43,9 +43,9 @@ internal sealed class SafetyModel
         [
             .. _layout.Drives
                 .Where(drive => drive.Duty != LayoutDuty.Left && !_views.ContainsKey(drive.Node))
-                .Select(drive => new MissingNode(drive.Node, answers.Missing.Contains(new MissingNode(drive.Node, IsOlder: true))))
+                .Select(drive => drive.Node)
                 .Distinct()
-                .OrderBy(node => node.Node, StringComparer.Ordinal),
+                .Order(StringComparer.Ordinal),
         ];
     }
 
@@ -82,7 +82,7 @@ internal sealed class SafetyModel
             Unreported = _unreported,
             Stalled = _stalled,
             IsHealing = HasDamage || HasAbandonedWrites || isCatchingUp,
-            SpareVoters = VoterMargin.Compute(_layout, IsRunning, CanStoreVote)?.Nodes,
+            SpareVoters = VoterMargin.Compute(_layout, _views.ContainsKey, CanStoreVote)?.Nodes,
             IsCatchingUp = isCatchingUp,
             Drives = _drives with
             {
@@ -92,9 +92,6 @@ internal sealed class SafetyModel
             BrokenLinks = [.. FindBrokenLinks().Distinct()],
         };
     }
-
-    private bool IsRunning(string node) =>
-        _views.ContainsKey(node) || _answers.Missing.Contains(new MissingNode(node, IsOlder: true));
 
     private bool CanStoreVote(int number) =>
         IsConfirmed(number) && GetOwnersView(number) is not { Responds: false, IsFull: false };
@@ -199,9 +196,8 @@ internal sealed class SafetyModel
     private bool IsBeingHealed(int number) =>
         _answers.Given.Any(given => given.Answer.Drives.GetValueOrDefault(_ids[number]) is { Responds: true, IsComplete: false });
 
-    // A node of an older release cannot report, but it has just shown that it is running.
     private bool IsConfirmed(int number) =>
-        !_stalled.Contains(_ids[number]) && !_unreported.Contains(new MissingNode(_layout.Drives[number].Node, IsOlder: false));
+        !_stalled.Contains(_ids[number]) && !_unreported.Contains(_layout.Drives[number].Node);
 
     private IEnumerable<(string From, string To)> FindBrokenLinks() =>
         from given in _answers.Given

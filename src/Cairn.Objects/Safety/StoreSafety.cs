@@ -1,4 +1,3 @@
-using Cairn.Cluster.Questions;
 using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Safety;
@@ -52,7 +51,7 @@ public sealed record StoreSafety
     public bool IsCatchingUp { get; init; }
 
     /// <summary>The nodes with drives that did not report.</summary>
-    public IReadOnlyList<MissingNode> Unreported { get; init; } = [];
+    public IReadOnlyList<string> Unreported { get; init; } = [];
 
     /// <summary>The ids of the drives that are open but do not complete writes.</summary>
     public IReadOnlyList<string> Stalled { get; init; } = [];

@@ -121,8 +121,6 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
             round.Witnessed.IntersectWith(news.Current.Select(mark => mark.Drive));
         }
 
-        string[] older = [.. nodes.Where((_, number) => reports[number] is { IsOlder: true })];
-        round.Witnessed.UnionWith(layout.Drives.Where(drive => older.Contains(drive.Node)).Select(drive => drive.Id));
         return round;
     }
 

@@ -11,9 +11,6 @@ namespace Cairn.Objects.Snapshots;
 /// <param name="Remembered">The marks that the sender's drives remember. Only the first step of a round carries them.</param>
 internal sealed record MarkReport(IReadOnlyList<DriveMark> Current, IReadOnlyList<DriveMark> Remembered)
 {
-    /// <summary>The node runs a release without marks. Its drives are not protected, and nothing waits for them.</summary>
-    public bool IsOlder { get; init; }
-
     /// <summary>Both nodes know testimonies, so the message has the fields for them.</summary>
     public bool IsExtended { get; init; }
 

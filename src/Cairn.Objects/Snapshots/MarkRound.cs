@@ -6,7 +6,7 @@ namespace Cairn.Objects.Snapshots;
 /// <summary>The outcome of one exchange of marks.</summary>
 /// <param name="Answered">The nodes that responded.</param>
 /// <param name="Remembered">The marks that their drives remembered before the round.</param>
-/// <param name="Witnessed">The drives that advanced their marks and remember each other's, and the drives of older releases.</param>
+/// <param name="Witnessed">The drives that advanced their marks and remember each other's.</param>
 internal sealed record MarkRound(HashSet<string> Answered, List<DriveMark> Remembered, HashSet<DriveId> Witnessed)
 {
     /// <summary>The judged testimonies, if the round collected them.</summary>

@@ -124,11 +124,6 @@ public sealed class JobControl
         return last.Value?.Run == run ? last : await pass.StartAsync(run, cancellationToken);
     }
 
-    /// <summary>Checks that every node records the keys of other sites, and tells keys of one name apart.</summary>
-    /// <returns>Null if all do; otherwise a sentence with the obstacle and the remedy.</returns>
-    public ValueTask<string?> FindKeySurveyObstacleAsync(CancellationToken cancellationToken) =>
-        _parts.Keys.FindOlderNodeAsync(cancellationToken);
-
     /// <summary>Returns the status of every background job on this node.</summary>
     public IReadOnlyList<JobStatus> GetStatus() => _engine.Jobs.GetStatus();
 

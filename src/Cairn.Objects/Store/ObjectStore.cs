@@ -109,7 +109,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _originChanger = new OriginChanger(_buckets, _changer, engine.Environment.Time);
         _locker = new VersionLocker(_buckets, _changer, engine.Environment.Time);
 
-        _objectLister = new ObjectLister(registers, _catalog, _requirement, engine.Environment.Time);
+        _objectLister = new ObjectLister(registers, _catalog, engine.Environment.Time);
         _versionLister = new VersionLister(registers, _catalog);
         _uploadLister = new UploadLister(registers, _catalog, engine.Losses);
 

@@ -105,10 +105,6 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
     public bool MatchesName(RegisterKey register, SealedKey key) =>
         masterKeys?.MatchesName(key.Wrapped, key.PlaceIn(register)) == true;
 
-    /// <summary>Names a node that may not record keys from other sites, or tell keys of one name apart.</summary>
-    public ValueTask<string?> FindOlderNodeAsync(CancellationToken cancellationToken) =>
-        requirement.FindObstacleAsync(ProtocolRange.WithSafety, cancellationToken);
-
     /// <summary>Has the store remember the master key that a rotation encrypts data keys with.</summary>
     public ValueTask<ObjectError> PrepareAsync(string masterKey, CancellationToken cancellationToken) =>
         masterKeys?.PrepareAsync(masterKey, cancellationToken) ?? ValueTask.FromResult(ObjectError.NoMasterKey);

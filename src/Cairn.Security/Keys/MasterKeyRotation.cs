@@ -48,10 +48,6 @@ public sealed class MasterKeyRotation(ObjectStore store, TimeProvider time)
 
         RotationPlan plan = new(time.GetUtcNow(), target, from);
         string fingerprint = keys.GetReport().Keys.First(key => key.Name == target).Fingerprint;
-
-        // An older node skips every version with the target's name, so such a rotation cannot free a namesake.
-        bool freesNamesakes = used.Value.Keys.Any(IsNamesake)
-            && await store.Jobs.FindKeySurveyObstacleAsync(cancellationToken) is null;
         if (used.Value is { Unidentified: not null, IsSurveyed: true })
         {
             // The objects whose key is missing may have been deleted. A failure only leaves the warning in place.
@@ -69,7 +65,7 @@ public sealed class MasterKeyRotation(ObjectStore store, TimeProvider time)
 
         UsedMasterKey Mark(UsedMasterKey key)
         {
-            bool isReplaced = plan.Replaces(key.Name) || (freesNamesakes && IsNamesake(key));
+            bool isReplaced = plan.Replaces(key.Name) || IsNamesake(key);
             return isReplaced && key.Unused is null ? key with { Leaving = plan.ToString() } : key;
         }
     }

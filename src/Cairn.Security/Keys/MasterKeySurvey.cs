@@ -24,13 +24,9 @@ public sealed class MasterKeySurvey(
     private const string Unreadable = "The list of master keys that the objects need cannot be read.";
     private const string Running = "Cairn is checking which master keys the objects need. Keep all keys until then.";
 
-    /// <summary>Each check for older nodes sends a message to every node.</summary>
-    private static readonly TimeSpan NodeCheckPeriod = TimeSpan.FromSeconds(5);
-
     /// <summary>A record that cannot be read rarely heals soon, and each attempt lists all versions.</summary>
     private static readonly TimeSpan RepeatDelay = TimeSpan.FromHours(1);
 
-    private (string Reason, long At)? _obstacle;
     private (string Run, long At)? _failed;
     private string? _surveyedKeys;
     private string[] _logged = [];
@@ -82,11 +78,6 @@ public sealed class MasterKeySurvey(
             {
                 return isSite.IsOk ? null : Unreadable;
             }
-
-            if (await FindObstacleAsync(cancellationToken) is { } obstacle)
-            {
-                return $"Cairn cannot check yet which master keys the objects from other sites need. {obstacle}";
-            }
         }
 
         // Nodes with different keys would request surveys forever, so a node requests only one for each set of keys.
@@ -104,17 +95,6 @@ public sealed class MasterKeySurvey(
         }
 
         return Running;
-    }
-
-    private async ValueTask<string?> FindObstacleAsync(CancellationToken cancellationToken)
-    {
-        if (_obstacle is not { } last || environment.Time.GetElapsedTime(last.At) >= NodeCheckPeriod)
-        {
-            string? reason = await store.Jobs.FindKeySurveyObstacleAsync(cancellationToken);
-            _obstacle = reason is null ? null : (reason, environment.Time.GetTimestamp());
-        }
-
-        return _obstacle?.Reason;
     }
 
     /// <returns>Why the record is incomplete. The next step reads what this one has changed.</returns>

@@ -10,6 +10,7 @@ using Cairn.Objects.Formation;
 using Cairn.Primitives.Resources;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cairn.Server.Composition;
 
@@ -47,9 +48,26 @@ internal static class ClusterPortOpening
         }
 
         TransportParts parts = CreateParts(own, logger);
-        TcpTransport transport = new(ReadSecurity(model, parts.Time, logger), new TcpOptions { MovedHosts = model.Topology.MovedHosts });
-        IEnumerable<string> others = model.Topology.Nodes.Where(node => node != own).Select(node => node.Name);
-        return [.. others.Select(name => new NodeLink(model.Topology.AddressOf(name), transport, parts) { Name = name })];
+        TcpTransport transport = CreateTransport(model, parts);
+        return [.. GetOthers(model, own).Select(name => new NodeLink(model.Topology.AddressOf(name), transport, parts) { Name = name })];
+    }
+
+    /// <summary>Asks the other nodes for their releases. This must precede everything that opens the drives.</summary>
+    /// <exception cref="FormationException">The cluster runs a release that is too old.</exception>
+    /// <exception cref="NodeStartException">The secret or the certificates are not usable.</exception>
+    public static async Task CheckReleasesAsync(ServerModel model, ILogger logger, CancellationToken stop)
+    {
+        if (!model.Topology.IsDistributed)
+        {
+            return;
+        }
+
+        TopologyNode own = await Node.FindOwnNodeAsync(model, logger, stop);
+        TransportParts parts = CreateParts(own, NullLogger.Instance);
+        TcpTransport transport = CreateTransport(model, parts);
+        Dictionary<string, Task<ProtocolRange?>> responses = GetOthers(model, own).ToDictionary(
+            name => name, name => PeerRelease.AskAsync(name, model.Topology.AddressOf(name), transport, parts));
+        await ReleaseCheck.RunAsync(responses, parts.Time).WaitAsync(stop);
     }
 
     /// <summary>Creates the parts of a link or a server that is independent of a store.</summary>
@@ -75,6 +93,12 @@ internal static class ClusterPortOpening
     /// </returns>
     internal static IPAddress? HostFor(IPAddress? api, IReadOnlyList<IPAddress> own) =>
         api is not null && own.Count > 0 && own.All(api.Equals) ? api : null;
+
+    private static IEnumerable<string> GetOthers(ServerModel model, TopologyNode own) =>
+        model.Topology.Nodes.Where(node => node != own).Select(node => node.Name);
+
+    private static TcpTransport CreateTransport(ServerModel model, TransportParts parts) =>
+        new(ReadSecurity(model, parts.Time, parts.Logger), new TcpOptions { MovedHosts = model.Topology.MovedHosts });
 
     private static IPAddress[] AddressesOf(string host)
     {

@@ -3,7 +3,6 @@ using Cairn.Admin.Calls;
 using Cairn.Admin.Status;
 using Cairn.Brokers;
 using Cairn.Cluster.Topology;
-using Cairn.Cluster.Transport;
 using Cairn.Delivery.Events;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Mounting;
@@ -330,7 +329,6 @@ internal sealed class Node : IAsyncDisposable
             Sources = new(KafkaTopicReader.Open, new StoreSourceSecrets(credentials.Identities!)),
             Store = node.Formation.Store,
             AskNodesAsync = new TableNodeTopic(node.Formation.Questions).AskAsync,
-            HasOlderNode = () => node.Formation.Questions.IsOlderConnected(ProtocolRange.WithPostgresTables),
             RootPassword = () => credentials.Root.SecretKey,
             StoreAddress = addresses.FindPublicAddress(model, own),
             NodeName = model.Topology.IsDistributed ? own.Name : null,

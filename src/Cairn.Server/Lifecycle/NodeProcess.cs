@@ -41,6 +41,7 @@ internal static class NodeProcess
             }
 
             Log.KernelsChecked(logs.CreateLogger("Cairn.Server"), KernelSelfCheck.Run()); // (1)
+            await ClusterPortOpening.CheckReleasesAsync(model, logs.CreateLogger("Cairn.Server"), signals.Token);
             await PasswordCopy.RestoreAsync(model, logs.CreateLogger("Cairn.Server"));
             await NodeRecovery.RestoreRootAsync(model, signals.Token);
             model = await InPlaceStart.PrepareAsync(model, logs, signals.Token);

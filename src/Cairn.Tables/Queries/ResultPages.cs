@@ -13,8 +13,8 @@ namespace Cairn.Tables.Queries;
 /// <remarks>
 /// Format: a cursor is the result's random secret, the number of a piece, and the number of rows of that piece that
 /// were returned. The pieces are encrypted with the secret, so the nodes need no common key.
-/// Compatibility: an older node can read only unencrypted pieces, whose cursor begins with the name of their folder.
-/// That form is written while such a node is running, because a load balancer may send it the next request.
+/// Compatibility: an older table process can read only unencrypted pieces, whose cursor begins with the name of their folder.
+/// That form is written while such a process is running, because a load balancer may send it the next request.
 /// </remarks>
 internal sealed partial class ResultPages(TableEnvironment parts, TableNames names, NodeRegistry nodes)
 {
@@ -111,7 +111,7 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
     private async Task<string> ChooseIdAsync(ResultScope scope, CancellationToken cancellationToken)
     {
         // Anyone who may write to the bucket can pose as an older process. That must not expose the objects of a user.
-        if (parts.HasOlderStoreNode() || (!scope.IsOfStoreUser && await nodes.HasOlderProcessAsync(cancellationToken)))
+        if (!scope.IsOfStoreUser && await nodes.HasOlderProcessAsync(cancellationToken))
         {
             return parts.NewId();
         }

@@ -20,9 +20,6 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>Returns the IDs of the store's nodes that serve tables now. Null in a process that is not a node of the store.</summary>
     public Func<CancellationToken, Task<IEnumerable<string>>>? AskNodesAsync { get; init; }
 
-    /// <summary>Whether a connected node of the store runs a release that cannot read encrypted results.</summary>
-    public Func<bool> HasOlderStoreNode { get; init; } = static () => false;
-
     /// <summary>Returns a secret that is not in the bucket. Only nodes with equal secrets share results.</summary>
     public Func<byte[]> GetCacheSecret { get; init; } = static () => [];
 

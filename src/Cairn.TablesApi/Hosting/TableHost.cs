@@ -80,7 +80,6 @@ public sealed class TableHost : IAsyncDisposable
             Memory = parts.Memory,
             Jobs = parts.Store?.Jobs.All ?? new JobList(TimeProvider.System, logger),
             AskNodesAsync = _client is null && parts.AskNodesAsync is { } ask ? token => ask(_model.Tables.NodeId, token) : null,
-            HasOlderStoreNode = parts.HasOlderNode,
             GetCacheSecret = () => _gate.Keys.Secret.Derive("result cache"),
             WriterBytes = _engine.WriterBytes,
             AllowWiderTablesAsync = (subject, token) => parts.Store?.Documents.AllowWiderSettingsAsync(subject, token) ?? default,

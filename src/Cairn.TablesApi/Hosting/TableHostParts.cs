@@ -37,9 +37,6 @@ public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkS
     /// <summary>Takes this node's ID, and returns the IDs of the store's nodes that serve tables now.</summary>
     public Func<string, CancellationToken, Task<IEnumerable<string>>>? AskNodesAsync { get; init; }
 
-    /// <inheritdoc cref="Tables.Storage.TableEnvironment.HasOlderStoreNode"/>
-    public Func<bool> HasOlderNode { get; init; } = static () => false;
-
     public Func<string>? RootPassword { get; init; }
 
     /// <summary>Where people reach the S3 API of this node.</summary>

@@ -43,9 +43,10 @@ public sealed class StoredResultTests(SqlTables tables) : IClassFixture<SqlTable
     }
 
     [Fact]
-    public async Task Pages_keep_the_older_format_while_an_older_node_of_the_store_runs()
+    public async Task Pages_keep_the_older_format_while_an_older_table_process_runs()
     {
-        string cursor = (await QueryAsync(Parts with { HasOlderStoreNode = () => true }, First)).NextCursor!;
+        await _bucket.PutAsync(StoreKeys.Nodes + "b", "host:8081"u8.ToArray(), default, default);
+        string cursor = (await QueryAsync(Parts, First)).NextCursor!;
         Assert.Matches(OlderCursor, cursor);
         Assert.Contains("secret1", await ReadAsync($"{StoreKeys.Results}{cursor[..36]}/1"));
         Assert.Single((await QueryAsync(Parts, First with { Cursor = cursor })).Rows);

@@ -36,32 +36,13 @@ public sealed class ClusterCheckTests
     });
 
     [Fact]
-    public void Drives_of_a_node_of_the_first_release_are_checked_by_the_one_that_was_asked() => Run(
-        async (cluster, nodes) =>
-        {
-            int lost = await LoseShardsAsync(cluster, nodes[1]);
-            IReadOnlyList<NodeJobs> told = await nodes[0].AskJobsAsync(jobs => jobs.AskAsync(default));
-            Assert.Equal([false, true, false], told.OrderBy(node => node.Node, StringComparer.Ordinal).Select(node => node.IsOlder));
-            await nodes[0].AskJobsAsync(jobs => jobs.StartCheckAsync(RequestOf("one"), default));
-            IReadOnlyList<NodeJobs> ended = await AwaitEndAsync(cluster, nodes[0]);
-            CheckReport own = ended.Single(node => node.Node == nodes[0].Name).Check!;
-            Assert.Equal([nodes[1].Name], own.Request.OtherNodes);
-            Assert.Equal((lost, 0), (own.Repaired, own.Unrepaired));
-        },
-        older: 1);
-
-    [Theory]
-    [InlineData(null, 3)]
-    [InlineData(1, 2)]
-    public void The_nodes_that_can_compare_contents_divide_all_objects_among_themselves(int? older, int comparing) => Run(
-        async (cluster, nodes) =>
-        {
-            await nodes[0].AskJobsAsync(jobs => jobs.StartCheckAsync(RequestOf("one") with { Verifies = true }, default));
-            IReadOnlyList<NodeJobs> ended = await AwaitEndAsync(cluster, nodes[0]);
-            ContentReport[] parts = [.. ended.Select(node => node.Check?.Contents).OfType<ContentReport>()];
-            Assert.Equal((comparing, 10), (parts.Length, parts.Sum(part => part.Intact)));
-        },
-        older);
+    public void The_nodes_divide_the_comparison_of_contents_among_themselves() => Run(async (cluster, nodes) =>
+    {
+        await nodes[0].AskJobsAsync(jobs => jobs.StartCheckAsync(RequestOf("one") with { Verifies = true }, default));
+        IReadOnlyList<NodeJobs> ended = await AwaitEndAsync(cluster, nodes[0]);
+        ContentReport[] parts = [.. ended.Select(node => node.Check?.Contents).OfType<ContentReport>()];
+        Assert.Equal((3, 10), (parts.Length, parts.Sum(part => part.Intact)));
+    });
 
     [Fact]
     public void A_node_that_is_away_is_told_of() => Run(async (cluster, nodes) =>
@@ -71,12 +52,12 @@ public sealed class ClusterCheckTests
         await nodes[0].AskJobsAsync(jobs => jobs.StartCheckAsync(RequestOf("one"), default));
         IReadOnlyList<NodeJobs> ended = await AwaitEndAsync(cluster, nodes[0]);
         NodeJobs away = ended.Single(node => node.Node == nodes[1].Name);
-        Assert.Equal((null, null, false), (away.Jobs, away.Check, away.IsOlder));
+        Assert.Equal((null, null), (away.Jobs, away.Check));
     });
 
     private static CheckRequest RequestOf(string id) => new() { Id = id };
 
-    private static void Run(Func<SimCluster, IReadOnlyList<SimNode>, Task> steps, int? older = null)
+    private static void Run(Func<SimCluster, IReadOnlyList<SimNode>, Task> steps)
     {
         for (ulong seed = 0; seed < 5; seed++)
         {
@@ -84,7 +65,6 @@ public sealed class ClusterCheckTests
             world.Run(async () =>
             {
                 SimCluster cluster = new(world, nodes: 3, drivesPerNode: 2, StoreMutation.None);
-                _ = older is { } first && cluster.OlderNodes.Add(cluster.Nodes[first]);
                 await cluster.StartAllAsync(Patience);
                 Assert.True(await cluster.TryAwaitAsync(() => cluster.IsWhole, Patience), cluster.Condition());
                 SimRandom random = SimRandom.Named(seed, "bodies");

@@ -26,23 +26,18 @@ public sealed class DocumentHistoryTests
         ElasticSeeds, seed => ClusterRun.Run(new World(seed), StoreMutation.None, isElastic: true, hasDocuments: true));
 
     [Fact]
-    public void No_document_is_written_before_the_last_node_was_updated()
+    public void No_document_is_written_before_every_node_has_reported_its_version()
     {
         World world = new(1);
         world.Run(async () =>
         {
             SimCluster cluster = new(world, nodes: 3, drivesPerNode: 1, StoreMutation.None);
-            SimNode older = cluster.Nodes[1];
-            cluster.OlderNodes.Add(older);
+            SimNode absent = cluster.Nodes[1];
             await cluster.StartAllAsync(Patience);
+            absent.Kill(losesPower: false);
             DocumentResult refused = await CreateAsync(cluster.Nodes[0]);
             Assert.Equal(ObjectError.NodesOutdated, refused.Error);
-            Assert.Equal($"{older.Name} runs an older version: update it first.", refused.Problem);
-
-            older.Kill(losesPower: false);
-            cluster.OlderNodes.Clear();
-            refused = await CreateAsync(cluster.Nodes[0]);
-            Assert.Equal($"{older.Name} is not responding and may be running an older version: start it first.", refused.Problem);
+            Assert.Equal($"{absent.Name} is not responding and may be running an older version: start it first.", refused.Problem);
 
             await cluster.StartAllAsync(Patience);
             Assert.True(await cluster.TryAwaitAsync(() => cluster.IsWhole, Patience), cluster.Condition());

@@ -26,7 +26,7 @@ public sealed class RestoredNodeTests
         _world.Run(async () =>
         {
             SimCluster cluster = new(_world, nodes, drives, StoreMutation.None);
-            cluster.Nodes[1].Versions = hasOlderNode ? new ProtocolRange(1, ProtocolRange.WithSafety - 1) : ProtocolRange.Current;
+            cluster.Nodes[1].Versions = hasOlderNode ? new ProtocolRange(1, ProtocolRange.OldestSupported) : ProtocolRange.Current;
             await cluster.StartAllAsync(Timeout);
             Assert.True(await cluster.TryAwaitAsync(() => cluster.IsWhole, Timeout), cluster.Condition());
             (SimNode client, SimNode restored) = (cluster.Nodes[0], cluster.Nodes[^1]);

@@ -37,13 +37,13 @@ public sealed class SharedDeliveryTests
     });
 
     [Fact]
-    public void An_older_node_and_a_node_that_cannot_reach_the_target_leave_their_share_to_the_others() => Run(async scene =>
+    public void A_node_that_cannot_reach_the_target_leaves_its_share_to_the_others() => Run(async scene =>
     {
-        scene.Cluster.Nodes[1].Versions = new ProtocolRange(1, ProtocolRange.WithSharedDelivery - 1);
+        scene.Cluster.Nodes[1].Versions = new ProtocolRange(1, ProtocolRange.OldestSupported);
         scene.NodeWithoutRoute = 2;
         await scene.StartAsync();
         await scene.AwaitAllAsync();
-        Assert.Equal([0, 3], scene.Senders);
+        Assert.Equal([0, 1, 3], scene.Senders);
         Assert.Equal((Keys * Rounds, 0), (scene.Received.Count, scene.Overlaps));
     });
 

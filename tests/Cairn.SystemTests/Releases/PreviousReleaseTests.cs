@@ -10,7 +10,7 @@ public sealed class PreviousReleaseTests
     [Fact]
     public Task Four_nodes_are_upgraded_from_the_previous_release_without_a_failed_request()
     {
-        (string commit, string version) = RollingUpdateTests.Releases[^1];
+        (string commit, string version, _) = RollingUpdateTests.Releases[^1];
         return RollingUpdateTests.UpdateAndRollBackAsync(commit, version);
     }
 }

@@ -1,6 +1,5 @@
+using System.Globalization;
 using System.Text.Json;
-using Amazon.S3;
-using Amazon.S3.Model;
 using Cairn.Client.Admin;
 using Cairn.SystemTests.Harness;
 
@@ -17,19 +16,23 @@ public sealed class RollingUpdateTests
 {
     private const int Nodes = 4;
 
-    /// <summary>The commit and the version of each line of RELEASES.txt, oldest first.</summary>
-    internal static IReadOnlyList<(string Commit, string Version)> Releases { get; } =
+    // The manual promises rolling upgrades from 0.3.0 on.
+    private const int OldestWireVersion = 22;
+
+    /// <summary>The lines of RELEASES.txt, oldest first, and whether this build works beside each release.</summary>
+    internal static IReadOnlyList<(string Commit, string Version, bool IsSupported)> Releases { get; } =
     [
         .. File.ReadLines(Path.Combine(RepositoryFolder.Root, "RELEASES.txt"))
             .Where(line => line is [>= '0' and <= '9', ..])
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Select(fields => (fields[1], fields[0])),
+            .Select(fields => (fields[1], fields[0], int.Parse(fields[2], CultureInfo.InvariantCulture) >= OldestWireVersion)),
     ];
 
-    public static TheoryData<string, string> AllReleases => [.. Releases];
+    public static TheoryData<string, string> SupportedReleases =>
+        [.. Releases.Where(release => release.IsSupported).Select(release => (release.Commit, release.Version))];
 
     [Theory]
-    [MemberData(nameof(AllReleases))]
+    [MemberData(nameof(SupportedReleases))]
     public Task Nodes_of_a_release_are_updated_and_one_goes_back_without_a_failed_request(
         string release, string version) => UpdateAndRollBackAsync(release, version);
 
@@ -56,10 +59,9 @@ public sealed class RollingUpdateTests
         Assert.All((await StatusAsync(dev)).Nodes, node => Assert.Equal(current, node.Version));
         await objects.WriteAsync("updated", 1);
 
-        // The update must not start to track usage. The first two releases do not track it in a new store.
-        int followers = release is "acf2481" or "d2ce8137" ? 0 : 1;
+        // Usage tracking is the only follower, and the update adds none.
         using AdminClient admin = new(dev.Endpoints[0].ToOptions());
-        Assert.Equal(followers, (await admin.ListFollowersAsync(default)).Length);
+        Assert.Single(await admin.ListFollowersAsync(default));
 
         dev.InstallProgram($"echo old >>{starts}; exec {released} \"$@\"");
         (await dev.AdminAsync("restart", "--patience", "60")).EnsureSuccess();
@@ -77,7 +79,7 @@ public sealed class RollingUpdateTests
     [Fact]
     public async Task Users_of_a_release_go_on_while_its_nodes_are_updated_and_one_goes_back()
     {
-        string released = FindRelease("48af523");
+        string released = FindRelease("905bd7b0");
         using var scratch = new ScratchFolder();
         string secret = scratch.Combine("secret");
         await File.WriteAllTextAsync(secret, "the secret of alice");
@@ -93,35 +95,9 @@ public sealed class RollingUpdateTests
         dev.InstallProgram($"exec {released} \"$@\"");
         (await dev.AdminAsync("restart", "--patience", "60")).EnsureSuccess();
         await load.StopAsync();
-        Measured.Write($"48af523 to this build, and one node back, in {load.Now.TotalSeconds:F0} s: {load.Everything()}");
+        Measured.Write($"905bd7b0 to this build, and one node back, in {load.Now.TotalSeconds:F0} s: {load.Everything()}");
         load.Everything().AssertNoFailure();
         Assert.Equal(0, await dev.StopAsync());
-    }
-
-    /// <remarks>The first node has the new program, and then all; at last the release must not come back.</remarks>
-    [Fact]
-    public async Task Lists_of_objects_wait_for_every_node_and_keep_the_release_out()
-    {
-        string released = FindRelease("acf2481");
-        await using DevProcess dev = await DevProcess.StartAsync(Nodes, drives: 1, released);
-        using AmazonS3Client client = S3Clients.Create(dev.Endpoints[0]);
-        await client.PutBucketAsync("lists");
-        dev.InstallProgram($"export CAIRN_OBJECT_OWNERSHIP=ObjectWriter; exec {CairnExecutable.FilePath} \"$@\"");
-        (await dev.AdminAsync("restart", "--patience", "60")).EnsureSuccess();
-        var put = new PutObjectRequest { BucketName = "lists", Key = "open", ContentBody = "text", CannedACL = S3CannedACL.PublicRead };
-        AmazonS3Exception refused = await Assert.ThrowsAsync<AmazonS3Exception>(() => client.PutObjectAsync(put));
-        Assert.Contains("runs an older version: update it first", refused.Message, StringComparison.Ordinal);
-        await client.PutObjectAsync(new PutObjectRequest { BucketName = "lists", Key = "closed", ContentBody = "text" });
-
-        (await dev.AdminAsync("restart", "--rolling", "--patience", "60")).EnsureSuccess();
-        await client.PutObjectAsync(put);
-        using var browser = new HttpClient();
-        Assert.Equal("text", await browser.GetStringAsync(new Uri(dev.Endpoints[3].Address, "lists/open")));
-
-        dev.InstallProgram($"exec {released} \"$@\"");
-        Assert.NotEqual(0, (await dev.AdminAsync("restart", "--patience", "20")).ExitCode);
-        Assert.Contains(
-            "The layout on this drive has format 3; this program knows up to 2. Update it.", dev.NodeLogs(), StringComparison.Ordinal);
     }
 
     internal static string FindRelease(string commit)

@@ -25,7 +25,7 @@ internal sealed class ObservedTransport(INodeTransport inner, Action<Frame> send
             return inner.TrySend(frame);
         }
 
-        public void Speak(byte version) => inner.Speak(version);
+        public void EndHandshake() => inner.EndHandshake();
 
         public async ValueTask<Frame?> ReceiveAsync(CancellationToken cancellationToken)
         {

@@ -74,14 +74,13 @@ public sealed class ConversionDecisionTests
         NodeResponse ordinary = At(1, null) with { IsOrdinary = true };
         AssertDecision(ConversionStep.Wait, "node1 to run Cairn", At(0, Fresh), At(1, null));
         AssertDecision(ConversionStep.Wait, "node1 to take part", At(0, Fresh), ordinary);
-        AssertDecision(ConversionStep.Fail, "node1 runs a release", At(0, Fresh), ordinary with { IsOlder = true });
         AssertDecision(ConversionStep.Fail, "mounted on node1", At(0, Fresh with { HasMounts = true }), At(1, Empty));
     }
 
     [Fact]
     public void A_node_with_empty_drives_starts_as_usual_only_if_no_other_node_converts()
     {
-        NodeResponse ordinary = At(1, null) with { IsOrdinary = true, IsOlder = true };
+        NodeResponse ordinary = At(1, null) with { IsOrdinary = true };
         Assert.Equal(ConversionStep.Skip, Decide(At(0, Empty), At(1, Empty)).Step);
         Assert.Equal(ConversionStep.Skip, Decide(At(0, Empty), ordinary, At(2, null)).Step);
         Assert.Equal(ConversionStep.Wait, Decide(At(0, Empty), At(1, Empty), At(2, null)).Step);

@@ -8,13 +8,13 @@ namespace Cairn.UnitTests.Tidy;
 /// <summary>Every wire version must be supported for as long as its release is, so a release adds at most one.</summary>
 public sealed class ReleaseListTests
 {
-    // The number of constants that ProtocolRange had in the last release. Change it only when you record a release.
-    private const int ReleasedFeatureCount = 33;
+    // The number of features in ProtocolRange that have been released. Raise it only when you record a release.
+    private const int ReleasedFeatureCount = 24;
 
     private static readonly byte[] FeatureVersions =
     [
         .. typeof(ProtocolRange).GetFields(BindingFlags.Public | BindingFlags.Static)
-            .Where(feature => feature.IsLiteral)
+            .Where(feature => feature.IsLiteral && feature.Name != nameof(ProtocolRange.OldestSupported))
             .Select(feature => (byte)feature.GetRawConstantValue()!),
     ];
 

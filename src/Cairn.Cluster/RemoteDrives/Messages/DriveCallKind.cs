@@ -2,6 +2,7 @@ namespace Cairn.Cluster.RemoteDrives.Messages;
 
 /// <summary>
 /// The operations of the drive service. The values are part of the wire protocol, so never renumber them.
+/// The value 25 is retired.
 /// </summary>
 internal enum DriveCallKind : byte
 {
@@ -40,41 +41,38 @@ internal enum DriveCallKind : byte
     ReleaseShards = 22,
 
     /// <summary>
-    /// Wraps an accept, prepare, read, list or (from version 2 on) evict that is made under a layout epoch. It contains
+    /// Wraps an accept, prepare, read, list or evict that is made under a layout epoch. It contains
     /// the epoch, the kind of the inner call, and that call's body.
     /// </summary>
     AtEpoch = 23,
     Evict = 24,
-    ListBucketGates = 25,
 
-    /// <summary>Several commits, each with its own result. Available from version 2 on.</summary>
+    /// <summary>Several commits, each with its own result.</summary>
     Commits = 26,
 
-    /// <summary>Like CreateShard, for a shard that will replace a damaged one. Available from version 3 on.</summary>
+    /// <summary>Like CreateShard, for a shard that will replace a damaged one.</summary>
     ReplaceShard = 27,
 
-    /// <summary>Like ListBucketGates, but returns one page. Available from version 3 on.</summary>
+    /// <summary>Returns one page of bucket gates.</summary>
     ListBucketGatesFrom = 28,
 
     /// <summary>
-    /// Like List, but only for selected partitions. It can be wrapped in AtEpoch. Available from version 3 on.
+    /// Like List, but only for selected partitions. It can be wrapped in AtEpoch.
     /// </summary>
     ListSome = 29,
 
     /// <summary>
-    /// Like Commits, but each commit has the kind of its change, which the drive notes for the change log. Available
-    /// from version 9 on.
+    /// Like Commits, but each commit has the kind of its change, which the drive notes for the change log.
     /// </summary>
     NotedCommits = 30,
 
     /// <summary>
-    /// Lists the notes for the change log that follow a ballot. AddNotes adds notes, and ClearNotes removes them. All
-    /// three are available from version 9 on.
+    /// Lists the notes for the change log that follow a ballot. AddNotes adds notes, and ClearNotes removes them.
     /// </summary>
     ListNotes = 31,
     AddNotes = 32,
     ClearNotes = 33,
 
-    /// <summary>Lets an accept refer to a shard that cannot be reconstructed. Available from version 22 on.</summary>
+    /// <summary>Lets an accept refer to a shard that cannot be reconstructed.</summary>
     AdmitLostShard = 34,
 }

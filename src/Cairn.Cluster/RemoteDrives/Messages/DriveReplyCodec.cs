@@ -16,8 +16,6 @@ internal static class DriveReplyCodec
     private const byte IsAccepted = 1;
     private const byte IsVoting = 2;
     private const byte IsBucketClosed = 4;
-    // Earlier releases set this bit for a drive that was not shut down cleanly.
-    private const byte WasUnclean = 0x80;
 
     // A row has at least the length of the name, the number of entries, the truncation flag and the floor.
     private const int MinRowSize = 3 + Ballot.Size;
@@ -181,8 +179,7 @@ internal static class DriveReplyCodec
         for (int i = 0; i < states.Length; i++)
         {
             DriveId drive = reader.Drive();
-            byte state = reader.Byte();
-            states[i] = new ToldState(drive, StateOf((byte)(state & ~WasUnclean)));
+            states[i] = new ToldState(drive, StateOf(reader.Byte()));
         }
 
         return states;

@@ -43,20 +43,11 @@ internal static class DriveRequestCodec
             : new AcceptRequest(key, entry, hasInline ? ReadInlineShard(ref reader) : default, hasInline);
     }
 
-    /// <summary>
-    /// Appends the checksum of the inline shard that ends a request, if the other node supports checksums.
-    /// </summary>
-    public static void WriteInlineChecksum(Frame frame, ReadOnlySpan<byte> shard, byte version)
-    {
-        if (version >= ProtocolRange.WithShardChecksums)
-        {
-            new ByteWriter(frame).LittleEndian64(Crc64Nvme.Compute(shard));
-        }
-    }
+    /// <summary>Appends the checksum of the inline shard that ends a request.</summary>
+    public static void WriteInlineChecksum(Frame frame, ReadOnlySpan<byte> shard) =>
+        new ByteWriter(frame).LittleEndian64(Crc64Nvme.Compute(shard));
 
-    /// <summary>
-    /// Reads the checksum at the end of a request. Returns null if there is none, as with older nodes.
-    /// </summary>
+    /// <summary>Reads the checksum at the end of a request. Returns null if there is none.</summary>
     public static ulong? ReadChecksum(ref ByteReader reader) => reader.Remaining == 0 ? null : reader.LittleEndian64();
 
     private static ReadOnlyMemory<byte> ReadInlineShard(ref ByteReader reader)

@@ -56,11 +56,6 @@ internal sealed record ConversionDecision(ConversionStep Step, string Reason = "
 
     private static ConversionDecision? FindMissing(IReadOnlyList<NodeResponse> nodes, NodeResponse own)
     {
-        if (nodes.FirstOrDefault(node => node.IsOlder) is { } older)
-        {
-            return new(ConversionStep.Fail, $"{older.Node} runs a release that cannot convert a cluster. Run this release on all nodes.");
-        }
-
         if (nodes.Any(node => node.IsOrdinary))
         {
             return WaitFor(

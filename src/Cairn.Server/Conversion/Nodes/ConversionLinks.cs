@@ -104,7 +104,6 @@ internal sealed class ConversionLinks : IAsyncDisposable
             return new NodeResponse(node, report)
             {
                 IsOrdinary = status == CallStatus.Unknown,
-                IsOlder = link?.Peer?.Versions.Newest < ProtocolRange.WithConversion,
                 Problem = link?.Problem?.TrimEnd('.'),
             };
         }

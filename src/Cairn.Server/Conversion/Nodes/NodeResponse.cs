@@ -8,9 +8,6 @@ internal sealed record NodeResponse(string Node, NodeReport? Report)
     /// <summary>Whether the node runs without the conversion service.</summary>
     public bool IsOrdinary { get; init; }
 
-    /// <summary>Whether the node's release does not have that service.</summary>
-    public bool IsOlder { get; init; }
-
     /// <summary>Why the node cannot be reached, if the link knows it.</summary>
     public string? Problem { get; init; }
 }

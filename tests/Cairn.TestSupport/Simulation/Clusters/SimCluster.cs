@@ -50,9 +50,6 @@ internal sealed class SimCluster
 
     public IEnumerable<SimDisk> Disks => Nodes.SelectMany(node => node.Disks);
 
-    /// <summary>Nodes of the first release, which know nothing of jobs and documents.</summary>
-    public HashSet<SimNode> OlderNodes { get; } = [];
-
     /// <summary>Every node serves, every drive is there, and nobody knows of anything that is missing.</summary>
     public bool IsWhole => Nodes.All(node => node.IsUp && !node.Process.IsPaused && node.IsWhole);
 

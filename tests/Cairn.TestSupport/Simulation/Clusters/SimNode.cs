@@ -272,12 +272,8 @@ internal sealed class SimNode
         LayoutStanding standing = new(Name, fence);
         MarkExchange marks = new(set.Bays, environment, _cluster.World.Log);
         FormationService service = new(description, acceptor, standing, new Candidates(process.Time)) { Marks = marks };
-        bool isOlder = _cluster.OlderNodes.Contains(this);
         NodeIdentity identity = NodeIdentity.New(Name, process.Entropy) with { Versions = Versions };
-        TransportParts parts = LinkEnds.Parts(process) with
-        {
-            Identity = isOlder ? identity with { Versions = new ProtocolRange(1, ProtocolRange.WithBundles) } : identity,
-        };
+        TransportParts parts = LinkEnds.Parts(process) with { Identity = identity };
         RemoteNode?[] others =
         [
             .. Enumerable.Range(0, _cluster.Count).Select(other => other == _number ? null : new RemoteNode(
@@ -288,11 +284,10 @@ internal sealed class SimNode
         JobService jobs = new(Name);
         ClusterQuestions questions = new(Name, process.Time);
         ReformService reform = new(acceptor, standing, set.Bays, process.Time);
-        INodeService[] newer = isOlder ? [] : [jobs, questions, reform];
         NodeServer server = new(
             parts,
             _cluster.Network.Listen(Address),
-            [new DriveService(new ServedDrives(drives), process.Time), service, .. newer],
+            [new DriveService(new ServedDrives(drives), process.Time), service, jobs, questions, reform],
             new RefusalLog(process.Time, NullLogger.Instance));
         server.Start();
         foreach (RemoteNode? other in others)

@@ -49,7 +49,7 @@ internal sealed class ClaimCheck(SimCluster cluster, StoreWorkload workload, Las
         _world.Record("claims", $"{kind} survives {count} of {unit}");
         bool mayRunFull = cluster.Disks.Any(disk => MayRunFull(disk.CapacityBytes - disk.UsedBytes));
         Action[] undo = [.. FindWorst(safety.Layout, key, unit, count).SelectMany(drives => Remove(drives, unit))];
-        foreach (SimNode node in cluster.Nodes.Where(node => node.IsUp && safety.Unreported.All(other => other.Node != node.Name)))
+        foreach (SimNode node in cluster.Nodes.Where(node => node.IsUp && !safety.Unreported.Contains(node.Name)))
         {
             if (kind == "read")
             {

@@ -83,15 +83,23 @@ public sealed class ClusterVerdictTests
         Assert.Equal(["node1"], verdict.Missing);
     }
 
-    [Theory]
-    [InlineData(true, "older release")]
-    [InlineData(false, "in time")]
-    public void Running_node_that_does_not_report_is_not_healthy(bool isOlder, string cause)
+    [Fact]
+    public void Running_node_that_does_not_report_is_not_healthy()
     {
-        VerdictFacts facts = new(Safe, new([], [new MissingNode("node1", isOlder)]), Read(Drive).Cluster.Nodes);
+        VerdictFacts facts = new(Safe, new([], [new MissingNode("node1", IsOlder: false)]), Read(Drive).Cluster.Nodes);
         VerdictReport verdict = ClusterVerdict.Of(facts, Now);
         Assert.Equal("unknown", verdict.Code);
-        Assert.Contains(cause, Assert.Single(verdict.Advice).Message, StringComparison.Ordinal);
+        Assert.Contains("in time", Assert.Single(verdict.Advice).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Node_of_an_unsupported_release_is_named_with_the_remedy()
+    {
+        VerdictFacts facts = new(Safe, new([], [new MissingNode("node1", IsOlder: false)]), Read(Drive).Cluster.Nodes);
+        VerdictReport verdict = ClusterVerdict.Of(facts with { UnsupportedNodes = ["node1"] }, Now);
+        Advice advice = Assert.Single(verdict.Advice);
+        Assert.Equal(("degraded", "nodeOlder", "node1"), (verdict.Code, advice.Code, advice.Subject));
+        Assert.Contains("Upgrade through 0.3.0 or 0.4.0", advice.Message, StringComparison.Ordinal);
     }
 
     [Theory]

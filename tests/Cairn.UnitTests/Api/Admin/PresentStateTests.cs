@@ -21,7 +21,7 @@ public sealed class PresentStateTests
     [Fact]
     public void Restart_waits_for_every_fault_that_can_pass()
     {
-        Assert.True(Judge(View(Four)) is { WaitsFor: [], Warnings: [], IsVerified: true });
+        Assert.True(Judge(View(Four)) is { WaitsFor: [], Warnings: [] });
         AssertOne("offline", Judge(View(Four, new DriveView())).WaitsFor);
         AssertOne("catching up", Judge(View(Four, Working with { IsComplete = false })).WaitsFor);
         AssertOne("full", Judge(View(Four, Working with { IsFull = true })).WaitsFor);
@@ -36,7 +36,6 @@ public sealed class PresentStateTests
     public void Permanent_weakness_does_not_prevent_an_upgrade()
     {
         Assert.True(Judge(View(Four) with { HasDamage = true }) is { WaitsFor: [], Warnings: [_] });
-        Assert.True(Judge(View(Four), new MissingNode("n2", IsOlder: true)) is { WaitsFor: [], IsVerified: false });
 
         StoreLayout two = SafetyLayouts.Create(2, 1, "n1", "n2");
         Assert.True(RestartVerdict.Compute(Compute(two, View(two))) is { WaitsFor: [], Warnings: [_] });

@@ -30,7 +30,9 @@ public sealed class DiagnosisTests
         Assert.Equal("network linkSlow warn", Examine(Well with { RoundTripsMs = new Dictionary<string, double?> { ["b"] = 80 } }));
         Assert.Equal("network linkDown bad", Examine(cutOff));
         Assert.Equal("nodes nodeAway bad", Examine(cutOff, new MissingNode("b", IsOlder: false)));
-        Assert.Equal("nodes nodeOlder warn", Examine(Well, new MissingNode("b", IsOlder: true)));
+        Advice older = new("nodeOlder", "b", "Upgrade it.", "bad");
+        DoctorCheck[] checks = Diagnosis.Compute([Well], [], [new MissingNode("b", IsOlder: false)], [older]);
+        Assert.Equal([older], checks.SelectMany(check => check.Findings));
         Assert.Equal("nodes versionsDiffer warn", Examine(Well with { Version = "2" }));
         Assert.Equal("mounts mountShared warn", Examine(Well with { Mounts = [Good, Good with { MountPoint = "/bound" }] }));
         Assert.Equal("mounts mountRoot warn", Examine(Well with { Mounts = [Good with { MountPoint = "/" }] }));

@@ -16,7 +16,7 @@ public sealed class BackgroundCallTests
 {
     [Theory]
     [InlineData(ProtocolRange.WithRecovery, 35)]
-    [InlineData(ProtocolRange.WithSafety, 0)]
+    [InlineData(ProtocolRange.OldestSupported, 0)]
     public void A_share_reaches_a_node_that_knows_it_and_applies_to_one_call(byte version, int expected)
     {
         World world = new(version);

@@ -22,16 +22,16 @@ public sealed class CommitCallTests
     private static readonly NodeAddress Client = new("client", 1);
 
     [Theory]
-    [InlineData(1, Commits, 0)]
-    [InlineData(2, 0, 1)]
-    public void All_are_done_in_calls_that_the_other_node_knows(byte version, int alone, int together) => Run(version, async scene =>
+    [InlineData(ProtocolRange.OldestSupported)]
+    [InlineData(ProtocolRange.WithRecovery)]
+    public void All_are_done_in_one_call(byte version) => Run(version, async scene =>
     {
         RegisterEntry[] entries = await scene.AcceptAllAsync();
         scene.Sent.Clear();
         DriveFault[] faults = await Task.WhenAll(entries.Select((entry, i) => scene.CommitAsync(i, entry.Ballot, default)));
         Assert.All(faults, fault => Assert.Equal(DriveFault.None, fault));
-        Assert.Equal(alone, scene.Sent.Count(kind => kind == DriveCallKind.Commit));
-        Assert.Equal(together, scene.Sent.Count(kind => kind == DriveCallKind.Commits));
+        Assert.DoesNotContain(DriveCallKind.Commit, scene.Sent);
+        Assert.Single(scene.Sent, kind => kind == DriveCallKind.Commits);
         for (int i = 0; i < Commits; i++)
         {
             Assert.Equal("v", DriveFixture.Show(await scene.Fixture.ReadAsync(Key(i))));
@@ -39,8 +39,8 @@ public sealed class CommitCallTests
     });
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [InlineData(ProtocolRange.OldestSupported)]
+    [InlineData(ProtocolRange.WithRecovery)]
     public void Each_is_answered_for_itself(byte version) => Run(version, async scene =>
     {
         scene.Drive.FaultOf = key => key == Key(3) ? DriveFault.Corrupt : key == Key(7) ? DriveFault.Busy : DriveFault.None;
@@ -52,8 +52,8 @@ public sealed class CommitCallTests
     });
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [InlineData(ProtocolRange.OldestSupported)]
+    [InlineData(ProtocolRange.WithRecovery)]
     public void Connection_that_breaks_answers_all_offline_at_once(byte version) => Run(version, async scene =>
     {
         RegisterEntry[] entries = await scene.AcceptAllAsync();
@@ -70,8 +70,8 @@ public sealed class CommitCallTests
     });
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [InlineData(ProtocolRange.OldestSupported)]
+    [InlineData(ProtocolRange.WithRecovery)]
     public void Caller_that_gives_up_frees_the_drive_of_the_whole_call(byte version) => Run(version, async scene =>
     {
         RegisterEntry[] entries = await scene.AcceptAllAsync();

@@ -13,13 +13,13 @@ using static Cairn.TestSupport.Drives.DriveFixture;
 
 namespace Cairn.UnitTests.Cluster.RemoteDrives;
 
-/// <summary>A drive of a node that speaks version 2: nothing is sent that it does not know, and the outcome is the same.</summary>
+/// <summary>A drive of a node that speaks the oldest supported version: nothing is sent that it does not know, and the outcome is the same.</summary>
 public sealed class FormerReleaseTests
 {
     private const int Size = 100_000;
 
     [Fact]
-    public void Damaged_shard_is_dropped_and_written_anew() => Run(async (drive, disk) =>
+    public void Damaged_shard_is_replaced() => Run(async (drive, disk) =>
     {
         DataId data = await drive.SealShardAsync(Bytes(Size));
         RegisterEntry entry = await drive.PutAsync(Key("k"), NullEntry(drive.NextBallot(), "v", data));
@@ -32,29 +32,6 @@ public sealed class FormerReleaseTests
 
         await drive.AcceptAsync(Key("k"), entry);
         Expect.Bytes(Bytes(Size), await drive.ReadShardAsync(data));
-    });
-
-    [Fact]
-    public void A_shard_is_sealed_without_its_checksum() => Run(async (drive, _) =>
-    {
-        await using IShardWriter writer = await Expect.Ok(drive.Drive.CreateShardAsync(drive.NextData(), Size, default));
-        await Expect.Ok(writer.WriteAsync(Bytes(Size), default));
-        await Expect.Ok(writer.SealAsync(checksum: 1, default));
-    });
-
-    [Fact]
-    public void Listing_of_some_partitions_has_all() => Run(async (drive, _) =>
-    {
-        for (int i = 0; i < 10; i++)
-        {
-            await drive.PutAsync(Key("k" + i), NullEntry(drive.NextBallot(), "v"));
-        }
-
-        ListRequest request = new()
-        {
-            Space = RegisterSpace.Objects, Bucket = Bucket, Partitions = PartitionFilter.Of([]), Limit = 100,
-        };
-        Assert.Equal(10, (await Expect.Ok(drive.Drive.ListAsync(request, default))).Rows.Count);
     });
 
     // Its answer has nothing but sizes.
@@ -70,7 +47,7 @@ public sealed class FormerReleaseTests
     });
 
     [Fact]
-    public void Orders_about_buckets_come_all_at_once() => Run(async (drive, _) =>
+    public void Bucket_gates_come_in_pages() => Run(async (drive, _) =>
     {
         BucketGate[] gates = [new(new BucketId(1), 1, true), new(new BucketId(2), 1, true)];
         foreach (BucketGate gate in gates)
@@ -78,7 +55,7 @@ public sealed class FormerReleaseTests
             await Expect.Ok(drive.Drive.SetBucketGateAsync(gate, default));
         }
 
-        Assert.Equal(gates, await Expect.Ok(drive.Drive.ListBucketGatesAsync(null, 1, default)));
+        Assert.Equal([gates[0]], await Expect.Ok(drive.Drive.ListBucketGatesAsync(null, 1, default)));
         Assert.Equal([gates[1]], await Expect.Ok(drive.Drive.ListBucketGatesAsync(gates[0].Bucket, 1, default)));
         Assert.Empty(await Expect.Ok(drive.Drive.ListBucketGatesAsync(gates[1].Bucket, 1, default)));
     });
@@ -92,7 +69,7 @@ public sealed class FormerReleaseTests
             TransportParts parts = LinkEnds.Parts(world.Root);
             TransportParts server = parts with
             {
-                Identity = new NodeIdentity("server", 1, new ProtocolRange(1, ProtocolRange.WithBundles)),
+                Identity = new NodeIdentity("server", 1, new ProtocolRange(1, ProtocolRange.OldestSupported)),
             };
             SimDriveFixture inner = await SimDriveFixture.StartAsync(world);
             List<DriveCallKind> sent = [];
@@ -106,7 +83,7 @@ public sealed class FormerReleaseTests
             await using RemoteDriveFixture fixture = await RemoteDriveFixture.StartAsync(
                 inner, server, network.Listen(LinkEnds.Address), new NodeLink(LinkEnds.Address, transport, parts), parts);
             await scenario(fixture, inner);
-            Assert.All(sent, kind => Assert.True(kind <= DriveCallKind.Commits, kind.ToString()));
+            Assert.All(sent, kind => Assert.True(kind <= DriveCallKind.AdmitLostShard, kind.ToString()));
         });
     }
 }

@@ -14,25 +14,17 @@ public sealed class InlineChecksumTests
     [Fact]
     public void A_shard_that_changed_in_its_frame_is_refused()
     {
-        byte[] message = Encode(ProtocolRange.WithShardChecksums);
+        byte[] message = Encode();
         Assert.Equal(Shard, Decode(message));
         message[^50] ^= 1;
         Assert.Throws<MessageFormatException>(() => Decode(message));
     }
 
-    [Fact]
-    public void An_older_node_gets_and_sends_the_shard_alone()
-    {
-        byte[] message = Encode(ProtocolRange.WithPackedSegments);
-        Assert.Equal(Shard, message[^Shard.Length..]);
-        Assert.Equal(Shard, Decode(message));
-    }
-
-    private static byte[] Encode(byte version)
+    private static byte[] Encode()
     {
         using Frame frame = Frame.Rent(FrameKind.Request);
         DriveRequestCodec.WriteRestoreInline(frame, DriveFixture.Key("k"), new DataId(1, 2), Shard);
-        DriveRequestCodec.WriteInlineChecksum(frame, Shard, version);
+        DriveRequestCodec.WriteInlineChecksum(frame, Shard);
         return frame.Payload.ToArray();
     }
 

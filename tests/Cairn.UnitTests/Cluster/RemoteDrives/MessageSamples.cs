@@ -136,8 +136,8 @@ internal static class MessageSamples
     /// <summary>The first version of the messages that has it.</summary>
     public static byte VersionOf(string name) => name switch
     {
-        "commits" or "answer-commits" => ProtocolRange.WithBundles,
-        "list-some" or "list-bucket-gates" => ProtocolRange.WithReplacement,
+        "commits" or "answer-commits" => 2,
+        "list-some" or "list-bucket-gates" => 3,
         "noted-commits" or "list-notes" or "notes" or "clear-notes" => ProtocolRange.WithChanges,
         _ => 1,
     };

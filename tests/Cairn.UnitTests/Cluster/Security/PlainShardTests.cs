@@ -54,7 +54,7 @@ public sealed class PlainShardTests
     [InlineData(200_000)]
     public async Task Plain_frame_that_is_altered_or_repeated_is_refused(int size)
     {
-        byte[] wire = await SendAsync(size, ProtocolRange.WithPlainFrames);
+        byte[] wire = await SendAsync(size);
         Assert.True(Frame.IsPlain(wire));
         Assert.Equal(1, await CountReceivedAsync([.. wire, .. wire], size));
 
@@ -70,20 +70,12 @@ public sealed class PlainShardTests
         }
     }
 
-    [Fact]
-    public async Task Older_node_gets_encrypted_shards()
-    {
-        byte[] wire = await SendAsync(size: 200_000, ProtocolRange.WithPlainFrames - 1);
-        Assert.False(Frame.IsPlain(wire));
-        Assert.Equal(1, await CountReceivedAsync(wire, size: 200_000));
-    }
-
-    private static async Task<byte[]> SendAsync(int size, byte version)
+    private static async Task<byte[]> SendAsync(int size)
     {
         Transport.HeldStream stream = new();
         await using StreamConnection sender =
             new(new SecuredStream(stream, CreateSeal(), null), "test", 1 << 20) { HasPlainShards = true };
-        sender.Speak(version);
+        sender.EndHandshake();
         Frame frame = Frame.To(1, 1, size);
         frame.IsShardData = true;
         new ByteWriter(frame).Raw(DriveFixture.Bytes(size));

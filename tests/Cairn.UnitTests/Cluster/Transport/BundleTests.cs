@@ -20,19 +20,11 @@ public sealed class BundleTests
     [Fact]
     public async Task Small_frames_of_one_write_are_sealed_as_one_and_arrive_in_order()
     {
-        byte[] wire = await SendAsync(version: 2, Small, Small, 0, Small, Large, Small, Small, Large, Small);
+        byte[] wire = await SendAsync(Small, Small, 0, Small, Large, Small, Small, Large, Small);
         Assert.Equal(
             [FrameKind.Message, FrameKind.Bundle, FrameKind.Message, FrameKind.Bundle, FrameKind.Message, FrameKind.Message],
             KindsOf(wire));
         Assert.Equal([Small, Small, 0, Small, Large, Small, Small, Large, Small], await ReceiveAsync(wire));
-    }
-
-    [Fact]
-    public async Task Release_before_gets_no_bundle()
-    {
-        byte[] wire = await SendAsync(version: 1, Small, Small, Small);
-        Assert.All(KindsOf(wire), kind => Assert.Equal(FrameKind.Message, kind));
-        Assert.Equal([Small, Small, Small], await ReceiveAsync(wire));
     }
 
     [Fact]
@@ -54,7 +46,7 @@ public sealed class BundleTests
     [Fact]
     public async Task Altered_bundle_does_not_open()
     {
-        byte[] wire = await SendAsync(version: 2, 10, 10, 10);
+        byte[] wire = await SendAsync(10, 10, 10);
         int first = Frame.HeaderSize + 10 + FrameSeal.TagSize;
         for (int at = first; at < wire.Length; at++)
         {
@@ -69,7 +61,7 @@ public sealed class BundleTests
     [Fact]
     public async Task Bundle_cut_anywhere_delivers_nothing_of_it()
     {
-        byte[] wire = await SendAsync(version: 2, 10, 10, 10);
+        byte[] wire = await SendAsync(10, 10, 10);
         int first = Frame.HeaderSize + 10 + FrameSeal.TagSize;
         for (int length = first; length < wire.Length; length++)
         {
@@ -113,7 +105,7 @@ public sealed class BundleTests
     [Fact]
     public async Task Bytes_of_a_bundle_are_as_ever()
     {
-        byte[] wire = await SendAsync(version: 2, 3, 4, 5);
+        byte[] wire = await SendAsync(3, 4, 5);
         GoldenFile.Check("Cluster/Golden/bundle.v2", wire[(Frame.HeaderSize + 3 + FrameSeal.TagSize)..]);
     }
 
@@ -169,10 +161,10 @@ public sealed class BundleTests
     }
 
     // The first frame is written alone, and all others together while that write is held.
-    private static async Task<byte[]> SendAsync(byte version, params int[] sizes)
+    private static async Task<byte[]> SendAsync(params int[] sizes)
     {
         HeldStream stream = new();
-        StreamConnection sender = Sender(stream, maxQueuedBytes: 1 << 20, version);
+        StreamConnection sender = Sender(stream, maxQueuedBytes: 1 << 20);
         Assert.True(await sender.SendAsync(Filled(sizes[0]), Token));
         await stream.WaitForWriteAsync(Token);
         foreach (int size in sizes[1..])
@@ -186,10 +178,10 @@ public sealed class BundleTests
         return [.. stream.Writes.SelectMany(write => write)];
     }
 
-    private static StreamConnection Sender(Stream stream, int maxQueuedBytes, byte version = 2)
+    private static StreamConnection Sender(Stream stream, int maxQueuedBytes)
     {
         StreamConnection sender = new(new SecuredStream(stream, new FrameSeal(new byte[32]), null), "test", maxQueuedBytes);
-        sender.Speak(version);
+        sender.EndHandshake();
         return sender;
     }
 

@@ -79,11 +79,11 @@ public sealed class HelloTests
     }
 
     [Theory]
-    [InlineData(1, 1, true)]
-    [InlineData(2, 3, true)]
-    [InlineData(200, 201, false)]
-    public void Release_that_is_too_new_is_refused_with_a_sentence_that_says_what_to_do(
-        byte oldest, byte newest, bool isConnected)
+    [InlineData(1, 22, null)]
+    [InlineData(22, 200, null)]
+    [InlineData(1, 21, "Node newcomer runs a release older than 0.3.0")]
+    [InlineData(200, 201, "Node scenario responded with cluster protocol version")]
+    public void Release_without_a_common_version_is_not_connected(byte oldest, byte newest, string? problem)
     {
         World world = new(1);
         world.Run(async () =>
@@ -101,16 +101,8 @@ public sealed class HelloTests
                 LinkEnds.Address, network.TransportOf(world.Root, new NodeAddress("newcomer", 1)), client);
             link.Start();
             await world.DelayAsync(TimeSpan.FromSeconds(1));
-            Assert.Equal(isConnected, link.IsConnected);
-            Assert.Equal(isConnected, refusals.Count == 0);
-            if (!isConnected)
-            {
-                Assert.Equal(
-                    $"Node scenario supports cluster protocol versions 1 to {ProtocolRange.Current.Newest}, "
-                    + "but node newcomer supports versions 200 to 201. "
-                    + "Update scenario to a newer release; nodes may be at most one version apart.",
-                    link.Problem);
-            }
+            Assert.Equal(problem is null, link.IsConnected);
+            Assert.StartsWith(problem ?? "", link.Problem ?? "", StringComparison.Ordinal);
         });
     }
 }

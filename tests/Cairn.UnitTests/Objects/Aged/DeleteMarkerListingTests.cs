@@ -53,18 +53,6 @@ public sealed class DeleteMarkerListingTests
         seed: 1);
 
     [Fact]
-    public void No_page_ends_inside_a_prefix_while_a_node_could_not_continue_there() => StoreFixture.RunSeed(
-        async store =>
-        {
-            await FillAsync(store, ["a/3"], ["a/1", "a/2"]);
-            ObjectQuery query = new() { Bucket = StoreFixture.Bucket, Delimiter = "/", TimeLimit = TimeSpan.Zero };
-
-            Assert.Equal("a/", Show([Assert.Single(await ListAsync(store, query))]));
-        },
-        seed: 1,
-        register: layout => new LayoutOfOne(layout) { Versions = _ => ProtocolRange.WithSafety - 1 });
-
-    [Fact]
     public void Many_prefixes_with_only_markers_share_a_few_listings() => StoreFixture.RunSeed(
         async store =>
         {

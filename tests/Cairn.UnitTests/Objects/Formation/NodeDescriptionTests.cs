@@ -21,17 +21,9 @@ public sealed class NodeDescriptionTests
     [Fact]
     public void Current_node_receives_the_zone_and_the_sizes()
     {
-        NodeDescription received = Send(ProtocolRange.WithZones);
-        Assert.Equal((Node.Zone, false), (received.Zone, received.IsOlder));
+        NodeDescription received = Send(ProtocolRange.OldestSupported);
+        Assert.Equal(Node.Zone, received.Zone);
         Assert.Equal(Node.Usages, received.Usages);
-    }
-
-    [Fact]
-    public void Description_for_an_older_node_ends_after_the_drives()
-    {
-        NodeDescription received = Send(ProtocolRange.WithZones - 1);
-        Assert.Equal(("", true), (received.Zone, received.IsOlder));
-        Assert.Equal(Node.Drives, received.Drives);
     }
 
     [Fact]
@@ -40,7 +32,7 @@ public sealed class NodeDescriptionTests
         DriveUsage usage = new(2, 1) { Location = new DriveLocation("/d", "m/8:1", "m/8:1", ["m/sda"]) };
         NodeDescription node = Node with { Usages = new Dictionary<DriveId, DriveUsage> { [Drive] = usage } };
         Assert.Equivalent(usage.Location, Send(ProtocolRange.WithRecovery, node).Usages[Drive].Location, strict: true);
-        Assert.Null(Send(ProtocolRange.WithZones, node).Usages[Drive].Location);
+        Assert.Null(Send(ProtocolRange.OldestSupported, node).Usages[Drive].Location);
     }
 
     [Theory]

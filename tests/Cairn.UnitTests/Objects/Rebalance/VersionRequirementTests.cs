@@ -13,7 +13,7 @@ namespace Cairn.UnitTests.Objects.Rebalance;
 public sealed class VersionRequirementTests
 {
     [Theory]
-    [InlineData(ProtocolRange.WithReplacement, "node2 runs an older version: update it first.")]
+    [InlineData(ProtocolRange.WithDocuments - 1, "node2 runs an older version: update it first.")]
     [InlineData(0, "node2 is not responding and may be running an older version: start it first.")]
     public void Nothing_new_is_written_before_every_node_says_that_it_knows_it(byte version, string problem) => Run(
         async (store, nodes) =>
