@@ -188,7 +188,7 @@ public sealed class StoreFormation : IAsyncDisposable
         (int?, int?) parity = (parts.Standard.Parity, parts.Reduced.Parity);
         return LayoutFormation.RunAsync(nodes, acceptor, parity, parts.Environment, NoteWaiting, stop);
 
-        void NoteWaiting(string what, Remedy? remedy)
+        void NoteWaiting(string what, Remedy? _)
         {
             // The links get time to connect, because an older node may respond before the majority does.
             if (connections is not null && time.GetElapsedTime(started) > ReleaseCheck.Timeout)

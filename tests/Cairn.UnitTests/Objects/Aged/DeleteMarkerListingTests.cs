@@ -1,7 +1,5 @@
-using Cairn.Cluster.Transport;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Records;
-using Cairn.UnitTests.Objects.Rebalance;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 
