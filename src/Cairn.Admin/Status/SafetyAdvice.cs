@@ -20,14 +20,11 @@ internal static class SafetyAdvice
     {
         StoreSafety safety = facts.Safety;
         string urgency = safety.Quorum is { CanRead: true, CanWrite: true } ? ClusterAdvice.Warn : ClusterAdvice.Bad;
-        foreach (string node in facts.UnsupportedNodes)
+        foreach (string node in away.Union(facts.UnsupportedNodes))
         {
-            yield return new Advice(NodeOlder, node, PeerRelease.DescribeUnsupported(node), ClusterAdvice.Bad);
-        }
-
-        foreach (string node in away.Except(facts.UnsupportedNodes))
-        {
-            yield return new Advice("nodeAway", node, "The node is not responding. Start it, or check its power and network.", urgency);
+            yield return facts.UnsupportedNodes.Contains(node)
+                ? new Advice(NodeOlder, node, PeerRelease.DescribeUnsupported(node), ClusterAdvice.Bad)
+                : new Advice("nodeAway", node, "The node is not responding. Start it, or check its power and network.", urgency);
         }
 
         foreach ((string from, string to) in safety.BrokenLinks)

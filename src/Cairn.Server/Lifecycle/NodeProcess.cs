@@ -30,8 +30,7 @@ internal static class NodeProcess
         long began = Stopwatch.GetTimestamp();
         using var signals = new StopSignals();
         using ILoggerFactory logs = NodeLog.Open(model.LogLevel, model.IsJsonLog);
-        model.Ignored.Concat(model.MinioWarnings).ToList()
-            .ForEach(sentence => Log.Ignored(logs.CreateLogger("Cairn.Server"), sentence));
+        model.Ignored.Concat(model.MinioWarnings).ToList().ForEach(sentence => Log.Ignored(logs.CreateLogger("Cairn.Server"), sentence));
         try
         {
             model = await ImageStart.PrepareAsync(model, logs.CreateLogger("Cairn.Server"), signals.Token);

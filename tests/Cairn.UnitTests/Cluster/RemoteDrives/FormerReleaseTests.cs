@@ -13,7 +13,7 @@ using static Cairn.TestSupport.Drives.DriveFixture;
 
 namespace Cairn.UnitTests.Cluster.RemoteDrives;
 
-/// <summary>A drive of a node that speaks the oldest supported version: nothing is sent that it does not know, and the outcome is the same.</summary>
+/// <summary>A drive of a node that speaks the oldest supported version: nothing is sent that it does not know.</summary>
 public sealed class FormerReleaseTests
 {
     private const int Size = 100_000;
