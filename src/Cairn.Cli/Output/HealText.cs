@@ -71,7 +71,8 @@ internal static class HealText
         {
             { IsWhole: true, Verify: true, Contents: null } => "Nothing is missing, but the verification is incomplete.",
             { IsWhole: true } => string.Create(CultureInfo.InvariantCulture, $"Healthy (checked in {report.Seconds:F1} s)"),
-            { Contents.Damaged: > 0 } => "Not healthy. Upload the damaged objects again, delete their damaged versions, and check again.",
+            { Contents.Damaged: > 0 } => "Not healthy. Upload the damaged objects again, delete their damaged versions, and check again.\n"
+                + "If the store is a site, first read 'Wrong copies at a site' in the manual: a delete also removes the good copies.",
             _ => "Not healthy. Bring any missing nodes and drives back online, and check again. "
                 + "'cairn admin lost list' names the versions that cannot be repaired.",
         });

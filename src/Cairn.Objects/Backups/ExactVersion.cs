@@ -25,7 +25,9 @@ public sealed class ExactVersion
 
     public bool IsDeleteMarker => Write.IsDeleteMarker;
 
-    /// <summary>Identifies the stored bytes. It stays the same when tags, locks or the master key change, and after a restore.</summary>
+    /// <summary>
+    /// Identifies the stored bytes within their key. It stays the same when tags, locks or the master key change, and after a restore.
+    /// </summary>
     public string ContentId => $"{Birth}/{Write.ETag}/{(Write.Record.Fields.Encryption?.Home?.Pieces is [var first, ..] ? first : null)}";
 
     internal SharedWrite Write { get; }

@@ -1,8 +1,14 @@
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Records;
 using Cairn.Primitives.Checksums;
 
 namespace Cairn.Objects.Sites;
 
 /// <summary>The stored bytes of one piece of a write, on their way from another site or another register.</summary>
+/// <remarks>
+/// Failure: DataUnavailableException if the bytes contradict the MD5 or the checksum in the record.
+/// Not checked: encrypted data, which is authenticated when it is read, and a version with a foreign ETag and no checksum.
+/// </remarks>
 /// <param name="write">What they belong to.</param>
 /// <param name="piece">Index of the piece.</param>
 /// <param name="read">Gets a run; null: the write is gone.</param>
@@ -15,6 +21,7 @@ internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, T
     private readonly long _size = write.Record.Pieces[piece].Size;
     private readonly Queue<(int Count, Task<ReadOnlyMemory<byte>?> Bytes)> _ahead = [];
     private readonly Md5 _md5 = new();
+    private readonly ChecksumHash? _checksum = StartChecksum(write.Record);
     private ReadOnlyMemory<byte> _rest;
     private long _asked;
 
@@ -54,6 +61,7 @@ internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, T
     public ValueTask HashAsync(ReadOnlyMemory<byte> bytes)
     {
         _md5.Append(bytes.Span);
+        _checksum?.Append(bytes.Span);
         return ValueTask.CompletedTask;
     }
 
@@ -61,13 +69,22 @@ internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, T
     {
         byte[] md5 = new byte[ETag.Md5Size];
         _md5.WriteDigest(md5);
-        return Expected is not { } expected || expected == ETag.Of(md5, partCount: 0)
-            ? ValueTask.FromResult(new BodyDigest(md5, null))
-            : throw new IOException("The received data does not match the MD5 of its version.");
+        if (Expected is { } expected && expected != ETag.Of(md5, partCount: 0))
+        {
+            throw new DataUnavailableException("The received data does not match the MD5 of its version.");
+        }
+
+        if (_checksum is not null && !write.Record.Checksum!.Value.Span.SequenceEqual(_checksum.Finish()))
+        {
+            throw new DataUnavailableException("The received data does not match the checksum of its version.");
+        }
+
+        return ValueTask.FromResult(new BodyDigest(md5, null));
     }
 
     public async ValueTask DisposeAsync()
     {
+        _checksum?.Dispose();
         while (_ahead.TryDequeue(out (int Count, Task<ReadOnlyMemory<byte>?> Bytes) next))
         {
             try
@@ -81,4 +98,10 @@ internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, T
             }
         }
     }
+
+    // The checksum replaces an ETag that another store gave. Every upload through S3 gets one, even if the client sends none.
+    private static ChecksumHash? StartChecksum(VersionRecord record) =>
+        record is { Checksum.Type: ChecksumType.FullObject, Parts.Count: 0, Fields: { Origin: not null, Encryption: null } }
+            ? ChecksumHash.TryStart(record.Checksum.Algorithm)
+            : null;
 }

@@ -15,7 +15,7 @@ namespace Cairn.Objects.Sites;
 internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, SiteRecords records)
 {
     /// <summary>Uploads that are being fetched. The record of 10,000 parts is as large as the run of bytes that one call gets.</summary>
-    private readonly HeldWrite?[] _recent = new HeldWrite?[31];
+    private readonly RecentWrite?[] _recent = new RecentWrite?[31];
 
     /// <returns>Null: there is none of that name.</returns>
     public async ValueTask<BucketDescription?> FindBucketAsync(string name, CancellationToken cancellationToken)
@@ -80,8 +80,9 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(SlotName name, PieceRange range, CancellationToken cancellationToken)
     {
         // A write never changes its bytes; where its data has gone meanwhile, it is looked for again.
-        if (Array.Find(_recent, known => known?.Value.Birth == range.Birth) is { } recent
-            && await ReadAsync(recent, range, cancellationToken) is { } bytes)
+        // A birth is unique only within its key: versions from another store take theirs from their dates and IDs.
+        if (Array.Find(_recent, known => known?.Name == name && known.Held.Value.Birth == range.Birth) is { } recent
+            && await ReadAsync(recent.Held, range, cancellationToken) is { } bytes)
         {
             return bytes;
         }
@@ -93,7 +94,8 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
             : await FindConflictAsync(name, range.Birth, cancellationToken);
         if (held?.Record.Pieces.Count > 1)
         {
-            _recent[(int)(range.Birth.Clock >> 16 & 0xFFFF) % _recent.Length] = held;
+            int hash = (int)(range.Birth.Clock >> 16 & 0xFFFF) + name.Key.Sum(letter => letter);
+            _recent[hash % _recent.Length] = new RecentWrite(name, held);
         }
 
         return held is null ? null : await ReadAsync(held, range, cancellationToken);
@@ -126,6 +128,8 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         await bytes.CopyToAsync(collector, range.Offset, range.Count, cancellationToken);
         return collector.Written;
     }
+
+    private sealed record RecentWrite(SlotName Name, HeldWrite Held);
 
     /// <summary>Collects the bytes of a read in memory.</summary>
     internal sealed class Collector(int size) : PipeWriter

@@ -6,7 +6,8 @@ namespace Cairn.Objects.Versions;
 /// <summary>What another store says of a version that it hands over, so that it is the same version here.</summary>
 /// <remarks>
 /// Invariant: id and date alone decide the birth. So a version that comes twice, from whichever node, meets itself, and versions
-/// that come in any order stand in the order in which they were made.
+/// that come in any order stand in the order in which they were made. Versions of different keys can share a birth and an ID, so
+/// only bucket, key and birth together identify a write.
 /// </remarks>
 /// <param name="Id">The id that clients know; empty for the null version.</param>
 /// <param name="Modified">When the other store made the version.</param>

@@ -3,6 +3,7 @@ using Cairn.Backup.Format;
 using Cairn.Objects;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Changes;
+using Cairn.Objects.Engine.Data;
 using Cairn.Primitives.Ids;
 using Cairn.Recovery.Format;
 using Cairn.Security.Identities;
@@ -54,8 +55,9 @@ internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupPr
                     progress.Fail($"{item.Name} (version {item.Entry.Id})", "The record of its bucket is lost.");
                 }
             }
-            catch (BackupException lost) when (lost.IsContentLost)
+            catch (Exception lost) when (lost is BackupException { IsContentLost: true } or DataUnavailableException)
             {
+                // Bytes that were already wrong in the saved store stay wrong, so a retry would never end.
                 progress.Fail($"{item.Name} (version {item.Entry.Id})", lost.Message);
             }
         });

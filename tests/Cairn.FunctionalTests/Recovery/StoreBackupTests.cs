@@ -6,6 +6,7 @@ using Cairn.Backup.Runs;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Sessions;
+using Cairn.Objects;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Records;
 using Cairn.Recovery.Format;
@@ -197,6 +198,17 @@ public sealed class StoreBackupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_version_that_was_saved_with_wrong_bytes_is_reported_and_costs_only_itself()
+    {
+        List<string> intact = await _old.DescribeAsync();
+        (await _old.Parts.Store.PutAsync(new() { Bucket = "abc", Key = "wrong" }, new WrongBody(), Token)).Demand();
+        await _old.BackUpAsync(_archive);
+        await RefusesAsync("1 versions are damaged", _new.RestoreAsync(_archive));
+        await _new.RestoreAsync(_archive, isPartial: true);
+        Assert.Equal(intact, await _new.DescribeAsync());
+    }
+
+    [Fact]
     public async Task A_version_that_the_store_cannot_read_makes_the_restore_point_incomplete()
     {
         await _old.PutAsync("abc", "large", LargeBytes);
@@ -346,5 +358,20 @@ public sealed class StoreBackupTests : IAsyncLifetime
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
             Exceptions.AddRange(exception is null ? [] : [exception]);
+    }
+
+    /// <summary>One byte, with an MD5 that belongs to other bytes.</summary>
+    private sealed class WrongBody : IObjectBody
+    {
+        private int _left = 1;
+
+        public long? Length => 1;
+
+        public ValueTask<int> ReadAsync(Memory<byte> destination, CancellationToken cancellationToken) =>
+            new(Interlocked.Exchange(ref _left, 0));
+
+        public ValueTask HashAsync(ReadOnlyMemory<byte> bytes) => ValueTask.CompletedTask;
+
+        public ValueTask<BodyDigest> FinishAsync(CancellationToken cancellationToken) => new(new BodyDigest(new byte[16], null));
     }
 }

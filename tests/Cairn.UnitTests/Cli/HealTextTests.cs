@@ -32,6 +32,7 @@ public sealed class HealTextTests
             Version contents: 6 intact, 2 damaged, 2 not compared
               2 encrypted with a client's key (SSE-C)
             Not healthy. Upload the damaged objects again, delete their damaged versions, and check again.
+            If the store is a site, first read 'Wrong copies at a site' in the manual: a delete also removes the good copies.
 
             """.Insert(0, "\n"),
             Render(healthy, damaged, Ended),
