@@ -42,9 +42,9 @@ internal static class ServiceAdvice
         List<Advice> failing = await FindFailingTargetsAsync(services, cancellationToken);
         failing.AddRange(
             from other in services.Site?.GetStatus().Others ?? []
-            where other.IdentityProblem is not null
+            where other.Obstacle is not null
             select new Advice(
-                "replicationFailing", $"Replication with site {other.Member.Name}", other.IdentityProblem!, Bad));
+                "replicationFailing", $"Replication with site {other.Member.Name}", other.Obstacle!, Bad));
         if (backup is null)
         {
             failing.Add(new Advice(SafetyAdvice.Unknown, "Backup", "The state of the backup cannot be read.", ClusterAdvice.Warn));

@@ -41,7 +41,7 @@ internal static class ItemMerge
     {
         ItemHistory known = own.History ?? ItemHistory.Of(own.Stamp);
 
-        // An earlier release sends no history, and neither does a site that has refused a removal.
+        // An item that an early release stored has no history, and neither has one whose removal a site has refused.
         if (fields is null || later.History is not { } history)
         {
             return later;
@@ -96,7 +96,7 @@ internal static class ItemMerge
     /// <summary>Whether neither of two different items of one name is known to be the successor of the other.</summary>
     public static bool AreCreatedApart(ItemChange own, ItemChange other)
     {
-        // An earlier release sends no history. Its later change replaces the item.
+        // A change that an early release stored has no history. If it is the later one, it replaces the item.
         if (own is { History: null, Stamp.Ticks: > ItemStamp.BeforeJoining }
             || other is { History: null, Stamp.Ticks: > ItemStamp.BeforeJoining })
         {

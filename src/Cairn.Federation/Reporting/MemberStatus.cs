@@ -38,6 +38,6 @@ public sealed record MemberStatus(SiteMember Member, SiteState State)
     /// <summary>The names that mean something else at that site, such as user/ana.</summary>
     public IReadOnlyList<string> Clashes { get; init; } = [];
 
-    /// <summary>Describes those clashes, and an identity that the site is too old to enforce, or is null.</summary>
-    public string? IdentityProblem { get; init; }
+    /// <summary>Describes what only an administrator can fix, or is null: those clashes, or a release that is too old.</summary>
+    public string? Obstacle { get; init; }
 }

@@ -130,7 +130,7 @@ internal sealed class RunningSite : IAsyncDisposable
             : Members.IsJoining ? SiteState.Joining
             : SiteState.Active;
         (long current, long peak) = Traffic.Bandwidth.Read();
-        string[] obstacles = [.. others.Select(other => other.IdentityProblem).OfType<string>()];
+        string[] obstacles = [.. others.Select(other => other.Obstacle).OfType<string>()];
         return new SiteStatus
         {
             Own = new MemberStatus(Members.Own, state) { Version = Context.Options.Version, LastSeen = Context.Time.GetUtcNow() },
@@ -145,7 +145,7 @@ internal sealed class RunningSite : IAsyncDisposable
             Problems = [.. obstacles, .. Work.Problems.Where(IsOtherProblem), .. FindProblems(state, others)],
         };
 
-        // A stopped join fails several jobs with the same sentence.
+        // An obstacle fails several jobs with the same sentence.
         bool IsOtherProblem(string problem) => !obstacles.Any(text => problem.EndsWith(text, StringComparison.Ordinal));
     }
 

@@ -88,11 +88,11 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
         IReadOnlyList<string> items = running.Items.GetWaiting(other.Id);
         string? failure = running.Work.FindProblem(Greeting) ?? running.Work.FindProblem(Following);
         JoinState? join = _join;
-        string? obstacle = running.Items.Guard.Describe(other, join);
+        string? obstacle = running.Links.FindUnsupported(other) ?? running.Items.Guard.Describe(other, join);
         return new MemberStatus(other, StateOf(heard))
         {
             Clashes = [.. (join?.Clashes ?? []).Select(name => _site.Identities!.Describe(name))],
-            IdentityProblem = obstacle,
+            Obstacle = obstacle,
             Version = heard?.Greeting.Version ?? "",
             LastSeen = now - heard?.Silence,
             RoundTrip = _roundTrip,

@@ -95,7 +95,7 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
     }
 
     /// <summary>
-    /// An older release does not look for clashes, so this site does that before it hands anything out.
+    /// Release 0.3.0 does not look for clashes, so this site does that before it hands anything out.
     /// </summary>
     private async ValueTask<IReadOnlyList<ItemChange>> ListForAsync(SiteMember to, CancellationToken cancellationToken)
     {

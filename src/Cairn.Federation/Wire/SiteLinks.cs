@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text.Json;
 using Cairn.Cluster.Transport;
 using Cairn.Federation.Formats;
@@ -19,26 +18,23 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
 
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeAddress, NodeLink> _links = [];
-    private readonly ConcurrentDictionary<ulong, byte> _versions = new();
 
     public bool IsConnected(SiteMember to) => members.AddressesOf(to).Any(address => LinkTo(address).IsConnected);
 
     /// <summary>Returns the wire version that all nodes of a site support, or 0 if it is unknown.</summary>
     public byte GetVersion(SiteMember other)
     {
-        if ((members.FindHeard(other.Id)?.Greeting.From ?? other).Wire is { } announced)
-        {
-            return announced;
-        }
-
-        // Of an older site, only the nodes that this one connects to are known.
-        if (members.AddressesOf(other).Min(address => LinkTo(address).Peer?.Versions.Newest) is { } linked)
-        {
-            _versions[other.Id] = Math.Min(linked, ProtocolRange.WithRoles);
-        }
-
-        return _versions.GetValueOrDefault(other.Id);
+        // Release 0.3.0 announces no version, and no earlier release gets past the handshake.
+        return members.FindHeard(other.Id) is { } heard
+            ? Math.Max(heard.Greeting.From.Wire ?? 0, ProtocolRange.OldestSupported)
+            : other.Wire ?? 0;
     }
+
+    /// <summary>Returns the problem and its remedy if every responding node of a site is too old, or null.</summary>
+    public string? FindUnsupported(SiteMember other) =>
+        !IsConnected(other) && members.AddressesOf(other).Any(address => LinkTo(address).IsPeerUnsupported)
+            ? DescribeUnsupported($"Site {other.Name}")
+            : null;
 
     /// <summary>The site has just been heard of: connect now instead of after the pause.</summary>
     public void Hurry(SiteMember to)
@@ -52,6 +48,11 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
     public ValueTask<Parcel<TAnswer>> CallAsync<TRequest, TAnswer>(
         SiteMember to, SiteCall<TRequest, TAnswer> call, Parcel<TRequest> request, CancellationToken cancellationToken)
     {
+        if (FindUnsupported(to) is { } problem)
+        {
+            throw new IOException(problem);
+        }
+
         NodeLink[] links = [.. members.AddressesOf(to).Select(LinkTo)];
         return links.Length == 0
             ? throw new IOException($"Site {to.Name} has no address.")
@@ -59,8 +60,16 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
     }
 
     /// <summary>Greets whoever answers at an address, who is a member afterwards.</summary>
-    public async ValueTask GreetAsync(NodeAddress address, CancellationToken cancellationToken) =>
-        await CallAsync(LinkTo(address), null, SiteCalls.Hello, new SiteCalls.Nothing(), cancellationToken);
+    public async ValueTask GreetAsync(NodeAddress address, CancellationToken cancellationToken)
+    {
+        NodeLink link = LinkTo(address);
+        if (link.IsPeerUnsupported)
+        {
+            throw new IOException(DescribeUnsupported($"The site at {address}"));
+        }
+
+        await CallAsync(link, null, SiteCalls.Hello, new SiteCalls.Nothing(), cancellationToken);
+    }
 
     /// <summary>Closes the links to all other addresses.</summary>
     public async ValueTask KeepOnlyAsync(IEnumerable<NodeAddress> wanted)
@@ -79,6 +88,10 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
     }
 
     public ValueTask DisposeAsync() => KeepOnlyAsync([]);
+
+    private static string DescribeUnsupported(string subject) =>
+        $"{subject} runs a release before 0.3.0, so nothing is replicated with it. "
+        + "Upgrade all nodes of that site. It then receives the changes that it has missed.";
 
     private NodeLink LinkTo(NodeAddress address)
     {

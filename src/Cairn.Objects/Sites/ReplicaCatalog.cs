@@ -122,9 +122,7 @@ public sealed class ReplicaCatalog
     /// <summary>Finds a wire version that every node supports. This does not prevent a rollback.</summary>
     public async ValueTask<byte> FindCommonVersionAsync(CancellationToken cancellationToken)
     {
-        // An upgrade mixes only two releases, and each release raises the version by at most one.
-        byte newest = ProtocolRange.Current.Newest;
-        foreach (byte version in (byte[])[newest, (byte)(newest - 1)])
+        for (byte version = ProtocolRange.Current.Newest; version > ProtocolRange.OldestSupported; version--)
         {
             if (await _requirement.FindObstacleAsync(version, cancellationToken) is null)
             {
@@ -132,7 +130,7 @@ public sealed class ReplicaCatalog
             }
         }
 
-        return (byte)_engine.Layout.LeastVersion;
+        return ProtocolRange.OldestSupported;
     }
 
     /// <summary>Whether the store is or was a site. It may then hold versions that another store has encrypted.</summary>

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Sites;
-using Cairn.Objects.Store;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Policies;
@@ -86,7 +85,6 @@ public sealed class SharedIdentities(IdentityItems items, IdentityStore identiti
     {
         RoleItems => GetRequiredVersion(ReadRole(content)),
         KeyItems => GetRequiredVersion(Parse(name).Account, ReadKey(content)),
-        "" when JsonSerializer.Deserialize(content, Json.AccountRecord)!.Limits != default => (byte)StoreFeature.Limits,
         _ => 0,
     };
 
@@ -144,9 +142,7 @@ public sealed class SharedIdentities(IdentityItems items, IdentityStore identiti
             return DocumentCatalog.AccessRulesVersion;
         }
 
-        return key.MaxBucketBytes > 0 ? (byte)StoreFeature.KeyStorageLimits
-            : key.Rates != default ? (byte)StoreFeature.Limits
-            : (byte)0;
+        return 0;
     }
 
     /// <summary>Removes the namesake, and restores only what the other site has given to the new user.</summary>

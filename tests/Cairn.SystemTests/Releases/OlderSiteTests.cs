@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Amazon.S3;
 using Cairn.Client.Admin;
 using Cairn.SystemTests.Harness;
 using static Cairn.SystemTests.Sites.SiteProcesses;
@@ -9,25 +10,89 @@ namespace Cairn.SystemTests.Releases;
 [Trait("suite", "release")]
 public sealed class OlderSiteTests
 {
+    private const string Unsupported = "runs a release before 0.3.0";
+
+    /// <summary>Release 0.3.0 cannot enforce a maximum session duration.</summary>
     private static readonly RoleRequest Role = new()
     {
         Name = "job",
+        MaxSessionSeconds = 7200,
         Trust = JsonElement.Parse("""{"Statement":{"Effect":"Allow","Principal":"*","Action":"sts:AssumeRole"}}"""),
     };
 
     private readonly int _seed = FreePorts.Pick(2);
     private readonly List<string> _command = [];
 
-    [Theory]
-    [InlineData("3b1aacda", null)]
-    [InlineData("905bd7b0", 7200)]
-    public async Task A_feature_waits_for_an_older_site_but_a_revocation_does_not(string commit, int? maxSeconds)
+    [Fact]
+    public async Task A_member_of_an_unsupported_release_is_named_and_converges_after_its_upgrade()
     {
-        RoleRequest role = Role with { MaxSessionSeconds = maxSeconds };
+        List<string> first = [];
+        await using ProcessNode north = await StartReleaseAsync(first, "3b1aacda", "north", _seed);
+        await using ProcessNode south = await StartOlderAsync("3b1aacda");
+        using AmazonS3Client newer = S3Clients.Create(TestEndpoint.Of(north), retries: 3);
+        using AmazonS3Client older = S3Clients.Create(TestEndpoint.Of(south), retries: 3);
+        await AwaitHealthyAsync(south, 2);
+        await newer.PutBucketAsync("files");
+        await newer.WriteAsync("files", "deleted", "old");
+        await AwaitEqualAsync(north, south);
+
+        await north.StopAsync();
+        first[0] = CairnExecutable.FilePath;
+        await north.StartAsync();
+        await AwaitProblemAsync(north, Unsupported);
+        await newer.DeleteObjectAsync("files", "deleted");
+        await newer.WriteAsync("files", "north", "from north");
+        await older.WriteAsync("files", "south", "from south");
+        Assert.Contains(Unsupported, (await CallAsync(north, "status")).Output, StringComparison.Ordinal);
+
+        await UpgradeAsync(south);
+        await AwaitEqualAsync(north, south);
+        Assert.Null(await older.ReadAsync("files", "deleted"));
+        Assert.Equal("from north", await older.ReadAsync("files", "north"));
+        Assert.Equal("from south", await newer.ReadAsync("files", "south"));
+    }
+
+    [Fact]
+    public async Task A_store_of_an_unsupported_release_neither_joins_nor_is_joined_until_it_is_upgraded()
+    {
+        await using ProcessNode north = await StartAsync("north", _seed, _seed + 1), south = await StartOlderAsync("3b1aacda");
+        using AdminClient newer = Administer(north), older = Administer(south);
+        await newer.AddUserAsync(new() { Name = "ana" }, default);
+        await AwaitProblemAsync(north, Unsupported);
+        await AwaitProblemAsync(south, "0.3.0");
+        Assert.Equal(1, (await newer.GetFederationAsync(default)).TotalNodes);
+        Assert.Empty(await older.ListUsersAsync(default));
+
+        await UpgradeAsync(south);
+        Assert.Single(await older.ListUsersAsync(default));
+    }
+
+    [Theory]
+    [InlineData("905bd7b0")]
+    [InlineData("efb9a809")]
+    public async Task Objects_travel_both_ways_with_a_supported_release(string commit)
+    {
         await using ProcessNode north = await StartAsync("north", _seed), south = await StartOlderAsync(commit);
+        using AmazonS3Client newer = S3Clients.Create(TestEndpoint.Of(north), retries: 3);
+        using AmazonS3Client older = S3Clients.Create(TestEndpoint.Of(south), retries: 3);
+        string text = new('x', 300_000);
+        await newer.PutBucketAsync("files");
+        await newer.WriteAsync("files", "north", text);
+        await AwaitEqualAsync(north, south);
+        await older.WriteAsync("files", "south", text);
+        await AwaitEqualAsync(north, south);
+        Assert.Equal(text, await older.ReadAsync("files", "north"));
+        Assert.Equal(text, await newer.ReadAsync("files", "south"));
+        await AwaitHealthyAsync(north, 2);
+    }
+
+    [Fact]
+    public async Task A_feature_waits_for_an_older_site_but_a_revocation_does_not()
+    {
+        await using ProcessNode north = await StartAsync("north", _seed), south = await StartOlderAsync("905bd7b0");
         using AdminClient newer = Administer(north), older = Administer(south);
         await AwaitHealthyAsync(north, 2);
-        AdminException refusal = await Assert.ThrowsAsync<AdminException>(() => newer.PutRoleAsync(role, default));
+        AdminException refusal = await Assert.ThrowsAsync<AdminException>(() => newer.PutRoleAsync(Role, default));
         Assert.Contains("Site south runs an older version", refusal.Message, StringComparison.Ordinal);
 
         await older.AddUserAsync(new() { Name = "ana" }, default);
@@ -38,7 +103,7 @@ public sealed class OlderSiteTests
         await AwaitHealthyAsync(south, 2);
 
         await UpgradeAsync(south);
-        await newer.PutRoleAsync(role, default);
+        await newer.PutRoleAsync(Role, default);
         await Eventually.HoldsAsync(async () => await older.ListRolesAsync(default) is [_]);
     }
 
@@ -49,10 +114,9 @@ public sealed class OlderSiteTests
         using AdminClient newer = Administer(north);
         await newer.AddUserAsync(new() { Name = "ana" }, default);
         await newer.PutRoleAsync(Role, default);
-        await using ProcessNode south = await StartOlderAsync("3b1aacda");
+        await using ProcessNode south = await StartOlderAsync("905bd7b0");
         using AdminClient older = Administer(south);
-        await Eventually.HoldsAsync(async () => (await older.GetFederationAsync(default)).Problems
-            .Any(problem => problem.Contains("cannot enforce role/job", StringComparison.Ordinal)));
+        await AwaitProblemAsync(south, "cannot enforce role/job");
         Assert.Empty(await older.ListUsersAsync(default));
 
         await UpgradeAsync(south);
@@ -101,15 +165,23 @@ public sealed class OlderSiteTests
         Assert.Empty((await older.ListGroupsAsync(default))[0].Members);
     }
 
-    private Task<ProcessNode> StartOlderAsync(string commit)
+    private static async Task AwaitProblemAsync(ProcessNode node, string text)
+    {
+        using AdminClient admin = Administer(node);
+        await Eventually.HoldsAsync(async () => (await admin.GetFederationAsync(default)).Problems
+            .Any(problem => problem.Contains(text, StringComparison.Ordinal)));
+    }
+
+    private Task<ProcessNode> StartOlderAsync(string commit) => StartReleaseAsync(_command, commit, "south", _seed + 1);
+
+    private Task<ProcessNode> StartReleaseAsync(List<string> command, string commit, string name, int sitePort)
     {
         int port = FreePorts.Pick();
-        _command.Add(RollingUpdateTests.FindRelease(commit));
-        _command.AddRange(
+        command.Add(RollingUpdateTests.FindRelease(commit));
+        command.AddRange(
             "server", "--address", $"127.0.0.1:{port}", "--console-address", "off", "--tables", "off", "data");
         return ProcessNode.StartNewAsync(
-            new() { Port = port, Command = _command, Environment = EnvironmentOf(
-                "south", [_seed + 1], _seed + 1, _seed) });
+            new() { Port = port, Command = command, Environment = EnvironmentOf(name, [sitePort], sitePort, _seed) });
     }
 
     private async Task UpgradeAsync(ProcessNode node)
