@@ -84,6 +84,7 @@ public sealed class ApiEndpoint
         RemoteTargets targets = new RemoteTargets(parts.Store, parts.Credentials.Identities, parts.Time).Start();
         AdminServices administration = new(parts.Store, jobs, cluster, readiness, parts.Serving, parts.Cluster.Administration)
         {
+            Logs = parts.Logs,
             Questions = questions,
             Targets = targets,
             Tables = parts.Tables,

@@ -12,6 +12,7 @@ using Cairn.Objects.Store;
 using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
+using Microsoft.Extensions.Logging;
 
 namespace Cairn.Admin.Calls;
 
@@ -62,6 +63,8 @@ public sealed record AdminServices(
 
     /// <summary>Stores the objects that SQL statements write.</summary>
     public required UserUploads Uploads { get; init; }
+
+    public required ILoggerFactory Logs { get; init; }
 
     /// <summary>Null: the store is no site.</summary>
     public Site? Site { get; init; }

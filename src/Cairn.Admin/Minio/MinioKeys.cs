@@ -19,10 +19,11 @@ internal static class MinioKeys
         string name = document.Text("accessKey") ?? call.NewAccessKey();
         string secret = document.Text("secretKey") ?? IdentityCalls.NewSecretKey();
         DateTimeOffset? expires = document.Time("expiration");
+        string? policy = MinioPolicies.Translate(call, document.Policy("policy"));
         expires = await OwnKeys.AddAsync(call, name, secret, state => new AccessKeyRecord
         {
             Owner = OwnerOf(call, state, owner),
-            Policy = document.Policy("policy"),
+            Policy = policy,
             Expires = expires,
             Description = document.Text("description") ?? document.Text("name") ?? document.Text("comment"),
         });
@@ -38,9 +39,10 @@ internal static class MinioKeys
         MinioDocument document = await call.ReadSealedAsync();
         string? status = document.Text("newStatus");
         string? secret = document.Text("newSecretKey");
+        string? policy = MinioPolicies.Translate(call, document.Policy("newPolicy"));
         await call.ChangeAsync(edit => OwnKeys.Update(call, edit, name, secret, key => key with
         {
-            Policy = document.Policy("newPolicy") ?? key.Policy,
+            Policy = policy ?? key.Policy,
             Expires = document.Time("newExpiration") ?? key.Expires,
             Description = document.Text("newDescription") ?? document.Text("newName") ?? key.Description,
             IsDisabled = status is null ? key.IsDisabled : MinioCalls.IsDisabled(status),

@@ -1,13 +1,16 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.Admin.Calls;
 using Cairn.Admin.Identities;
+using Cairn.Client.Settings;
 using Cairn.Http.Errors;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Policies;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 
 namespace Cairn.Admin.Minio;
 
@@ -18,6 +21,35 @@ internal static class MinioPolicies
         "XMinioAdminPolicyChangeAlreadyApplied", StatusCodes.Status400BadRequest,
         "Nothing changed: the policies are already attached or detached as requested.");
 
+    /// <summary>Translates a policy that was written for MinIO.</summary>
+    /// <remarks>The responses of this API have no place for a warning, so remaining differences are logged.</remarks>
+    /// <exception cref="S3Exception">The policy would allow more than it does in MinIO.</exception>
+    [return: NotNullIfNotNull(nameof(json))]
+    public static string? Translate(AdminCall call, string? json)
+    {
+        if (json is null)
+        {
+            return null;
+        }
+
+        PolicyTranslation translation = MinioPolicy.Rewrite(Encoding.UTF8.GetBytes(json));
+        if (translation.Gains is [var gain, ..])
+        {
+            string message = $"The policy would allow more in Cairn than in MinIO. {gain} "
+                + "Change the policy, or store it with 'cairn admin', which reads policies as AWS does.";
+            throw new S3Exception(new IdentityProblem(IdentityError.InvalidPolicy, message).ToError());
+        }
+
+        if (translation.Differences.Count > 0)
+        {
+            ILogger logger = call.Services.Logs.CreateLogger(typeof(MinioPolicies));
+            string name = call.Query("name") ?? "of a service account";
+            Log.PolicyDiffers(logger, name, string.Join(' ', translation.Differences));
+        }
+
+        return Encoding.UTF8.GetString(translation.Policy);
+    }
+
     public static async Task<S3Error?> PutAsync(AdminCall call)
     {
         string name = call.Need("name");
@@ -27,7 +59,7 @@ internal static class MinioPolicies
             return new IdentityProblem(IdentityError.InvalidPolicy, "The policy is not valid UTF-8.").ToError();
         }
 
-        string json = Encoding.UTF8.GetString(body.Span);
+        string json = Translate(call, Encoding.UTF8.GetString(body.Span));
         await call.ChangeAsync(edit => PolicyChanges.Put(edit, name, json));
         return await call.AnswerDoneAsync();
     }

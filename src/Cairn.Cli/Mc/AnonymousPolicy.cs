@@ -41,10 +41,14 @@ internal sealed class AnonymousPolicy(string bucket, string? policy)
             select grant;
         Grant[] removed =
             [.. ListGrants("public", prefix).Append(new(AnonymousAccess.ListAction, _bucketArn)).Except(shared)];
+
+        // A translated policy also grants these actions on versions, which must not stay public.
+        IEnumerable<Grant> onVersions = removed.Select(
+            grant => grant with { Action = MinioPolicy.FindVersionAction(grant.Action) ?? grant.Action });
         JsonObject[] statements =
         [
             .. PolicyStatements.Read(policy).Where(statement => !Split(statement).Any()),
-            .. Join(_grants.Except(removed).Union(ListGrants(level, prefix))),
+            .. Join(_grants.Except(removed).Except(onVersions).Union(ListGrants(level, prefix))),
         ];
         return statements.Length == 0
             ? null

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.Client.S3;
-using Cairn.Provisioning.Files;
 using Cairn.Provisioning.Schema;
 
 namespace Cairn.Cli.Mc;
@@ -35,7 +34,7 @@ internal static class McAnonymous
 
     public static async Task SetDocumentAsync(McSession session)
     {
-        byte[] document = await TextInput.ReadAsync(session.Operands[0], session.Token);
+        byte[] document = await McPolicies.ReadAsync(session, session.Operands[0], isOfBucket: true);
         McPath path = await session.OpenAsync(session.Operands[1]);
         await WriteAsync(path.RequireBucket(), document, session.Token);
         Print(session, "is set from", session.Operands[0]);

@@ -67,7 +67,8 @@ internal sealed class McArguments
             }
 
             // An unset variable must not lift a restriction.
-            if (value is null || (value is "" && name is "older-than" or "newer-than" or "policy" or "expiry"))
+            if (value is null || (value is "" && name is "older-than" or "newer-than" or "policy" or "expiry"
+                or "count" or "error-count"))
             {
                 throw new UsageException($"The flag --{name} needs a value.");
             }
@@ -100,6 +101,10 @@ internal sealed class McArguments
     {
         "C" or "config-folder" => "config-dir",
         "c" => "count",
+        "e" => "error-count",
+        "x" => "exit",
+        "i" => "interval",
+        "a" => "distributed",
         "q" => "quiet",
         "dp" => "disable-pager",
         "h" => "help",

@@ -103,7 +103,9 @@ internal static class McKeys
     {
         AccessKey = accessKey,
         SecretKey = session.Arguments.Find("secret-key"),
-        Policy = await PolicyInput.ReadAsync(session.Arguments.Find("policy"), session.Token),
+        Policy = session.Arguments.Find("policy") is { } file
+            ? PolicyInput.Parse(await McPolicies.ReadAsync(session, file), file)
+            : null,
         Description = session.Arguments.Find("description") ?? session.Arguments.Find("name"),
         Expires = session.Arguments.Find("expiry") switch
         {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Cairn.Client.Admin;
+using Cairn.Client.Settings;
 using Cairn.Provisioning.Files;
 
 namespace Cairn.Cli.Mc;
@@ -7,10 +8,22 @@ namespace Cairn.Cli.Mc;
 /// <summary><c>mc admin policy</c>, with the current verbs and the older ones.</summary>
 internal static class McPolicies
 {
+    /// <summary>Reads a policy that was written for MinIO, translates it, and warns of what still differs.</summary>
+    public static async Task<byte[]> ReadAsync(McSession session, string file, bool isOfBucket = false)
+    {
+        PolicyTranslation translation = MinioPolicy.Rewrite(await TextInput.ReadAsync(file, session.Token), isOfBucket);
+        foreach (string difference in translation.Differences)
+        {
+            session.Report.Warn($"{file}: {difference}");
+        }
+
+        return translation.Policy;
+    }
+
     public static async Task CreateAsync(McSession session)
     {
         string name = session.Operands[1];
-        byte[] document = await TextInput.ReadAsync(session.Operands[2], session.Token);
+        byte[] document = await ReadAsync(session, session.Operands[2]);
         AdminClient admin = await session.OpenAdminAsync();
         await admin.PutPolicyAsync(name, document, session.Token);
         string result = session.Verb == "add" ? "Added" : "Created";

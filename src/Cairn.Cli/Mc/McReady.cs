@@ -6,7 +6,7 @@ namespace Cairn.Cli.Mc;
 /// <summary><c>mc ready</c>. Scripts use it to wait, so it ends only when the store is ready.</summary>
 internal static class McReady
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
+    public static TimeSpan ProbeTimeout { get; } = TimeSpan.FromSeconds(5);
 
     public static async Task RunAsync(McSession session)
     {

@@ -10,7 +10,7 @@ internal static class McTable
     public static readonly McCommand[] Commands =
     [
         new("ready", "ALIAS", McReady.RunAsync, "cluster-read maintenance"),
-        new("ping", "ALIAS", McStatus.PingAsync, "count="),
+        new("ping", "ALIAS", McStatus.PingAsync, "count= error-count= exit interval="),
         new("admin info", "ALIAS", McStatus.ShowAsync),
         new("alias set|s", "ALIAS URL [KEY] [SECRET]", McAliases.SetAsync, "api= path="),
         new("alias list|ls", "[ALIAS]", McAliases.ListAsync),

@@ -11,7 +11,7 @@ public static class PolicyStatements
     private const string RootArn = "arn:aws:iam::000000000000:root";
 
     /// <summary>The size of a policy is limited, so as little as possible is escaped.</summary>
-    private static readonly JsonSerializerOptions Unescaped =
+    internal static readonly JsonSerializerOptions Unescaped =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Returns copies of the statements.</summary>

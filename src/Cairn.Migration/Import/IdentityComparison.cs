@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
 using Cairn.Migration.History;
 using Cairn.Migration.Runs;
 

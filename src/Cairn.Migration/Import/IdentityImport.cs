@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
 using Cairn.Migration.History;
 using Cairn.Migration.Runs;
 
@@ -326,7 +327,7 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
 
         bool hasPolicy = key.TryGetProperty("sessionPolicy", out JsonElement policy) && policy.ValueKind == JsonValueKind.Object;
         (byte[] rewritten, IReadOnlyList<string> notes) =
-            hasPolicy ? MinioPolicy.Rewrite(Encoding.UTF8.GetBytes(policy.GetRawText())) : ([], []);
+            hasPolicy ? MinioPolicy.Rewrite(Encoding.UTF8.GetBytes(policy.GetRawText())) : new([], []);
         var request = new KeyRequest
         {
             AccessKey = name,

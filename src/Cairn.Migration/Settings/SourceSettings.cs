@@ -63,7 +63,7 @@ internal sealed class SourceSettings
 
     private string TranslatePolicy(byte[] original)
     {
-        (byte[] policy, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(original);
+        (byte[] policy, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(original, isOfBucket: true);
         _notes[Policy] = notes;
         return Encoding.UTF8.GetString(policy);
     }

@@ -126,6 +126,52 @@ public sealed class MinioAdminTests(S3Server server)
         await DoneAsync("DELETE", "remove-user", $"accessKey={Alice}");
     }
 
+    [Theory]
+    [InlineData("add-canned-policy")]
+    [InlineData("add-service-account")]
+    [InlineData("update-service-account")]
+    public async Task A_policy_keeps_the_meaning_that_it_has_in_MinIO_or_is_refused(string route)
+    {
+        string bucket = await server.NewBucketAsync();
+        await server.Raw.PutAsync($"/{bucket}/song", "la");
+        string user = $$"""{"accessKey":"{{Alice}}","secretKey":"{{Secret}}","status":"enabled"}""";
+        if (route == "update-service-account")
+        {
+            await OpenAsync("PUT", "add-service-account", "", Seal(user));
+        }
+
+        RawResponse refused = await StoreAsync("*-private");
+        Assert.Contains("would allow more", refused.Text, StringComparison.Ordinal);
+        Assert.InRange((await StoreAsync(bucket)).Status, 200, 204);
+        if (route == "add-canned-policy")
+        {
+            await DoneAsync("PUT", "add-user", $"accessKey={Alice}", Seal(user));
+            await DoneAsync("PUT", "set-user-or-group-policy", $"policyName={ReadMedia}&userOrGroup={Alice}");
+        }
+
+        RawRequest version = new("DELETE", $"/{bucket}/song")
+        {
+            Query = "versionId=null",
+            Signer = new SigV4Signer(Alice, Secret, "us-east-1"),
+        };
+        Assert.Equal("AccessDenied", (await server.Raw.SendAsync(version)).Code);
+        Assert.Equal(200, (await AsAliceAsync("GET", $"/{bucket}")).Status);
+
+        Task<RawResponse> StoreAsync(string name)
+        {
+            string policy = $$"""
+                {"Statement":[{"Effect":"Allow","Action":"s3:*","Resource":"arn:aws:s3:::{{bucket}}/*"},
+                {"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteBucket"],"Resource":"arn:aws:s3:::{{name}}/*"}]}
+                """;
+            return route switch
+            {
+                "add-canned-policy" => SendAsync("PUT", route, $"name={ReadMedia}", Encoding.UTF8.GetBytes(policy)),
+                "add-service-account" => SendAsync("PUT", route, "", Seal($"{user[..^1]},\"policy\":{policy}}}")),
+                _ => SendAsync("POST", route, $"accessKey={Alice}", Seal($"{{\"newPolicy\":{policy}}}")),
+            };
+        }
+    }
+
     // mc admin kms key status, list, create
     [Fact]
     public async Task Master_keys_are_shown_as_those_of_a_key_service()

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Cairn.Migration.Import;
+using Cairn.Client.Settings;
 using Xunit;
 
 namespace Cairn.UnitTests.Cli;
@@ -24,12 +24,58 @@ public sealed class MinioPolicyTests
     [InlineData(
         "'Effect':'Allow','Action':['s3:ListBucket','s3:DeleteObjectVersion'],'Resource':'~a*z/*'",
         "'Effect':'Allow','Action':['s3:ListBucket','s3:ListBucketVersions'],'Resource':['~a*z/*']")]
+    [InlineData(
+        "'Effect':'Allow','Principal':'*','Action':'s3:DeleteObjectTagging','Resource':'*'",
+        "'Effect':'Allow','Action':['s3:DeleteObjectTagging','s3:DeleteObjectVersionTagging'],'Resource':'*'")]
     public void Statement_keeps_the_meaning_that_it_had_and_the_change_is_told(string statement, string? expected)
     {
         (byte[] policy, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(Encode(statement));
         expected ??= statement;
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(Encode(expected)), JsonNode.Parse(policy)), Encoding.UTF8.GetString(policy));
         Assert.NotEmpty(notes);
+    }
+
+    [Fact]
+    public void A_translated_policy_is_not_changed_again()
+    {
+        Random random = new(1);
+        string[] actions =
+        [
+            "s3:*", "s3:Get*", "s3:*Version", "s3:GetObject", "s3:getobjectversion", "s3:ListBucket",
+            "s3:ListBucketVersions", "s3:DeleteObject", "s3:DeleteObjectVersion", "s3:PutObjectVersionTagging",
+        ];
+        string[] resources = ["*", "~b", "~b/*", "~b*/*", "~*/*", "~a*z/*", "~b/${aws:username}/*"];
+        for (int round = 0; round < 2000; round++)
+        {
+            byte[] once = MinioPolicy.Rewrite(Encode($"{Draw()}}},{{{Draw()}")).Policy;
+            Assert.Equal(Encoding.UTF8.GetString(once), Encoding.UTF8.GetString(MinioPolicy.Rewrite(once).Policy));
+        }
+
+        string Draw() =>
+            $"'Effect':'{Pick("Allow", "Deny")}','{Pick("Action", "NotAction")}':['{Pick(actions)}','{Pick(actions)}'],"
+            + $"'{Pick("Resource", "NotResource")}':['{Pick(resources)}','{Pick(resources)}']";
+
+        string Pick(params string[] items) => items[random.Next(items.Length)];
+    }
+
+    [Fact]
+    public void Variables_work_in_a_policy_without_a_version()
+    {
+        byte[] given = Encode("'Effect':'Deny','Action':'s3:*','Resource':'~${aws:username}'");
+        byte[] policy = MinioPolicy.Rewrite(given).Policy;
+        Assert.Equal("2012-10-17", (string?)JsonNode.Parse(policy)!["Version"]);
+    }
+
+    [Theory]
+    [InlineData("'Effect':'Deny','Action':'s3:*','Resource':'~*-private/*'", true)]
+    [InlineData("'Effect':'Allow','Action':'s3:*','NotResource':'~*-private/*'", true)]
+    [InlineData("'Effect':'Allow','Action':'s3:Delete*Version','Resource':'*'", true)]
+    [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'~*-private/*'", false)]
+    public void A_difference_is_a_gain_only_if_it_allows_more(string statement, bool isGain)
+    {
+        PolicyTranslation translation = MinioPolicy.Rewrite(Encode(statement));
+        Assert.Single(translation.Differences);
+        Assert.Equal(isGain, translation.Gains.Count > 0);
     }
 
     [Fact]

@@ -90,8 +90,10 @@ class Side:
             return
         for statement in statements:
             conditions = [f"{test} {value}" for test, keys in statement.get("Condition", {}).items() for value in keys["s3:prefix"]]
+            # Cairn's mc adds this action, which s3:GetObject includes in MinIO.
+            actions = set(statement["Action"]) - ({"s3:GetObjectVersion"} if "s3:GetObject" in statement["Action"] else set())
             for condition in conditions or [""]:
-                yield from (f"{action} {resource} {condition}" for action in statement["Action"] for resource in statement["Resource"])
+                yield from (f"{action} {resource} {condition}" for action in actions for resource in statement["Resource"])
 
 
 def main() -> None:

@@ -1,3 +1,4 @@
+using System.Text;
 using Cairn.Cli.Mc;
 using Cairn.Client.Settings;
 using Cairn.Provisioning.Schema;
@@ -39,6 +40,15 @@ public sealed class AnonymousPolicyTests
 
         Assert.Equal(policy, Set(Set(policy, "", "public"), "", "none"));
         Assert.Equal("custom", new AnonymousPolicy("b", policy).GetLevel(""));
+    }
+
+    [Fact]
+    public void No_version_stays_public_after_a_translated_policy_is_made_private()
+    {
+        byte[] original = Encoding.UTF8.GetBytes(Set(null, "a/", "public")!);
+        byte[] translated = MinioPolicy.Rewrite(original, isOfBucket: true).Policy;
+
+        Assert.Null(Set(Encoding.UTF8.GetString(translated), "a/", "none"));
     }
 
     private static string? Set(string? policy, string prefix, string level) =>

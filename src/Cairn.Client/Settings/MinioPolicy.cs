@@ -3,9 +3,13 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Cairn.Migration.Import;
+namespace Cairn.Client.Settings;
 
 /// <summary>Rewrites a policy of MinIO so that it means here what it meant there. Cairn reads policies as AWS does.</summary>
+/// <remarks>
+/// Invariant: rewriting a rewritten policy changes nothing, so a client may read a policy and store it again.
+/// See: docs/migrate/migrate.md.
+/// </remarks>
 public sealed class MinioPolicy
 {
     private const string Arn = "arn:aws:s3:::";
@@ -33,13 +37,16 @@ public sealed class MinioPolicy
 
     private readonly List<string> _notes = [];
     private readonly List<string> _differences = [];
+    private readonly List<string> _gains = [];
 
     private MinioPolicy()
     {
     }
 
-    /// <returns>The policy to store, and a sentence for each change and for each difference that remains.</returns>
-    public static (byte[] Policy, IReadOnlyList<string> Notes) Rewrite(byte[] json)
+    /// <summary>Translates a policy. A malformed one is returned as it is.</summary>
+    /// <param name="json">The policy in UTF-8.</param>
+    /// <param name="isOfBucket">True for a bucket policy, and false for that of a user, group or access key.</param>
+    public static PolicyTranslation Rewrite(byte[] json, bool isOfBucket = false)
     {
         try
         {
@@ -48,20 +55,35 @@ public sealed class MinioPolicy
             JsonNode? statements = root?["Statement"];
             foreach (JsonObject statement in (statements is JsonArray list ? [.. list] : new[] { statements }).OfType<JsonObject>())
             {
+                if (!isOfBucket)
+                {
+                    policy.RemovePrincipals(statement);
+                }
+
                 policy.RewriteActions(statement);
                 policy.RewriteResources(statement);
             }
 
             RemoveEmptyStatements(root, statements);
-            byte[] rewritten = policy._notes.Count == 0 ? json : Encoding.UTF8.GetBytes(root!.ToJsonString());
-            return (rewritten, [.. policy._notes.Union(policy._differences)]);
+            policy.EnableVariables(root);
+            byte[] rewritten = policy._notes.Count == 0
+                ? json
+                : Encoding.UTF8.GetBytes(root!.ToJsonString(PolicyStatements.Unescaped));
+            return new PolicyTranslation(rewritten, [.. policy._notes.Union(policy._differences)])
+            {
+                Differences = [.. policy._differences.Distinct()],
+                Gains = [.. policy._gains.Distinct()],
+            };
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
         {
             // The server says what is wrong with it.
-            return (json, []);
+            return new PolicyTranslation(json, []);
         }
     }
+
+    /// <summary>Returns the action on versions that a translation adds beside an action, or null.</summary>
+    public static string? FindVersionAction(string action) => Array.Find(Pairs, pair => pair.Plain == action).OnVersion;
 
     /// <summary>A statement whose actions have all been removed had no effect. Users may still be attached to its policy.</summary>
     private static void RemoveEmptyStatements(JsonNode? root, JsonNode? statements)
@@ -70,6 +92,27 @@ public sealed class MinioPolicy
         if (statements is JsonArray list ? list.RemoveAll(IsEmpty) > 0 && list.Count == 0 : IsEmpty(statements))
         {
             root!["Statement"] = JsonNode.Parse($$"""[{"Effect":"Deny","Action":"s3:*","Resource":"{{Arn}}-"}]""");
+        }
+    }
+
+    private void RemovePrincipals(JsonObject statement)
+    {
+        foreach (string element in (string[])["Principal", "NotPrincipal"])
+        {
+            if (statement.Remove(element))
+            {
+                _notes.Add($"Removed {element}, because MinIO ignores it outside bucket policies.");
+            }
+        }
+    }
+
+    private void EnableVariables(JsonNode? root)
+    {
+        if (root is not null && string.IsNullOrEmpty((string?)root["Version"])
+            && root.ToJsonString().Contains("${", StringComparison.Ordinal))
+        {
+            root["Version"] = "2012-10-17";
+            _notes.Add("Added Version, because MinIO replaces variables even without it.");
         }
     }
 
@@ -90,10 +133,17 @@ public sealed class MinioPolicy
         {
             if ((isGrant && onVersion != ListVersions) || (isDenial && onVersion.EndsWith("Tagging", StringComparison.Ordinal)))
             {
-                actions.RemoveAll(action => action.Equals(onVersion, StringComparison.OrdinalIgnoreCase));
-                _notes.Add(Has(actions, onVersion)
-                    ? $"A wildcard {(isGrant ? "allows" : "denies")} {onVersion} in Cairn; in MinIO it had no effect without {plain}."
-                    : $"Removed {onVersion}, because it has no effect in MinIO without {plain}.");
+                if (actions.RemoveAll(action => action.Equals(onVersion, StringComparison.OrdinalIgnoreCase)) > 0)
+                {
+                    _notes.Add($"Removed {onVersion}, because it has no effect in MinIO without {plain}.");
+                }
+
+                if (Has(actions, onVersion))
+                {
+                    string verb = isGrant ? "allows" : "denies";
+                    AddDifference(
+                        $"A wildcard {verb} {onVersion} in Cairn; in MinIO it had no effect without {plain}.", isGrant);
+                }
             }
         }
 
@@ -142,7 +192,10 @@ public sealed class MinioPolicy
             // A wildcard in the middle of the name would also match the keys of other buckets.
             if (bucket.TrimEnd('*').AsSpan().ContainsAny('*', '?'))
             {
-                _notes.Add($"{resource} includes the buckets themselves in MinIO, but not in Cairn. Add the buckets' ARNs to {element}.");
+                AddDifference(
+                    $"{resource} includes the buckets themselves in MinIO, but not in Cairn. "
+                    + $"Add the buckets' ARNs to {element}.",
+                    isGain: PolicyStatements.IsDeny(statement) == (element == "Resource"));
             }
             else
             {
@@ -157,6 +210,15 @@ public sealed class MinioPolicy
     {
         items.Add(item);
         _notes.Add($"Added {item}, because {reason}.");
+    }
+
+    private void AddDifference(string difference, bool isGain)
+    {
+        _differences.Add(difference);
+        if (isGain)
+        {
+            _gains.Add(difference);
+        }
     }
 
     private static bool IsOnlyForObjects(string action) =>
