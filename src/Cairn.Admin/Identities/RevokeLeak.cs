@@ -32,8 +32,9 @@ internal static class RevokeLeak
         }
 
         string callerKey = call.Author.Identity.Session?.Parent ?? call.Author.Credential.AccessKey;
-        Leak leak = new(source, request.Since, callerKey);
-        IdentityChange change = await EndAsync(call, leak, request.IsDryRun) with { Subject = source };
+        Leak leak = new(source, request.Since, callerKey) { MayNameKeys = call.May("admin:ListServiceAccounts") };
+        IdentityChange change = await EndAsync(call, leak, request.IsDryRun);
+        change = change with { Subject = source, Suspects = leak.ListSuspects(change.Before.State) };
         IEnumerable<AccessFinding> untraced = leak.ListUntraced(change, hasOtherSites: call.Services.Site is not null);
         RevocationReport report = await RevocationReports.CreateAsync(call, change, untraced);
         return await call.AnswerAsync(report, IdentityJson.Default.RevocationReport);

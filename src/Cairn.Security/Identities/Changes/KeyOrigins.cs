@@ -53,6 +53,6 @@ internal static class KeyOrigins
         IEnumerable<string> own = origin.Sources.Select(source => source.Name).Where(name =>
             !name.StartsWith('/') || name is SourceNames.Root or SourceNames.RootKey
             || SourceNames.FindKey(name) is not null);
-        return [.. (parent?.CreatedBy ?? []).Take(MaxAncestors).Union(own)];
+        return new CreatorList(parent?.CreatedBy).Extend(own);
     }
 }

@@ -34,7 +34,8 @@ public sealed class CredentialComparison(IdentityChange change, Func<AccessKeyRe
 
             // Root creates nearly all keys, so a single note covers those.
             string? creator = key.CreatedBy?.LastOrDefault(one => one != SourceNames.Root && sources.Contains(one));
-            if (owners.Contains(key.Owner) || creator is not null || objects.Contains(findObject(key) ?? ""))
+            if (owners.Contains(key.Owner) || creator is not null || objects.Contains(findObject(key) ?? "")
+                || change.Suspects.Contains(name))
             {
                 findings.Add(DescribeWorking(name, key, creator));
             }
@@ -113,7 +114,7 @@ public sealed class CredentialComparison(IdentityChange change, Func<AccessKeyRe
         AccessFinding finding = findObject(key) is { } shared
             ? Ended("link", name, $"The share link {name} to {shared}.")
             : Ended("key", name, $"{part} {name} of {NameOf(key.Owner)}, with its sessions and presigned URLs.");
-        return finding with { Owner = key.Owner };
+        return Complete(finding, key);
     }
 
     private AccessFinding DescribeWorking(string name, AccessKeyRecord key, string? creator)
@@ -125,8 +126,16 @@ public sealed class CredentialComparison(IdentityChange change, Func<AccessKeyRe
         AccessFinding finding = findObject(key) is { } shared
             ? Remains("link", name, $"The share link {name} to {shared}{end}.")
             : Remains("key", name, $"The key {name} of {NameOf(key.Owner)}{detail}{end}.");
-        return finding with { Owner = key.Owner };
+        return Complete(finding, key);
     }
+
+    private AccessFinding Complete(AccessFinding finding, AccessKeyRecord key) => finding with
+    {
+        Owner = key.Owner,
+        Text = change.Suspects.Contains(finding.Name)
+            ? $"{finding.Text} It may stem from the leak: its chain of creators is too long to be traced exactly."
+            : finding.Text,
+    };
 
     /// <summary>Says how a source can get new credentials, unless a listed key is the only way.</summary>
     private AccessFinding? FindNewSignIn(string source)

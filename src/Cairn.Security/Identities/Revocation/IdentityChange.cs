@@ -8,6 +8,9 @@ public sealed record IdentityChange(IdentityDirectory Before, IdentityDirectory 
     /// <summary>The source that the request named. What remains of it is reported even if nothing changed.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>The keys for which it cannot be known whether they stem from the subject.</summary>
+    public IReadOnlyList<string> Suspects { get; init; } = [];
+
     /// <summary>Describes an edit that has been stored.</summary>
     public static IdentityChange Of(IdentityEdit edit) => new(edit.Before, edit.ToDirectory(), edit.Now);
 

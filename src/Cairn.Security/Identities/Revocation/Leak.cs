@@ -14,6 +14,9 @@ namespace Cairn.Security.Identities.Revocation;
 /// <param name="CallerKey">This key is not disabled, so that the administrator can go on working.</param>
 public sealed record Leak(string Source, DateTimeOffset? Since, string CallerKey)
 {
+    /// <summary>Whether the caller may list access keys, so that an error can name some.</summary>
+    public bool MayNameKeys { get; init; }
+
     /// <summary>Returns the source for the one name that is not null, or null if no user can have that name.</summary>
     public static string? FindSource(string? user, string? accessKey, string? role, string rootAccessKey) =>
         (user ?? accessKey) == rootAccessKey ? SourceNames.Root
@@ -24,26 +27,28 @@ public sealed record Leak(string Source, DateTimeOffset? Since, string CallerKey
 
     public IdentityProblem? End(IdentityEdit edit)
     {
-        // A source that has been removed in a hurry is still known by the keys that it created.
-        Dictionary<string, AccessKeyRecord> keys = edit.State.AccessKeys;
-        if (EndSource(edit) is { } unknown && !keys.Values.Any(key => key.CreatedBy?.Contains(Source) == true))
+        if (EndSource(edit) is { } unknown && CheckRemoved(edit.Before.State, unknown) is { } problem)
         {
-            return unknown;
+            return problem;
         }
 
-        // A key records a limited number of ancestors, so a long chain takes several rounds.
-        HashSet<string> tainted = [Source];
-        for (int known = 0; known < tainted.Count;)
+        Dictionary<string, AccessKeyRecord> keys = edit.State.AccessKeys;
+        KeyAncestry ancestry = new(edit.Before.State, Source);
+        foreach (string name in keys.Keys.Where(key => key != CallerKey && Stems(key, keys[key], ancestry)).ToArray())
         {
-            known = tainted.Count;
-            foreach (string name in keys.Keys.Where(name => name != CallerKey && Stems(keys[name], tainted)).ToArray())
-            {
-                keys[name] = keys[name] with { IsDisabled = true };
-                tainted.Add(SourceNames.OfKey(name));
-            }
+            keys[name] = keys[name] with { IsDisabled = true };
         }
 
         return null;
+    }
+
+    /// <summary>Lists the keys for which it cannot be known whether they stem from the source.</summary>
+    public string[] ListSuspects(IdentityState state)
+    {
+        KeyAncestry ancestry = new(state, Source);
+        return Source == SourceNames.Root
+            ? []
+            : [.. state.AccessKeys.Keys.Where(key => ancestry.Trace(key) == Descent.Possible)];
     }
 
     /// <summary>Describes the keys that may stem from the source, but that this change cannot trace.</summary>
@@ -68,6 +73,24 @@ public sealed record Leak(string Source, DateTimeOffset? Since, string CallerKey
             yield return AccessFinding.Remains("note", "sites", "Keys that were created at another site and have not "
                 + "arrived here. Run this command AGAIN when all sites have caught up.");
         }
+    }
+
+    /// <summary>Accepts a source that has been removed in a hurry. A misspelled name must disable nothing.</summary>
+    private IdentityProblem? CheckRemoved(IdentityState state, IdentityProblem unknown)
+    {
+        string[] suspects = [.. ListSuspects(state).Where(key => !state.AccessKeys[key].IsDisabled)];
+        if (state.AccessKeys.Values.Any(key => new CreatorList(key.CreatedBy).MayContain(Source))
+            || (suspects.Length > 0 && state.Revocations.ContainsKey(Source)))
+        {
+            return null;
+        }
+
+        string names = MayNameKeys ? string.Join(", ", suspects) : "you lack the permission to list them";
+        return suspects.Length == 0 ? unknown : unknown with
+        {
+            Message = $"{unknown.Message} If the name is right, disable the keys that may stem from it "
+                + $"because their records of creators are incomplete: {names}.",
+        };
     }
 
     private IdentityProblem? EndSource(IdentityEdit edit)
@@ -100,9 +123,10 @@ public sealed record Leak(string Source, DateTimeOffset? Since, string CallerKey
     }
 
     /// <summary>All keys stem from root. Disabling those of users needs a time, or it would stop the store.</summary>
-    private bool Stems(AccessKeyRecord key, HashSet<string> tainted) => IsRecent(key) && (Source == SourceNames.Root
-        ? Since is not null || key.Owner.Length == 0
-        : tainted.Overlaps(key.CreatedBy ?? []));
+    private bool Stems(string name, AccessKeyRecord key, KeyAncestry ancestry) => IsRecent(key)
+        && (Source == SourceNames.Root
+            ? Since is not null || key.Owner.Length == 0
+            : ancestry.Trace(name) != Descent.None);
 
     /// <summary>A new secret advances the generation to at least the time of the change.</summary>
     private bool IsRecent(AccessKeyRecord key) =>
