@@ -75,6 +75,10 @@ public sealed class IdentityDirectory
     /// <summary>There are secrets, and none can be decrypted: no user can sign in.</summary>
     public bool IsLocked => _storeKey is null && State.AccessKeys.Count > 0;
 
+    /// <summary>This node cannot open a store key that protects access keys, sessions or other secrets.</summary>
+    internal bool HasWrongPassword =>
+        IsLocked || (_storeKey is null && State is { StoreKey: not null, IsStoreKeyProvisional: false });
+
     /// <summary>Null when there is none, or no root password that was given opens it.</summary>
     internal SecretKey? StoreKey => _storeKey;
 

@@ -36,6 +36,11 @@ public sealed class IdentityStore(
     /// <summary>The bytes that new keys and links leave free, because a revocation needs space too.</summary>
     private const int RevocationReserve = 32 << 10;
 
+    private const string SettingsNotRecorded =
+        "This node's root password does not decrypt the stored session key and secrets, so the node has changed "
+        + "nothing. Correct the password, or give the previous one in CAIRN_ROOT_PASSWORD_OLD. "
+        + "If that is lost, create an access key.";
+
     private static readonly TimeSpan RenewalPause = TimeSpan.FromSeconds(5);
 
     private static readonly IdentityProblem SecretsLocked = new(
@@ -252,18 +257,17 @@ public sealed class IdentityStore(
             return (directory, problem);
         }
 
-        if (IsKeyInUse(directory))
+        // Another node, which has the right root password, issues keys with the store key. A new one would end those.
+        if (directory.HasWrongPassword)
         {
             return (null, SecretsLocked);
         }
 
         problem = await AdministerAsync(
-            edit => IsKeyInUse(edit.Before) ? SecretsLocked : edit.EnsureSessionKey(), isNew: false, cancellationToken);
+            edit => edit.Before.HasWrongPassword ? SecretsLocked : edit.EnsureSessionKey(),
+            isNew: false,
+            cancellationToken);
         return problem is null ? await LoadAsync(cancellationToken) : (null, problem);
-
-        // Another node, which has the right root password, issues keys with it. A new one would end those.
-        static bool IsKeyInUse(IdentityDirectory known) =>
-            known is { StoreKey: null, State: { StoreKey: not null, IsStoreKeyProvisional: false } };
     }
 
     /// <summary>Tries to create the document if there is none, so that it records the settings of the nodes.</summary>
@@ -396,12 +400,18 @@ public sealed class IdentityStore(
         SignInSettings settings = Settings;
         ConcurrentDictionary<string, SignInSettings> recorded = LazyInitializer.EnsureInitialized(ref Main._recorded);
         (IdentityProblem? Problem, string? Done) renewal = await RewrapAsync(cancellationToken);
-        if (renewal.Problem is { Error: not IdentityError.SecretsLocked })
+        if (renewal.Problem is not null)
         {
             return renewal;
         }
 
         (IdentityDirectory? directory, IdentityProblem? problem) = await ReadAsync(cancellationToken);
+        if (directory is { HasWrongPassword: true })
+        {
+            _report?.Invoke(SettingsNotRecorded, false);
+            return renewal;
+        }
+
         if (directory is { Version: not null } && !SettingChanges.AreRecorded(directory))
         {
             problem = await ReplaceAsync(SettingChanges.Record, author: null, cancellationToken);
@@ -416,14 +426,14 @@ public sealed class IdentityStore(
             recorded[Account.Id] = settings;
         }
 
-        return (problem ?? renewal.Problem, renewal.Done);
+        return (problem, renewal.Done);
     }
 
     /// <summary>Records the settings before the node issues a credential, which a later record would end.</summary>
     public async ValueTask FinishRenewalAsync(CancellationToken cancellationToken)
     {
         if (Main._recorded is { } recorded && !ReferenceEquals(recorded.GetValueOrDefault(Account.Id), Settings)
-            && (await ReadAsync(cancellationToken)).Directory is not null)
+            && (await ReadAsync(cancellationToken)).Directory is { HasWrongPassword: false })
         {
             // A failure must not prevent a sign-in. The renewal in the background tries again.
             await RenewStoreKeyAsync(cancellationToken);
@@ -598,6 +608,7 @@ public sealed class IdentityStore(
                 return problem;
             }
 
+            edit.DiscardUnusedStoreKey();
             Endings.Apply(edit, hasAuthor: author is not null);
             if (Main._recorded is not null)
             {

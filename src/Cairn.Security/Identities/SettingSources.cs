@@ -19,6 +19,12 @@ internal sealed class SettingSources(IdentityDirectory directory)
     /// <summary>The sources that this node has, by kind. A kind is absent if the node knows nothing of it.</summary>
     public IReadOnlyDictionary<string, string[]> Present => field ??= ListPresent();
 
+    /// <summary>The sources that this node may record for all nodes.</summary>
+    /// <remarks>A password that does not open the store key may be mistyped, so it must end nothing.</remarks>
+    public IReadOnlyDictionary<string, string[]> Recordable => field ??= Present
+        .Where(kind => !directory.HasWrongPassword && (kind.Key != PasswordKind || directory.StoreKey is not null))
+        .ToDictionary();
+
     /// <summary>Whether the stored identities list this node's root password as the present one.</summary>
     public bool IsPasswordRecorded => Present.GetValueOrDefault(PasswordKind) is [var password]
         && directory.State.Settings.GetValueOrDefault(PasswordKind)?.Contains(password) != false;

@@ -12,8 +12,8 @@ namespace Cairn.Security.Identities.Changes;
 /// <remarks>Concurrency: one change.</remarks>
 public sealed class IdentityEdit
 {
-    private readonly SecretKey? _storeKey;
     private readonly StoreEnvironment _environment;
+    private SecretKey? _storeKey;
 
     internal IdentityEdit(
         IdentityState state, IdentityDirectory before, SecretKey? storeKey, string rootAccessKey,
@@ -111,6 +111,18 @@ public sealed class IdentityEdit
         }
 
         return null;
+    }
+
+    /// <summary>Keeps a store key that this node cannot open, unless the change has used its replacement.</summary>
+    /// <remarks>The node's password may be mistyped, and other nodes may need the old key for their secrets.</remarks>
+    internal void DiscardUnusedStoreKey()
+    {
+        if (Before is { StoreKey: null, Version: not null } && State.AccessKeys.Count == 0
+            && ToDirectory().SessionKey is null)
+        {
+            State.StoreKey = Before.State.StoreKey;
+            _storeKey = null;
+        }
     }
 
     /// <summary>What the state means as it is now.</summary>

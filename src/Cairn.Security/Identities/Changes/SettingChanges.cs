@@ -6,14 +6,14 @@ namespace Cairn.Security.Identities.Changes;
 internal static class SettingChanges
 {
     public static bool AreRecorded(IdentityDirectory directory) =>
-        directory.Chain.Settings.Present.Keys.All(directory.State.Settings.ContainsKey)
-        && !FindChanged(directory.State.Settings, directory.Chain.Settings.Present).Any()
+        directory.Chain.Settings.Recordable.Keys.All(directory.State.Settings.ContainsKey)
+        && !FindChanged(directory.State.Settings, directory.Chain.Settings.Recordable).Any()
         && !directory.State.AccessKeys.Values.Any(key => LacksSetting(directory, key));
 
     /// <summary>Returns a message about the settings that differ from the recorded ones, or null.</summary>
     public static string? Describe(IdentityDirectory directory)
     {
-        IEnumerable<string> changed = FindChanged(directory.State.Settings, directory.Chain.Settings.Present);
+        IEnumerable<string> changed = FindChanged(directory.State.Settings, directory.Chain.Settings.Recordable);
         string kinds = string.Join(", ", changed.Select(source => source.Split('/')[1]).Distinct());
         return kinds.Length == 0
             ? null
@@ -23,9 +23,7 @@ internal static class SettingChanges
 
     public static IdentityProblem? Record(IdentityEdit edit)
     {
-        // A node with the wrong password must not replace the store key, which other secrets may still need.
-        edit.State.StoreKey = edit.Before.State.StoreKey;
-        foreach ((string kind, string[] sources) in edit.Before.Chain.Settings.Present)
+        foreach ((string kind, string[] sources) in edit.Before.Chain.Settings.Recordable)
         {
             edit.State.Settings[kind] = sources;
         }
@@ -40,11 +38,18 @@ internal static class SettingChanges
     {
         if (edit.State.StoreKey?.Id != edit.Before.State.StoreKey?.Id)
         {
-            edit.State.Settings.Remove(SettingSources.PasswordKind);
-            edit.State.Settings.Remove(SettingSources.ApiKeyKind);
+            // These sources belong to the replaced store key, and would pass for those of another site.
+            foreach (string kind in (string[])[SettingSources.PasswordKind, SettingSources.ApiKeyKind])
+            {
+                edit.State.Settings.Remove(kind, out string[]? sources);
+                foreach (string source in sources ?? [])
+                {
+                    edit.State.Revocations[source] = edit.CreateRevocation();
+                }
+            }
         }
 
-        foreach ((string kind, string[] sources) in edit.ToDirectory().Chain.Settings.Present)
+        foreach ((string kind, string[] sources) in edit.ToDirectory().Chain.Settings.Recordable)
         {
             edit.State.Settings.TryAdd(kind, sources);
         }
@@ -57,6 +62,7 @@ internal static class SettingChanges
         .SelectMany(kind => before[kind].Except(after[kind]).Concat(after[kind].Except(before[kind])));
 
     private static bool LacksSetting(IdentityDirectory directory, AccessKeyRecord key) =>
-        (key.Origin?.Sources ?? []).Any(source => SettingSources.IsPassword(source.Name)
+        !directory.HasWrongPassword
+        && (key.Origin?.Sources ?? []).Any(source => SettingSources.IsPassword(source.Name)
             && !directory.Chain.Settings.Has(SettingSources.PasswordKind, source.Name));
 }

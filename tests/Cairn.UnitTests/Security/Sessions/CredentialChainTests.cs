@@ -30,7 +30,6 @@ public sealed class CredentialChainTests
         ["user revoked"] = ("alice", (node, _) => node.ChangeAsync(edit => SessionChanges.Revoke(edit, "alice"))),
         ["root revoked"] = ("root", (node, _) => node.ChangeAsync(edit => SessionChanges.Revoke(edit, "root"))),
         ["new password"] = ("root", (node, off) => node.StartAsync(off ? "second" : "first", off ? "first" : "second")),
-        ["new password alone"] = ("root", (node, off) => node.StartAsync(off ? "second" : "first")),
         ["root off"] = ("root", Restart(settings => settings with { IsRootAllowed = false })),
         ["provider removed"] = ("provider", Restart(settings => settings with { Providers = None })),
         ["API key removed"] = ("api key", Restart(settings => settings with { ApiKeys = None })),
