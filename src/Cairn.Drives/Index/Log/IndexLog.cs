@@ -53,12 +53,15 @@ internal sealed class IndexLog : IDisposable
     private bool NeedsFile => _file is null || _file.Offset >= _fileBytes;
 
     /// <summary>Continues the newest existing file, because that needs no free inode.</summary>
-    /// <param name="intactBytes">Where its last intact record ends. A torn record after it is cut off.</param>
+    /// <param name="end">Where its last intact record is. A torn record after it is cut off.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
-    public void Resume(long intactBytes)
+    public void Resume(LogEnd end)
     {
         _file = new LogFile(_files.Open(Newest, FileAccess.ReadWrite), Device, _zeros);
-        _file.Truncate(intactBytes);
+        _file.Recover(end);
+
+        // The file's creation may be what failed to sync.
+        _files.Sync();
     }
 
     /// <summary>Cuts off what follows the last record of an earlier log, before a new file is begun.</summary>
@@ -67,7 +70,7 @@ internal sealed class IndexLog : IDisposable
     public void Trim(LogEnd end)
     {
         using LogFile file = new(_files.Open(end.NewestFile, FileAccess.ReadWrite), Device, _zeros);
-        file.Truncate(end.IntactBytes);
+        file.Recover(end);
     }
 
     /// <summary>Begins another file, so that the earlier ones can be dropped. It is durable on return.</summary>

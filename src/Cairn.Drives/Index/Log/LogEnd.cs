@@ -9,4 +9,7 @@ internal readonly record struct LogEnd(long OldestFile, long NewestFile, long Ne
 {
     /// <summary>The size of the intact records in the newest file. A torn record may follow them.</summary>
     public long IntactBytes { get; init; }
+
+    /// <summary>Where the last of those records begins, or 0 if there is none.</summary>
+    public long LastRecordOffset { get; init; }
 }

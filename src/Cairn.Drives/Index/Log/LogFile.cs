@@ -28,6 +28,9 @@ internal sealed class LogFile(SafeFileHandle handle, LogDevice device, ZeroPolic
     private long _zerosEnd;
     private long _nextAttempt;
 
+    // The record before Offset, while it is not known to be on the device.
+    private byte[]? _unsynced;
+
     /// <summary>Where the last record ends.</summary>
     public long Offset { get; private set; }
 
@@ -43,6 +46,7 @@ internal sealed class LogFile(SafeFileHandle handle, LogDevice device, ZeroPolic
     /// <exception cref="DriveIoException">The record may not be durable.</exception>
     public void Write(ReadOnlySpan<byte> record)
     {
+        RewriteUnsynced();
         policy.NoteRecord(record.Length);
         bool isSafe = LogSectors.IsSafeBoundary(Offset);
         EndsAmbiguously = false;
@@ -74,9 +78,54 @@ internal sealed class LogFile(SafeFileHandle handle, LogDevice device, ZeroPolic
         _zerosEnd = 0;
     }
 
+    /// <summary>Continues an existing file after its last intact record, and writes that record again.</summary>
+    /// <remarks>
+    /// After a failed sync, Linux marks the pages as clean. Reads then return a record that is not on the device, and
+    /// no later sync writes it. A power cut would leave a hole that hides all records after it.
+    /// See: Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
+    /// </remarks>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public void Recover(LogEnd end)
+    {
+        _unsynced = end.IntactBytes == 0 ? null : ReadLastRecord(end);
+        Truncate(end.IntactBytes);
+        try
+        {
+            RewriteUnsynced();
+        }
+        catch (DriveIoException e) when (e.Fault == DriveFault.Full)
+        {
+            // A copy-on-write file system needs space for this. The drive still serves reads, and Write tries again.
+        }
+    }
+
     public void Dispose() => handle.Dispose();
 
     private static long RoundUpToPage(long offset) => offset + (-offset & (Environment.SystemPageSize - 1));
+
+    private byte[] ReadLastRecord(LogEnd end)
+    {
+        // The page may have left the cache since the log was replayed.
+        byte[] bytes = new byte[end.IntactBytes - end.LastRecordOffset];
+        OsFault.Guard(() => FileReading.Fill(handle, end.LastRecordOffset, bytes));
+        if (!LogRecord.TryReadHeader(bytes, out LogRecord record)
+            || !record.IsIntact(bytes.AsSpan(LogRecord.HeaderSize)))
+        {
+            throw new DriveIoException(DriveFault.Io, "The last record of its log changed while the log was read.");
+        }
+
+        return bytes;
+    }
+
+    private void RewriteUnsynced()
+    {
+        if (_unsynced is not null)
+        {
+            device.Write(handle, _unsynced, Offset - _unsynced.Length);
+            device.Sync(handle);
+            _unsynced = null;
+        }
+    }
 
     private void Overwrite(ReadOnlySpan<byte> record)
     {

@@ -17,6 +17,7 @@ internal sealed class LogReader(NumberedFiles files)
 
     private long _nextSequence = NoSequence;
     private long _intactBytes;
+    private long _lastRecordOffset;
 
     /// <param name="numbers">The files that form the log, in order.</param>
     /// <param name="apply">Receives each batch's record with its size, and takes ownership of the buffer.</param>
@@ -35,7 +36,11 @@ internal sealed class LogReader(NumberedFiles files)
             isWhole = OsFault.Guard(() => ReadFile(file, i == numbers.Length - 1, apply));
         }
 
-        return new LogEnd(numbers[0], numbers[^1], Math.Max(0, _nextSequence), !isWhole) { IntactBytes = _intactBytes };
+        return new LogEnd(numbers[0], numbers[^1], Math.Max(0, _nextSequence), !isWhole)
+        {
+            IntactBytes = _intactBytes,
+            LastRecordOffset = _lastRecordOffset,
+        };
     }
 
     /// <returns>False when there is damage.</returns>
@@ -44,6 +49,7 @@ internal sealed class LogReader(NumberedFiles files)
         long length = RandomAccess.GetLength(file);
         long offset = 0;
         _intactBytes = 0;
+        _lastRecordOffset = 0;
         byte[] header = new byte[LogRecord.HeaderSize];
         while (offset < length)
         {
@@ -76,6 +82,7 @@ internal sealed class LogReader(NumberedFiles files)
                 apply(bytes, size);
             }
 
+            _lastRecordOffset = offset;
             offset += size;
             _intactBytes = offset;
             _nextSequence = record.Sequence + 1;

@@ -207,7 +207,7 @@ internal sealed class RocksDbOpening
 
         if (mode == RocksDbMode.LogOnly)
         {
-            log.Resume(end.IntactBytes);
+            log.Resume(end);
         }
         else
         {
