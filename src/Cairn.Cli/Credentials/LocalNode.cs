@@ -15,7 +15,6 @@ public sealed class LocalNode : IDisposable
 {
     private const string NoteSuffix = ".node";
     private const string FileName = ".cairn-credentials";
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>The position of the start time in /proc/PID/stat, counted from the field after the command name.</summary>
     private const int StartTimeField = 19;
@@ -98,8 +97,8 @@ public sealed class LocalNode : IDisposable
 
     private static Uri OnLoopback(Uri address) => new UriBuilder(address) { Host = "127.0.0.1" }.Uri;
 
-    private static bool IsPrivate(string path) =>
-        new FileInfo(path) is { Exists: true, LinkTarget: null } file && (file.UnixFileMode & ~OwnerOnly) == 0;
+    private static bool IsPrivate(string path) => OperatingSystem.IsLinux()
+        && new FileInfo(path) is { Exists: true, LinkTarget: null } && PrivateFile.IsAsPrivateAsPossible(path);
 
     private static IEnumerable<Uri> ReadAddresses(string file) =>
         IsPrivate(file) && IsPrivate(file + NoteSuffix)

@@ -33,6 +33,37 @@ public static class PrivateFile
         return Open(path, mode, security);
     }
 
+    /// <summary>Whether only the owner of an existing file can access it.</summary>
+    [UnsupportedOSPlatform("windows")]
+    public static bool IsPrivate(string path) => IsPrivate(File.GetUnixFileMode(path));
+
+    /// <summary>Whether a file is private, or is on a file system where no file can be, such as exFAT.</summary>
+    /// <remarks>The type of a file system does not reveal that, so this creates a private file next to it.</remarks>
+    [UnsupportedOSPlatform("windows")]
+    public static bool IsAsPrivateAsPossible(string path) => IsAsPrivateAsPossible(path, File.GetUnixFileMode);
+
+    internal static bool IsAsPrivateAsPossible(string path, Func<string, UnixFileMode> readMode)
+    {
+        if (IsPrivate(readMode(path)))
+        {
+            return true;
+        }
+
+        string probe = $"{File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path}.{Guid.NewGuid():N}";
+        try
+        {
+            Open(probe, FileMode.CreateNew).Dispose();
+            bool hasModes = IsPrivate(readMode(probe));
+            File.Delete(probe);
+            return !hasModes;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Without proof, the file's mode counts.
+            return false;
+        }
+    }
+
     /// <summary>
     /// Opens a file for writing, without a buffer. If the call creates the file, it gets the given ACL.
     /// </summary>
@@ -44,4 +75,7 @@ public static class PrivateFile
         bufferSize: 1,
         FileOptions.None,
         security);
+
+    private static bool IsPrivate(UnixFileMode mode) =>
+        (mode & ~(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute)) == 0;
 }

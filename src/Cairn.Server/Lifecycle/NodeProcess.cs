@@ -48,6 +48,11 @@ internal static class NodeProcess
             (RootCredential Credential, bool IsNew) root = model.RootCredential is { } given // (2)
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
+            if (model.RootCredential is null && CredentialsFile.FindWarning(model.CredentialsFile) is { } warning)
+            {
+                Log.Ignored(logs.CreateLogger("Cairn.Server"), warning);
+            }
+
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
             if (model.Container is { } mounts)
             {

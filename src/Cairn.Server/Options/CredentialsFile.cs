@@ -1,4 +1,5 @@
 using System.Text;
+using Cairn.Cli.Credentials;
 using Cairn.Drives.Os;
 
 namespace Cairn.Server.Options;
@@ -10,7 +11,8 @@ namespace Cairn.Server.Options;
 /// Invariants: only its owner may read it; it is written whole or not at all, and its credential is never overwritten. Until
 /// the credential was shown, which a start that failed has not done, a line says so.
 /// Failure: a file that others may read, or that is not understood, stops the start: going on would either use a
-/// secret that has leaked or lock out the clients that hold the old one.
+/// secret that has leaked or lock out the clients that hold the old one. On a file system without modes, the node
+/// only warns, because nobody can make the file private there.
 /// </remarks>
 internal static class CredentialsFile
 {
@@ -31,6 +33,13 @@ internal static class CredentialsFile
         return (credential, true);
     }
 
+    /// <summary>Returns a warning if other users can access a file that was accepted, and otherwise null.</summary>
+    public static string? FindWarning(string path) => PrivateFile.IsPrivate(path)
+        ? null
+        : $"Other users may be able to read the root credential in {path} and any keys next to it, because that file "
+            + "system has no file modes. To protect them, move the files whose names begin with .cairn- to another file "
+            + "system, and name the new place with --credentials-file.";
+
     /// <summary>Whether the file exists, and the user has seen its credential.</summary>
     public static bool WasShown(string path) => PathStatus.IsFile(path) && !File.ReadLines(path).Contains(NotShown);
 
@@ -41,8 +50,7 @@ internal static class CredentialsFile
     /// <exception cref="InvalidDataException">The file cannot be trusted; the message says what to do.</exception>
     public static RootCredential Read(string path)
     {
-        UnixFileMode mode = File.GetUnixFileMode(path);
-        if ((mode & ~StateFile.OwnerOnly & ~UnixFileMode.UserExecute) != 0)
+        if (!PrivateFile.IsAsPrivateAsPossible(path))
         {
             throw new InvalidDataException(
                 $"{path} holds the root credential, but other users can access it; change the credential, then "

@@ -1,3 +1,4 @@
+using Cairn.Cli.Credentials;
 using Cairn.Server.Options;
 using Xunit;
 
@@ -48,6 +49,21 @@ public sealed class CredentialsFileTests : IDisposable
         CredentialsFile.ReadOrGenerate(FilePath);
         File.SetUnixFileMode(FilePath, File.GetUnixFileMode(FilePath) | extra);
         Assert.Throws<InvalidDataException>(() => CredentialsFile.ReadOrGenerate(FilePath));
+    }
+
+    [Fact]
+    public void A_file_system_that_shows_one_mode_for_all_files_is_accepted_with_a_warning()
+    {
+        const UnixFileMode Open = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead;
+        CredentialsFile.ReadOrGenerate(FilePath);
+        Assert.Null(CredentialsFile.FindWarning(FilePath));
+        File.SetUnixFileMode(FilePath, Open);
+
+        Assert.True(PrivateFile.IsAsPrivateAsPossible(FilePath, _ => Open));
+        Assert.False(PrivateFile.IsAsPrivateAsPossible(FilePath));
+
+        Assert.Contains("--credentials-file", CredentialsFile.FindWarning(FilePath), StringComparison.Ordinal);
+        Assert.Equal([FilePath], Directory.GetFiles(Path.GetDirectoryName(FilePath)!));
     }
 
     [Theory]
