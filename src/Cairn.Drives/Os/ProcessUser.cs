@@ -10,10 +10,19 @@ namespace Cairn.Drives.Os;
 public static partial class ProcessUser
 {
     private const int SetDumpable = 4;
+    private const string UserMap = "/proc/self/uid_map";
 
     public static UnixUser Current => new(GetUser(), GetGroup());
 
     public static bool IsRoot => GetUser() == 0;
+
+    /// <summary>Whether root of this namespace is an ordinary user of the host, as under a rootless engine.</summary>
+    /// <remarks>
+    /// Such an engine maps root alone to the user who runs it, and all other users to that user's subordinate IDs.
+    /// An engine that runs as root maps one range, if any. See: user_namespaces(7).
+    /// </remarks>
+    public static bool IsRootless => PathStatus.IsFile(UserMap) && File.ReadLines(UserMap)
+        .Any(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["0", not "0", "1"]);
 
     /// <summary>Whether the current user may read a file, or list and enter a folder.</summary>
     public static bool MayRead(string path) => LinuxCalls.MayUse(path, LinuxCalls.Read)

@@ -21,6 +21,9 @@ internal static class ImageStart
     // Applications use a bucket soon after the container that created its folder has ended.
     private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(1);
 
+    // The image sets this user. Any other one was chosen on purpose.
+    private static readonly UnixUser ImageUser = new(10001, 10001);
+
     /// <summary>Returns the model with which the node starts. This must precede everything that writes files.</summary>
     public static async Task<ServerModel> PrepareAsync(ServerModel model, ILogger logger, CancellationToken stop)
     {
@@ -33,7 +36,10 @@ internal static class ImageStart
         string[] drives = [.. own.Endpoints.Select(endpoint => endpoint.Path)];
         if (model.Image.User is { } user && ProcessUser.IsRoot)
         {
-            model = new PrivilegeDrop(model, drives, Warn).Run(user);
+            // Under a rootless engine, root is the person who owns the folders, and who could not delete the files of
+            // the image's user. Drives with data still decide for themselves.
+            UnixUser wanted = user == ImageUser && ProcessUser.IsRootless ? ProcessUser.Current : user;
+            model = new PrivilegeDrop(model, drives, Warn).Run(wanted);
         }
 
         string[] buckets = model.Image.HasFolderBuckets ? [.. drives.SelectMany(path => ReadBuckets(path, Warn))] : [];
