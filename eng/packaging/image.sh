@@ -29,6 +29,7 @@ add_package_of() {
   package=$(dpkg-query --search "$1" "${1#/usr}" "$(readlink -f "$1")" 2>/dev/null | grep -v '^diversion ' | head -1 | cut -d: -f1 || true)
   if [ -n "$package" ] && [ ! -e "$root/var/lib/dpkg/status.d/$package" ]; then
     mkdir -p "$root/var/lib/dpkg/status.d" "$root/usr/share/doc/$package"
+    echo "$package" >>"$work/copied"
     dpkg-query --status "$package" >"$root/var/lib/dpkg/status.d/$package"
     cp --dereference "/usr/share/doc/$package/copyright" "$root/usr/share/doc/$package/"
   fi
@@ -50,6 +51,16 @@ add_notices() {
   find "$work/layers" -path '*/var/lib/dpkg/status.d/*' -print0 |
     xargs -0 "$repository/eng/packaging/system-notices.sh" "$folder" "$root/usr/share/doc/cairn"
 }
+
+# Warns of the outdated packages among the arguments, and among those whose files were copied since the last call.
+check_copies() {
+  local copied
+  mapfile -t copied <"$work/copied"
+  : >"$work/copied"
+  warn_of_outdated "$work/apt" "${copied[@]}" "$@"
+}
+touch "$work/copied"
+prepare_apt "$work/apt" "$architecture"
 
 # The layer that is being filled.
 root=$work/layers/strict
@@ -97,6 +108,7 @@ if [ -d /usr/share/zoneinfo ]; then
 else
   echo "The image is made without named time zones: the package tzdata is not installed here" >&2
 fi
+check_copies ca-certificates tzdata
 printf '%s\n' 'root:x:0:0::/:/sbin/nologin' 'cairn:x:10001:10001::/var/lib/cairn:/sbin/nologin' >"$root/etc/passwd"
 printf '%s\n' 'root:x:0:' 'cairn:x:10001:' >"$root/etc/group"
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
@@ -204,6 +216,7 @@ write_image "$version" "$output" '"User": "10001:10001",
 
 root=$work/layers/minio
 fill_minio_layer
+check_copies
 (cd "$root" && LC_ALL=C ls) | archive "$root" --owner=0 --group=0 -cf "$work/layer.tar" -T -
 add_layer
 # MinIO's image exposes only this port. Proxies such as Traefik and the services of CI jobs rely on that.

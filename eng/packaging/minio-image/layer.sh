@@ -17,10 +17,9 @@ add_installed_tools() {
 add_download() {
   local files=$work/$1
   mkdir "$files"
-  # The machine's own package lists may be missing or outdated.
-  if ! (cd "$files" && apt-get -qq download "$1") 2>/dev/null; then
-    [ -d "$work/apt" ] || prepare_apt "$work/apt" "$architecture"
-    if ! (cd "$files" && apt-get -c "$work/apt/apt.conf" -qq download "$1"); then
+  # The machine's own package lists may be outdated, so they are the second choice.
+  if ! (cd "$files" && apt-get -c "$work/apt/apt.conf" -qq download "$1") 2>/dev/null; then
+    if ! (cd "$files" && apt-get -qq download "$1"); then
       echo "The image $version-minio needs the package $1, but apt-get could not download it." >&2
       exit 3
     fi
