@@ -75,4 +75,5 @@ public enum SqlCondition
     UnstableSource,
 
     NullValueNotAllowed,
+    InvalidRecursion,
 }

@@ -134,6 +134,11 @@ internal sealed class QueryTranslator(Translation translation)
             throw new ForeignSyntaxException("USING KEY");
         }
 
+        if (!translation.Job.Dialect.IsLenient)
+        {
+            RecursionRules.Check(node, translation.Source.Syntax);
+        }
+
         // The first rows determine the types, but a numeric can gain digits in each step.
         string operation = node.Flag("union_all") ? "UNION ALL" : "UNION";
         Relation left = Translate(node["left"]!, scope, needsNames: true);
@@ -154,6 +159,11 @@ internal sealed class QueryTranslator(Translation translation)
         Relation step = Translate(node["right"]!, inner, needsNames: false);
         if (isRead && step.Columns.Count == start.Columns.Count)
         {
+            for (int index = 0; index < start.Columns.Count && !translation.Job.Dialect.IsLenient; index++)
+            {
+                RecursionRules.CheckType(start.Columns[index], step.Columns[index].Value, translation.IsStrict);
+            }
+
             step = step.Select([.. step.Columns.Zip(
                 start.Columns, (value, first) => translation.Casts.Convert(value.Value, first.Value.Type))]);
         }

@@ -50,7 +50,6 @@ internal static partial class Signatures
         """;
 
     // PostgreSQL leaves the sharp s as it is in upper case. U+FFFF, which is not a character, protects it.
-    // Its function right cannot negate the smallest integer, and returns the whole text for it.
     private const string Texts = """
         length(text) int4;  length(bytea) int4 = octet_length({0})
         octet_length(text) int4 = strlen({0});  octet_length(bytea) int4
@@ -59,8 +58,7 @@ internal static partial class Signatures
         initcap(text) text = @initcap;  reverse(text) text = @reverse;  ascii(text) int4;  chr(int4) text = @chr
         left(text, int4) text;  repeat(text, int4) text;  replace(text, text, text) text
         translate(text, text, text) text;  strpos(text, text) int4;  starts_with(text, text) bool
-        right(text, int4) text = right({0}, CASE WHEN {1} = -2147483648 THEN 2147483647 ELSE {1} END)
-        md5(text) text;  md5(bytea) text
+        right(text, int4) text;  md5(text) text;  md5(bytea) text
         btrim(text) text = trim({0}, ' ');  ltrim(text) text = ltrim({0}, ' ');  rtrim(text) text = rtrim({0}, ' ')
         btrim(text, text) text = trim({0}, {1});  ltrim(text, text) text;  rtrim(text, text) text
         substring(text, int4) text = @substring;  substring(text, int4, int4) text = @substring

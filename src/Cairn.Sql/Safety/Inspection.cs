@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Sql.Planning;
+using Cairn.Sql.Worker;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Parsing;
@@ -163,9 +164,10 @@ internal static class Inspection
 
         if ((string?)tree["error_type"] == "parser")
         {
-            throw new TableException(TableError.Invalid, $"Parser error: {tree["error_message"]}")
+            string? limit = EngineLimits.Find($"{tree["error_message"]}");
+            throw new TableException(TableError.Invalid, limit ?? $"Parser error: {tree["error_message"]}")
             {
-                Condition = SqlCondition.SyntaxError,
+                Condition = limit is null ? SqlCondition.SyntaxError : SqlCondition.NotSupported,
                 Position = int.TryParse((string?)tree["position"], CultureInfo.InvariantCulture, out int place)
                     ? Math.Min(place, sql.Length)
                     : null,

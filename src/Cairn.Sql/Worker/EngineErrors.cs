@@ -55,6 +55,7 @@ internal static class EngineErrors
             SqlCondition.InvalidRegularExpression),
         ("Invalid Input", @"Expected [0-9]+ parameters|Values were not provided", SqlCondition.UndefinedParameter),
         ("Not implemented", "Unknown TimeZone", SqlCondition.InvalidParameterValue),
+        ("Out of Range", "Cannot create a string of size", SqlCondition.LimitExceeded),
         ("Out of Range", "cannot take logarithm", SqlCondition.InvalidLogarithmArgument),
         ("Out of Range", "cannot take square root", SqlCondition.InvalidPowerArgument),
         ("Out of Range", "Date out of range|Timestamp out of range|Overflow in timestamp|Interval value",

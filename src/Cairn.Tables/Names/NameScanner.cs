@@ -237,7 +237,8 @@ internal sealed class NameScanner
         {
             IsInFrom = expectsTable,
             ExpectsTable = expectsTable,
-            RecursiveName = Peek(-1) == "(" ? _level.RecursiveName : null,
+            RecursiveNames = _level.RecursiveNames,
+            Recursion = _level.Recursion,
         };
     }
 
@@ -271,7 +272,7 @@ internal sealed class NameScanner
             _level.IsInWith = false;
             _level.IsInFrom = false;
             _level.ExpectsTable = Prefixes.Contains(word);
-            if (word == "union" && _level.RecursiveName is { } name)
+            if (word == "union" && _level.Recursion is (string name, int union) && union == _tokens[_next].Start)
             {
                 _level.Scope = _level.Scope.Add(name);
             }
@@ -292,7 +293,8 @@ internal sealed class NameScanner
     {
         int start = _next;
         bool isRecursive = isFirst ? Peek(1) is not ("as" or "(") && TryRead("recursive") : _level.IsRecursive;
-        string name = SqlNode.At(_tokens, _next).Word;
+        SqlNode token = SqlNode.At(_tokens, _next);
+        string name = token.Word;
         bool hasName = IsAtName();
         _next++;
         SkipColumnList();
@@ -317,13 +319,32 @@ internal sealed class NameScanner
         }
 
         // The clause's own query still sees the table of that name.
-        Level body = new(_level.Scope) { RecursiveName = isRecursive ? NameMention.Unquote(name) : null };
+        Level body = new(isRecursive ? _level.Scope.Remove(NameMention.Unquote(name)) : _level.Scope)
+        {
+            RecursiveNames = isRecursive ? _level.RecursiveNames.Add(token.Name) : _level.RecursiveNames,
+            Recursion = isRecursive ? (NameMention.Unquote(name), FindUnion(_tokens[_next - 1])) : null,
+        };
         _level.Scope = _level.Scope.Add(NameMention.Unquote(name));
         _level.IsRecursive = isRecursive;
         _level.IsInWith = true;
         _level.IsInFrom = false;
         _outer.Push(_level);
         _level = body;
+    }
+
+    /// <summary>Returns the offset of the UNION that precedes the last term of a query in brackets, or null.</summary>
+    private static int? FindUnion(SqlNode query)
+    {
+        // INTERSECT binds more tightly, so it is part of a term.
+        SqlNode? last;
+        while ((last = query.Children.FindLast(node => node.Keyword is "union" or "except")) is null
+            && query.Children is [{ Text: "(" }, ..] or [{ Word: "with" }, .., { Text: "(" }, { Text: "(" }]
+            && !query.Children.Exists(node => node.Keyword == "intersect"))
+        {
+            query = query.Children[0].Text == "(" ? query.Children[0] : query.Children[^1];
+        }
+
+        return last?.Keyword == "union" ? last.Start : null;
     }
 
     private void SkipColumnList()
@@ -353,6 +374,7 @@ internal sealed class NameScanner
         if (isTable && mention.Names is [var table])
         {
             _lastReads[table] = _next;
+            mention = mention with { IsMisplacedRecursion = _level.RecursiveNames.Contains(mention.Parts[0].Name) };
         }
 
         if (isTable || (!expectsTable && mention.Parts.Count > 3))
@@ -367,8 +389,11 @@ internal sealed class NameScanner
         /// <summary>The names of the WITH clauses that are visible here.</summary>
         public ImmutableHashSet<string> Scope { get; set; } = scope;
 
-        /// <summary>The name of the recursive WITH clause that this level defines. It is visible after UNION.</summary>
-        public string? RecursiveName { get; init; }
+        /// <summary>The exact names of the recursive WITH clauses around this level.</summary>
+        public ImmutableHashSet<string> RecursiveNames { get; init; } = [];
+
+        /// <summary>The innermost one, and the offset of the UNION after which its name is visible.</summary>
+        public (string Name, int? Union)? Recursion { get; init; }
 
         public bool IsInWith { get; set; }
 

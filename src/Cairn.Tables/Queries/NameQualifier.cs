@@ -33,6 +33,15 @@ internal sealed class NameQualifier(TableCore core, QueryRequest request)
         }
 
         List<NameMention> mentions = NameScanner.Scan(sql);
+        if (mentions.Find(name => name.IsMisplacedRecursion) is { } misplaced)
+        {
+            // DuckDB would read a table of that name instead.
+            throw TableException.Invalid(
+                SqlCondition.InvalidRecursion,
+                $"The recursive query {misplaced.Names[0]} may refer to itself only after its last UNION. To read a "
+                + "table of that name, add its schema.");
+        }
+
         HashSet<string> tables = [.. mentions.Where(name => name.Use != NameUse.Column).Select(name => name.Names[^1])];
         SqlEdits edits = new();
         foreach (NameMention mention in mentions)

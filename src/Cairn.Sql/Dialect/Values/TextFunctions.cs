@@ -13,6 +13,9 @@ internal static partial class TextFunctions
     /// <summary>The largest result row of the PostgreSQL port has this many bytes.</summary>
     private const int MaxWidth = 16 << 20;
 
+    /// <summary>PostgreSQL reserves four bytes for each character and for a header, and less than 1 GiB in all.</summary>
+    private const int MaxPostgresWidth = (1 << 28) - 2;
+
     /// <summary>A start before the first character counts toward the length.</summary>
     public static string Substring(string text, long start, long length)
     {
@@ -31,13 +34,13 @@ internal static partial class TextFunctions
 
     public static string Pad(string text, int width, string fill, bool isLeft)
     {
-        DemandWidth(width);
         long missing = width - (long)Count(text);
         if (missing <= 0 || fill.Length == 0)
         {
             return text[..FindOffset(text, width)];
         }
 
+        DemandWidth(width);
         string padding = string.Concat(Enumerable.Repeat(fill, (int)(missing / Count(fill)) + 1));
         padding = padding[..FindOffset(padding, missing)];
         return isLeft ? padding + text : text + padding;
@@ -137,7 +140,8 @@ internal static partial class TextFunctions
     {
         if (width > MaxWidth)
         {
-            throw TableException.NotSupported($"Cairn pads a text to at most {MaxWidth} characters.");
+            string message = $"Cairn pads a text to at most {MaxWidth} characters.";
+            throw width > MaxPostgresWidth ? TableException.LimitExceeded(message) : TableException.NotSupported(message);
         }
     }
 

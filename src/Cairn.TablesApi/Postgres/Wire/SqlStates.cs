@@ -64,6 +64,7 @@ internal static class SqlStates
         [SqlCondition.InvalidTableDefinition] = "42P16",
         [SqlCondition.InvalidObjectDefinition] = "42P17",
         [SqlCondition.IndeterminateType] = "42P18",
+        [SqlCondition.InvalidRecursion] = "42P19",
         [SqlCondition.WindowingError] = "42P20",
         [SqlCondition.OutOfMemory] = "53200",
         [SqlCondition.LimitExceeded] = "54000",

@@ -38,6 +38,8 @@ FLAGS = ["i", "g", ""]
 # Most values of the type would be invalid, or need gigabytes, for these arguments. A key is a name and a position.
 ARGUMENTS = {
     **{(name, 0): UNITS for name in ("date_part", "date_trunc", "extract")},
+    # PostgreSQL 16.14 overflows for the smallest integer, and contradicts its manual. IntegerLimitTests has that value.
+    ("right", 1): [*SMALL, "-7", "1000", "2147483647", "-2147483647"],
     **{(name, 1): SMALL for name in ("repeat", "lpad", "rpad", "round", "trunc", "lag", "lead", "nth_value")},
     **{(name, 1): SMALL for name in ("array_length", "array_lower", "array_upper", "generate_subscripts")},
     **{(name, 1): ["hex", "base64", "escape"] for name in ("encode", "decode")},
