@@ -1,5 +1,6 @@
 using Cairn.Backup.Files;
 using Cairn.Cli.Transfers.Local;
+using Cairn.Primitives.Files;
 
 namespace Cairn.Cli.Salvage;
 
@@ -19,9 +20,10 @@ public sealed class SalvageFolder : ISalvageTarget
         // The folder will hold the decrypted objects of all users.
         DirectoryInfo folder =
             OperatingSystem.IsWindows() ? Directory.CreateDirectory(root) : Directory.CreateDirectory(root, Private);
-        if (folder.EnumerateFileSystemInfos().Any(entry => entry.Name != "lost+found"))
+        if (folder.EnumerateFileSystemInfos().FirstOrDefault(entry => !Housekeeping.IsName(entry.Name)) is { } found)
         {
-            throw new InvalidDataException($"{root} is not empty. Name a new folder, so that no file is replaced.");
+            throw new InvalidDataException(
+                $"{root} is not empty. It holds '{found.Name}'. Name a new folder, so that no file is replaced.");
         }
 
         _writer = new FolderWriter(root, LocalFiles.Current, isMove: false, static _ => { }) { KeepsExisting = true };

@@ -12,11 +12,6 @@ internal static class DriveFolders
 
     public const string Documents = "documents";
 
-    /// <summary>
-    /// mkfs creates this folder at the root of a file system, so it does not mean that the folder is in use.
-    /// </summary>
-    public const string LostAndFound = "lost+found";
-
     /// <exception cref="ArgumentException">The name is not a plain file name. The code chooses the names, so this is a
     /// bug.</exception>
     public static string DocumentPath(string name) =>

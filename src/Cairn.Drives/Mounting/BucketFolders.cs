@@ -1,5 +1,6 @@
 using Cairn.Drives.Format;
 using Cairn.Drives.Os;
+using Cairn.Primitives.Files;
 
 namespace Cairn.Drives.Mounting;
 
@@ -14,8 +15,8 @@ public static class BucketFolders
     private const string MarkerPrefix = ".bucket.";
     private const string MovedPrefix = ".bucket-moved.";
 
-    // Git stores no empty folders, so repositories put such a file into them. The last one is from macOS.
-    private static readonly string[] Placeholders = [".gitkeep", ".keep", ".gitignore", ".DS_Store"];
+    // Git stores no empty folders, so repositories put such a file into them.
+    private static readonly string[] Placeholders = [".gitkeep", ".keep", ".gitignore"];
 
     /// <summary>Records a drive's empty folders durably, and returns the names of all recorded folders.</summary>
     /// <exception cref="DriveIoException">The drive cannot be read or written.</exception>
@@ -52,6 +53,7 @@ public static class BucketFolders
             .. new DirectoryInfo(drive).EnumerateDirectories().Select(folder => folder.Name)
                 .Where(name => name.StartsWith(MarkerPrefix, StringComparison.Ordinal))
                 .Select(name => name[MarkerPrefix.Length..])
+                .Where(name => !Housekeeping.IsName(name))
                 .Where(name => DriveEraser.KnownNames.Contains(name) || PathStatus.IsFolder(Path.Join(drive, name))),
         ];
     });
@@ -93,10 +95,9 @@ public static class BucketFolders
     internal static IEnumerable<string> ListEmpty(string drive) =>
         ListNames(drive).Where(name => IsEmptyFolder(drive, name));
 
-    /// <summary>Lists the entries of a folder, without placeholders, markers and lost+found.</summary>
-    internal static IEnumerable<string> ListNames(string folder) => Directory.EnumerateFileSystemEntries(folder)
-        .Select(entry => Path.GetFileName(entry))
-        .Where(name => name != DriveFolders.LostAndFound && !IsPlaceholder(folder, name) && !IsMarker(folder, name));
+    /// <summary>Lists the entries of a folder, without placeholders, markers and housekeeping.</summary>
+    internal static IEnumerable<string> ListNames(string folder) =>
+        OwnEntries.List(folder).Where(name => !IsPlaceholder(folder, name) && !IsMarker(folder, name));
 
     private static void Mark(string drive, string name, bool isReserved)
     {

@@ -13,7 +13,7 @@ public static class DriveEraser
     /// <summary>The names that a drive uses in its own folder.</summary>
     internal static readonly string[] KnownNames =
     [
-        DriveFolders.Index, DriveFolders.Shards, DriveFolders.Documents, DriveFolders.LostAndFound, DriveLock.FileName, DriveLock.TokenName,
+        DriveFolders.Index, DriveFolders.Shards, DriveFolders.Documents, DriveLock.FileName, DriveLock.TokenName,
         DriveFolders.Retained, .. Documents, .. Documents.Select(name => name + DriveDocuments.TemporarySuffix),
     ];
 
@@ -30,24 +30,16 @@ public static class DriveEraser
         OsFault.Guard(() =>
         {
             // Skipping other files would not help, because only an empty folder is formatted.
-            FileSystemInfo[] entries = new DirectoryInfo(path).GetFileSystemInfos();
-            entries = Array.FindAll(entries, entry => !BucketFolders.IsIgnored(path, entry.Name));
-            if (entries.FirstOrDefault(found => !KnownNames.Contains(found.Name)) is { } foreign)
+            string[] names = [.. DriveProber.ListContent(path)];
+            if (names.Except(KnownNames).FirstOrDefault() is { } foreign)
             {
                 throw new DriveIoException(
-                    DriveFault.Io, $"The drive at {path} was not erased, because '{foreign.Name}' is not part of it. Move that elsewhere.");
+                    DriveFault.Io, $"The drive at {path} was not erased, because '{foreign}' is not part of it. Move that elsewhere.");
             }
 
-            foreach (FileSystemInfo entry in entries)
+            foreach (string name in names.Except([DriveFormat.FileName, DriveLock.FileName]))
             {
-                if (entry is DirectoryInfo { Name: not DriveFolders.LostAndFound } folder)
-                {
-                    folder.Delete(recursive: true);
-                }
-                else if (entry is FileInfo { Name: not (DriveFormat.FileName or DriveLock.FileName) })
-                {
-                    entry.Delete();
-                }
+                OwnEntries.Delete(Path.Join(path, name));
             }
 
             LinuxCalls.SyncDirectory(path);

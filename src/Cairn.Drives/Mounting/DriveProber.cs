@@ -79,6 +79,11 @@ public static class DriveProber
     internal static bool IsEmpty(string folder) =>
         !PathStatus.IsEntry(Path.Combine(folder, DriveFormat.FileName)) && ProbeUnformatted(folder).Finding == DriveFinding.Empty;
 
+    /// <summary>Lists the entries that keep a folder from counting as empty.</summary>
+    internal static IEnumerable<string> ListContent(string folder) => OwnEntries.List(folder).Where(
+        name => !BucketFolders.IsIgnored(folder, name)
+            && !(DriveEraser.KnownNames.Contains(name) && OwnEntries.IsRemnant(Path.Join(folder, name))));
+
     /// <summary>A nested drive that does not exist yet may be created in an empty folder, or beside the files of another store.</summary>
     private static DriveProbe ProbeRoot(string root)
     {
@@ -93,9 +98,7 @@ public static class DriveProber
 
     private static DriveProbe ProbeUnformatted(string path)
     {
-        string[] names = [.. Directory.EnumerateFileSystemEntries(path).Select(entry => Path.GetFileName(entry)!)];
-        names = Array.FindAll(names, name => !BucketFolders.IsIgnored(path, name));
-        bool isEmpty = names.All(name => name == DriveFolders.LostAndFound);
+        string[] names = [.. ListContent(path).Order(StringComparer.Ordinal)];
 
         // Only a drive that was in use has shards or documents. Its marker is then a leftover from an earlier copy.
         bool isUnfinished = names.Contains(DriveFormatter.MarkName)
@@ -103,12 +106,11 @@ public static class DriveProber
 
         // Lock files remain after an attempt to open an empty folder, or after a formatting that was interrupted at its
         // start.
-        bool isLockOnly = names.All(
-            name => name is DriveLock.FileName or DriveLock.TokenName or DriveFolders.LostAndFound
-                or DriveFormatter.MarkName + DriveDocuments.TemporarySuffix);
-        return isEmpty || isUnfinished || isLockOnly
+        string[] others = [.. names.Except(
+            [DriveLock.FileName, DriveLock.TokenName, DriveFormatter.MarkName + DriveDocuments.TemporarySuffix])];
+        return isUnfinished || others.Length == 0
             ? new DriveProbe(path, DriveFinding.Empty)
-            : Unusable(path, DescribeFiles(names));
+            : Unusable(path, DescribeFiles(others));
     }
 
     private static string DescribeFiles(string[] names) =>
@@ -117,8 +119,9 @@ public static class DriveProber
         : OtherStores.FirstOrDefault(store => names.Contains(store.Folder)).Product is { } product
             ? $"it is a {product} drive; a new store converts such drives if you set CAIRN_CONVERT_MINIO=on. Otherwise, specify "
                 + "an empty folder, and copy the data with 'cairn migrate' (docs/migrate/migrate.md)"
-            : "it is neither empty nor a Cairn drive, and its files may still be needed; "
-                + "specify an empty folder, or move the files elsewhere";
+            : $"it is neither empty nor a Cairn drive: it holds '{names[0]}'"
+                + (names.Length > 1 ? $" and {names.Length - 1} more" : "")
+                + ", which may still be needed; specify an empty folder, or move the files elsewhere";
 
     private static DriveProbe Unusable(string path, string problem) =>
         new(path, DriveFinding.Unusable, Problem: problem);

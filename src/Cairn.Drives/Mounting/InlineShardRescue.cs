@@ -123,7 +123,7 @@ internal sealed class InlineShardRescue(string root)
 
         await threads.RunAsync(() => OsFault.Guard(() =>
         {
-            Directory.Delete(_folder, recursive: true);
+            OwnEntries.Delete(_folder);
             LinuxCalls.SyncDirectory(root);
         }));
     }

@@ -325,7 +325,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         string path = Path.Combine(root, name);
         if (PathStatus.IsFolder(path))
         {
-            Directory.Delete(path, recursive: true);
+            OwnEntries.Delete(path);
         }
 
         LinuxCalls.SyncDirectory(root);

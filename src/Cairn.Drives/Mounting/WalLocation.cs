@@ -56,7 +56,7 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         {
             if (PathStatus.Find(wal) is not null)
             {
-                Directory.Delete(wal, recursive: true);
+                OwnEntries.Delete(wal);
             }
 
             Directory.CreateDirectory(wal);

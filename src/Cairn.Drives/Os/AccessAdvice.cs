@@ -48,7 +48,7 @@ public static class AccessAdvice
 
         // An earlier run as another user may have left files that this user may not write.
         string? inside = LinuxCalls.MayUse(folder, LinuxCalls.Read | LinuxCalls.Enter)
-            ? Directory.EnumerateFileSystemEntries(folder).FirstOrDefault(entry => Denied(entry) is not null)
+            ? OwnEntries.List(folder).Select(name => Path.Join(folder, name)).FirstOrDefault(entry => Denied(entry) is not null)
             : null;
         string? denied = Denied(folder) is null ? inside : folder;
         string flag = inside is null ? "" : " -R";

@@ -83,7 +83,7 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
             return [];
         }
 
-        string[] names = [.. Directory.EnumerateFileSystemEntries(full).Select(entry => Path.GetFileName(entry)!)];
+        string[] names = [.. OwnEntries.List(full)];
         Array.Sort(names, StringComparer.Ordinal);
         return names;
     }

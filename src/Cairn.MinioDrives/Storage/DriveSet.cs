@@ -1,5 +1,6 @@
 using Cairn.MinioDrives.Formats;
 using Cairn.Primitives.Codecs;
+using Cairn.Primitives.Files;
 
 namespace Cairn.MinioDrives.Storage;
 
@@ -85,6 +86,7 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
     {
         StepKind.Key => [Read(bucket, key)],
         StepKind.Folder => List(bucket, key, pageSize),
+        StepKind.ForeignFile when Housekeeping.IsInPath(key) => [],
         StepKind.Shards when drives.Any(drive => HasMetadata(drive.Files, Path.Join(drive.Root, bucket, key))) => [],
         StepKind.Shards when drives.Count(drive => drive.Files.IsVisible(Path.Join(drive.Root, bucket, key))) >= Half =>
             [new StoredKey(key) { Problems = { "The xl.meta of these shards is missing. Restore it, or move them off the drives." } }],

@@ -1,4 +1,5 @@
 using Cairn.MinioDrives.Formats;
+using Cairn.Primitives.Files;
 
 namespace Cairn.MinioDrives.Storage;
 
@@ -51,7 +52,10 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
         { IsFolder: true } when entry.Name.EndsWith(FolderSuffix, StringComparison.Ordinal) =>
             [new(entry.Name[..^FolderSuffix.Length] + "/", StepKind.Key), new(entry.Name + "/", StepKind.Folder)],
         { IsFolder: true } => [new(entry.Name, StepKind.Key), new(entry.Name + "/", StepKind.Folder)],
-        { Name: XlMeta.FileName or XlMeta.LegacyFileName or "xl.meta.bkp" or ".DS_Store" } => [],
+        { Name: XlMeta.FileName or XlMeta.LegacyFileName or "xl.meta.bkp" } => [],
+
+        // Only files are skipped. A folder with such a name can be an object, or hold some.
+        _ when Housekeeping.IsName(entry.Name) => [],
         _ when entry.Name.StartsWith("part.", StringComparison.Ordinal) && entry.Name.Any(char.IsAsciiDigit) => [new("", StepKind.Shards)],
         _ => [new(entry.Name, StepKind.ForeignFile)],
     };

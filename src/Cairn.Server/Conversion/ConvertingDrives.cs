@@ -71,7 +71,7 @@ internal sealed class ConvertingDrives(DriveRoot[] roots, ILogger logger)
             WriteScan(record with { Inputs = null, Attempt = null });
             foreach (string path in roots.Select(root => root.DrivePath).Where(PathStatus.IsFolder))
             {
-                Directory.Delete(path, recursive: true);
+                OwnEntries.Delete(path);
             }
         }
 

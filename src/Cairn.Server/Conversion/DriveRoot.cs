@@ -67,7 +67,7 @@ internal sealed record DriveRoot(string Location)
     public string? FindChangedFolder(CancellationToken cancellationToken) => Record?.Folders?
         .Select(folder => (Path: Path.Join(Location, folder.Key), Fingerprint: folder.Value))
         .Where(folder => PathStatus.IsEntry(folder.Path))
-        .FirstOrDefault(folder => MinioFiles.ReadFingerprint(folder.Path, cancellationToken) != folder.Fingerprint).Path;
+        .FirstOrDefault(folder => !MinioFiles.HasFingerprint(folder.Path, folder.Fingerprint, cancellationToken)).Path;
 
     private static DriveRoot Read(DriveRoot root)
     {

@@ -3,7 +3,9 @@ using System.IO.Enumeration;
 using System.Security.Cryptography;
 using System.Text;
 using Cairn.Drives.Os;
+using Cairn.Http.Targets;
 using Cairn.MinioDrives;
+using Cairn.Primitives.Files;
 
 namespace Cairn.Server.Conversion;
 
@@ -22,7 +24,8 @@ internal static class MinioFiles
 
     /// <summary>Lists the folders of a drive that may be buckets.</summary>
     public static IEnumerable<string> ListTopFolders(DriveRoot root) => root.HasMinio
-        ? new DirectoryInfo(root.Location).EnumerateDirectories().Select(folder => folder.Name).Where(name => name is [not '.', ..])
+        ? new DirectoryInfo(root.Location).EnumerateDirectories().Select(folder => folder.Name)
+            .Where(name => name is [not '.', ..] && (BucketName.IsValid(name) || !Housekeeping.IsName(name)))
         : [];
 
     /// <summary>Reads when the temporary folder last changed. MinIO recreates it at every start, and uses it for every upload.</summary>
@@ -33,11 +36,20 @@ internal static class MinioFiles
     public static SortedDictionary<string, string> ReadFingerprints(
         string root, IEnumerable<string> buckets, CancellationToken cancellationToken) => new(
         buckets.Concat(MinioDriveSource.SystemFolders)
-            .ToDictionary(name => name, name => ReadFingerprint(Path.Join(root, name), cancellationToken)),
+            .ToDictionary(name => name, name => ReadFingerprint(Path.Join(root, name), IsHousekeeping, cancellationToken)),
         StringComparer.Ordinal);
 
+    /// <summary>Whether a folder still has a recorded fingerprint. Those of releases up to 0.4.0 cover housekeeping too.</summary>
+    public static bool HasFingerprint(string folder, string fingerprint, CancellationToken cancellationToken) =>
+        ReadFingerprint(folder, IsHousekeeping, cancellationToken) == fingerprint
+        || ReadFingerprint(folder, _ => false, cancellationToken) == fingerprint;
+
+    // A key can have any name, so the files in which MinIO stores an object always count.
+    private static bool IsHousekeeping(string path) => Housekeeping.IsInPath(path)
+        && Path.GetFileName(path).Split('.') is not (["xl", "meta" or "json"] or ["fs", "json"] or ["part", [.., >= '0' and <= '9']]);
+
     /// <summary>Adds up a hash of the path, size and time of each file. A sum needs no sorting, so memory use stays low.</summary>
-    public static string ReadFingerprint(string folder, CancellationToken cancellationToken)
+    private static string ReadFingerprint(string folder, Func<string, bool> isSkipped, CancellationToken cancellationToken)
     {
         bool isSystem = MinioDriveSource.SystemFolders.Contains(Path.GetFileName(folder));
         UInt128 sum = 0;
@@ -46,7 +58,7 @@ internal static class MinioFiles
             foreach ((string path, long size, long ticks) in PathStatus.IsEntry(folder) ? ListFiles(folder) : [])
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (!isSystem || IsConverted(path))
+                if ((!isSystem || IsConverted(path)) && !isSkipped(path))
                 {
                     byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{path}\0{size:x}\0{ticks:x}"));
                     sum = unchecked(sum + BinaryPrimitives.ReadUInt128LittleEndian(hash));

@@ -93,6 +93,20 @@ public sealed class DriveInspectionTests
         Assert.Equal(4, (await InspectAsync(scratch)).Entries);
     }
 
+    [Fact]
+    public async Task Housekeeping_in_every_folder_is_no_defect()
+    {
+        using ScratchDrives scratch = new(1);
+        await FillAsync(scratch);
+        HousekeepingTests.Scatter(scratch.Paths[0]);
+        await (await scratch.OpenAsync()).DisposeAsync();
+
+        DriveReport report = await InspectAsync(scratch);
+
+        Assert.Empty(report.Defects);
+        Assert.Equal((1, 0), (report.ShardFiles, report.OrphanFiles));
+    }
+
     private static async Task<DriveReport> InspectAsync(ScratchDrives scratch, bool readsShards = true)
     {
         await using OfflineDrive drive = await OfflineDrive.OpenAsync(scratch.Paths[0]);

@@ -32,6 +32,23 @@ public sealed class IntactDriveTests
     }
 
     [Fact]
+    public async Task Housekeeping_in_a_bucket_is_skipped_but_an_object_with_such_a_name_is_not()
+    {
+        using MinioSample sample = new("single-2023");
+        string bucket = (await sample.Open("d1").ReadCatalogAsync(Token)).Buckets
+            .First(found => sample.Find($"d1/{found.Name}", "xl.meta").Length > 0).Name;
+        string metadata = sample.Find($"d1/{bucket}", "xl.meta")[0];
+        Drives.HousekeepingTests.Scatter(sample.At($"d1/{bucket}"));
+        Assert.Empty(await sample.CompareAsync(sample.Open("d1")));
+
+        string folder = Directory.CreateDirectory(sample.At($"d1/{bucket}/#recycle/Thumbs.db")).FullName;
+        File.Copy(metadata, Path.Join(folder, "xl.meta"));
+
+        List<SourceKey> keys = await sample.Open("d1").ListKeysAsync(bucket, Token).ToListAsync(Token);
+        Assert.Contains("#recycle/Thumbs.db", keys.Select(key => key.Key));
+    }
+
+    [Fact]
     public async Task The_catalog_has_the_settings_and_identities_but_no_foreign_folder()
     {
         using MinioSample sample = new();
