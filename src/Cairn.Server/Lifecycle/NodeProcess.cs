@@ -45,14 +45,7 @@ internal static class NodeProcess
             await NodeRecovery.RestoreRootAsync(model, signals.Token);
             model = await InPlaceStart.PrepareAsync(model, logs, signals.Token);
             await DriveErasure.RunAsync(model, logs.CreateLogger("Cairn.Server"), signals.Token);
-            (RootCredential Credential, bool IsNew) root = model.RootCredential is { } given // (2)
-                ? (given, false)
-                : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
-            if (model.RootCredential is null && CredentialsFile.FindWarning(model.CredentialsFile) is { } warning)
-            {
-                Log.Ignored(logs.CreateLogger("Cairn.Server"), warning);
-            }
-
+            (RootCredential Credential, bool IsNew) root = ReadRoot(model, logs.CreateLogger("Cairn.Server")); // (2)
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
             if (model.Container is { } mounts)
             {
@@ -98,5 +91,21 @@ internal static class NodeProcess
             await Console.Error.WriteLineAsync($"cairn server: {AccessAdvice.Explain(failure)}");
             return failure is IncompleteConversionException ? ExitCodes.Findings : ExitCodes.Unavailable;
         }
+    }
+
+    private static (RootCredential Credential, bool IsNew) ReadRoot(ServerModel model, ILogger logger)
+    {
+        if (model.RootCredential is { } given)
+        {
+            return (given, false);
+        }
+
+        (RootCredential, bool) root = CredentialsFile.ReadOrGenerate(model.CredentialsFile);
+        if (CredentialsFile.FindWarning(model.CredentialsFile) is { } warning)
+        {
+            Log.Ignored(logger, warning);
+        }
+
+        return root;
     }
 }

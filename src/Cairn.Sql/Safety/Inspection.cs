@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Sql.Planning;
-using Cairn.Sql.Worker;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Parsing;

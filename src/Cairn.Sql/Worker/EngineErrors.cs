@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Cairn.Sql.Safety;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 

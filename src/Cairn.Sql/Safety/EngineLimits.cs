@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Cairn.Sql.Worker;
+namespace Cairn.Sql.Safety;
 
 /// <summary>Names the valid SQL that DuckDB parses but cannot run, by the beginning of DuckDB's message.</summary>
 /// <remarks>Purpose: such a message describes the generated SQL, which the caller has never seen.</remarks>
