@@ -8,5 +8,5 @@ namespace Cairn.SimulationTests;
 /// <summary>Prints how often each excuse was used, after the last test.</summary>
 public sealed class ExcuseReport : IDisposable
 {
-    public void Dispose() => Excuse.WriteCounts(Console.Out);
+    public void Dispose() => ExcuseTally.OfProcess.WriteCounts(Console.Out);
 }

@@ -27,12 +27,17 @@ internal static class Sweep
 
     private static void PassFrom(ulong firstSeed, ulong seeds, Action<ulong> run)
     {
-        var (failures, _) = SeedSweep.Run(firstSeed, seeds, failureLimit: 10, run);
+        var (failures, _, excuses) = SeedSweep.Run(firstSeed, seeds, failureLimit: 10, run);
         if (failures.Count > 0)
         {
             (ulong seed, SimulationFailure first) = failures.First();
             string all = string.Join('\n', failures.Values.Select(Summarize));
             Assert.Fail($"{DescribeReplay(seed)}\n{first.Message}{all}");
+        }
+
+        if (excuses.FindExcesses() is [_, ..] excesses)
+        {
+            Assert.Fail($"{string.Join('\n', excesses)}\nThe sweep fails. {DescribeCommand(firstSeed)}");
         }
     }
 
@@ -61,7 +66,7 @@ internal static class Sweep
     {
         Assert.DoesNotMatch(finding, "");
         string? other = null;
-        var (failures, seeds) = SeedSweep.Run(0, MaxSearchedSeeds, failureLimit: 1, seed =>
+        var (failures, seeds, _) = SeedSweep.Run(0, MaxSearchedSeeds, failureLimit: 1, seed =>
         {
             try
             {
@@ -79,11 +84,13 @@ internal static class Sweep
     private static string Summarize(SimulationFailure failure) =>
         $"seed {failure.Seed}: {failure.Reason.Split('\n')[0]}";
 
-    private static string DescribeReplay(ulong seed)
+    private static string DescribeReplay(ulong seed) => $"Seed {seed} fails. {DescribeCommand(seed)}";
+
+    private static string DescribeCommand(ulong seed)
     {
         ITestContext test = TestContext.Current;
         string variable = IsLongRun ? $"{FreshSeeds.Variable}={seed} " : "";
-        return $"Seed {seed} fails. To replay it: {variable}dotnet run --project tests/Cairn.SimulationTests "
+        return $"To replay it: {variable}dotnet run --project tests/Cairn.SimulationTests "
             + $"-c Release -- -method {test.TestClass!.TestClassName}.{test.TestMethod!.MethodName}";
     }
 }

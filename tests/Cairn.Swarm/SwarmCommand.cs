@@ -26,7 +26,7 @@ internal static class SwarmCommand
 
         bool isHunt = arguments.MutationName != StoreMutation.None.Name;
         long started = Stopwatch.GetTimestamp();
-        (SortedDictionary<ulong, SimulationFailure> failures, ulong seeds) = SeedSweep.Run(
+        (SortedDictionary<ulong, SimulationFailure> failures, ulong seeds, ExcuseTally excuses) = SeedSweep.Run(
             arguments.Start.Value,
             arguments.Seeds,
             isHunt ? 1 : FailuresShown,
@@ -37,11 +37,17 @@ internal static class SwarmCommand
             $"{arguments.Workload}, mutation {arguments.MutationName}: {seeds} seeds, {failures.Count} violations, "
             + $"{elapsed.TotalSeconds:F1} s, {elapsed.TotalMilliseconds / seeds:F1} ms per seed"));
         ShowOutcomes();
-        Excuse.WriteCounts(Console.Out);
+        excuses.WriteCounts(Console.Out);
         ShowFailures(arguments, failures);
+        IReadOnlyList<string> excesses = excuses.FindExcesses();
+        foreach (string excess in excesses)
+        {
+            Console.WriteLine($"{seeds} seeds from {arguments.Start}: {excess}");
+        }
+
         return isHunt
             ? (failures.Count > 0 ? 0 : 3)
-            : (failures.Count == 0 ? 0 : 1);
+            : (failures.Count + excesses.Count == 0 ? 0 : 1);
     }
 
     // A search can take hours, and may be stopped before its end.

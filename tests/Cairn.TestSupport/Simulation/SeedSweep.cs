@@ -11,17 +11,18 @@ internal static class SeedSweep
     /// <param name="count">How many seeds.</param>
     /// <param name="failureLimit">Stops after so many failures.</param>
     /// <param name="run">Runs one seed; called on either thread.</param>
-    /// <returns>What was found, by seed, and how many seeds were run.</returns>
-    public static (SortedDictionary<ulong, SimulationFailure> Failures, ulong Seeds) Run(
+    /// <returns>What was found, by seed, how many seeds were run, and the excuses that they used.</returns>
+    public static (SortedDictionary<ulong, SimulationFailure> Failures, ulong Seeds, ExcuseTally Excuses) Run(
         ulong start, ulong count, int failureLimit, Action<ulong> run)
     {
         ulong next = start;
         var failures = new SortedDictionary<ulong, SimulationFailure>();
+        ExcuseTally excuses = new();
         var gate = new Lock();
         Thread[] threads = [.. Enumerable.Range(0, Threads).Select(_ => new Thread(Work, StackBytes))];
         Array.ForEach(threads, t => t.Start());
         Array.ForEach(threads, t => t.Join());
-        return (failures, next - start);
+        return (failures, next - start, excuses);
 
         bool TryTake(out ulong seed)
         {
@@ -36,6 +37,7 @@ internal static class SeedSweep
 
         void Work()
         {
+            ExcuseTally.OfSweep = excuses;
             while (TryTake(out ulong seed))
             {
                 try

@@ -27,6 +27,7 @@ internal sealed class World
         Root = new SimProcess(this, "scenario");
         Log = new SimLog(this);
         Memory = new SimMemory(this);
+        Excuses = new RunExcuses(this);
         BufferChecks.Enable();
     }
 
@@ -47,6 +48,8 @@ internal sealed class World
 
     /// <summary>Faults of memory. There are none until the scenario asks for them.</summary>
     public SimMemory Memory { get; }
+
+    public RunExcuses Excuses { get; }
 
     /// <summary>Called before code of this world rents a pooled buffer.</summary>
     public Action? OnRent { get; set; }
@@ -70,19 +73,25 @@ internal sealed class World
     /// <exception cref="SimulationFailure">A rule was broken, the scenario threw, hung, or ran in a circle.</exception>
     public void Run(Func<Task> scenario)
     {
-        SynchronizationContext? outside = SynchronizationContext.Current;
-        _threadId = Environment.CurrentManagedThreadId;
-        try
+        RunToEnd(scenario);
+        Excuses.Conclude();
+    }
+
+    /// <summary>Runs a random workload, which must have a calm phase.</summary>
+    /// <param name="workload">The clients, faults and checks.</param>
+    /// <param name="isMutated">A mutation must be caught by a real violation, so its excuses have no bounds.</param>
+    /// <exception cref="SimulationFailure">A rule was broken.</exception>
+    public void RunWorkload(Func<Task> workload, bool isMutated = false)
+    {
+        RunToEnd(workload);
+        if (!Excuses.HasBeenCalm)
         {
-            SynchronizationContext.SetSynchronizationContext(Root);
-            Task main = Root.RunAsync(scenario);
-            Scheduler.RunUntil(main);
-            ThrowIfFailed();
-            Rethrow(main);
+            throw Fail("The workload has no calm phase.");
         }
-        finally
+
+        if (!isMutated)
         {
-            SynchronizationContext.SetSynchronizationContext(outside);
+            Excuses.Conclude();
         }
     }
 
@@ -123,6 +132,24 @@ internal sealed class World
         if (_failure is { } failure)
         {
             throw failure;
+        }
+    }
+
+    private void RunToEnd(Func<Task> scenario)
+    {
+        SynchronizationContext? outside = SynchronizationContext.Current;
+        _threadId = Environment.CurrentManagedThreadId;
+        try
+        {
+            SynchronizationContext.SetSynchronizationContext(Root);
+            Task main = Root.RunAsync(scenario);
+            Scheduler.RunUntil(main);
+            ThrowIfFailed();
+            Rethrow(main);
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(outside);
         }
     }
 

@@ -86,7 +86,7 @@ internal sealed class ClusterRun
         bool changesCode = false)
     {
         ClusterRun run = new(world, mutation, isElastic || changesCode, hasDocuments, changesCode);
-        world.Run(run.RunAsync);
+        world.RunWorkload(run.RunAsync, isMutated: mutation != StoreMutation.None);
         return run._workload.Outcomes;
     }
 
@@ -125,6 +125,7 @@ internal sealed class ClusterRun
         await _follower.EnsureBegunAsync();
         await ReadThroughAllAsync("auditor");
         await CheckChangesAsync("after all faults");
+        await _audit.RunFirstCalmPhaseAsync();
         await BlackOutAsync();
         await ReadThroughAllAsync("auditor after a blackout");
         // A clock that is ahead makes what it left half done look fresh: until then nobody clears it away.
@@ -132,6 +133,8 @@ internal sealed class ClusterRun
         {
             await ReadWithoutParityAsync();
         }
+
+        await RunLastCalmPhaseAsync();
 
         // Not before: what nobody was told may still come to its quorum when fewer drives are heard (docs/design/consistency.md).
         await _audit.DecideAsync();
@@ -243,12 +246,23 @@ internal sealed class ClusterRun
         await ReadThroughAllAsync("auditor without parity");
     }
 
+    private async Task RunLastCalmPhaseAsync()
+    {
+        await BecomeWholeAsync("after nodes returned");
+
+        // Connections to a node that lost its power look alive until a deadline ends them and their calls.
+        await _world.DelayAsync(SilenceEnd);
+        await _audit.RunLastCalmPhaseAsync();
+        if (_documents is not null)
+        {
+            DocumentClient client = new(_documents, "calm user", new ClusterAccess(_cluster, "calm user"));
+            await _world.Excuses.RunCalmPhaseAsync(client.RunCalmAsync);
+        }
+    }
+
     /// <summary>An orderly stop leaves no open file, and a start no shard that nobody refers to.</summary>
     private async Task AssertCleanAsync()
     {
-        await BecomeWholeAsync("after nodes returned");
-        // Calls to nodes that were away end by their deadline, and only then what they had open is closed.
-        await _world.DelayAsync(SilenceEnd);
         foreach (SimNode node in _cluster.Nodes)
         {
             await node.StopAsync();

@@ -21,17 +21,7 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
             string document = _random.Pick(DocumentWorkload.Names);
             try
             {
-                await (_random.PickWeighted([4, 5, 3, 2, 1, 4, 6, 2]) switch
-                {
-                    0 => CreateAsync(document),
-                    1 => ReplaceAsync(document),
-                    2 => UpdateAsync(document),
-                    3 => DeleteSeenAsync(document),
-                    4 => DeleteAsync(document),
-                    5 => ReadAsync(document),
-                    6 => FindAsync(document),
-                    _ => ListAsync(),
-                });
+                await RunOneAsync(document);
             }
             catch (ProcessKilledException)
             {
@@ -39,6 +29,17 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
                 workload.Outcomes.Count("document", "killed");
                 Excuse.RequestInterrupted.Use();
             }
+        }
+    }
+
+    /// <summary>Changes and reads each document, and makes one more request of any kind for it.</summary>
+    public async Task RunCalmAsync()
+    {
+        foreach (string document in DocumentWorkload.Names)
+        {
+            await UpdateAsync(document);
+            await ReadAsync(document);
+            await RunOneAsync(document);
         }
     }
 
@@ -62,6 +63,26 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
             "create " + content,
             ObjectStep.WriteIfAbsent(DocumentWorkload.StateOf(content)),
             documents => documents.CreateAsync(document, DocumentWorkload.Encode(content), default));
+    }
+
+    private Task RunOneAsync(string document) => _random.PickWeighted([4, 5, 3, 2, 1, 4, 6, 2]) switch
+    {
+        0 => CreateAsync(document),
+        1 => ReplaceAsync(document),
+        2 => UpdateAsync(document),
+        3 => DeleteSeenAsync(document),
+        4 => DeleteAsync(document),
+        5 => ReadAsync(document),
+        6 => FindAsync(document),
+        _ => ListAsync(),
+    };
+
+    private void CountFailure(string what, ObjectError error)
+    {
+        if (!Excuse.RequestFails.UseIf(!_world.Excuses.IsCalm))
+        {
+            throw _world.Fail($"The document request '{what}' fails with {error} although there is no fault.");
+        }
     }
 
     private async Task ReplaceAsync(string document)
@@ -137,12 +158,12 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
                 operation.Succeed(ObjectStep.ObserveContent(0), "there is none");
                 break;
             case ObjectError.OutcomeUnknown:
-                Excuse.RequestFails.Use();
+                CountFailure(what, result.Error);
                 operation.LeaveUnknown();
                 break;
             case ObjectError.Conflict or ObjectError.ReadQuorumLost or ObjectError.WriteQuorumLost or ObjectError.StorageFull
                 or ObjectError.NodesOutdated:
-                Excuse.RequestFails.Use();
+                CountFailure(what, result.Error);
                 operation.Fail();
                 break;
             default:
@@ -158,9 +179,18 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
     }
 
     // From memory, too: a change that rests on what is outdated must be refused.
-    private async Task<Document?> SeeAsync(string document) => (await access.CallAsync(store => _random.Chance(0.5)
-        ? store.Documents.FindAsync(document, default)
-        : store.Documents.ReadAsync(document, default))).Document;
+    private async Task<Document?> SeeAsync(string document)
+    {
+        DocumentResult result = await access.CallAsync(store => _random.Chance(0.5)
+            ? store.Documents.FindAsync(document, default)
+            : store.Documents.ReadAsync(document, default));
+        if (result.Error is not (ObjectError.None or ObjectError.NoSuchDocument))
+        {
+            CountFailure("read", result.Error);
+        }
+
+        return result.Document;
+    }
 
     private async Task<ObjectError> ReadAsync(string document)
     {
@@ -174,7 +204,7 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
         }
         else
         {
-            Excuse.RequestFails.Use();
+            CountFailure("read", result.Error);
             operation.Fail();
         }
 
@@ -191,6 +221,10 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
             int content = DocumentWorkload.ContentOf(result.Document);
             _history.Saw(document, $"{name}: finds {content}", ObjectStep.ObserveContent(content), start, _history.Tick());
         }
+        else
+        {
+            CountFailure("find", result.Error);
+        }
     }
 
     private async Task ListAsync()
@@ -205,7 +239,7 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
             workload.Outcomes.Count("document list", page.Error.ToString());
             if (!page.IsOk)
             {
-                Excuse.RequestFails.Use();
+                CountFailure("list", page.Error);
                 return;
             }
 

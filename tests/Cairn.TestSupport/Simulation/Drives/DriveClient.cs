@@ -40,13 +40,25 @@ internal sealed class DriveClient
         }
     }
 
+    /// <summary>Makes each kind of change once, with ballots that the drive must accept.</summary>
+    public async Task RunCalmAsync()
+    {
+        await PrepareAsync();
+        await AcceptAsync(NewEntry(isRemoval: false), isFile: false);
+        await AcceptFileAsync();
+        await CommitAsync();
+        await VerifyAsync();
+        await RemoveAsync();
+        await VerifyAsync();
+    }
+
     /// <summary>Compares what the drive holds with what it must hold; settles what is in doubt.</summary>
     public async Task VerifyAsync()
     {
         // An operation that was cancelled may still be queued; the drive takes changes in order, so one more is a fence.
         DriveFault fence = DriveFault.Offline;
         if (_doubted is not null && (!await TryAsync(async drive => fence = await drive.CommitAsync(
-            new CommitRequest(_key, VersionId.Null, Ballot.Zero, []), CancellationToken.None)) || fence != DriveFault.None))
+            new CommitRequest(_key, VersionId.Null, Ballot.Zero, []), CancellationToken.None)) || HasFailed(fence)))
         {
             return;
         }
@@ -56,7 +68,7 @@ internal sealed class DriveClient
             ?? (Model.Entries.Count == 0 ? null : _random.Pick(Model.Entries));
         DriveResult<RegisterView> read = default;
         if (!await TryAsync(async drive => read = await drive.ReadAsync(_key, some?.Slot, _random.Chance(0.5), CancellationToken.None))
-            || !read.IsOk)
+            || HasFailed(read.Fault))
         {
             return;
         }
@@ -98,7 +110,8 @@ internal sealed class DriveClient
             await _world.DelayAsync(_random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(10)));
             VersionId? slot = Model.Entries.Count > 0 && _random.Chance(0.5) ? _random.Pick(Model.Entries).Slot : null;
             DriveResult<RegisterView> read = default;
-            if (await TryAsync(async drive => read = await drive.ReadAsync(_key, slot, true, CancellationToken.None)) && read.IsOk)
+            if (await TryAsync(async drive => read = await drive.ReadAsync(_key, slot, true, CancellationToken.None))
+                && !HasFailed(read.Fault))
             {
                 AssertInline(read.Value, slot);
             }
@@ -154,7 +167,8 @@ internal sealed class DriveClient
         Ballot limit = Model.Promised == Ballot.Zero ? _floor : Model.Promised;
         Ballot stale = limit with { Clock = limit.Clock - Math.Min(limit.Clock, (ulong)_random.Next(6)) };
         bool isTaken = stale.Clock == 0 || Model.Entries.Any(e => e.Ballot == stale);
-        return _random.Chance(0.1) && !isTaken ? stale : new Ballot(_run.NextClock(), (ulong)Number + 1);
+        bool isStale = _random.Chance(0.1) && !isTaken && !_world.Excuses.IsCalm;
+        return isStale ? stale : new Ballot(_run.NextClock(), (ulong)Number + 1);
     }
 
     private RegisterEntry NewEntry(bool isRemoval)
@@ -220,7 +234,7 @@ internal sealed class DriveClient
         await TryAsync(async drive =>
         {
             DriveResult<IShardWriter> created = await drive.CreateShardAsync(data, 0, CancellationToken.None);
-            if (!created.IsOk)
+            if (HasFailed(created.Fault))
             {
                 return;
             }
@@ -230,7 +244,7 @@ internal sealed class DriveClient
             {
                 byte[] piece = bytes.AsSpan(position, Math.Min(bytes.Length - position, _random.Between(1, 40_000))).ToArray();
                 position += piece.Length;
-                if (await writer.WriteAsync(piece, CancellationToken.None) != DriveFault.None)
+                if (HasFailed(await writer.WriteAsync(piece, CancellationToken.None)))
                 {
                     return;
                 }
@@ -239,7 +253,7 @@ internal sealed class DriveClient
                 piece.AsSpan().Clear();
             }
 
-            isSealed = _random.Chance(0.95) && await writer.SealAsync(null, CancellationToken.None) == DriveFault.None;
+            isSealed = _random.Chance(0.95) && !HasFailed(await writer.SealAsync(null, CancellationToken.None));
         });
         _shards[data] = bytes;
         return isSealed ? data : null;
@@ -266,7 +280,7 @@ internal sealed class DriveClient
         {
             ValueTask<DriveResult<AcceptReply>> call = drive.AcceptAsync(
                 new AcceptRequest(_key, entry, inline, hasInline), patience.Token);
-            if (_random.Chance(0.05))
+            if (_random.Chance(0.05) && !_world.Excuses.IsCalm)
             {
                 patience.Cancel();
             }
@@ -276,7 +290,7 @@ internal sealed class DriveClient
         // Whatever became of the call, the buffer is the caller's again.
         inline.AsSpan().Fill(0xEE);
         Tell("accept", entry.Ballot, isAnswered ? reply.Fault.ToString() : "no answer");
-        if (!isAnswered || !reply.IsOk)
+        if (!isAnswered || HasFailed(reply.Fault))
         {
             return;
         }
@@ -304,7 +318,7 @@ internal sealed class DriveClient
         _doubted = after;
         DriveResult<PrepareReply> reply = default;
         if (!await TryAsync(async drive => reply = await drive.PrepareAsync(_key, ballot, null, CancellationToken.None))
-            || !reply.IsOk)
+            || HasFailed(reply.Fault))
         {
             return;
         }
@@ -370,7 +384,7 @@ internal sealed class DriveClient
         DriveFault fault = DriveFault.Offline;
         bool isAnswered = await TryAsync(async drive => fault = await change(drive));
         Tell("change", after.Promised, isAnswered ? fault.ToString() : "no answer");
-        if (isAnswered && fault == DriveFault.None)
+        if (isAnswered && !HasFailed(fault))
         {
             _doubted = null;
             Model = after;
@@ -408,9 +422,11 @@ internal sealed class DriveClient
         }
     }
 
+    private static bool HasFailed(DriveFault fault) => Excuse.DriveCallFails.UseIf(fault != DriveFault.None);
+
     private void AssertExcused(DriveFault fault, DataId data)
     {
-        if (fault is DriveFault.NotFound or DriveFault.Corrupt || !Excuse.DriveReadFails.UseIf(_run.HasFaults))
+        if (fault is DriveFault.NotFound or DriveFault.Corrupt || !Excuse.DriveCallFails.UseIf(_run.HasFaults))
         {
             throw _world.Fail($"Register {Number}: shard {data} of an entry cannot be read: {fault}.");
         }
@@ -432,7 +448,7 @@ internal sealed class DriveClient
         }
         catch (Exception e) when (e is ProcessKilledException or OperationCanceledException)
         {
-            Excuse.RequestInterrupted.Use();
+            Excuse.DriveCallInterrupted.Use();
             return false;
         }
     }

@@ -45,7 +45,7 @@ internal sealed class DriveRun
 
     public bool HasFaults { get; private set; }
 
-    public static void Run(World world) => world.Run(() => new DriveRun(world).RunAsync());
+    public static void Run(World world) => world.RunWorkload(() => new DriveRun(world).RunAsync());
 
     /// <summary>Calls the drive in its process, waiting for it to be up.</summary>
     public async Task CallAsync(Func<IDrive, Task> call)
@@ -80,6 +80,7 @@ internal sealed class DriveRun
         await work;
         await lookers;
         await EndAsync(clients);
+        await World.Excuses.RunCalmPhaseAsync(() => Task.WhenAll(clients.Select(client => client.RunCalmAsync())));
     }
 
     private async Task StrikeAsync(bool isCrashing, bool isFaulty)

@@ -19,7 +19,7 @@ internal static class MembersRun
     {
         int count = world.Random.Between(2, 7);
         var members = new SimMembers(world, count);
-        world.Run(async () =>
+        world.RunWorkload(async () =>
         {
             await members.StartAllAsync();
             for (int i = 0; i < Strikes; i++)
@@ -30,7 +30,18 @@ internal static class MembersRun
 
             await PacifyAsync(members);
             await members.AwaitAsync("all agree again", AgreementBound, members.Agree);
+            await world.Excuses.RunCalmPhaseAsync(() => AnnounceAsync(members));
         });
+    }
+
+    // No strike sets metadata of this length, so every node has news for the others.
+    private static async Task AnnounceAsync(SimMembers members)
+    {
+        await Task.WhenAll(members.All.Select(member => member.SetMetadataAsync(1, 2, 3)));
+        await members.AwaitAsync(
+            "all learn the metadata of the calm phase",
+            AgreementBound,
+            () => members.All.All(member => members.AllSee(member, seen => seen.Metadata.Length == 3)) && members.Agree());
     }
 
     private static async Task PacifyAsync(SimMembers members)

@@ -90,7 +90,7 @@ internal sealed class RecodeRun
     public static OutcomeCounts Run(World world, StoreMutation mutation)
     {
         RecodeRun run = new(world, mutation);
-        world.Run(run.RunAsync);
+        world.RunWorkload(run.RunAsync, isMutated: mutation != StoreMutation.None);
         return run._workload.Outcomes;
     }
 
@@ -105,7 +105,7 @@ internal sealed class RecodeRun
         HasStraggler = HasFaults,
     };
 
-    // A swap needs a layout that the coordinators agree on, and rot would excuse most of the final checks.
+    // A swap needs a layout that the coordinators agree on, and the final scrub covers only a single coordinator.
     private FaultPlan DrawFaults() => !HasFaults
         ? new FaultPlan()
         : FaultPlan.Draw(_random) with { Swaps = false, Rot = false, SpaceShortages = _random.Chance(0.25) };
@@ -140,6 +140,7 @@ internal sealed class RecodeRun
         await archive.CompleteUploadAsync();
         await checks.RunAsync();
         await pieces.CheckSpaceAsync();
+        await checks.ConcludeAsync();
     }
 
     private async Task ChangeCodeAsync(ChangeAudit changes, Archive archive)

@@ -43,6 +43,24 @@ internal sealed class LedgerClient
     public Task ChangeAsync(double share) =>
         Task.WhenAll(Keys.Where((_, number) => number == 0 || _random.Chance(share)).Select(ChangeKeyAsync));
 
+    /// <summary>Writes and reads every key through any nodes, including the keys whose data is lost.</summary>
+    public async Task RunCalmAsync()
+    {
+        foreach (string key in Keys)
+        {
+            if (!await TryPutAsync(_random.Pick(_cluster.Nodes), key))
+            {
+                throw _world.Fail($"A write of {key} fails in the calm phase.");
+            }
+
+            LedgerSlot slot = Slots.FindLast(known => known.Key == key)!;
+            if (await ReadAsync(_random.Pick(_cluster.Nodes), slot) != slot.Writes.Count - 1)
+            {
+                throw _world.Fail($"A read in the calm phase does not return the last write of {slot}.");
+            }
+        }
+    }
+
     /// <summary>Writes new bytes under a key, and returns whether the store acknowledged them.</summary>
     public async Task<bool> TryPutAsync(SimNode node, string key)
     {

@@ -15,7 +15,12 @@ namespace Cairn.TestSupport.Simulation.Recovery;
 /// </remarks>
 internal sealed class RecoveryRun
 {
+    private const string Salvage = "ends with salvage";
+
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
+
+    /// <summary>Connections to a node that lost its power look alive until a deadline ends them.</summary>
+    private static readonly TimeSpan SilenceEnd = TimeSpan.FromSeconds(12);
 
     private readonly World _world;
     private readonly SimRandom _random;
@@ -26,6 +31,7 @@ internal sealed class RecoveryRun
     private readonly RecoveryOracle _oracle;
     private readonly SimOperator _operator;
     private readonly OutcomeCounts _outcomes = new();
+    private TimeSpan _lastStart;
 
     private RecoveryRun(World world, StoreMutation mutation)
     {
@@ -43,7 +49,7 @@ internal sealed class RecoveryRun
     public static OutcomeCounts Run(World world, StoreMutation mutation)
     {
         RecoveryRun run = new(world, mutation);
-        world.Run(run.RunAsync);
+        world.RunWorkload(run.RunAsync, isMutated: mutation != StoreMutation.None);
         return run._outcomes;
     }
 
@@ -68,9 +74,23 @@ internal sealed class RecoveryRun
             node.Start();
         }
 
-        _outcomes.Count(disaster, await RecoverAsync(disaster, disasters.HasRot));
+        _lastStart = _world.Now;
+        string outcome = await RecoverAsync(disaster, disasters.HasRot);
+        _outcomes.Count(disaster, outcome);
         _outcomes.Count("code", _shape.ToString());
         _oracle.CheckShards();
+        await _world.DelayAsync(_lastStart + SilenceEnd - _world.Now);
+        await _world.Excuses.RunCalmPhaseAsync(outcome == Salvage ? DemandAdviceAsync : _client.RunCalmAsync);
+        _oracle.CheckShards();
+    }
+
+    // With fewer than k drives, no request can succeed. The nodes must still respond to the operator.
+    private async Task DemandAdviceAsync()
+    {
+        if (!await _operator.HasAdviceAsync())
+        {
+            throw _world.Fail("A store that needs a salvage offers no remedy:\n" + _cluster.Condition());
+        }
     }
 
     private async Task<string> RecoverAsync(string disaster, bool hasRot)
@@ -87,6 +107,7 @@ internal sealed class RecoveryRun
                 crashes--;
                 node.Kill(losesPower: true);
                 node.Start();
+                _lastStart = _world.Now;
             }
 
             if (node.IsUp && _random.Chance(0.3))
@@ -102,7 +123,7 @@ internal sealed class RecoveryRun
             bool hasActed = await _operator.TryActAsync();
             if (_operator.IsSentToSalvage && _cluster.Disks.Count(_originals.Contains) < _shape.DataShards)
             {
-                return "ends with salvage";
+                return Salvage;
             }
 
             if (!hasActed && await _operator.IsSatisfiedAsync(node, hasRot))

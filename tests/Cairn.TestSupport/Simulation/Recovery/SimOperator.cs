@@ -60,6 +60,9 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
         return true;
     }
 
+    /// <summary>Whether any node offers a remedy.</summary>
+    public async Task<bool> HasAdviceAsync() => (await ReadOffersAsync()).Count > 0;
+
     /// <summary>Whether the store calls itself healthy, apart from its listed losses.</summary>
     /// <remarks>
     /// After rot, a check of all shards stands in for the scrub, which would take weeks. After a loss, it stands in for

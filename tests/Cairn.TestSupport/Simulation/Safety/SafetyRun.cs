@@ -62,7 +62,7 @@ internal sealed class SafetyRun
     public static OutcomeCounts Run(World world, StoreMutation mutation)
     {
         SafetyRun run = new(world, mutation);
-        world.Run(run.RunAsync);
+        world.RunWorkload(run.RunAsync, isMutated: mutation != StoreMutation.None);
         return run._workload.Outcomes;
     }
 
@@ -102,6 +102,7 @@ internal sealed class SafetyRun
 
         await BecomeWholeAsync();
         await _audit.ReadAllAsync("auditor");
+        await _audit.RunLastCalmPhaseAsync();
         await _audit.DecideAsync();
         _audit.Conclude();
     }

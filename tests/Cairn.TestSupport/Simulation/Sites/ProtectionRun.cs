@@ -31,7 +31,8 @@ internal sealed class ProtectionRun
         _federation = new SimFederation(world, [hasCluster ? SimFederation.Cluster : 1, 1, 1]);
     }
 
-    public static void Run(World world, bool hasCluster) => world.Run(() => new ProtectionRun(world, hasCluster).RunAsync());
+    public static void Run(World world, bool hasCluster) =>
+        world.RunWorkload(() => new ProtectionRun(world, hasCluster).RunAsync());
 
     private static JsonArray StatementsIn(BucketSettings settings) =>
         JsonNode.Parse(settings.Find(Setting) ?? """{"Statement":[]}""")!["Statement"]!.AsArray();
@@ -57,6 +58,11 @@ internal sealed class ProtectionRun
                 return states.Distinct().Count() == 1 && states[0].StartsWith("kept", StringComparison.Ordinal);
             },
             () => $"The sites differ, or the retention until {_promised:O} was shortened:\n{string.Join('\n', states)}");
+
+        // Connections to a node that lost its power look alive until a deadline ends them.
+        await _world.DelayAsync(TimeSpan.FromSeconds(12));
+        await _federation.SettleAsync();
+        await _world.Excuses.RunCalmPhaseAsync(() => SiteCalmPhase.RunAsync(_federation, Bucket));
     }
 
     private async Task WorkAsync(TimeSpan end)

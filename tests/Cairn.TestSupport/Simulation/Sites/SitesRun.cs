@@ -12,7 +12,7 @@ namespace Cairn.TestSupport.Simulation.Sites;
 /// <remarks>
 /// Steps: (1) clients write everywhere while links and sites break; (2) perhaps a site is destroyed, or restored from a backup, and
 /// (1) is done again; (3) all sites are cut off from each other, and each writes the same keys; (4) at rest the sites are equal, no
-/// write is lost or back, and no removal or intent is left.
+/// write is lost or back, and no removal or intent is left; (5) in the first mode again, every site must take writes.
 /// Not checked: drives that fail, users, and filters.
 /// </remarks>
 internal sealed class SitesRun
@@ -42,7 +42,8 @@ internal sealed class SitesRun
     private IReadOnlyList<SimSite> Sites => _federation.Sites;
 
     public static void Run(World world, SiteMutation mutation, bool hasCluster = false) =>
-        world.Run(() => new SitesRun(world, mutation, hasCluster).RunAsync());
+        world.RunWorkload(
+            () => new SitesRun(world, mutation, hasCluster).RunAsync(), isMutated: mutation != SiteMutation.None);
 
     private async Task RunAsync()
     {
@@ -64,6 +65,8 @@ internal sealed class SitesRun
         await SplitAsync(); // (3)
         await CheckAsync(); // (4)
         await AwaitForgottenAsync();
+        await SwitchModeAsync(_mode);
+        await _world.Excuses.RunCalmPhaseAsync(() => SiteCalmPhase.RunAsync(_federation, SiteClient.Versioned)); // (5)
     }
 
     private async Task SetUpAsync()
@@ -162,14 +165,19 @@ internal sealed class SitesRun
         await Task.WhenAll(names.Select(name => client.LookAsync(site, name.Bucket, name.Key, null)));
     }
 
-    private async Task SplitAsync()
+    private async Task SwitchModeAsync(ReplicationMode mode)
     {
-        await SetRulesAsync(ReplicationMode.Async);
+        await SetRulesAsync(mode);
         await _federation.AwaitAsync(
             async () => _world.Now >= _nemesis.StampsRightAt
-                && (await Task.WhenAll(Sites.Select(SimFederation.StatusOfAsync))).All(status => status.Mode == ReplicationMode.Async),
+                && (await Task.WhenAll(Sites.Select(SimFederation.StatusOfAsync))).All(status => status.Mode == mode),
             () => "The rules do not reach all sites.");
         await _federation.SettleAsync();
+    }
+
+    private async Task SplitAsync()
+    {
+        await SwitchModeAsync(ReplicationMode.Async);
         _history.IsOrdered = false;
         _federation.CutAll();
         SiteClient client = new(_federation, _history, _random);

@@ -22,18 +22,20 @@ internal sealed class FinalChecks(
     {
         // Drives that kept silent are asked again from time to time; commits and repairs on their way arrive.
         await WaitAsync(IsSettled);
-        if (!await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30)) && !Excuse.FlippedBits.UseIf(nemesis.HasRotted))
+        if (nemesis.HasRotted)
         {
-            throw _world.Fail("The store does not become whole: " + store.Condition());
+            await store.ScrubAsync();
+            await WaitAsync(IsSettled);
         }
 
+        await AwaitWholeAsync("after all faults");
         if (await changes.EnsureBegunAsync())
         {
             await _world.DelayAsync(TimeSpan.FromSeconds(15));
         }
 
         // What dead or impatient writers have left is settled without a client.
-        if (store.FindHalfDone(TimeSpan.FromMinutes(1)) is { } bay && !Excuse.FlippedBits.UseIf(nemesis.HasRotted))
+        if (store.FindHalfDone(TimeSpan.FromMinutes(1)) is { } bay)
         {
             throw _world.Fail($"{bay.Name} still holds a value that waits for its commit.");
         }
@@ -45,11 +47,19 @@ internal sealed class FinalChecks(
         await ReadAllAsync("auditor");
         await audit.DecideAsync();
         await changes.CheckAsync("after all faults");
+        await audit.RunFirstCalmPhaseAsync();
         await store.RestartAsync(losesPower: true);
         await ReadAllAsync("auditor after a power loss");
         await AuditWithoutParityAsync();
         await changes.CheckAsync("at the end");
         await AssertCleanAsync();
+    }
+
+    /// <summary>Ends the run with a calm phase, and checks the whole history.</summary>
+    public async Task ConcludeAsync()
+    {
+        await AwaitWholeAsync("after an orderly stop");
+        await audit.RunLastCalmPhaseAsync();
         audit.Conclude();
     }
 
@@ -65,6 +75,14 @@ internal sealed class FinalChecks(
         while (_world.Now < end && !isDone());
     }
 
+    private async Task AwaitWholeAsync(string when)
+    {
+        if (!await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30)))
+        {
+            throw _world.Fail($"The store does not become whole {when}: {store.Condition()}");
+        }
+    }
+
     private async Task ReadAllAsync(string name)
     {
         await audit.ReadAllAsync(name);
@@ -74,15 +92,9 @@ internal sealed class FinalChecks(
     /// <summary>What parity is for: as many drives as it covers go away, and everything is still there.</summary>
     private async Task AuditWithoutParityAsync()
     {
-        // What rots unnoticed may be out of reach together with another drive: that takes a scrub.
-        if (Excuse.FlippedBits.UseIf(nemesis.HasRotted))
-        {
-            return;
-        }
-
         // The start before this one was not clean: writes whose coordinator died are being finished.
         await WaitAsync(IsSettled);
-        await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30));
+        await AwaitWholeAsync("after a power loss");
         var places = Enumerable.Range(0, store.Disks.Count).ToList();
         for (int count = store.Layout.StandardParity; count > 0; count--)
         {
@@ -97,10 +109,7 @@ internal sealed class FinalChecks(
             disk.Return();
         }
 
-        if (!await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30)))
-        {
-            throw _world.Fail("The store does not become whole after its drives returned: " + store.Condition());
-        }
+        await AwaitWholeAsync("after its drives returned");
     }
 
     /// <summary>An orderly stop leaves no open file, and a start no shard that nobody refers to.</summary>
@@ -108,13 +117,8 @@ internal sealed class FinalChecks(
     {
         // A drive whose index was begun anew keeps what lies on it until it is rebuilt, and looks for orphans at the start
         // after that.
-        bool isWhole = await store.TryAwaitWholeAsync(TimeSpan.FromMinutes(30));
+        await AwaitWholeAsync("before an orderly stop");
         await store.StopAsync();
-        if (Excuse.OrphansBeforeRebuild.UseIf(!isWhole))
-        {
-            return;
-        }
-
         await store.StartAsync();
         await WaitAsync(() => store.Disks.All(disk => SimDrive.FindOrphan(disk) is null));
         foreach (SimDisk disk in store.Disks)

@@ -4,6 +4,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Scrub;
 using Cairn.Objects.Snapshots;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
@@ -21,6 +22,9 @@ namespace Cairn.TestSupport.Simulation.Stores;
 internal sealed class SimStore : StoreAccess
 {
     public const int InlineShardLimit = 1024;
+
+    private static readonly TimeSpan ScrubPeriod = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ScrubTimeout = TimeSpan.FromMinutes(30);
 
     private readonly StoreMutation _mutation;
     private readonly Func<IDrive, int, IDrive> _wrap;
@@ -170,6 +174,27 @@ internal sealed class SimStore : StoreAccess
 
         return holds();
     }
+
+    /// <summary>Starts the scrub of the product, and waits until it has read every drive to its end.</summary>
+    /// <remarks>The first turn only dates each drive. A later date therefore shows a complete scrub.</remarks>
+    public Task ScrubAsync() => _process!.RunAsync(async () =>
+    {
+        DateTimeOffset due = _process.Time.GetUtcNow() + (ScrubPeriod / 2);
+        TimeSpan end = World.Now + ScrubTimeout;
+        _store!.Healing.StartScrubbing(_bays, new ScrubOptions(ScrubPeriod, BytesPerSecond: null));
+        foreach (DriveBay bay in _bays)
+        {
+            while (bay.Drive is not { } drive || !((await ScrubNote.ReadAsync(drive, default))?.Completed > due))
+            {
+                if (World.Now > end)
+                {
+                    throw World.Fail($"The scrub of {bay.Name} does not end: {Condition()}");
+                }
+
+                await World.DelayAsync(ScrubPeriod / 4);
+            }
+        }
+    });
 
     /// <summary>How healing stands, for a failure report.</summary>
     public string Condition() => string.Join("; ", _store!.Healing.GetStatus().Drives.Select(

@@ -9,6 +9,7 @@ namespace Cairn.TestSupport.Simulation.Stores;
 internal sealed class StoreAudit(StoreWorkload workload)
 {
     private const int MostAttempts = 5;
+    private const string CalmKey = "calm";
 
     public async Task CreateBucketAsync()
     {
@@ -48,6 +49,19 @@ internal sealed class StoreAudit(StoreWorkload workload)
             await auditor.AuditAsync(key);
         }
     }
+
+    /// <summary>Demands service before a restart can clear a stuck state.</summary>
+    /// <remarks>It uses a new key, so that the values from the time of the faults remain for later checks.</remarks>
+    public Task RunFirstCalmPhaseAsync()
+    {
+        workload.Keys = [.. workload.Keys, CalmKey];
+        StoreClient client = new(workload, "first calm client") { Keys = [CalmKey] };
+        return workload.World.Excuses.RunCalmPhaseAsync(client.RunCalmAsync);
+    }
+
+    /// <summary>Demands service for every key, including those whose writes the faults have interrupted.</summary>
+    public Task RunLastCalmPhaseAsync() =>
+        workload.World.Excuses.RunCalmPhaseAsync(new StoreClient(workload, "last calm client").RunCalmAsync);
 
     /// <summary>Versions of unknown outcome: after all faults, the store shows which ones there are.</summary>
     public async Task DecideAsync()

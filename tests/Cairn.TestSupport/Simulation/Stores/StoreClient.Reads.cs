@@ -66,7 +66,7 @@ internal sealed partial class StoreClient
     {
         if (!StoreWorkload.IsListingMissing && _random.Chance(0.3))
         {
-            return ListVersionsAsync();
+            return ListVersionsAsync(limit: _world.Excuses.IsCalm ? 1000 : null);
         }
 
         if (workload.Writes.Count == 0)

@@ -44,7 +44,10 @@ internal sealed partial class StoreClient
     }
 
     private SimBody CreateBody(Content content) =>
-        new(_world, _random, content, breaks: _random.Chance(0.03)) { StallAsync = workload.StallAsync };
+        new(_world, _random, content, breaks: _random.Chance(0.03) && !_world.Excuses.IsCalm)
+        {
+            StallAsync = workload.StallAsync,
+        };
 
     /// <summary>A version of another store, whose clock is some seconds behind or ahead.</summary>
     private async Task HandOverAsync(string key)
@@ -54,7 +57,10 @@ internal sealed partial class StoreClient
         var written = new ObjectState(content.Id, write, 0);
         byte[] id = new byte[16];
         _random.Fill(id);
-        var origin = new VersionOrigin(new Guid(id), _world.Root.Time.GetUtcNow().AddMilliseconds(_random.Between(-20_000, 2_000)));
+
+        // In a calm phase, the date is in the past even for a node whose clock is behind.
+        int aheadMs = _random.Between(-20_000, _world.Excuses.IsCalm ? -5_000 : 2_000);
+        var origin = new VersionOrigin(new Guid(id), _world.Root.Time.GetUtcNow().AddMilliseconds(aheadMs));
         workload.Order.Know(write, origin.Slot);
         PendingOperation operation = _history.Begin(
             key,

@@ -13,6 +13,9 @@ namespace Cairn.TestSupport.Simulation.Stores;
 /// </remarks>
 internal sealed partial class StoreClient(StoreWorkload workload, string name, StoreAccess? access = null)
 {
+    /// <summary>Enough to try every kind of request within a few seeds.</summary>
+    private const int CalmOperations = 4;
+
     private readonly World _world = workload.World;
     private readonly StoreAccess _store = access ?? workload.Store;
     private readonly ObjectHistory _history = workload.History;
@@ -42,6 +45,21 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
                 workload.Outcomes.Count("any", "out of memory");
                 Excuse.RequestInterrupted.Use();
             }
+        }
+    }
+
+    /// <summary>Writes and reads each key, and makes a few requests of any kind.</summary>
+    public async Task RunCalmAsync()
+    {
+        foreach (string key in Keys)
+        {
+            await PutAsync(key, null);
+            await GetAsync(key);
+        }
+
+        for (int i = 0; i < CalmOperations; i++)
+        {
+            await RunOneAsync();
         }
     }
 

@@ -99,7 +99,7 @@ internal sealed class StoreRun
         bool hasMemoryFaults = false)
     {
         var run = new StoreRun(world, mutation, isLinked, isElastic, hasOrigins, hasMemoryFaults);
-        world.Run(run.RunAsync);
+        world.RunWorkload(run.RunAsync, isMutated: mutation != StoreMutation.None);
         return run._workload.Outcomes;
     }
 
@@ -140,5 +140,6 @@ internal sealed class StoreRun
         FinalChecks checks = new(_store, _nemesis, _audit, _changes, _random);
         await checks.AwaitQuiescenceAsync();
         await checks.RunAsync();
+        await checks.ConcludeAsync();
     }
 }

@@ -30,7 +30,7 @@ internal sealed class StoreWorkload
     /// <summary>Clients do not pause.</summary>
     public required bool IsHot { get; init; }
 
-    public required IReadOnlyList<string> Keys { get; init; }
+    public required IReadOnlyList<string> Keys { get; set; }
 
     /// <summary>Another store hands over versions with dates of its own.</summary>
     public bool HasOrigins { get; init; }
@@ -42,7 +42,11 @@ internal sealed class StoreWorkload
     public bool HasEncryption { get; init; }
 
     /// <summary>Nothing is wrong and no two clients share a key, so every request must be served.</summary>
-    public bool MustServe { get; init; }
+    public bool MustServe
+    {
+        get => field || World.Excuses.IsCalm;
+        init;
+    }
 
     /// <summary>May hold up a client during an upload or a download, and between the parts of an upload.</summary>
     public Func<Task> StallAsync { get; init; } = static () => Task.CompletedTask;

@@ -50,7 +50,7 @@ internal sealed class SourcesRun
     }
 
     public static void Run(World world, TableMutation mutation) =>
-        world.Run(() => new SourcesRun(world, mutation).RunAsync());
+        world.RunWorkload(() => new SourcesRun(world, mutation).RunAsync(), isMutated: mutation != TableMutation.None);
 
     private async Task RunAsync()
     {
@@ -73,6 +73,15 @@ internal sealed class SourcesRun
         await ProduceAsync();
         await _world.DelayAsync(TimeSpan.FromSeconds(150));
         await CheckEndAsync(_nodes[1]);
+        await _world.Excuses.RunCalmPhaseAsync(RunCalmAsync);
+    }
+
+    private async Task RunCalmAsync()
+    {
+        await _nodes[1].RunAsync(tables => tables.Backups.BackUpAsync(default));
+        _topic.Produce(0, $"{{\"part\":0,\"value\":{_produced[0]++}}}");
+        await _world.DelayAsync(TimeSpan.FromSeconds(60));
+        await CheckEndAsync(_nodes[0]);
     }
 
     private async Task CheckEndAsync(SimTableNode node)

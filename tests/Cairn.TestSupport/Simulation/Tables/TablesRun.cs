@@ -46,7 +46,8 @@ internal sealed class TablesRun
 
     private SimTableNode AnyNode => _random.Pick(_nodes);
 
-    public static void Run(World world, TableMutation mutation) => world.Run(() => new TablesRun(world, mutation).RunAsync());
+    public static void Run(World world, TableMutation mutation) =>
+        world.RunWorkload(() => new TablesRun(world, mutation).RunAsync(), isMutated: mutation != TableMutation.None);
 
     private static RowInput Row(string id, int value) =>
         new(id, null, Encoding.UTF8.GetBytes($"{{\"value\":{value},\"c{id.Length}\":true}}"));
@@ -75,20 +76,38 @@ internal sealed class TablesRun
         Require(made.Count(isNew => isNew) == 1, "Not exactly one node has made the table.");
         _store.FaultRate = _random.Pick([0, 0.002, 0.02]);
         await Task.WhenAll(
-            RepeatAsync(0.5, () => WriteAsync(isLoad: false)),
-            RepeatAsync(0.5, () => WriteAsync(isLoad: false)),
-            RepeatAsync(8, () => WriteAsync(isLoad: true)),
+            RepeatAsync(0.5, () => WriteAsync(() => AnyNode, isLoad: false)),
+            RepeatAsync(0.5, () => WriteAsync(() => AnyNode, isLoad: false)),
+            RepeatAsync(8, () => WriteAsync(() => AnyNode, isLoad: true)),
             ProduceAsync(),
-            RepeatAsync(1.5, ChangeAsync),
-            RepeatAsync(1.5, ChangeAsync),
+            RepeatAsync(1.5, () => ChangeAsync(() => AnyNode)),
+            RepeatAsync(1.5, () => ChangeAsync(() => AnyNode)),
             RepeatAsync(0.6, () => AttemptAsync(() => _ledger.CheckAsync(AnyNode))),
             RepeatAsync(3, () => AttemptAsync(() => AnyNode.RunAsync(tables => tables.FoldAsync("t", default)))),
             RepeatAsync(6, StrikeAsync));
         _store.FaultRate = 0;
+        await AwaitFlushedAsync();
+        await Task.WhenAll(_nodes.Select(_ledger.CheckAsync));
+        await _world.Excuses.RunCalmPhaseAsync(() => RunCalmAsync(_nodes));
+        await AwaitFlushedAsync();
+        await RestoreAsync();
+        await _world.Excuses.RunCalmPhaseAsync(() => RunCalmAsync([_nodes[0]]));
+    }
+
+    private async Task AwaitFlushedAsync()
+    {
         await _world.DelayAsync(TimeSpan.FromSeconds(70));
         Require(_bucket.Keys(StoreKeys.Log).Length == 0, "The log is not folded.");
-        await Task.WhenAll(_nodes.Select(_ledger.CheckAsync));
-        await RestoreAsync();
+    }
+
+    private async Task RunCalmAsync(SimTableNode[] nodes)
+    {
+        foreach (SimTableNode node in nodes)
+        {
+            await WriteAsync(() => node, isLoad: _random.Chance(0.3));
+            await ChangeAsync(() => node);
+            await _ledger.CheckAsync(node);
+        }
     }
 
     private async Task RestoreAsync()
@@ -114,11 +133,11 @@ internal sealed class TablesRun
         }
     }
 
-    private async Task WriteAsync(bool isLoad)
+    private async Task WriteAsync(Func<SimTableNode> pick, bool isLoad)
     {
         string[] ids = NewBatch();
         RowInput[] rows = [.. ids.Select(id => Row(id, 1))];
-        if (await AttemptAsync(() => AnyNode.RunAsync(tables => isLoad
+        if (await AttemptAsync(() => pick().RunAsync(tables => isLoad
             ? tables.Loads.LoadAsync("t", [], rows.ToAsyncEnumerable(), default)
             : (Task)tables.Writes.WriteAsync("t", rows, null, default))))
         {
@@ -146,7 +165,7 @@ internal sealed class TablesRun
     }
 
     /// <summary>Gives a row a few new values, and perhaps deletes it. After a change of unknown outcome the row is left alone.</summary>
-    private async Task ChangeAsync()
+    private async Task ChangeAsync(Func<SimTableNode> pick)
     {
         if (_changeable.Count == 0)
         {
@@ -160,7 +179,7 @@ internal sealed class TablesRun
             _ledger.Try(id, state);
             bool isWrite = _hasUniqueIds && _random.Chance(0.7);
             if (!await AttemptAsync(
-                () => AnyNode.RunAsync(tables => state == RowLedger.Deleted ? tables.Changes.DeleteAsync("t", [id], default)
+                () => pick().RunAsync(tables => state == RowLedger.Deleted ? tables.Changes.DeleteAsync("t", [id], default)
                 : isWrite ? tables.Writes.WriteAsync("t", [Row(id, state)], null, default)
                 : tables.Changes.UpdateAsync("t", Row(id, state), isPartial: true, default))))
             {
