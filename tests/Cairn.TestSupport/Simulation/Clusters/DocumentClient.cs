@@ -79,7 +79,7 @@ internal sealed class DocumentClient(DocumentWorkload workload, string name, Sto
 
     private void CountFailure(string what, ObjectError error)
     {
-        if (!Excuse.RequestFails.UseIf(!_world.Excuses.IsCalm))
+        if (!Excuse.DocumentRequestFails.UseIf(!_world.Excuses.IsCalm))
         {
             throw _world.Fail($"The document request '{what}' fails with {error} although there is no fault.");
         }
