@@ -1,4 +1,3 @@
-using Cairn.Objects;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;

@@ -1,6 +1,5 @@
 using Cairn.Cluster.Transport;
 using Cairn.Federation.Reporting;
-using Cairn.Objects;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Simulation;
