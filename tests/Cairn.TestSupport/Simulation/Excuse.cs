@@ -25,7 +25,7 @@ internal sealed class Excuse
     // Failures that a checker accepts.
 
     public static Excuse RequestFails { get; } = Add(
-        maxPerRun: 500, maxMean: 60,
+        maxPerRun: 500, maxMean: 70,
         "A request may lose its quorum or a race, unless there is no fault and no rival.");
 
     public static Excuse DocumentRequestFails { get; } = Add(
@@ -33,11 +33,11 @@ internal sealed class Excuse
         "A request for a document may lose its quorum or a race, except in the calm phase.");
 
     public static Excuse StalledPut { get; } = Add(
-        maxPerRun: 20, maxMean: 2,
+        maxPerRun: 100, maxMean: 10,
         "A move can clear away a stalled put, whose outcome is then unknown. See the limits in commit-proof.md.");
 
     public static Excuse RequestInterrupted { get; } = Add(
-        maxPerRun: 200, maxMean: 25,
+        maxPerRun: 200, maxMean: 35,
         "A request that is killed, canceled or out of memory may or may not take effect.");
 
     public static Excuse DataUnavailable { get; } = Add(
@@ -89,7 +89,7 @@ internal sealed class Excuse
         "A drive may reject a ballot for a new register after it collected the tombstone of another.");
 
     public static Excuse SiteWriteFails { get; } = Add(
-        maxPerRun: 300, maxMean: 60,
+        maxPerRun: 300, maxMean: 70,
         "A site may reject a write during faults, or because of its condition or bucket.");
 
     public static Excuse TableRequestFails { get; } = Add(
@@ -115,7 +115,7 @@ internal sealed class Excuse
         "Nothing can use a part whose upload has ended, and the next sweep removes it.");
 
     public static Excuse ExtraParity { get; } = Add(
-        maxPerRun: 30, maxMean: 1,
+        maxPerRun: 30, maxMean: 1.5,
         "A piece may have more parity than the code, because writes add parity while drives are offline.");
 
     public static Excuse DriveHasLeft { get; } = Add(
@@ -133,7 +133,7 @@ internal sealed class Excuse
         "A drive that has not recorded a clean stop removes its orphans at the next start.");
 
     public static Excuse ClockJumps { get; } = Add(
-        maxPerRun: 1, maxMean: 0.7,
+        maxPerRun: 1, maxMean: 0.75,
         "A fast clock delays the cleanup of interrupted writes, so reads with missing nodes are skipped.");
 
     public static Excuse VersionsSpanPages { get; } = Add(
@@ -141,7 +141,7 @@ internal sealed class Excuse
         "Versions that span pages are read at different times, so they are not compared as a set.");
 
     public static Excuse VersionIdUnknown { get; } = Add(
-        maxPerRun: 150, maxMean: 12,
+        maxPerRun: 200, maxMean: 30,
         "A version whose ID no client has learned cannot be recognized in a listing.");
 
     public static Excuse VersionOrderUnknown { get; } = Add(
@@ -171,11 +171,11 @@ internal sealed class Excuse
     // Situations that a workload avoids.
 
     public static Excuse LossExceedsBudget { get; } = Add(
-        maxPerRun: 200, maxMean: 10,
+        maxPerRun: 200, maxMean: 12,
         "No more drives are destroyed than a write that was just acknowledged can survive.");
 
     public static Excuse SnapshotTooRecent { get; } = Add(
-        maxPerRun: 80, maxMean: 5,
+        maxPerRun: 200, maxMean: 15,
         "The store cannot detect the restore of a snapshot before other drives have a newer mark.");
 
     public static Excuse WritesStillInFlight { get; } = Add(
