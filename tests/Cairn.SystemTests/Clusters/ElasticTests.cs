@@ -7,7 +7,7 @@ namespace Cairn.SystemTests.Clusters;
 
 /// <summary>Nodes are taken in, drained and given up, while clients write and read without a pause.</summary>
 [Nodes(5)]
-[Trait("suite", "system")]
+[Trait("suite", "soak")]
 public sealed class ElasticTests
 {
     private const double MostImbalance = 0.05;

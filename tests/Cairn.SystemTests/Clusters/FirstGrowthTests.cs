@@ -5,7 +5,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>A node that began with plain paths grows by one restart and one change of the layout.</summary>
-[Trait("suite", "system")]
+[Trait("suite", "soak")]
 public sealed class FirstGrowthTests
 {
     [Fact]

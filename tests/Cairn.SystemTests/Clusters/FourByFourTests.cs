@@ -8,7 +8,7 @@ namespace Cairn.SystemTests.Clusters;
 /// nodes is killed in turn and everything is read through the other two.
 /// </summary>
 [Collection(AloneGroup.Name)]
-[Trait("suite", "system")]
+[Trait("suite", "soak")]
 public sealed class FourByFourTests
 {
     [Fact]

@@ -5,7 +5,7 @@ namespace Cairn.SystemTests.Clusters;
 
 /// <summary>One of four processes starts on an old copy of its drive, as after the restore of a virtual machine.</summary>
 [Nodes(4)]
-[Trait("suite", "system")]
+[Trait("suite", "soak")]
 public sealed class RestoredNodeTests
 {
     [Fact]

@@ -10,7 +10,7 @@ namespace Cairn.SystemTests.Crash;
 /// CAIRN_CRASH_KILLS sets the number of kills for the long run; CAIRN_CRASH_SEED repeats one.
 /// </remarks>
 [Collection(AloneGroup.Name)]
-[Trait("suite", "system")]
+[Trait("suite", "soak")]
 public sealed class CrashLoopTests
 {
     private const int DefaultKills = 10;

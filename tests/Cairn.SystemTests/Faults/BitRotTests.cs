@@ -9,7 +9,8 @@ namespace Cairn.SystemTests.Faults;
 /// healing the damaged drive is put to the proof together with one other drive, the remaining two taken away.
 /// Damage to a shard file is repaired there; damage to the index has the whole drive rebuilt, by itself.
 /// </remarks>
-[Trait("suite", "system")]
+[Nodes(1)]
+[Trait("suite", "soak")]
 public sealed class BitRotTests
 {
     [Theory]

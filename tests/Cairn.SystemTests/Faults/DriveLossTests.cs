@@ -10,7 +10,8 @@ namespace Cairn.SystemTests.Faults;
 /// drive is really healed is not believed but tried: the two other drives are taken, so that every byte has to come
 /// from the healed ones.
 /// </remarks>
-[Trait("suite", "system")]
+[Nodes(1)]
+[Trait("suite", "soak")]
 public sealed class DriveLossTests
 {
     [Fact]

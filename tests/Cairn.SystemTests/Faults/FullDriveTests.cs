@@ -9,7 +9,8 @@ namespace Cairn.SystemTests.Faults;
 
 /// <summary>Drives run full: one to its last byte, by somebody else's doing, or all of them by what is stored.</summary>
 /// <remarks>Not tested here: the room kept for deletes is of DriveFaultTests.</remarks>
-[Trait("suite", "system")]
+[Nodes(1)]
+[Trait("suite", "soak")]
 public sealed class FullDriveTests
 {
     private const int MebiBytes = 600;

@@ -11,10 +11,9 @@ public sealed class LongClassesFirst : ITestCollectionOrderer
 {
     private static readonly Type[] LongClasses =
     [
-        typeof(Clusters.ElasticTests), typeof(Clusters.FourNodesTests), typeof(Events.ReplicationTests),
-        typeof(Faults.BitRotTests), typeof(Faults.DriveLossTests), typeof(Sites.TwoSitesTests),
-        typeof(BadInput.CutOffBodyTests), typeof(Clusters.FirstGrowthTests), typeof(Clusters.RestoredNodeTests),
-        typeof(Faults.BadMomentTests), typeof(Faults.FullDriveTests),
+        typeof(Clusters.ShortElasticTests), typeof(Clusters.FourNodesTests), typeof(Events.ReplicationTests),
+        typeof(Faults.ShortFaultTests), typeof(Faults.BadMomentTests), typeof(Sites.TwoSitesTests),
+        typeof(BadInput.CutOffBodyTests),
     ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)

@@ -7,10 +7,11 @@ using Xunit.v3;
 
 namespace Cairn.SystemTests.Harness;
 
-/// <summary>Delays each test of the suite "system" until the machine has capacity for its nodes.</summary>
+/// <summary>Delays a test until the machine has capacity for its nodes.</summary>
 /// <remarks>
 /// Purpose: a node reacts to delays. It quarantines drives and waives shards, so an overloaded test runs other code
 /// than it was written for.
+/// Scope: the suite "system", and those tests of the long suites that state their nodes.
 /// Failure: a test fails if it launches more nodes than its <see cref="NodesAttribute"/> states.
 /// Not checked: the nodes that a script or <c>cairn dev</c> starts, and processes that serve only tables.
 /// </remarks>
@@ -52,14 +53,14 @@ internal sealed class NodeAdmissionAttribute : BeforeAfterTestAttribute
 
     public override void Before(MethodInfo methodUnderTest, IXunitTest test)
     {
+        NodesAttribute? stated = methodUnderTest.GetCustomAttribute<NodesAttribute>()
+            ?? methodUnderTest.ReflectedType!.GetCustomAttribute<NodesAttribute>();
         bool isSystemTest = test.Traits.TryGetValue("suite", out var suites) && suites.Contains("system");
-        if (!isSystemTest || test.TestCase.TestCollection.DisableParallelization)
+        if ((stated is null && !isSystemTest) || test.TestCase.TestCollection.DisableParallelization)
         {
             return;
         }
 
-        NodesAttribute? stated = methodUnderTest.GetCustomAttribute<NodesAttribute>()
-            ?? methodUnderTest.ReflectedType!.GetCustomAttribute<NodesAttribute>();
         Admission admission = new(stated?.Count ?? 1);
         Budget.EnterAsync(admission.Cost).Wait();
         Admitted[test.UniqueID] = admission;

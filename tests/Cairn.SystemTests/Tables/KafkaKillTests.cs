@@ -3,7 +3,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Tables;
 
 [Collection(AloneGroup.Name)]
-[Trait("suite", "system")]
+[Trait("suite", "soak")]
 public sealed class KafkaKillTests
 {
     [Fact]
