@@ -1,3 +1,4 @@
+using Cairn.TestRunner;
 using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Drives;
@@ -14,6 +15,7 @@ using Xunit;
 namespace Cairn.SimulationTests;
 
 /// <summary>A few seeds of every workload, for the gate. The suite "sim" runs many more, and the mutations.</summary>
+[StartFirst]
 [Trait("suite", "gate")]
 public sealed class WorkloadTests
 {

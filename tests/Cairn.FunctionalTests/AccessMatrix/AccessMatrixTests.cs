@@ -1,4 +1,5 @@
 using Cairn.Security.Identities;
+using Cairn.TestRunner;
 using Xunit;
 
 namespace Cairn.FunctionalTests.AccessMatrix;
@@ -9,7 +10,8 @@ namespace Cairn.FunctionalTests.AccessMatrix;
 /// soon as it is confirmed, and another site, where it must apply once it has arrived.
 /// Limits: this does not check expiry, downloads in progress, or the credentials of earlier releases.
 /// </remarks>
-[Trait("suite", "slow")]
+[StartFirst]
+[Trait("suite", "sim")]
 public sealed class AccessMatrixTests(MatrixSites sites) : IClassFixture<MatrixSites>
 {
     private readonly List<string> _findings = [];

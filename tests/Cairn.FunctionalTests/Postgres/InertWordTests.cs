@@ -11,7 +11,7 @@ namespace Cairn.FunctionalTests.Postgres;
 /// quotes, LABEL for a name after AS or a period, BARE for an alias without AS, and NAME for any other name. A comment
 /// can take the place of each space and each tilde. The variable CAIRN_WORD_SEEDS raises the number of seeds.
 /// </remarks>
-[Trait("suite", "slow")]
+[Trait("suite", "sim")]
 public sealed class InertWordTests(S3Server server, SqlTables tables) : IClassFixture<SqlTables>
 {
     private static readonly string[] Names = ["set", "values", "update", "recursive", "pg_temp", "decimal", "dates"];

@@ -1,4 +1,5 @@
 using Cairn.FunctionalTests.Hosting;
+using Cairn.TestRunner;
 using Npgsql;
 using NpgsqlTypes;
 using Xunit;
@@ -6,6 +7,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Postgres;
 
 /// <summary>The buffer for consecutive INSERTs must be invisible, except for its speed.</summary>
+[StartFirst]
 public sealed class InsertBufferTests(S3Server server)
 {
     private static readonly DateTime Time = new(2024, 3, 31, 2, 30, 3, 456, 789);

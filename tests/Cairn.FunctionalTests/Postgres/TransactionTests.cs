@@ -1,10 +1,12 @@
 using Cairn.FunctionalTests.Hosting;
+using Cairn.TestRunner;
 using Npgsql;
 using Xunit;
 using static Cairn.FunctionalTests.Postgres.WireClient;
 
 namespace Cairn.FunctionalTests.Postgres;
 
+[StartFirst]
 public sealed class TransactionTests(S3Server server)
 {
     private const string Create = "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 10), (2, 20)";

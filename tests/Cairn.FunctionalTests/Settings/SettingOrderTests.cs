@@ -13,7 +13,7 @@ namespace Cairn.FunctionalTests.Settings;
 
 /// <summary>Settings arrive in any combination, and anonymous users never get more than at the source.</summary>
 /// <remarks>Replication needs credentials that no copy has, so the random buckets do not have it.</remarks>
-[Trait("suite", "slow")]
+[Trait("suite", "sim")]
 public sealed class SettingOrderTests(SettingStores stores) : IClassFixture<SettingStores>
 {
     private const int Seeds = 12;

@@ -7,7 +7,7 @@ using static Cairn.FunctionalTests.Sql.PrunedTables;
 namespace Cairn.FunctionalTests.Sql;
 
 /// <summary>A node that fetches only some row groups answers as one that has the whole files.</summary>
-[Trait("suite", "slow")]
+[Trait("suite", "sim")]
 public sealed class PruningTests(PrunedTables nodes) : IClassFixture<PrunedTables>
 {
     private const string Sums = "SELECT count(*) c, min(a.n) least, max(a.n) most, sum(hash(a.id, a.noise, a.k, a.old, a.name)) h FROM ";

@@ -6,6 +6,7 @@ using Cairn.FunctionalTests.Sessions;
 using Cairn.FunctionalTests.WebConsole;
 using Cairn.Http.Tables;
 using Cairn.TablesApi.Rpc.Contract;
+using Cairn.TestRunner;
 using Grpc.Core;
 using Npgsql;
 using Xunit;
@@ -13,6 +14,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Tables;
 
 /// <summary>Each kind of user gets exactly what the policy says, on every interface.</summary>
+[StartFirst]
 [Trait("suite", "slow")]
 public sealed class TableMatrixTests(S3Server server)
 {

@@ -2,6 +2,7 @@ using System.Globalization;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.SystemTests.Harness;
+using Cairn.TestRunner;
 
 namespace Cairn.SystemTests.BadInput;
 
@@ -11,6 +12,7 @@ namespace Cairn.SystemTests.BadInput;
 /// wrong. Afterwards nothing may be listed, the node has to be alive, and its drives must hold no file that no object
 /// names.
 /// </remarks>
+[StartFirst]
 [Trait("suite", "system")]
 public sealed class CutOffBodyTests
 {

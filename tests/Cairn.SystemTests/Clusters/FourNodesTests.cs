@@ -2,10 +2,12 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.SystemTests.Faults;
 using Cairn.SystemTests.Harness;
+using Cairn.TestRunner;
 
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>Four processes are one store: any of them serves, two may die, and what comes back is brought up to date.</summary>
+[StartFirst]
 [Nodes(4)]
 [Trait("suite", "system")]
 public sealed class FourNodesTests

@@ -1,8 +1,10 @@
 using Cairn.SystemTests.Harness;
+using Cairn.TestRunner;
 
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>The cases of <see cref="ElasticTests"/> that every change must pass.</summary>
+[StartFirst]
 [Trait("suite", "system")]
 public sealed class ShortElasticTests
 {

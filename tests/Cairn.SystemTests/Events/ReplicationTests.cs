@@ -4,11 +4,13 @@ using System.Text;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
+using Cairn.TestRunner;
 using static Cairn.SystemTests.Events.ReplicatingNode;
 
 namespace Cairn.SystemTests.Events;
 
 /// <summary>Replication rules between real nodes, and to a bad server.</summary>
+[StartFirst]
 [Nodes(2)]
 [Trait("suite", "system")]
 public sealed class ReplicationTests

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Cairn.SystemTests.Harness;
+using Cairn.TestRunner;
 
 namespace Cairn.SystemTests.Faults;
 
@@ -9,6 +10,7 @@ namespace Cairn.SystemTests.Faults;
 /// Arranged: the node runs as an ordinary user, since root may enter every folder, and its drives are file systems of their own
 /// where mounts matter. Everything is given back without a restart.
 /// </remarks>
+[StartFirst]
 [Trait("suite", "system")]
 public sealed class BadMomentTests
 {

@@ -1,6 +1,9 @@
+using Cairn.TestRunner;
+
 namespace Cairn.SystemTests.Faults;
 
 /// <summary>The cases of lost, damaged and full drives that every change must pass. The suite "soak" has all.</summary>
+[StartFirst]
 [Trait("suite", "system")]
 public sealed class ShortFaultTests
 {

@@ -8,11 +8,13 @@ using Cairn.Client.Admin;
 using Cairn.Client.Admin.Sites;
 using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
+using Cairn.TestRunner;
 using static Cairn.SystemTests.Sites.SiteProcesses;
 
 namespace Cairn.SystemTests.Sites;
 
 /// <summary>Two real stores that replicate with each other.</summary>
+[StartFirst]
 [Nodes(2)]
 [Trait("suite", "system")]
 public sealed class TwoSitesTests

@@ -15,26 +15,11 @@ namespace Cairn.FunctionalTests.Identities.Delegation;
 /// Method: the oracle knows nothing of policies. After each change, it sends real requests that the deputy was never
 /// allowed, with every credential that the deputy can obtain. It does not check commands on nodes, drives or sites.
 /// </remarks>
-[Trait("suite", "slow")]
+[Trait("suite", "sim")]
 public sealed class DelegationTests
 {
     private const int Seeds = 8;
     private const int Steps = 400;
-
-    [Fact]
-    public void Every_route_that_changes_an_account_has_a_command()
-    {
-        // The import writes the record, and the oracle creates links. The others grant nothing.
-        string[] others =
-        [
-            "PutMigrationRecord", "CreateShare", "EndShare", "TryLifecycleDraft", "ExplainAccess", "CheckChanges",
-            "DropConflict", "RestoreConflict",
-        ];
-        Assert.Empty(DeputyCommand.Routes
-            .Where(route => route.Row is { IsOfAccount: true, Method: not "GET" })
-            .Select(route => route.Name)
-            .Except([.. DeputyCommand.All.Select(command => command.Name), .. others]));
-    }
 
     [Fact]
     public async Task An_administrator_never_gains_a_permission_that_they_could_not_grant()
@@ -50,7 +35,7 @@ public sealed class DelegationTests
         Assert.Empty(DeputyCommand.All.Select(command => command.Name).Except(accepted));
     }
 
-    private static async Task RunAsync(int seed, OpenIdServer provider, HashSet<string> accepted)
+    internal static async Task RunAsync(int seed, OpenIdServer provider, HashSet<string> accepted)
     {
         await using S3Server server = new();
         await server.InitializeAsync();

@@ -1,20 +1,17 @@
-using Cairn.SystemTests.Harness;
+using Cairn.TestRunner;
+using Xunit;
 using Xunit.Sdk;
 using Xunit.v3;
 
 [assembly: TestCollectionOrderer(typeof(LongClassesFirst))]
 
-namespace Cairn.SystemTests.Harness;
+namespace Cairn.TestRunner;
 
-/// <summary>Starts the longest classes first, so that a run does not end with one of them alone.</summary>
+/// <summary>Starts the classes that take minutes first, so that a run does not end with one of them alone.</summary>
 public sealed class LongClassesFirst : ITestCollectionOrderer
 {
     private static readonly Type[] LongClasses =
-    [
-        typeof(Clusters.ShortElasticTests), typeof(Clusters.FourNodesTests), typeof(Events.ReplicationTests),
-        typeof(Faults.ShortFaultTests), typeof(Faults.BadMomentTests), typeof(Sites.TwoSitesTests),
-        typeof(BadInput.CutOffBodyTests),
-    ];
+        Array.FindAll(typeof(LongClassesFirst).Assembly.GetTypes(), type => type.IsDefined(typeof(StartFirstAttribute), false));
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
         where T : ITestCollection =>

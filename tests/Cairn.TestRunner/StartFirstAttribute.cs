@@ -1,0 +1,5 @@
+namespace Cairn.TestRunner;
+
+/// <summary>Marks a test class that takes minutes, for <see cref="LongClassesFirst"/>.</summary>
+[AttributeUsage(AttributeTargets.Class)]
+internal sealed class StartFirstAttribute : Attribute;
