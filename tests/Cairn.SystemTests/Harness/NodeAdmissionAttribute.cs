@@ -18,21 +18,11 @@ namespace Cairn.SystemTests.Harness;
 [AttributeUsage(AttributeTargets.Assembly)]
 internal sealed class NodeAdmissionAttribute : BeforeAfterTestAttribute
 {
-    // eng/testing/parts.sh offers this many tests at once.
-    private const int MaxWaitingTests = 8;
-
     // A test costs one unit for each node and one for its clients. Two processors thus carry a cluster of four beside
     // two single nodes, but never two such clusters.
     private static readonly LoadBudget Budget = new(capacity: 9 * Environment.ProcessorCount / 2);
 
     private static readonly ConcurrentDictionary<string, Admission> Admitted = [];
-
-    // The runner's hook is synchronous, so a waiting test blocks a thread that the running tests must not miss.
-    static NodeAdmissionAttribute()
-    {
-        ThreadPool.GetMinThreads(out int workers, out int completions);
-        ThreadPool.SetMinThreads(workers + MaxWaitingTests, completions);
-    }
 
     /// <summary>Fails the current test if this node exceeds the number that the test has stated.</summary>
     public static void CheckLaunch(ProcessNode node)
@@ -62,6 +52,8 @@ internal sealed class NodeAdmissionAttribute : BeforeAfterTestAttribute
         }
 
         Admission admission = new(stated?.Count ?? 1);
+
+        // The runner has no asynchronous hook.
         Budget.EnterAsync(admission.Cost).Wait();
         Admitted[test.UniqueID] = admission;
     }

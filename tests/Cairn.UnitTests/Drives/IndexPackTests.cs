@@ -148,7 +148,9 @@ public sealed class IndexPackTests
             await fixture.Index.GetManyAsync(
                 IndexFamily.Shards, [.. Enumerable.Range(0, 500).Select(k => (ReadOnlyMemory<byte>)IndexFixture.Key(IdLike(k)))]);
             await ChangeAsync(fixture, 0, 500, value);
-            fixture.Index.OpenCursor(IndexFamily.Heads, default, "z"u8).Dispose();
+
+            // Only a cursor on shards drains them. A row that is read from the buffer reveals no place in a pack.
+            fixture.Index.OpenCursor(IndexFamily.Shards, default, "z"u8).Dispose();
         }
 
         long full = PackBytes(fixture);
