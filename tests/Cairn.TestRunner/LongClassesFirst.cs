@@ -1,9 +1,8 @@
 using Cairn.TestRunner;
-using Xunit;
 using Xunit.Sdk;
 using Xunit.v3;
 
-[assembly: TestCollectionOrderer(typeof(LongClassesFirst))]
+[assembly: Xunit.TestCollectionOrderer(typeof(LongClassesFirst))]
 
 namespace Cairn.TestRunner;
 
