@@ -24,7 +24,9 @@ public static class ReleaseCheck
     public static async Task RunAsync(IReadOnlyDictionary<string, Task<ProtocolRange?>> responses, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(responses);
-        TaskCompletionSource decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // With asynchronous continuations, WhenAny would complete on the thread pool, outside the scheduler.
+        TaskCompletionSource decided = new();
         ConcurrentDictionary<string, ProtocolRange> known = new(StringComparer.Ordinal);
         Task all = Task.WhenAll(responses.Select(response => NoteAsync(response.Key, response.Value)));
         await Task.WhenAny(all, decided.Task).EndsWithinAsync(Timeout, time);
