@@ -4,7 +4,7 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Events;
 
-[Nodes(2)]
+[Nodes(3)]
 [Trait("suite", "system")]
 public sealed class PrivateAuthorityTests
 {
