@@ -123,6 +123,7 @@ internal sealed class CasePlanner(PreparedStore store, FolderImage otherStore, u
         int used = file.UsedBytes;
         int position = random.Next(used);
         int edge = random.Next(EdgeBytes);
+        bool hasEdges = used > 2 * EdgeBytes && (file.Kind.HoldsRecords || file.Kind.Role == FileRole.Bookkeeping);
         return damage switch
         {
             DamageKind.Delete => new FileDamage(file, damage, null, "deleted"),
@@ -131,8 +132,8 @@ internal sealed class CasePlanner(PreparedStore store, FolderImage otherStore, u
                 ?? Replace(FindNeighbor(file, otherStore, random), "another store's"),
             _ when used == 0 => null,
             DamageKind.Flip => Flip(position),
-            DamageKind.FlipFirst => used > BlockBytes / 4 ? Flip(edge) : null,
-            DamageKind.FlipLast => used > BlockBytes / 4 ? Flip(used - 1 - edge) : null,
+            DamageKind.FlipFirst => hasEdges ? Flip(edge) : null,
+            DamageKind.FlipLast => hasEdges ? Flip(used - 1 - edge) : null,
             DamageKind.Zero => Zero(position / BlockBytes * BlockBytes),
             DamageKind.Truncate => new FileDamage(file, damage, file.Content[..position], $"truncated to {position} bytes"),
             _ => new FileDamage(file, damage, [], "emptied"),

@@ -11,6 +11,8 @@ namespace Cairn.FunctionalTests.Damage;
 /// <param name="Role">What its damage may cost.</param>
 internal sealed record FileKind(string Name, string Pattern, FileRole Role)
 {
+    private readonly Regex _paths = new($"^{Pattern}$");
+
     /// <summary>A file that matches none of these fails the test. The first match applies.</summary>
     public static IReadOnlyList<FileKind> All { get; } =
     [
@@ -72,8 +74,7 @@ internal sealed record FileKind(string Name, string Pattern, FileRole Role)
     public static FileKind Of(string path, byte[] content)
     {
         string general = Regex.Replace(path, @"^drive\d+/", "drive/");
-        FileKind? kind = All.FirstOrDefault(
-            known => Regex.IsMatch(general, $"^{known.Pattern}$") && content.AsSpan().IndexOf(known.Signature) >= 0);
+        FileKind? kind = All.FirstOrDefault(known => known._paths.IsMatch(general) && content.AsSpan().IndexOf(known.Signature) >= 0);
         Assert.True(kind is not null, $"{path} is a new kind of file. Add it to {nameof(FileKind)}, so that this test damages it.");
         return kind;
     }

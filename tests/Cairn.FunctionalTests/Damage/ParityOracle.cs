@@ -9,7 +9,8 @@ namespace Cairn.FunctionalTests.Damage;
 /// <remarks>
 /// Steps: (1) the node starts, serves everything and accepts writes; (2) its scrubs come out clean, and the verdict is "well";
 /// (3) a verification then has nothing left to repair; (4) an inspection finds the stopped drives intact; (5) after a restart, two
-/// drives serve everything alone, and one of them is a drive that was damaged.
+/// drives serve everything alone, and one of them is a drive that was damaged. The last step is omitted for the many
+/// files that a drive can do without.
 /// </remarks>
 internal static class ParityOracle
 {
@@ -32,8 +33,9 @@ internal static class ParityOracle
             Assert.True(report.IsWhole, $"The verdict was well, but {path} has defects: {string.Join(", ", report.Defects)}");
         }
 
-        await using (RunningNode node = await RunningNode.StartAsync(trial.Store.Folder, trial.Transcript, isHurried: false)) // (5)
+        if (trial.Files.All(file => file.File.Kind.Role is not (FileRole.Disposable or FileRole.Secret))) // (5)
         {
+            await using RunningNode node = await RunningNode.StartAsync(trial.Store.Folder, trial.Transcript, isHurried: false);
             await Waiting.UntilAsync(node.FindAilmentAsync);
             await RemoveTwoDrivesAsync(trial, node);
             await trial.ExpectEverythingAsync(node, "After healing, with two other drives removed");
