@@ -53,8 +53,8 @@ internal sealed record FileKind(string Name, string Pattern, FileRole Role)
         OfCopy("master-keys", @"state/\.cairn-master-keys"),
         OfCopy("spare-key", @"state/\.cairn-spare-key-[0-9a-f]{32}"),
         new("lost-writes", @"drive/index/lost-writes(\.recorded)?", FileRole.Bookkeeping) { IsOptional = true },
-        new("unused-log", "drive/index/unused-log-.*", FileRole.Leftover),
-        new("old-index", @"drive/index\.damaged-\d+/.*", FileRole.Leftover),
+        new("quarantined", "drive/index/unused-.*", FileRole.Leftover),
+        new("old-index", @"drive/retained/index-\d+/.*", FileRole.Leftover),
     ];
 
     /// <summary>Whether a clean stop removes the files of this kind.</summary>

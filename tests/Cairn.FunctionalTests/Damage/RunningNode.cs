@@ -1,8 +1,10 @@
+using System.Reflection;
 using Cairn.Client.Admin;
 using Cairn.Drives;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
 using Cairn.Server.Composition;
+using Cairn.Server.Lifecycle;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
 using Xunit;
@@ -51,8 +53,8 @@ internal sealed class RunningNode : IAsyncDisposable
         int earlier = transcript.Count;
         try
         {
-            RootCredential root = CredentialsFile.ReadOrGenerate(model!.CredentialsFile).Credential;
-            Task<Node> start = Node.StartAsync(model with { Tables = null }, root, transcript, stop.Token);
+            RootCredential root = ReadRoot(model!, transcript);
+            Task<Node> start = Node.StartAsync(model! with { Tables = null }, root, transcript, stop.Token);
             while (!mayWait && await Task.WhenAny(start, Task.Delay(100)) != start)
             {
                 if (transcript.Lines.Skip(earlier).Any(line => line.StartsWith("Waiting for", StringComparison.Ordinal)))
@@ -101,4 +103,9 @@ internal sealed class RunningNode : IAsyncDisposable
         await Node.DisposeAsync();
         _stop.Dispose();
     }
+
+    /// <summary>The process reads its secrets before it starts the node. A copy of that step would not test the product.</summary>
+    private static RootCredential ReadRoot(ServerModel model, ILogger logger) => typeof(NodeProcess)
+        .GetMethod(nameof(ReadRoot), BindingFlags.Static | BindingFlags.NonPublic | BindingFlags.Public)!
+        .CreateDelegate<Func<ServerModel, ILogger, (RootCredential Credential, bool IsNew)>>()(model, logger).Credential;
 }

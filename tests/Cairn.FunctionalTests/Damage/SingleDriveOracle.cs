@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
@@ -9,8 +11,9 @@ namespace Cairn.FunctionalTests.Damage;
 /// Steps: (1) the node starts on the damaged drive, or refuses to. It may fail requests, but must not call an intact record missing
 /// or return an earlier state of it. With one damaged block, it must serve all other records and accept writes, and report the lost
 /// ones as damaged. (2) If anything was not served, the operator runs <c>cairn drive repair</c>. (3) The node then serves all intact
-/// records and accepts writes, and a loss has not been silent.
-/// Not checked: an object is excused if the record of its bucket is lost, and a user if that of its policy is.
+/// records, and a loss has not been silent. (4) The operator gives up what the node lists as lost. That costs nothing further, and
+/// the intact objects of a lost bucket are in some other bucket.
+/// Not checked: a user is excused if its policy is lost, and the noncurrent versions of a lost bucket are not looked for.
 /// </remarks>
 internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
 {
@@ -38,50 +41,107 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
             {
                 Dictionary<Probe, Outcome> lacking = await trial.ReadAsync(node, "After the start", GetWorstBeforeRepair);
                 isReported = lacking.ContainsValue(Outcome.Failed) || await node.FindAilmentAsync() is not null;
-                if (NeedsNoCommand || lacking.Count == 0)
+                if (NeedsNoCommand)
                 {
-                    await ReplaceLostKeysAsync(node, lacking.Keys);
-                    await trial.WriteNewBucketAsync(node, "before-repair");
-                    await trial.ReadAsync(node, "After new writes", GetWorstBeforeRepair);
+                    await WriteWithoutRepairAsync(node, lacking.Keys);
                 }
 
                 if (lacking.Count == 0)
                 {
+                    await GiveUpAsync(node);
+                    await trial.WriteNewBucketAsync(node, "without-repair");
+                    await trial.ExpectEverythingAsync(node, "After new writes");
                     return;
                 }
             }
         }
 
         isReported |= await RepairAsync() == FindingsExitCode; // (2)
-        await using RunningNode repaired = await trial.StartAsync(); // (3)
-        await trial.WriteNewBucketAsync(repaired, "after-repair");
-        Dictionary<Probe, Outcome> lost =
-            await trial.ReadAsync(repaired, "After the repair", probe => IsReached(probe) ? Outcome.Outdated : Outcome.Right);
+        await using RunningNode repaired = await trial.StartAsync();
+        Dictionary<Probe, Outcome> lost = await trial.ReadAsync(repaired, "After the repair", GetWorstAfterRepair); // (3)
         Assert.True(lost.Count == 0 || isReported || MayLookLikeCrash, $"{lost.Count} reads have changed, but nothing reported a loss.");
+
+        await GiveUpAsync(repaired); // (4)
+        await trial.WriteNewBucketAsync(repaired, "after-repair");
+        lost = await trial.ReadAsync(repaired, "After giving up", probe => IsReached(probe) ? Outcome.Outdated : Outcome.Right);
+        IEnumerable<Probe> intact = lost.Keys.Where(probe => !_reached.Contains(probe.Record));
+        foreach (Probe probe in intact.Where(probe => probe is { Name: "GET", Expected.Status: 200 }))
+        {
+            await FindInAnyBucketAsync(repaired.Client, probe);
+        }
     }
 
     private bool IsReached(Probe probe) => _reached.Contains(probe.Record) || (probe.Record.Owner is { } owner && _reached.Contains(owner));
 
     private Outcome GetWorstBeforeRepair(Probe probe)
     {
-        if (!IsReached(probe))
+        if (IsReached(probe))
         {
-            return NeedsNoCommand ? Outcome.Right : Outcome.Failed;
+            return NeedsNoCommand && !probe.IsListing ? Outcome.Failed : Outcome.Outdated;
         }
 
-        return NeedsNoCommand && !probe.IsListing ? Outcome.Failed : Outcome.Outdated;
+        return NeedsNoCommand ? GetWorstAfterRepair(probe) : Outcome.Failed;
     }
 
-    private async Task ReplaceLostKeysAsync(RunningNode node, IEnumerable<Probe> lacking)
+    private Outcome GetWorstAfterRepair(Probe probe)
+    {
+        if (IsReached(probe))
+        {
+            return Outcome.Outdated;
+        }
+
+        // The drive cannot know that a lost block did not hold a key that it finds nowhere else.
+        bool mayBeInRange = damage?.File.Kind.Role == FileRole.Table && probe is { IsListing: false, Expected.Status: 404 };
+        return mayBeInRange ? Outcome.Failed : Outcome.Right;
+    }
+
+    private async Task WriteWithoutRepairAsync(RunningNode node, IEnumerable<Probe> lacking)
     {
         StoredRecord bucket = trial.Store.Contents.Plain;
-        StoredRecord[] keys = [.. lacking.Select(probe => probe.Record).Where(record => record.Owner == bucket).Distinct()];
-        if (keys.Length > 0 && !_reached.Contains(bucket))
+        if (_reached.Contains(bucket))
+        {
+            return;
+        }
+
+        await trial.WriteNewObjectsAsync(node, bucket.Name);
+        if (lacking.Select(probe => probe.Record).Where(record => record.Owner == bucket).ToArray() is [_, ..] keys)
         {
             await trial.WriteAsync(node, bucket.Name, keys[0].Name, [1, 2, 3]);
             await trial.WriteAsync(node, bucket.Name, keys[^1].Name, content: null);
         }
     }
+
+    private static Task GiveUpAsync(RunningNode node) => Waiting.UntilAsync(async () =>
+    {
+        Reply reply = await StoreClient.CatchAsync(async () =>
+        {
+            // Object lock keeps a version even if its shard is lost.
+            LostReport report = await node.Client.Admin.ListLostAsync(from: "", default);
+            HashSet<string> ids =
+                [.. report.Versions.Where(entry => entry is not { IsLocked: true, State: "lost" }).Select(entry => entry.Id)];
+            foreach (string id in ids)
+            {
+                await node.Client.Admin.GiveUpLostAsync(id, isForced: true, default);
+            }
+
+            return Reply.Of($"{ids.Count} left");
+        });
+        return reply.Summary == "0 left" ? null : $"What is lost cannot be given up: {reply}";
+    });
+
+    private static Task FindInAnyBucketAsync(StoreClient client, Probe probe) => Waiting.UntilAsync(async () =>
+    {
+        foreach (S3Bucket bucket in await client.S3.ListBucketsAsync(default))
+        {
+            Reply reply = await client.ReadAsync(new S3Request(HttpMethod.Get, bucket.Name, probe.Record.Name));
+            if (reply.Status == 200 && reply.Body.AsSpan().SequenceEqual(probe.Expected.Body))
+            {
+                return null;
+            }
+        }
+
+        return $"Only the record of its bucket was damaged, but {probe.Record.Name} is in no bucket.";
+    });
 
     private async Task<int> RepairAsync()
     {

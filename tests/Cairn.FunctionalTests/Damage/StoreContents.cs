@@ -234,7 +234,7 @@ internal sealed class StoreContents(string folder, Random random)
             record.AddDataId(Convert.FromHexString(name));
         }
 
-        return probes[0].History[^1];
+        return probes[0].Expected;
     }
 
     /// <summary>Sends a write, and returns the ID of the version that it has created, if any.</summary>

@@ -81,11 +81,16 @@ internal sealed class Trial(PreparedStore store, DamageCase damage)
     public async Task WriteNewBucketAsync(RunningNode node, string bucket)
     {
         await RetryAsync("Creating a bucket", () => node.Client.S3.CreateBucketAsync(bucket, default));
+        await WriteNewObjectsAsync(node, bucket);
+    }
+
+    public async Task WriteNewObjectsAsync(RunningNode node, string bucket)
+    {
         foreach (int sizeBytes in (int[])[100, 150_000])
         {
             byte[] content = new byte[sizeBytes];
             new Random(sizeBytes).NextBytes(content);
-            await WriteAsync(node, bucket, $"{bucket}-object-{sizeBytes}", content);
+            await WriteAsync(node, bucket, $"new-{sizeBytes}-in-{bucket}", content);
         }
     }
 
