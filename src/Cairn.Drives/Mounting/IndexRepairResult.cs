@@ -1,0 +1,9 @@
+using Cairn.Drives.Salvage;
+
+namespace Cairn.Drives.Mounting;
+
+/// <summary>The outcome of the repair of an index.</summary>
+/// <param name="Losses">What the new index may lack.</param>
+/// <param name="Rows">The number of rows that were copied.</param>
+/// <param name="OldIndex">The name of the folder in the drive that holds the old index.</param>
+public sealed record IndexRepairResult(IndexLosses Losses, long Rows, string OldIndex);

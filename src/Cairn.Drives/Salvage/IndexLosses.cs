@@ -1,0 +1,18 @@
+using Cairn.Drives.Index;
+
+namespace Cairn.Drives.Salvage;
+
+/// <summary>What a scan of a damaged index could not read.</summary>
+public sealed record IndexLosses
+{
+    public static IndexLosses None { get; } = new();
+
+    /// <summary>The key ranges in which rows may be missing or outdated, sorted by family and key.</summary>
+    /// <remarks>The ranges of a family do not overlap. A range may still contain rows that were readable.</remarks>
+    public IReadOnlyList<IndexRange> Ranges { get; init; } = [];
+
+    /// <summary>The parts of the write-ahead log that are lost. Their changes can concern any key.</summary>
+    public IReadOnlyList<LostRecords> Records { get; init; } = [];
+
+    public bool IsEmpty => Ranges.Count == 0 && Records.Count == 0;
+}
