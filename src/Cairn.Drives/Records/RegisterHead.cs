@@ -21,6 +21,7 @@ internal sealed record RegisterHead
     private const byte Layout = 1;
     private const byte NullBirthFlag = 1;
     private const byte DamagedFlag = 2;
+    private const byte ExaminedFlag = 4;
 
     public static RegisterHead Empty { get; } = new();
 
@@ -38,6 +39,12 @@ internal sealed record RegisterHead
     /// </summary>
     public bool IsDamaged { get; init; }
 
+    /// <summary>
+    /// True if <see cref="IsDamaged"/> takes the lost ranges into account. Older releases drop this flag when they
+    /// write the head, which puts the register in doubt again.
+    /// </summary>
+    public bool IsExamined { get; init; }
+
     public ImmutableArray<StoredEntry> Entries { get; init; } = [];
 
     public bool IsEmpty => Entries.Length == 0 && VersionCount == 0;
@@ -50,6 +57,13 @@ internal sealed record RegisterHead
     /// deletes a row that holds nothing else.
     /// </remarks>
     public Ballot FloorOn(Ballot forgotten) => IsEmpty && forgotten < Promised ? forgotten : Promised;
+
+    /// <summary>Whether the head was examined after the repair that has this ballot, and not only after an earlier one.</summary>
+    public bool IsExaminedSince(Ballot repair) => IsExamined && Promised >= repair;
+
+    /// <summary>Marks the head as examined. The ballot of the repair also replaces any promise that was lost.</summary>
+    public RegisterHead Examine(Ballot repair) =>
+        this with { IsExamined = true, Promised = Promised > repair ? Promised : repair };
 
     /// <summary>Whether any entry is waiting for its commit.</summary>
     public bool HasPending
@@ -121,6 +135,7 @@ internal sealed record RegisterHead
             NullBirth = nullBirth,
             VersionCount = versionCount,
             IsDamaged = (flags & DamagedFlag) != 0,
+            IsExamined = (flags & ExaminedFlag) != 0,
             Entries = ImmutableCollectionsMarshal.AsImmutableArray(entries),
         };
     }
@@ -147,7 +162,7 @@ internal sealed record RegisterHead
         byte[] row = new byte[EncodedSize];
         ByteWriter writer = new(row);
         writer.Byte(Layout);
-        writer.Byte((byte)((hasNullBirth ? NullBirthFlag : 0) | (IsDamaged ? DamagedFlag : 0)));
+        writer.Byte((byte)((hasNullBirth ? NullBirthFlag : 0) | (IsDamaged ? DamagedFlag : 0) | (IsExamined ? ExaminedFlag : 0)));
         writer.Ballot(Promised);
         if (hasNullBirth)
         {

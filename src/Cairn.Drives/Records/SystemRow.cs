@@ -11,6 +11,7 @@ internal static class SystemRow
 {
     private const byte Layout = 1;
     private const byte RecoveringFlag = 1;
+    private const byte LostRangesFlag = 2;
     private const byte ClosedFlag = 1;
     private const byte GatePrefix = (byte)'c';
 
@@ -72,11 +73,12 @@ internal static class SystemRow
         return new BucketGate(bucket, attempt, isClosed);
     }
 
-    public static byte[] EncodeIdentity(DriveId drive, bool isRecovering)
+    /// <remarks>A release that knows no lost ranges takes a drive that has some for recovering.</remarks>
+    public static byte[] EncodeIdentity(DriveId drive, bool isRecovering, bool hasLostRanges = false)
     {
         byte[] row = new byte[2 + 16 + RowSeal.Size];
         row[0] = Layout;
-        row[1] = isRecovering ? RecoveringFlag : (byte)0;
+        row[1] = isRecovering ? RecoveringFlag : (byte)(hasLostRanges ? RecoveringFlag | LostRangesFlag : 0);
         drive.Value.TryWriteBytes(row.AsSpan(2), bigEndian: true, out _);
         RowSeal.Write(IndexFamily.System, IdentityKey, row);
         return row;
@@ -86,7 +88,7 @@ internal static class SystemRow
     {
         ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, IdentityKey, row));
         reader.ExpectVersion(Layout);
-        bool isRecovering = (reader.Byte() & RecoveringFlag) != 0;
+        bool isRecovering = (reader.Byte() & (RecoveringFlag | LostRangesFlag)) == RecoveringFlag;
         return (new DriveId(reader.Uuid()), isRecovering);
     }
 

@@ -1,0 +1,40 @@
+using Cairn.Drives.Index;
+using Cairn.Drives.Registers;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Drives.Records;
+
+/// <summary>Keys whose rows may be missing or outdated, because part of the index was unreadable when it was repaired.</summary>
+/// <param name="Keys">
+/// A range of Heads or Versions. A range of System means that the drive has lost its own status, which puts every
+/// register in doubt.
+/// </param>
+/// <param name="Ballot">A ballot above everything that the drive held at the repair, and below all later writes.</param>
+public sealed record LostRange(IndexRange Keys, Ballot Ballot)
+{
+    public bool IsOfStatus => Keys.Family == IndexFamily.System;
+
+    /// <summary>True if whole registers may be missing, and false if only noncurrent versions may be.</summary>
+    public bool IsOfHeads => Keys.Family != IndexFamily.Versions;
+
+    /// <summary>True if the repair found no ballot, so the index holds no register from before it.</summary>
+    public bool IsOfEmptyIndex => Ballot == Ballot.Zero.Next;
+
+    /// <summary>The lowest register key that the range can concern.</summary>
+    public ReadOnlyMemory<byte> First => !IsOfHeads && Keys.Lower.Span.Length > RegisterKey.HeaderSize
+        && Keys.Lower.Span[RegisterKey.HeaderSize..].IndexOf((byte)0) is >= 0 and int end
+            ? Keys.Lower[..(RegisterKey.HeaderSize + end)]
+            : Keys.Lower;
+
+    public bool Covers(RegisterKey key) =>
+        key.Encoded.Span.SequenceCompareTo(First.Span) >= 0 && key.Encoded.Span.SequenceCompareTo(Keys.Upper.Span) < 0;
+
+    /// <summary>Whether the range concerns a register key from lower (inclusive) to upper (exclusive).</summary>
+    public bool Overlaps(ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
+        lower.SequenceCompareTo(upper) < 0
+        && lower.SequenceCompareTo(Keys.Upper.Span) < 0
+        && upper.SequenceCompareTo(First.Span) > 0;
+
+    /// <summary>Whether the range concerns a register whose key begins with that of the prefix.</summary>
+    public bool Overlaps(RegisterKey prefix) => Overlaps(prefix.Encoded.Span, KeyRange.Successor(prefix.Encoded.Span));
+}
