@@ -109,4 +109,7 @@ public enum ObjectError
 
     /// <summary>The bucket would hold more than the storage limit of the writer's access key. Nothing happened.</summary>
     KeyQuotaExceeded,
+
+    /// <summary>The request depends on a record that the only drive may have lost with part of its index. Nothing happened.</summary>
+    RecordDamaged,
 }

@@ -11,8 +11,16 @@ public readonly record struct ObjectResult<T>(ObjectError Error, T? Value)
     public bool IsOk => Error == ObjectError.None;
 
     /// <summary>The value, for a job whose step is tried again when it throws.</summary>
-    /// <exception cref="IOException">There is none.</exception>
-    public T Demand() => IsOk ? Value : throw new IOException($"The store returned {Error}.");
+    /// <exception cref="IOException">There is none. It is a RecordFormatException if only this record is the reason.</exception>
+    public T Demand()
+    {
+        if (Error == ObjectError.RecordDamaged)
+        {
+            throw new RecordFormatException(RecordFormatException.Damaged);
+        }
+
+        return IsOk ? Value : throw new IOException($"The store returned {Error}.");
+    }
 
     public static implicit operator ObjectResult<T>(T value) => new(ObjectError.None, value);
 

@@ -2,12 +2,16 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Objects;
 
-/// <summary>A stored record cannot be read: a newer release wrote it, or its bytes make no sense.</summary>
+/// <summary>A stored record cannot be read: a newer release wrote it, its bytes make no sense, or it is lost.</summary>
 /// <remarks>
 /// Drives verify checksums before they hand out a record, so nonsense is a defect of this program and not of a disk.
 /// </remarks>
 public sealed class RecordFormatException(string message) : IOException(message)
 {
+    /// <summary>The explanation of <see cref="ObjectError.RecordDamaged"/>.</summary>
+    public const string Damaged = "A record that this request depends on is damaged: it may have been lost with part of the drive's "
+        + "index. You can upload or delete a damaged object. 'cairn admin lost list' shows what is damaged, and how to resolve it.";
+
     internal static RecordFormatException Newer(string record, int found, int known) => new(
         $"A {record} record has format {found}; this release reads formats up to {known}. "
         + "A newer release wrote it: run that release, or a newer one.");

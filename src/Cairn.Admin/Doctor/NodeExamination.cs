@@ -11,7 +11,12 @@ internal static class NodeExamination
     public static async ValueTask<NodeAdvice> RunAsync(AdminServices services, TimeProvider time, CancellationToken cancellationToken)
     {
         MetricReading reading = await services.Metrics.ReadAsync(cancellationToken);
-        Advice[] advice = [.. ClusterAdvice.FindOwn(reading, time.GetUtcNow()), .. await ServiceAdvice.FindOwnAsync(reading, services)];
+        Advice[] advice =
+        [
+            .. ClusterAdvice.FindOwn(reading, time.GetUtcNow()),
+            .. await ServiceAdvice.FindOwnAsync(reading, services),
+            .. await LossAdvice.FindOwnAsync(services.Store.Lost),
+        ];
         Dictionary<string, string> paths = (reading.Own?.Drives ?? [])
             .Where(drive => drive.Path is not null)
             .ToDictionary(drive => drive.Id, drive => drive.Path!);

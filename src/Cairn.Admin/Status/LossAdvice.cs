@@ -9,6 +9,17 @@ internal static class LossAdvice
     /// <summary>The verdict names this many versions, and then says that there are more.</summary>
     public const int MaxNames = 20;
 
+    /// <summary>Names the damage to the indexes of this node's drives that the store cannot repair by itself.</summary>
+    public static async Task<IEnumerable<Advice>> FindOwnAsync(LostVersions lost)
+    {
+        string message = "These records may have been lost with part of a drive's index, so requests that depend on them fail. "
+            + $"Upload or delete the damaged objects, and then give up the range on this node. {LostVersions.Listing.Describe()}";
+        IReadOnlyList<string> ranges = await lost.DescribeRangesAsync();
+        return ranges.Take(MaxNames)
+            .Select(range => new Advice("dataLost", range, message, ClusterAdvice.Bad) { Remedy = LostVersions.Listing })
+            .Concat(lost.GetRepairFailures().Select(drive => new Advice("healing", drive.Path, drive.Failure, ClusterAdvice.Bad)));
+    }
+
     public static IEnumerable<Advice> Describe(IReadOnlyList<string> names, bool areDrivesAbsent)
     {
         string message = areDrivesAbsent

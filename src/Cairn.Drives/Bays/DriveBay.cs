@@ -18,8 +18,8 @@ namespace Cairn.Drives.Bays;
 /// (2) If the path no longer leads to the opened drive, take the drive out of service so that it stops responding, and
 /// close it.
 /// (3) If the right drive is back, or a poisoned one can be reopened, put it into service.
-/// (4) If its index is damaged and the other drives lack nothing, recreate the index. The drive is then recovering and
-/// must be rebuilt.
+/// (4) If its index is damaged, replace it with one that holds the readable rows. Delete the old index once the other
+/// drives have restored the rest.
 /// (5) Keep a full drive open for reads until it has free space. If it were reopened earlier, its next write would
 /// fail.
 /// (6) Keep a drive that was restored to an older state open, but report it as Offline until the store has pruned it.
@@ -32,14 +32,18 @@ public sealed class DriveBay : IDrive
     public const string ReplaceCommand = "admin drive replace";
 
     private readonly DriveBayParts _parts;
+    private readonly RepairSchedule _repairs;
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MountedDrive? _mounted;
     private volatile bool _isIndexDamaged;
+    private volatile bool _isRepairing;
     private volatile bool _needsTrust;
     private volatile bool _isEmpty;
     private string? _problem;
+    private string? _repairFailure;
+    private bool _mayHaveOldIndex;
     private bool _toldDamage;
     private bool _toldFull;
     private DriveState _toldState = DriveState.Offline;
@@ -47,7 +51,11 @@ public sealed class DriveBay : IDrive
     private Task? _closed;
     private int _isDisposed;
 
-    private DriveBay(DriveBayParts parts) => _parts = parts;
+    private DriveBay(DriveBayParts parts)
+    {
+        _parts = parts;
+        _repairs = new RepairSchedule(parts.Time, parts.IsOtherRepairing);
+    }
 
     /// <summary>
     /// Raised by the monitoring loop after State, Problem, IsFull or IsIndexDamaged has changed. The handler must
@@ -92,17 +100,21 @@ public sealed class DriveBay : IDrive
     /// <summary>The command that would make the drive vote again, if one is advised.</summary>
     public Remedy? Remedy => Drive is null ? Replacement : Obstacle?.Remedy;
 
-    /// <summary>Whether the store has read quorums without this drive. An open index is recreated only then.</summary>
+    /// <summary>Whether the store has read quorums without this drive.</summary>
     /// <remarks>It is null until a store uses the bay.</remarks>
     public Func<bool>? IsDispensable { get; set; }
 
-    /// <summary>Like <see cref="IsDispensable"/>, but asks the other drives first.</summary>
-    public Func<CancellationToken, ValueTask<bool>>? ConfirmDispensableAsync { get; set; }
+    /// <summary>Whether the drive is the only one of its store. It is null until a store uses the bay.</summary>
+    public Func<bool>? IsOnlyDrive { get; set; }
 
-    /// <summary>
-    /// True if the drive's index is damaged. It is recreated as soon as all other drives are healthy and healed.
-    /// </summary>
+    /// <summary>True if the drive's index is damaged, and has not been repaired yet.</summary>
     public bool IsIndexDamaged => _isIndexDamaged;
+
+    /// <summary>True while the drive is closed for the repair of its index.</summary>
+    public bool IsRepairing => _isRepairing;
+
+    /// <summary>Why the last repair of the index failed, in complete sentences; null if it did not.</summary>
+    public string? RepairFailure => Volatile.Read(ref _repairFailure);
 
     /// <summary>True if the drive has too little free space to accept data.</summary>
     public bool IsFull => _mounted?.Drive.IsFull ?? false;
@@ -126,7 +138,7 @@ public sealed class DriveBay : IDrive
         {
             Problem = $"The drive at {parts.Name} is not responding. It will be used as soon as it responds.",
         };
-        Task mounting = bay.TryMountAsync().AsTask();
+        Task mounting = bay.MountFirstAsync();
         await mounting.EndsWithinAsync(parts.OpenLimit, parts.Time);
         bay._toldState = bay.State;
         parts.Scheduler.Start(() => bay.WatchAsync(mounting));
@@ -301,13 +313,12 @@ public sealed class DriveBay : IDrive
             await UnmountAsync($"The drive at {Name} is missing. It will be used again when you put it back.");
         }
 
-        if (_isIndexDamaged
-            && (Drive is null || IsDispensable?.Invoke() != false)
-            && await _parts.MayRenewIndexAsync(_closing.Token))
+        if (_isIndexDamaged && !_isEmpty && _repairs.IsDue(isServing: Drive is not null))
         {
-            await RenewIndexAsync();
+            await RepairIndexAsync();
         }
 
+        await DeleteOldIndexAsync();
         if (_mounted?.NeedsReopening() == true)
         {
             await UnmountAsync($"The drive at {Name} has free space again and is being reopened.");
@@ -358,12 +369,25 @@ public sealed class DriveBay : IDrive
         await mounted.ReleaseAsync();
     }
 
+    // A node with a single drive cannot start without it, so the repair does not wait for the loop.
+    private async Task MountFirstAsync()
+    {
+        await TryMountAsync();
+        if (_isIndexDamaged && Drive is null)
+        {
+            await RepairIndexAsync();
+        }
+    }
+
     // (3)
     private async ValueTask TryMountAsync()
     {
         try
         {
-            _mounted = await _parts.MountAsync(OnFault);
+            MountedDrive mounted = await _parts.MountAsync(OnFault);
+            mounted.Drive.Damage.IsOnlyDrive = () => IsOnlyDrive?.Invoke() == true;
+            _mounted = mounted;
+            _mayHaveOldIndex = true;
             Problem = null;
             IsLockedByOther = false;
             _isEmpty = false;
@@ -373,33 +397,56 @@ public sealed class DriveBay : IDrive
             IsLockedByOther = e is { Fault: DriveFault.Busy, IsOutOfResources: false };
             _isEmpty = e.IsEmptyFolder;
             _isIndexDamaged = !_isEmpty && (_isIndexDamaged || e.IsOfIndex);
-            Problem = e.IsOfIndex
-                ? e.Message + " The drive will be rebuilt once all other drives are healthy and healed; "
-                    + "if that is not possible, empty its folder and restart the node."
-                : e.Message;
+            Problem = e.IsOfIndex ? $"{e.Message} {RepairFailure ?? "Its index will be repaired automatically."}" : e.Message;
         }
     }
 
     // (4)
-    private async ValueTask RenewIndexAsync()
+    private async ValueTask RepairIndexAsync()
     {
-        bool wasOpen = Drive is not null;
-        await UnmountAsync($"The index of the drive at {Name} is damaged and is being recreated.");
-
-        // The drive is closed before the others are asked, so two nodes cannot both rely on the other's index.
-        if (wasOpen && ConfirmDispensableAsync is { } confirmAsync && !await confirmAsync(_closing.Token))
-        {
-            return;
-        }
-
+        long began = _parts.Time.GetTimestamp();
+        string problem = $"The index of the drive at {Name} is damaged and is being repaired.";
+        _isRepairing = true;
         try
         {
-            await _parts.RenewIndexAsync();
+            await UnmountAsync(problem);
+            Problem = problem;
+            await _parts.RepairIndexAsync(IsOnlyDrive?.Invoke() != false, _closing.Token);
             _isIndexDamaged = false;
+            Volatile.Write(ref _repairFailure, null);
         }
         catch (DriveIoException e)
         {
-            Problem = e.Message;
+            string remedy = e.Fault == DriveFault.Full ? " Free some space on the drive." : "";
+            Volatile.Write(ref _repairFailure, $"The repair of its index failed, and will be retried: {e.Message.TrimEnd('.')}.{remedy}");
+        }
+        finally
+        {
+            _isRepairing = false;
+            _repairs.NoteEnd(began);
+        }
+
+        await TryMountAsync();
+    }
+
+    // The only drive keeps its old index, because nothing else may hold what the repair could not read.
+    private async ValueTask DeleteOldIndexAsync()
+    {
+        if (_mayHaveOldIndex
+            && !_isIndexDamaged
+            && _mounted is { } mounted
+            && Served is { State: DriveState.Online, IsRetaining: false, Damage.IsEmpty: true }
+            && IsOnlyDrive?.Invoke() == false)
+        {
+            _mayHaveOldIndex = false;
+            try
+            {
+                await mounted.DeleteOldIndexesAsync();
+            }
+            catch (DriveIoException)
+            {
+                // An old index only takes space. The next opening tries again.
+            }
         }
     }
 

@@ -18,16 +18,14 @@ public sealed record DriveBayParts
     /// </summary>
     public required Func<Action<DriveIoException>, ValueTask<MountedDrive>> MountAsync { get; init; }
 
-    /// <summary>
-    /// Whether the other drives can currently rebuild everything on this one. It is called before a damaged index is
-    /// removed.
-    /// </summary>
-    public Func<CancellationToken, ValueTask<bool>> MayRenewIndexAsync { get; init; } = static _ => new(false);
+    /// <summary>Whether the index of another drive of the node is being repaired.</summary>
+    public Func<bool> IsOtherRepairing { get; init; } = static () => false;
 
     /// <summary>
-    /// Replaces a damaged index with an empty one and marks the drive as recovering. The drive must not be open.
+    /// Replaces a damaged index with one that holds its readable rows. The drive must not be open. The argument is
+    /// false if the store is known to have other drives.
     /// </summary>
-    public Func<ValueTask> RenewIndexAsync { get; init; } = static () => ValueTask.CompletedTask;
+    public Func<bool, CancellationToken, ValueTask> RepairIndexAsync { get; init; } = static (_, _) => ValueTask.CompletedTask;
 
     /// <summary>
     /// Formats the path as a recovering drive with the bay's ID. It throws DriveIoException with a message for the user

@@ -13,4 +13,7 @@ public sealed record MountedDrive(
 {
     /// <summary>Whether the drive was opened in a restricted way for lack of space, and has enough space now.</summary>
     public Func<bool> NeedsReopening { get; init; } = static () => false;
+
+    /// <summary>Deletes the indexes that repairs have replaced. It throws DriveIoException if the device fails.</summary>
+    public Func<Task> DeleteOldIndexesAsync { get; init; } = static () => Task.CompletedTask;
 }

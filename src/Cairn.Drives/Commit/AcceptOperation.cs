@@ -65,8 +65,8 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         }
 
         await register.PullSlotAsync(_value.Slot);
-        bool isVoting = standing.IsVoting && !register.IsDamaged;
-        if (_ballot < register.Promised || IsTaken(register))
+        bool isVoting = register.IsVoting;
+        if ((_ballot < register.Promised && !MayRestore(register)) || IsTaken(register))
         {
             Decide(new AcceptReply(false, isVoting, register.Promised));
             return;
@@ -79,11 +79,18 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
             return;
         }
 
-        register.Promised = _ballot;
+        register.Promised = _ballot > register.Promised ? _ballot : register.Promised;
         standing.RaiseHighest(_ballot);
         await register.SaveAsync();
         Decide(new AcceptReply(true, isVoting, _ballot));
     }
+
+    // Healing returns a lost value under the ballot that chose it, which needs no quorum. No promise is broken, because
+    // the drive has not voted on the register since the repair.
+    private bool MayRestore(RegisterEdit register) =>
+        !register.IsVoting
+        && _ballot < register.Doubt
+        && !register.Entries.Any(entry => entry.Slot == _value.Slot && entry.Ballot > _ballot);
 
     // A ballot belongs to one value of one version. Only a bug can produce a second value under it.
     private bool IsTaken(RegisterEdit register)

@@ -119,9 +119,7 @@ internal sealed class BatchScope(
     /// </summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public ValueTask<RegisterHead?> ReadHeadAsync(RegisterKey key) =>
-        _heads.TryGetValue(key, out RegisterHead? head) || (head = cache.Find(key)) is not null
-            ? ValueTask.FromResult(head)
-            : LoadHeadAsync(key);
+        standing.Loss.IsEmpty ? FindHeadAsync(key) : ExamineHeadAsync(key);
 
     /// <summary>Makes the next read of a head bypass the cache and read its row.</summary>
     public void ForgetCached(RegisterKey key)
@@ -375,6 +373,28 @@ internal sealed class BatchScope(
         _preloaded.Count != 0 && _preloaded.TryGetValue(new IndexKey(family, key), out byte[]? row)
             ? ValueTask.FromResult(row)
             : index.GetAsync(family, key);
+
+    private ValueTask<RegisterHead?> FindHeadAsync(RegisterKey key) =>
+        _heads.TryGetValue(key, out RegisterHead? head) || (head = cache.Find(key)) is not null
+            ? ValueTask.FromResult(head)
+            : LoadHeadAsync(key);
+
+    // A register in doubt is flagged before it changes, so that it stays in doubt until healing has confirmed it.
+    private async ValueTask<RegisterHead?> ExamineHeadAsync(RegisterKey key)
+    {
+        RegisterHead? head = await FindHeadAsync(key);
+        if (standing.Loss.FindDoubt(key, head) is not { } repair
+            || head?.IsExaminedSince(repair) == true
+            || standing.Loss.IsOnlyDrive())
+        {
+            return head;
+        }
+
+        head = (head ?? RegisterHead.Empty).Examine(repair) with { IsDamaged = true };
+        PutHead(key, head);
+        JournalDamage(key, head.Promised);
+        return head;
+    }
 
     private async ValueTask<RegisterHead?> LoadHeadAsync(RegisterKey key)
     {

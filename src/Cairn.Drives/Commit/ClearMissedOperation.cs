@@ -12,6 +12,12 @@ internal sealed class ClearMissedOperation(IReadOnlyList<MissedWrite> repaired) 
     {
         foreach (MissedWrite line in repaired)
         {
+            if (line.Drive == scope.Standing.Id && scope.Standing.Loss.FindBallot(line.Key) is not null)
+            {
+                // Ordinary healing does not remove outdated entries, so it cannot confirm a register in a lost range.
+                continue;
+            }
+
             byte[] key = JournalRow.Key(line.Drive, line.Key, line.Slot);
             byte[]? row = await scope.GetIntactAsync(IndexFamily.Journal, key);
             if (row is not null && JournalRow.DecodeBallot(key, row) > line.Ballot)

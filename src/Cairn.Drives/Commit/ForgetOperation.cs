@@ -15,14 +15,16 @@ internal sealed class ForgetOperation(RegisterKey key, VersionId slot, Ballot ba
         await register.PullSlotAsync(slot);
         StoredEntry? tombstone = register.Entries.FirstOrDefault(entry =>
             entry.Slot == slot && entry.Ballot == ballot && entry.IsCommitted && entry.Value.IsRemoved);
-        if (tombstone is null)
+
+        // In a lost range, only a row shows that a key was deleted and not lost.
+        if (tombstone is null || register.Doubt is not null)
         {
             return;
         }
 
         await register.RemoveAsync(tombstone);
         scope.Standing.RaiseForgotten(tombstone.AloneSince ?? ballot);
-        if (register.IsBare && !register.IsDamaged)
+        if (register.IsBare && !register.IsDamaged && scope.Standing.Loss.FindBallot(key) is null)
         {
             register.Forget();
             return;

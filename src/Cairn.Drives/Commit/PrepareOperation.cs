@@ -34,7 +34,7 @@ internal sealed class PrepareOperation(RegisterKey key, Ballot ballot, VersionId
         register.Promised = ballot;
         standing.RaiseHighest(ballot);
         await register.SaveAsync();
-        RegisterView view = new(standing.IsVoting && !register.IsDamaged, ballot, entries) { Floor = floor };
+        RegisterView view = new(register.IsVoting, ballot, standing.Loss.Show(register.Doubt, entries)) { Floor = floor };
         Decide(new PrepareReply(true, ballot, view));
     }
 }

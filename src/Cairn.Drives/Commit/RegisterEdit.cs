@@ -34,7 +34,8 @@ internal sealed class RegisterEdit
         _nullBirth = _before.NullBirth;
         _versionCount = _before.VersionCount;
         _currentBirthBefore = _before.Current?.Birth ?? Ballot.Zero;
-        Promised = _before.Promised;
+        Doubt = scope.Standing.Loss.FindDoubt(key, head);
+        Promised = Doubt > _before.Promised ? Doubt.Value : _before.Promised;
         IsDamaged = _before.IsDamaged;
     }
 
@@ -45,6 +46,12 @@ internal sealed class RegisterEdit
 
     /// <summary>True if part of the register was lost. This drive does not vote on it until it is repaired.</summary>
     public bool IsDamaged { get; set; }
+
+    /// <inheritdoc cref="LossState.FindDoubt"/>
+    public Ballot? Doubt { get; }
+
+    /// <summary>Whether the drive votes on the register.</summary>
+    public bool IsVoting => _scope.Standing.IsVoting && _scope.Standing.Loss.Votes(Doubt, IsDamaged);
 
     public Ballot Promised { get; set; }
 
@@ -119,7 +126,8 @@ internal sealed class RegisterEdit
             IsDamaged = IsDamaged,
             Entries = [.. _entries],
         };
-        _scope.PutHead(Key, head);
+        bool isKnownInLostRange = Doubt is null && !_scope.Standing.Loss.IsEmpty;
+        _scope.PutHead(Key, isKnownInLostRange && _scope.Standing.Loss.FindBallot(Key) is { } repair ? head.Examine(repair) : head);
         if (IsDamaged)
         {
             _scope.JournalDamage(Key, Promised);

@@ -58,26 +58,6 @@ public static class DriveFormatter
         return index.WriteAsync(batch);
     }
 
-    /// <summary>
-    /// Initializes a new index for a drive that has lost its index. The drive must then be rebuilt from the others.
-    /// </summary>
-    /// <remarks>
-    /// The drive retains its shard files, although they no longer have rows.
-    /// </remarks>
-    /// <exception cref="DriveIoException">The device failed. The index then records no drive ID, so it counts as lost
-    /// again.</exception>
-    public static ValueTask RenewIndexAsync(IDriveIndex index, DriveFormat format)
-    {
-        ArgumentNullException.ThrowIfNull(index);
-        ArgumentNullException.ThrowIfNull(format);
-        IndexBatch batch = new();
-        batch.Put(
-            IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(format.Drive, isRecovering: true));
-        batch.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
-        batch.Put(IndexFamily.System, RecoveryKeys.Rebuild, RebuildRow.Encode(new(Inherited: Ballot.Zero)));
-        return index.WriteAsync(batch);
-    }
-
     /// <summary>The format of a drive; null when it has none.</summary>
     /// <exception cref="DriveIoException">NewerFormat, Corrupt, or the device failed.</exception>
     public static async ValueTask<DriveFormat?> ReadAsync(IDriveFiles files, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using Cairn.Drives.Commit;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index;
+using Cairn.Drives.Losses;
 using Cairn.Drives.Marks;
 using Cairn.Drives.Os;
 using Cairn.Drives.Reading;
@@ -47,10 +48,13 @@ public sealed class LocalDrive : IDrive
         _heads = new HeadCache(parts.Options.CachedHeads);
         _committer = new Committer(parts, _heads, standing, _files, _space, bundles) { OnFault = Report };
         Marks = new DriveMarks(standing, _committer, marks);
+        Damage = new IndexDamage(standing, _committer);
         _retained = new RetainedShards(parts, standing, _files, _committer);
     }
 
     public DriveMarks Marks { get; }
+
+    public IndexDamage Damage { get; }
 
     /// <summary>True while the drive keeps shards that none of its entries refers to.</summary>
     public bool IsRetaining => _standing.IsRetaining;
@@ -92,6 +96,7 @@ public sealed class LocalDrive : IDrive
         try
         {
             DriveStanding standing = await DriveStanding.LoadAsync(parts.Index, parts.Id);
+            standing.Loss.Ranges = await LossRow.ReadAsync(parts.Index, LossRow.Key);
             IndexBatch batch = new();
             if (!standing.WasUnclean)
             {
@@ -210,7 +215,19 @@ public sealed class LocalDrive : IDrive
 
     public ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListMissedAsync(
         DriveId missing, RegisterKey? after, int limit, CancellationToken cancellationToken) =>
-        UseAsync(() => ScanAsync(() => JournalListing.Run(_parts.Index, missing, after, limit)), cancellationToken);
+        ListJournalAsync(missing, after, limit, key => missing != Id || Damage.FindBallot(key) is null, cancellationToken);
+
+    /// <summary>Lists the registers in a lost range that are known to be damaged. ListMissedAsync omits them.</summary>
+    public ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListDamagedAsync(
+        LostRange range, RegisterKey? after, int limit, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(range);
+        return ListJournalAsync(Id, after, limit, range.Covers, cancellationToken);
+    }
+
+    /// <summary>Whether the current version, or the state of a slot, may have been lost with part of the index.</summary>
+    public ValueTask<DriveResult<bool>> IsUnknownAsync(RegisterKey key, VersionId? slot, bool isChange) => UseAsync(
+        () => DoubtReading.IsUnknownAsync(_parts.Index, _standing.Loss.Capture(), key, slot, isChange), CancellationToken.None);
 
     public ValueTask<DriveFault> ClearMissedAsync(
         IReadOnlyList<MissedWrite> repaired, CancellationToken cancellationToken) =>
@@ -492,6 +509,10 @@ public sealed class LocalDrive : IDrive
         return true;
     }
 
+    private ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListJournalAsync(
+        DriveId missing, RegisterKey? after, int limit, Func<RegisterKey, bool> isWanted, CancellationToken cancellationToken) =>
+        UseAsync(() => ScanAsync(() => JournalListing.Run(_parts.Index, missing, after, limit, isWanted)), cancellationToken);
+
     private async ValueTask<T> ScanAsync<T>(Func<T> scan)
     {
         T? found = default;
@@ -512,7 +533,7 @@ public sealed class LocalDrive : IDrive
         }
 
         // The floor is read after the snapshot, so that it covers every tombstone that was purged before.
-        ListReply reply = await ScanAsync(new RegisterListing(_parts.Index, request, isVoting).Run);
+        ListReply reply = await ScanAsync(new RegisterListing(_parts.Index, request, isVoting, _standing.Loss.Capture()).Run);
         Ballot floor = _standing.Forgotten;
         return floor > reply.Floor ? reply with { Floor = floor } : reply;
     }
@@ -592,6 +613,13 @@ public sealed class LocalDrive : IDrive
         {
             IndexBatch batch = new();
             _committer.Notes.Bundles.Unbundle(batch);
+            if (!Damage.IsEmpty)
+            {
+                // Other changes of the status drop the flag that keeps an older release from voting in the ranges.
+                byte[] identity = SystemRow.EncodeIdentity(Id, !_standing.IsVoting, hasLostRanges: true);
+                batch.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
+            }
+
             if (_isSwept && !IsRetaining && await _files.TryTidyAsync())
             {
                 batch.Put(IndexFamily.System, SystemRow.CleanKey, SystemRow.EncodeMark(SystemRow.CleanKey));

@@ -62,12 +62,19 @@ internal sealed class LossRecorder(DriveId drive)
         bool hasLostWrites = losses.Records.Count > 0 || (identity is not null && SystemRow.DecodeIdentity(identity).IsRecovering);
         bool hasLostStatus = identity is null || losses.Ranges.Any(range => range.Family == IndexFamily.System);
         LostRange status = new(new IndexRange(IndexFamily.System, default, KeyRange.End), ballot);
-        if (hasLostStatus && !hasLostWrites && !status.IsOfEmptyIndex)
+        if (hasLostStatus && !hasLostWrites && !added.Exists(range => range.IsOfEmptyIndex))
         {
             added.Add(status);
         }
 
         IndexBatch batch = CreateStatus([.. earlier.Ranges, .. added], hasLostWrites || hasLostStatus);
+        if (hasLostStatus)
+        {
+            // An outdated mark would make the drive look like a snapshot, which waits for a quorum of the others.
+            batch.Delete(IndexFamily.System, MarkRow.Key(drive));
+            batch.Delete(IndexFamily.System, MarkRow.RunsKey);
+        }
+
         if (added.Count > 0)
         {
             // A lost row may have been a tombstone that the other drives go on to purge.

@@ -224,8 +224,9 @@ public sealed class LocalDriveSet : IAsyncDisposable
             Name = path.Name,
             MountAsync = onFault => failure is null ? path.MountAsync(onFault) : throw failure,
             FormatEmptyAsync = () => failure is null ? path.FormatEmptyAsync() : throw failure,
-            MayRenewIndexAsync = new IndexRenewal(format.Drive, bays, options.Time).MayBeginAsync,
-            RenewIndexAsync = () => OsDriveMount.RenewIndexAsync(path.Name, format, environment, options),
+            IsOtherRepairing = () => bays().Any(bay => bay.IsRepairing),
+            RepairIndexAsync = (mayBeOnlyDrive, cancellationToken) => OsDriveMount.RepairIndexAsync(
+                path.Name, format, environment, options, isThorough: mayBeOnlyDrive && format.Drives.Count == 1, cancellationToken),
             Time = options.Time,
             Scheduler = options.Scheduler,
             ProbePeriod = options.ProbePeriod,

@@ -3,6 +3,7 @@ using Cairn.Drives.Commit;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Local;
+using Cairn.Drives.Losses;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Os.Scheduling;
@@ -85,27 +86,32 @@ internal sealed class OsDriveMount : IAsyncDisposable
         await DriveFormatter.FinishAsync(mount.Files, index, format, isRecovering, CancellationToken.None);
     }
 
-    /// <summary>Replaces the index of a closed drive with one that holds only its inline shards.</summary>
+    /// <summary>Replaces the index of a closed drive with one that holds its readable rows, and records what is lost.</summary>
     /// <exception cref="DriveIoException">The path holds another drive, or the device failed. The call can be
     /// repeated.</exception>
-    public static async ValueTask RenewIndexAsync(
-        string path, DriveFormat expected, RocksDbEnvironment environment, OsDriveOptions options)
+    public static async ValueTask RepairIndexAsync(
+        string path,
+        DriveFormat expected,
+        RocksDbEnvironment environment,
+        OsDriveOptions options,
+        bool isThorough,
+        CancellationToken cancellationToken)
     {
         await using OsDriveMount mount = await TakeAsync(path, environment, options);
         await mount.DemandAsync(expected);
-        InlineShardRescue rescue = new(mount._folder.Path);
-        WalPlace? oldLog = await WalLocation.ReadAsync(mount.Files);
-        await mount.Threads.RunAsync(() => OsFault.Guard(() =>
+        LossRecorder recorder = new(expected.Drive);
+        IndexRepairParts parts = new()
         {
-            rescue.CopyRows(mount.Settings(oldLog?.Folder, RocksDbMode.ReadOnly));
-            RemoveIndex(mount._folder.Path, rescue);
-        }));
-        string? wal = mount.WalFolderOf(expected.Drive);
-        await mount._wal.CreateAsync(wal);
-        await using RocksDbIndex index = await RocksDbIndex.OpenAsync(
-            mount.Settings(wal, RocksDbMode.Create), mount.Threads);
-        await rescue.ImportAsync(index, mount.Threads);
-        await DriveFormatter.RenewIndexAsync(index, expected);
+            Drive = expected.Drive,
+            Files = mount.Files,
+            Threads = mount.Threads,
+            Environment = environment,
+            LogFolders = options.WalDirectory is { } logs ? [logs] : [],
+            IsThorough = isThorough,
+            OnDamagedKey = recorder.Note,
+            FinishAsync = recorder.FinishAsync,
+        };
+        await IndexRepair.RunAsync(parts, cancellationToken);
     }
 
     /// <summary>Replaces format.json of a drive that is not open.</summary>
@@ -150,6 +156,8 @@ internal sealed class OsDriveMount : IAsyncDisposable
             return new MountedDrive(opened._drive!, opened.IsPresentAsync, opened.DisposeAsync)
             {
                 NeedsReopening = () => opened._space!.NeedsReopening,
+                DeleteOldIndexesAsync = () =>
+                    opened.Threads.RunAsync(() => OsFault.Guard(() => IndexRepair.DeleteOldIndexes(opened._folder.Path))),
             };
         }
         catch (DriveIoException e)

@@ -13,7 +13,8 @@ internal static class JournalListing
     /// The caller resumes after a register, so a page includes all lines of a register, even beyond the limit. Only
     /// <see cref="MissedWrite.MaxPageLines"/> can end a page within a register.
     /// </remarks>
-    public static IReadOnlyList<MissedWrite> Run(IDriveIndex index, DriveId missing, RegisterKey? after, int limit)
+    public static IReadOnlyList<MissedWrite> Run(
+        IDriveIndex index, DriveId missing, RegisterKey? after, int limit, Func<RegisterKey, bool> isWanted)
     {
         List<MissedWrite> lines = [];
         using IIndexCursor cursor = index.OpenCursor(
@@ -21,6 +22,11 @@ internal static class JournalListing
         while (lines.Count < MissedWrite.MaxPageLines && cursor.MoveNext())
         {
             MissedWrite line = Decode(cursor);
+            if (!isWanted(line.Key))
+            {
+                continue;
+            }
+
             if (lines.Count >= limit && line.Key != lines[^1].Key)
             {
                 break;

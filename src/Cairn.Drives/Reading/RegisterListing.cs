@@ -10,9 +10,10 @@ namespace Cairn.Drives.Reading;
 /// <remarks>
 /// Invariants: no register in the scanned range is omitted, except those under a common prefix that follow its evidence
 /// (see ListRequest). An unreadable row is omitted and makes the response non-voting, so that the caller does not
-/// mistake the gap for an absence.
+/// mistake the gap for an absence. So does a lost range. A page ends where such a range begins or ends, so that the
+/// drive still votes on the rest.
 /// </remarks>
-internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bool isVoting)
+internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bool isVoting, LossState loss)
 {
     // Skipping this many registers takes some ten milliseconds. The response then shows how far the scan got, and the
     // caller may continue.
@@ -29,6 +30,10 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
     private int _passedBy;
     private bool _isVoting = isVoting;
 
+    // Whether a lost range puts the rows of the page in doubt, and the keys that were passed since its last row.
+    private bool _isPageInDoubt;
+    private bool _isStretchInDoubt;
+
     // The highest promise of the registers that have entries but show none. Their floor may exceed the drive-wide one.
     private Ballot _floor;
 
@@ -41,7 +46,7 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
         if (!request.AllVersions)
         {
             using IIndexCursor single = index.OpenCursor(IndexFamily.Heads, lower, upper);
-            return Walk(single, null);
+            return Walk(single, null, lower, upper);
         }
 
         (IIndexCursor heads, IIndexCursor versions) = index.OpenCursors(
@@ -49,11 +54,11 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
         using (heads)
         using (versions)
         {
-            return Walk(heads, versions);
+            return Walk(heads, versions, lower, upper);
         }
     }
 
-    private ListReply Walk(IIndexCursor heads, IIndexCursor? versions)
+    private ListReply Walk(IIndexCursor heads, IIndexCursor? versions, byte[] position, byte[] upper)
     {
         bool hasRow = heads.MoveNext();
         while (hasRow)
@@ -67,6 +72,12 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
 
             byte[] key = heads.Key.ToArray();
             RegisterHead? head = TryDecode(key, heads);
+            if (!loss.IsEmpty)
+            {
+                NoteGap(position, key);
+                position = [.. key, 0];
+            }
+
             if (head is null || head.IsEmpty)
             {
                 hasRow = heads.MoveNext();
@@ -74,9 +85,9 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
             }
 
             int shown = _rows.Count;
-            if (!TryAdd(key, head, versions) || (!isWanted && _rows.Count > shown))
+            if (!TryJoinStretch() || !TryAdd(key, head, versions) || (!isWanted && _rows.Count > shown))
             {
-                return new ListReply(_isVoting, _rows, false) { Floor = _floor };
+                return CreateReply(isEnd: false);
             }
 
             hasRow = heads.MoveNext();
@@ -90,7 +101,40 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
             }
         }
 
-        return new ListReply(_isVoting, _rows, true) { Floor = _floor };
+        NoteGap(position, upper);
+        return CreateReply(isEnd: TryJoinStretch());
+    }
+
+    private ListReply CreateReply(bool isEnd) => new(_isVoting && !_isPageInDoubt, _rows, isEnd) { Floor = _floor };
+
+    private void NoteGap(byte[] lower, byte[] upper) =>
+        _isStretchInDoubt |= loss.MayLackHeads(lower, upper) && !loss.IsOnlyDrive();
+
+    /// <summary>Extends the page to the cursor. Returns false if that would change whether its rows vote.</summary>
+    private bool TryJoinStretch()
+    {
+        if (_rows.Count > 0 && _isStretchInDoubt != _isPageInDoubt)
+        {
+            return false;
+        }
+
+        _isPageInDoubt |= _isStretchInDoubt;
+        _isStretchInDoubt = false;
+        return true;
+    }
+
+    // The only drive lists a lost object as a version without a record. A client that mirrors the bucket would
+    // otherwise delete its copy.
+    private RegisterHead NameLostObject(RegisterHead head, Ballot repair)
+    {
+        bool isShown = request.AllVersions ? !head.IsEmpty : head.Entries.Length > 0;
+        if (isShown || !head.IsDamaged || request.Space != RegisterSpace.Objects)
+        {
+            return head;
+        }
+
+        RegisterEntry lost = new() { Slot = VersionId.Null, Birth = repair, Ballot = repair };
+        return head with { Entries = [new StoredEntry(repair, IsCommitted: true, HasInline: false, EntryValue.Of(lost))] };
     }
 
     private void RaiseFloor(RegisterHead silent) =>
@@ -101,8 +145,14 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
         try
         {
             RegisterHead head = RegisterHead.Decode(key, heads.Value.ToArray());
-            _isVoting &= !head.IsDamaged;
-            return head;
+            if (loss.IsEmpty || loss.FindDoubt(RegisterKey.FromEncoded(key), head) is not { } repair)
+            {
+                _isVoting &= !head.IsDamaged;
+                return head;
+            }
+
+            _isStretchInDoubt |= !loss.IsOnlyDrive();
+            return loss.IsOnlyDrive() ? NameLostObject(head, repair) : head;
         }
         catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt)
         {
@@ -143,7 +193,8 @@ internal sealed class RegisterListing(IDriveIndex index, ListRequest request, bo
             _bytes += shown[i].Body.Length;
         }
 
-        _rows.Add(new ListRow(key.AsMemory(RegisterKey.HeaderSize), shown, isCut) { Floor = head.Promised });
+        Ballot? doubt = loss.IsEmpty ? null : loss.FindDoubt(RegisterKey.FromEncoded(key), head);
+        _rows.Add(new ListRow(key.AsMemory(RegisterKey.HeaderSize), loss.Show(doubt, shown), isCut) { Floor = head.Promised });
         _entryCount += taken;
         return !isCut;
     }

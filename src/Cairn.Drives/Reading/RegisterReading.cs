@@ -19,6 +19,8 @@ internal static class RegisterReading
     public static async ValueTask<RegisterView> ReadAsync(
         IDriveIndex index, HeadCache heads, DriveStanding standing, RegisterKey key, VersionId? slot, bool withInline)
     {
+        // A range may end during the read, after healing has changed the head that was read.
+        LossState loss = standing.Loss.Capture();
         byte[]? row = null;
         RegisterHead? head = heads.Find(key);
         if (head is null)
@@ -36,11 +38,18 @@ internal static class RegisterReading
         {
             if (head is null)
             {
-                return new RegisterView(standing.IsVoting, Ballot.Zero, []) { Floor = standing.Forgotten };
+                bool votes = loss.Votes(loss.FindDoubt(key, head: null), isDamaged: false);
+                return new RegisterView(standing.IsVoting && votes, Ballot.Zero, []) { Floor = standing.Forgotten };
             }
 
             StoredEntry? noncurrent = await ReadNoncurrentAsync(index, key, slot, head);
             (RegisterView view, bool isWhole) = await CompleteAsync(index, standing, head, noncurrent, slot, withInline);
+            if (loss.FindDoubt(key, head) is { } doubt)
+            {
+                bool isVoting = standing.IsVoting && loss.Votes(doubt, head.IsDamaged);
+                view = view with { IsVoting = isVoting, Entries = loss.Show(doubt, view.Entries) };
+            }
+
             if (isWhole && (slot is null || noncurrent is not null || head.VersionCount == 0))
             {
                 return view;

@@ -29,6 +29,9 @@ internal sealed class DriveStanding
 
     public required DriveId Id { get; init; }
 
+    /// <summary>The ranges that the drive has lost with part of its index.</summary>
+    public LossState Loss { get; } = new();
+
     /// <summary>
     /// The highest promise that was dropped with its row. It applies to every register that has no row.
     /// </summary>

@@ -15,6 +15,8 @@ namespace Cairn.Drives.Records;
 /// </remarks>
 internal sealed class LossState
 {
+    private static readonly LossState None = new();
+
     private volatile LostRange[] _ranges = [];
 
     public LostRange[] Ranges
@@ -27,6 +29,9 @@ internal sealed class LossState
 
     /// <summary>Whether the drive is the only one of its store.</summary>
     public Func<bool> IsOnlyDrive { get; set; } = static () => false;
+
+    /// <summary>Returns the ranges as they are now, for a read that must not see them end halfway.</summary>
+    public LossState Capture() => IsEmpty ? None : new LossState { Ranges = _ranges, IsOnlyDrive = IsOnlyDrive };
 
     /// <summary>Returns the highest ballot of the ranges that cover the register, or null if there is none.</summary>
     public Ballot? FindBallot(RegisterKey key, bool onlyOfHeads = false)

@@ -78,14 +78,19 @@ internal sealed class RetainedShards(
     public async ValueTask<bool> FreeAsync(
         IReadOnlySet<DataId> needed, int retentions, CancellationToken cancellationToken)
     {
+        if (!standing.Loss.IsEmpty)
+        {
+            // An entry in a lost range may refer to any shard.
+            return false;
+        }
+
+        LostRange[] ended = await LossRow.ReadAsync(parts.Index, LossRow.EndedKey);
         byte[] after = [];
         while (await IndexPage.ReadAsync(parts.Index, IndexFamily.Shards, after, PageRows, PageBytes) is [_, ..] rows)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            IEnumerable<DataId> retained =
-                rows.Where(row => IsUnreferenced(row.Key, row.Row)).Select(row => DataId.Read(row.Key));
             await ChangeAsync(scope => standing.Retentions == retentions
-                ? DropAsync(scope, retained.Where(data => !needed.Contains(data)))
+                ? FreeAsync(scope, rows, needed, ended)
                 : ValueTask.CompletedTask);
             after = rows[^1].Key;
         }
@@ -100,6 +105,7 @@ internal sealed class RetainedShards(
         {
             if (standing.Retentions == retentions)
             {
+                scope.Delete(IndexFamily.System, LossRow.EndedKey);
                 scope.Delete(IndexFamily.System, SystemRow.RetainingKey);
                 standing.IsRetaining = false;
             }
@@ -111,6 +117,27 @@ internal sealed class RetainedShards(
 
     private static bool IsUnreferenced(byte[] key, byte[] row) =>
         RowSeal.IsIntact(IndexFamily.Shards, key, row) && ShardRow.Decode(key, row).Referrers.Count == 0;
+
+    private static async ValueTask FreeAsync(
+        BatchScope scope, List<(byte[] Key, byte[] Row)> rows, IReadOnlySet<DataId> needed, LostRange[] ended)
+    {
+        List<DataId> retained = [];
+        foreach ((byte[] key, byte[] row) in rows)
+        {
+            bool mayBeRetained = IsUnreferenced(key, row);
+            foreach (ShardReferrer referrer in LostReferrers.Find(key, row, ended))
+            {
+                mayBeRetained |= await LostReferrers.TryRemoveAsync(scope, key, referrer);
+            }
+
+            if (mayBeRetained && !needed.Contains(DataId.Read(key)))
+            {
+                retained.Add(DataId.Read(key));
+            }
+        }
+
+        await DropAsync(scope, retained);
+    }
 
     // An accept may have referred to a shard since the scan, so each row is read again.
     private static async ValueTask DropAsync(BatchScope scope, IEnumerable<DataId> shards)

@@ -36,6 +36,7 @@ public static class ObjectErrors
             "The version cannot be accepted yet because its timestamp is ahead of this store's clock. Synchronize the clocks."),
         ObjectError.ReadQuorumLost => S3Error.ServiceUnavailable.Because(
             "Read quorum lost: too few drives are responding. Nothing was changed; try again."),
+        ObjectError.RecordDamaged => S3Error.ServiceUnavailable.Because(RecordFormatException.Damaged),
         ObjectError.WriteQuorumLost => S3Error.ServiceUnavailable.Because(
             "Write quorum lost: too few drives are accepting writes. Nothing was changed; try again."),
         ObjectError.SiteQuorumLost => S3Error.ServiceUnavailable.Because(

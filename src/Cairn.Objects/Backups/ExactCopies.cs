@@ -134,6 +134,11 @@ public sealed class ExactCopies
         throw new DataUnavailableException("Too few of its shards are available.");
     }
 
+    /// <summary>Whether the current version of a key may have been lost with part of the only drive's index.</summary>
+    public async ValueTask<bool> IsDamagedAsync(BucketId bucket, string key) =>
+        _engine.Damage.Damaged is { } drive
+        && await DamageGuard.CheckAsync(drive, RegisterNames.OfObject(bucket, key), slot: null, isChange: false) != ObjectError.None;
+
     public async Task<bool> ExistsAsync(BucketId bucket, string key, VersionId id, CancellationToken cancellationToken) =>
         (await _engine.Quorum.ReadAsync(RegisterNames.OfObject(bucket, key), id, withInline: false, cancellationToken))
         .Demand().Slot is not null;

@@ -22,7 +22,7 @@ internal sealed class VacancyCheck(StoreEngine engine)
     /// <param name="bucket">The bucket.</param>
     /// <param name="closed">The drives, by their index, that this deletion has closed.</param>
     /// <param name="cancellationToken">Nothing was found out.</param>
-    /// <returns>None: empty for good; BucketNotEmpty; or ReadQuorumLost.</returns>
+    /// <returns>None: empty for good; BucketNotEmpty; RecordDamaged; or ReadQuorumLost.</returns>
     public async ValueTask<ObjectError> RunAsync(BucketId bucket, bool[] closed, CancellationToken cancellationToken)
     {
         using StorePlacement.Use use = engine.Enter();
@@ -62,7 +62,7 @@ internal sealed class VacancyCheck(StoreEngine engine)
             }
         }
 
-        return ObjectError.None;
+        return engine.Damage.HasLostRange(RegisterKey.Of(RegisterSpace.Objects, bucket, [])) ? ObjectError.RecordDamaged : ObjectError.None;
     }
 
     private static bool HasQuorum(Partition partition, ListReply?[] replies) => partition.Quorums.CanRead(

@@ -191,6 +191,14 @@ internal sealed class StoreCheck
             }
         }
 
+        DamagedRanges damaged = new(_engine);
+        HashSet<string> lost = [.. request.Bucket is null ? await damaged.DescribeAsync() : []];
+        foreach (CheckRange range in ranges)
+        {
+            lost.UnionWith(await damaged.DescribeAsync(RegisterKey.Of(range.Space, range.Bucket, range.Prefix.Span)));
+        }
+
+        lost.ToList().ForEach(_counts.CountUnrepaired);
         foreach (DriveHandle drive in GetOwnDrives())
         {
             foreach (CheckRange range in ranges)

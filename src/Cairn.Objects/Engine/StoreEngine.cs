@@ -49,6 +49,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         Pace = new WorkPace(this);
         Clock = new HybridClock(environment.Time, environment.Entropy);
         Quorum = new RegisterQuorum(this);
+        Damage = new DamageGuard(this);
         Losses = new LossJournal(this);
         Absences = new DriveAbsences(environment.Time);
         Jobs = new JobList(environment.Time, logger ?? NullLogger.Instance);
@@ -114,6 +115,8 @@ internal sealed class StoreEngine : IAsyncDisposable
     public RepairQueue Repairs { get; } = new();
 
     public LossJournal Losses { get; }
+
+    public DamageGuard Damage { get; }
 
     public DriveAbsences Absences { get; }
 

@@ -10,7 +10,7 @@ namespace Cairn.Objects.Healing;
 /// <remarks>
 /// Reasons: the store starts, a drive comes or returns, a write missed the drive. Steps of a run: (1) a recovering
 /// drive is rebuilt; (2) what the journals hold for it is brought; (3) a drive that was rebuilt votes again, not before
-/// everything that could rest on its predecessor's promises is over.
+/// everything that could rest on its predecessor's promises is over. Ranges that its index has lost come before all this.
 /// Concurrency: any caller may ask for a run; at most one goes on.
 /// </remarks>
 internal sealed class DriveHealing
@@ -25,6 +25,7 @@ internal sealed class DriveHealing
     private readonly WantedJob _run;
     private readonly DriveRebuild _rebuild;
     private readonly JournalCatchUp _catchUp;
+    private readonly RangeRestore _ranges;
     private bool _isExpected;
     private volatile bool _isOwed;
     private bool _wasAbsent;
@@ -44,6 +45,7 @@ internal sealed class DriveHealing
         _rebuild = new DriveRebuild(engine, _job);
         _catchUp = new JournalCatchUp(engine, new RegisterHealer(engine), _job);
         Progress = new HealProgress(engine.Environment.Time);
+        _ranges = new RangeRestore(engine, target, _job, Progress);
         _job.Measure = () => Progress.Activity == HealActivity.Idle
             ? default
             : new JobProgress(Progress.Progress, Progress.Remaining, Progress.WaitsFor);
@@ -126,6 +128,8 @@ internal sealed class DriveHealing
         _obstacle = "too few drives are responding to restore everything";
         try
         {
+            bool hasAllRanges = await _ranges.RunAsync(stopping);
+
             // (1)
             bool isRecovering = _target.State == DriveState.Recovering;
             if (Interlocked.Exchange(ref _wasAbsent, false) || !isRecovering || _appeared is null)
@@ -155,7 +159,7 @@ internal sealed class DriveHealing
             }
 
             // (3)
-            return !isRecovering || await EndRecoveryAsync(stopping);
+            return (!isRecovering || await EndRecoveryAsync(stopping)) && hasAllRanges;
         }
         catch (HealInterruptedException interruption)
         {

@@ -2,6 +2,7 @@ using Cairn.Drives;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Healing;
@@ -62,8 +63,15 @@ internal sealed class DriveRebuild(StoreEngine engine, Job job)
         return !progress.HasFailures
             && await BucketGateCopy.TryBringAsync(sources, target)
             && await ChangeNoteCopy.TryBringAsync(engine, sources, target, cancellationToken)
-            && HasReadQuorums(target, [.. sources]);
+            && HasReadQuorums(target, [.. sources])
+            && (HasReadQuorums(target, [.. sources.Except(_damaged)]) || HasSeenAllDrives(target, sources));
     }
+
+    // A source that abstains in a range may lack the value that made it part of the quorum. Nothing more can be found
+    // if every drive was listed.
+    private bool HasSeenAllDrives(DriveHandle target, DriveHandle[] sources) =>
+        !_damaged.IsSupersetOf(sources)
+        && engine.Drives.Except(sources).All(drive => drive == target || engine.Layout.Drives[drive.Index].Duty == LayoutDuty.Left);
 
     private bool HasReadQuorums(DriveHandle target, HashSet<DriveHandle> sources) =>
         engine.Partitions.All(partition => partition.PositionOf(target) < 0

@@ -14,4 +14,7 @@ public enum LossKind
 
     /// <summary>Its record is malformed, or a newer release wrote it.</summary>
     Unparsable,
+
+    /// <summary>Its record may have been lost with part of a drive's index, and no other drive has it.</summary>
+    Damaged,
 }

@@ -29,6 +29,7 @@ public sealed class LostVersions
     private readonly LossProbe _probe;
     private readonly Fallbacks _fallbacks;
     private readonly RecordNames _names;
+    private readonly DamagedRanges _ranges;
 
     internal LostVersions(StoreEngine engine)
     {
@@ -36,6 +37,7 @@ public sealed class LostVersions
         _probe = new LossProbe(engine);
         _fallbacks = new Fallbacks(engine);
         _names = new RecordNames(new BucketWalk(engine));
+        _ranges = new DamagedRanges(engine);
     }
 
     /// <summary>The command that shows the list.</summary>
@@ -56,12 +58,19 @@ public sealed class LostVersions
         return names;
     }
 
+    /// <summary>Describes the ranges of records that this node's drives have lost, and that no other drive can restore.</summary>
+    public async Task<IReadOnlyList<string>> DescribeRangesAsync() => await _ranges.DescribeAsync();
+
+    /// <summary>Says why the indexes of this node's drives cannot be repaired, by the path of the drive.</summary>
+    public IEnumerable<(string Path, string Failure)> GetRepairFailures() =>
+        from bay in _engine.Damage.Bays let failure = bay.RepairFailure where failure is not null select (bay.Name, failure);
+
     /// <summary>Examines one page of the list. Entries that are readable or deleted by now are removed.</summary>
     /// <exception cref="FormatException">The position is not that of a page.</exception>
     public async Task<LostPage> ListAsync(string? after, int limit, CancellationToken cancellationToken)
     {
         RegisterKey? last = after is null ? null : ParsePosition(after);
-        List<LostVersion> versions = [];
+        List<LostVersion> versions = after is null ? await _ranges.ListAsync(cancellationToken) : [];
         int examined = 0;
         await foreach (MissedWrite line in ReadLinesAsync(last, cancellationToken))
         {
@@ -97,6 +106,11 @@ public sealed class LostVersions
     private async Task<string?> ResolveAsync(
         string id, bool reverts, bool isForced, CancellationToken cancellationToken)
     {
+        if (await _ranges.TryGiveUpAsync(id, reverts, isForced, cancellationToken) is (true, var rangeRefusal))
+        {
+            return rangeRefusal;
+        }
+
         if (await ReadLinesAsync(null, cancellationToken).Where(listed => IdOf(listed) == id).Take(1)
             .ToListAsync(cancellationToken) is not [var line])
         {

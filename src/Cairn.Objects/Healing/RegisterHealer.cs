@@ -36,6 +36,14 @@ internal sealed class RegisterHealer(StoreEngine engine)
     public async ValueTask<HealOutcome> HealRegisterAsync(
         RegisterKey key, DriveHandle target, CancellationToken cancellationToken)
     {
+        if (engine.PartitionOf(key).Drives is [{ Members: [var only] }])
+        {
+            // Nobody can restore the register, but a version whose shard is gone belongs on the list of lost ones.
+            HashSet<VersionId> own = [];
+            _ = await ListSlotsAsync(only, key, own);
+            own.ToList().ForEach(slot => engine.Losses.Suspect(key, slot));
+        }
+
         if (await ListSlotsAsync(key, target) is not { } slots)
         {
             return new HealOutcome(HealVerdict.Unavailable);

@@ -54,7 +54,9 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
         if (site.Value?.Shares(bucket.Name) != true)
         {
             RegisterKey register = RegisterNames.OfObject(bucket.Id, key);
-            return site.IsOk ? await engine.Quorum.MutateAsync(register, slot, decide, cancellationToken) : site.Error;
+            return site.IsOk
+                ? await engine.Quorum.MutateAsync(register, slot, decide, cancellationToken, mayReplaceDamaged: condition is null)
+                : site.Error;
         }
 
         SharedMutation mutation = new(site.Value.Id, bucket, new(bucket.Name, key, slot ?? VersionId.Null), decide, condition is not null);
@@ -70,7 +72,7 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
         ObjectResult<RegisterValue?> here = await CheckHereAsync();
         if (here.IsOk || condition is null)
         {
-            return here;
+            return here.Error == ObjectError.RecordDamaged ? default : here;
         }
 
         // This site may not have the version yet that another one has answered for. Admission merges what the voters know.

@@ -31,6 +31,13 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
     public async ValueTask<ObjectResult<SiteIdentity?>> FindAsync(CancellationToken cancellationToken)
     {
         ObjectResult<Document?> found = (await documents.FindAsync(SiteIdentity.Document, cancellationToken)).OrNone();
+        if (found.Error == ObjectError.RecordDamaged
+            && (await buckets.FindAsync(BucketCatalog.SitesBucket, cancellationToken)).Error == ObjectError.NoSuchBucket)
+        {
+            // Every site has this bucket, so the store need not refuse all writes because the identity may be lost.
+            return default;
+        }
+
         return new ObjectResult<SiteIdentity?>(found.Error, found.Value?.Decode(SiteIdentity.Decode));
     }
 

@@ -1,7 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Local;
-using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
@@ -31,8 +30,6 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
     // A pass that does not finish the work may have read whole drives, so such passes get a fifth of the time.
     private const int RestFactor = 4;
 
-    private const ulong MaxStaggerMs = 2000;
-
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8));
 
     private readonly DriveHandle _target = engine.HandleOf(bay.Id);
@@ -44,7 +41,7 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
     private LayoutDrive Member => engine.Layout.Drives[_target.Index];
 
     private bool IsNeeded => Member.Duty != LayoutDuty.Left
-        && (bay.Drive is { Marks.IsRestored: true } or { Marks.IsAccepted: true } or { IsRetaining: true }
+        && (bay.Drive is { Marks.IsRestored: true } or { Marks.IsAccepted: true } or { IsRetaining: true, Damage.IsEmpty: true }
             || healer.IsStuck(_target));
 
     /// <summary>Returns the command that accepts the drives of a node as they are.</summary>
@@ -58,24 +55,6 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
 
     /// <summary>Whether the other drives hold every entry of this one.</summary>
     public bool IsDispensable() => HasQuorums(drive => drive.State == DriveState.Online);
-
-    /// <summary>Asks the other drives whether they vote, and returns whether they suffice without this one.</summary>
-    public async ValueTask<bool> ConfirmDispensableAsync(CancellationToken stopping)
-    {
-        ListRequest probe = new() { Space = RegisterSpace.Buckets, Bucket = default, Limit = 1 };
-        DriveHandle[] drives = [.. engine.Drives];
-        DriveResult<ListReply>[] replies =
-            await Task.WhenAll(drives.Select(drive => drive.ListAsync(probe, engine.Layout.CallEpoch).AsTask()));
-        if (HasQuorums(drive => replies.ElementAtOrDefault(drive.Index) is { IsOk: true, Value.IsVoting: true }))
-        {
-            return true;
-        }
-
-        // Two nodes that have refused each other must not try again in step.
-        TimeSpan stagger = TimeSpan.FromMilliseconds(engine.Environment.Entropy.NextUInt64() % MaxStaggerMs);
-        await Task.Delay(stagger, engine.Environment.Time, stopping);
-        return false;
-    }
 
     /// <summary>Only one caller may use this method.</summary>
     public void StartIfNeeded()

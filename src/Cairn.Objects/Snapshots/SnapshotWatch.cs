@@ -34,7 +34,6 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
             {
                 _drives[bay] = new DriveReconciliation(engine, marks, healer, bay);
                 bay.IsDispensable = _drives[bay].IsDispensable;
-                bay.ConfirmDispensableAsync = _drives[bay].ConfirmDispensableAsync;
                 engine.HandleOf(bay.Id).IsRetaining = () => bay.Drive is not { IsRetaining: false };
             }
 

@@ -146,6 +146,7 @@ public sealed class ObjectStore : IAsyncDisposable
         Nearness.Measure(engine, parts.OwnDrives);
         RecordNames.UseFor(engine);
         parts.Marks?.Guard(engine);
+        engine.Damage.Watch(parts.Marks?.Bays ?? parts.Bays);
         ObjectStore store = new(engine, parts);
         engine.Background.Start(store._sweep.RunAsync);
         engine.Background.Start(store._pending.RunAsync);

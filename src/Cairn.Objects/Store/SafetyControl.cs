@@ -117,6 +117,7 @@ public sealed class SafetyControl
         IEnumerable<DriveHandle> own =
             placement.Drives.Where(drive => drive.IsOwn && !stalled.Contains(drive.Id.ToString()));
         bool hasDamage = weakened > 0
+            || _engine.Damage.Bays.Any(bay => bay.IsIndexDamaged || bay.Drive is { Damage.IsEmpty: false })
             || await LossJournal.ReadAsync(LossJournal.Unreadable, own, null, cancellationToken)
                 .AnyAsync(cancellationToken);
 

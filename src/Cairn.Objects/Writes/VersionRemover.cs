@@ -99,6 +99,11 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
         bool wasMarker = false;
         RegisterValue? target = null;
         ObjectError error = (await writes.MutateAsync(bucket, key, version, condition, Remove, cancellationToken)).Error;
+        if (error == ObjectError.RecordDamaged && version.IsNull && condition is null)
+        {
+            error = (await writes.WriteAsync(bucket, key, RegisterNames.OfObject(bucket.Id, key), draft, cancellationToken)).Error;
+        }
+
         if (error == ObjectError.OutcomeUnknown && condition is null)
         {
             for (int repeat = 0; repeat < MaxRepeats && error == ObjectError.OutcomeUnknown; repeat++)

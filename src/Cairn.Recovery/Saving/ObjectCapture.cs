@@ -26,6 +26,12 @@ internal sealed class ObjectCapture(ExactCopies store, BucketDescription bucket,
 
     private async Task<SavedVersion[]> SaveKeyAsync(string key, ExactVersion[] listed, SavedVersion[] saved, CancellationToken token)
     {
+        if (await store.IsDamagedAsync(bucket.Id, key))
+        {
+            progress.Fail($"{bucket.Name}/{key}", "Its record is damaged. The backup has only what earlier runs saved.");
+            return saved;
+        }
+
         for (int listing = 1; ; listing++)
         {
             Dictionary<string, SavedVersion> known = saved.Where(entry => entry.Problem is null).ToDictionary(entry => entry.Id);

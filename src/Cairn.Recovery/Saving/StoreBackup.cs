@@ -16,6 +16,11 @@ internal sealed class StoreBackup(RecoveryNode node, CatalogUpdate update, Backu
     {
         SystemRecords records = new(node, progress);
         List<BucketDescription> buckets = await node.Store.Exact.ListBucketsAsync(cancellationToken);
+        foreach (string range in await node.Store.Lost.DescribeRangesAsync())
+        {
+            progress.Fail(range, "They may have been lost with part of the drive's index. Keep the earlier restore points.");
+        }
+
         string position = CatalogKeys.Objects;
         foreach (BucketDescription bucket in buckets.OrderBy(bucket => CatalogKeys.ObjectsOf(bucket.Name), StringComparer.Ordinal))
         {

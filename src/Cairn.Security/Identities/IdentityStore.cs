@@ -762,6 +762,7 @@ public sealed class IdentityStore(
         result.Problem ?? result.Error switch
         {
             ObjectError.ReadQuorumLost => "Too few drives are responding to read users and policies. Only root has access; try again.",
+            ObjectError.RecordDamaged => $"Only root has access. {RecordFormatException.Damaged}",
             ObjectError.WriteQuorumLost => "Too few drives are accepting writes. Nothing has changed; try again.",
             ObjectError.OutcomeUnknown => "Too few drives confirmed the change: it may or may not take effect. Check before you retry.",
             ObjectError.StorageFull => "The drives are full. Nothing has changed. Free some space, or add drives.",

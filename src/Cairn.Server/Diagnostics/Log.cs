@@ -54,7 +54,7 @@ internal static partial class Log
     [LoggerMessage(
         9008,
         LogLevel.Warning,
-        "Drive {Name}: its index is damaged. It will be reset and rebuilt as soon as all other drives are healthy and fully healed")]
+        "Drive {Name}: its index is damaged. It will be repaired automatically, and keeps all readable records")]
     public static partial void IndexDamaged(ILogger logger, string name);
 
     [LoggerMessage(

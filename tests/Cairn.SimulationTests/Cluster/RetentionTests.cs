@@ -51,7 +51,7 @@ public sealed class RetentionTests
     });
 
     [Fact]
-    public void Two_nodes_do_not_replace_their_damaged_indexes_at_once() => Run(async () =>
+    public void Two_nodes_repair_their_damaged_indexes_without_a_rebuild() => Run(async () =>
     {
         await PutAsync(_cluster.Nodes[0], 100);
         SimNode[] damaged = [.. _cluster.Nodes.Take(2)];
@@ -67,12 +67,11 @@ public sealed class RetentionTests
         ScrubCheckpoint shards = new(IndexFamily.Shards, default);
         await Task.WhenAll(damaged.Select(node => node.CallAsync(
             _ => node.Bays[0].Drive!.ScrubAsync(shards, long.MaxValue, default).AsTask())));
-        Assert.False(IsRenewed());
         Assert.True(await _cluster.TryAwaitAsync(IsRenewed, Timeout), _cluster.Condition());
 
         bool IsRenewed()
         {
-            Assert.Contains(damaged, node => node.Bays[0].State != DriveState.Recovering);
+            Assert.All(damaged, node => Assert.NotEqual(DriveState.Recovering, node.Bays[0].State));
             return damaged.All(node => node.Bays[0] is { State: DriveState.Online, IsIndexDamaged: false });
         }
     });

@@ -200,12 +200,11 @@ public sealed class DriveBayTests
         DriveBay bay = await DriveBay.OpenAsync(drive.BayParts() with
         {
             MountAsync = static _ => throw new DriveIoException(DriveFault.Corrupt, "damaged") { IsOfIndex = true },
-            MayRenewIndexAsync = async token =>
+            RepairIndexAsync = async (_, token) =>
             {
                 isLooking = true;
                 await world.DelayAsync(TimeSpan.FromMinutes(1));
                 token.ThrowIfCancellationRequested();
-                return false;
             },
         });
         await world.DelayAsync(TimeSpan.FromSeconds(30));
@@ -258,28 +257,30 @@ public sealed class DriveBayTests
         });
 
     [Fact]
-    public void Damaged_index_is_begun_anew_when_the_other_drives_are_well_and_not_before() => RunAlone(async (world, drive) =>
+    public void Failed_repair_of_an_index_is_explained_and_retried_ever_more_rarely() => RunAlone(async (world, drive) =>
     {
-        bool isWell = false;
-        int renewals = 0;
+        bool isFull = true;
+        int repairs = 0;
         DriveBayParts parts = drive.BayParts();
         await using DriveBay bay = await DriveBay.OpenAsync(parts with
         {
-            MountAsync = onFault => renewals == 0
+            MountAsync = onFault => isFull
                 ? throw new DriveIoException(DriveFault.Corrupt, "damaged") { IsOfIndex = true }
                 : parts.MountAsync(onFault),
-            MayRenewIndexAsync = _ => new ValueTask<bool>(isWell),
-            RenewIndexAsync = () =>
+            IsOtherRepairing = static () => true,
+            RepairIndexAsync = (_, _) =>
             {
-                renewals++;
-                return ValueTask.CompletedTask;
+                repairs++;
+                return isFull ? throw new DriveIoException(DriveFault.Full, "No space is left.") : ValueTask.CompletedTask;
             },
         });
         await world.DelayAsync(TimeSpan.FromMinutes(5));
-        Assert.Equal((true, DriveState.Offline, 0), (bay.IsIndexDamaged, bay.State, renewals));
-        isWell = true;
-        await world.DelayAsync(TimeSpan.FromMinutes(1));
-        Assert.Equal((false, DriveState.Online, 1), (bay.IsIndexDamaged, bay.State, renewals));
+        Assert.Equal((true, DriveState.Offline), (bay.IsIndexDamaged, bay.State));
+        Assert.InRange(repairs, 2, 7);
+        Assert.EndsWith("No space is left. Free some space on the drive.", bay.Problem, StringComparison.Ordinal);
+        isFull = false;
+        await world.DelayAsync(TimeSpan.FromMinutes(10));
+        Assert.Equal((false, DriveState.Online, null), (bay.IsIndexDamaged, bay.State, bay.RepairFailure));
     });
 
     private static async Task PutAsync(DriveBay bay, DriveFixture drive, string body)

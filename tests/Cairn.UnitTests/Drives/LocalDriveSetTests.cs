@@ -328,7 +328,7 @@ public sealed class LocalDriveSetTests
     }
 
     [Fact]
-    public async Task Lost_indexes_of_two_drives_are_left_to_people()
+    public async Task Lost_indexes_of_two_drives_do_not_wait_for_each_other()
     {
         using ScratchDrives scratch = new(3);
         await (await scratch.OpenAsync()).DisposeAsync();
@@ -340,9 +340,14 @@ public sealed class LocalDriveSetTests
         await using LocalDriveSet drives = await scratch.OpenAsync();
         foreach (DriveBay bay in drives.Bays.Take(2))
         {
-            Assert.Equal(DriveState.Offline, bay.State);
-            Assert.True(bay.IsIndexDamaged);
-            Assert.Contains("empty its folder and restart the node", bay.Problem, StringComparison.Ordinal);
+            TaskCompletionSource repaired = new();
+            bay.Changed += changed => _ = changed.State == DriveState.Recovering && repaired.TrySetResult();
+            if (bay.State != DriveState.Recovering)
+            {
+                await repaired.Task.WaitAsync(Token);
+            }
+
+            Assert.Null(bay.Problem);
         }
     }
 

@@ -1,3 +1,4 @@
+using Cairn.Drives.Local;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Engine.Data;
@@ -132,12 +133,14 @@ internal sealed class RegisterQuorum
     /// reads, and then writes to this register. Then either the decision sees the change, or the attempt loses.
     /// An attempt that may have been chosen is only settled. Its draft is never proposed as a new write without a new
     /// decision.
+    /// With mayReplaceDamaged, a decision to write a new null version stands even if the former state is unknown.
     /// </remarks>
     public async ValueTask<ObjectResult<RegisterValue?>> MutateAsync(
         RegisterKey key,
         VersionId? slot,
         Func<ResolvedRegister, CancellationToken, ValueTask<MutationDecision>> decide,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        bool mayReplaceDamaged = false)
     {
         using BackgroundScope? urgent = BackgroundScope.Suspend(); // Clients may wait for the lock.
         using CommitSender.Admission admission = await _engine.Commits.AdmitAsync(cancellationToken);
@@ -159,7 +162,8 @@ internal sealed class RegisterQuorum
                 return prepared.Error;
             }
 
-            MutationDecision decision = await decide(prepared.ToResolved(), cancellationToken);
+            ObjectError damage = await CheckAsync(_engine.Damage.Damaged, key, slot, isChange: true);
+            MutationDecision decision = await DecideAsync(decide, prepared, damage, mayReplaceDamaged, cancellationToken);
             if (decision.Draft is not { } draft || decision.Error != ObjectError.None)
             {
                 return new ObjectResult<RegisterValue?>(decision.Error, null);
@@ -204,15 +208,22 @@ internal sealed class RegisterQuorum
     }
 
     /// <summary>Reads a register linearizably.</summary>
-    /// <returns>The state, or ReadQuorumLost.</returns>
+    /// <returns>The state, ReadQuorumLost or RecordDamaged.</returns>
     public async ValueTask<ObjectResult<ResolvedRegister>> ReadAsync(
         RegisterKey key, VersionId? slot, bool withInline, CancellationToken cancellationToken)
     {
         while (true)
         {
             using StorePlacement.Use use = _engine.Enter();
+            LocalDrive? damaged = _engine.Damage.Damaged;
+            if (await CheckAsync(damaged, key, slot, isChange: false) is not ObjectError.None and var damage)
+            {
+                return damage;
+            }
+
+            // The index may have been repaired between the check and the read.
             ObjectResult<ResolvedRegister> read = await Reader.ReadAsync(key, slot, withInline, cancellationToken);
-            if (read.Error != ObjectError.ReadQuorumLost || use.Placement == _engine.Placement)
+            if ((read.Error != ObjectError.ReadQuorumLost || use.Placement == _engine.Placement) && damaged == _engine.Damage.Damaged)
             {
                 return read;
             }
@@ -247,9 +258,29 @@ internal sealed class RegisterQuorum
             ObjectResult<RegisterPage> page = await _lister.ListAsync(request, use.Placement, cancellationToken);
             if (page.Error != ObjectError.ReadQuorumLost || use.Placement == _engine.Placement)
             {
-                return page;
+                return _engine.Damage.Refuses(request) ? ObjectError.RecordDamaged : page;
             }
         }
+    }
+
+    private static ValueTask<ObjectError> CheckAsync(LocalDrive? damaged, RegisterKey key, VersionId? slot, bool isChange) =>
+        damaged is null ? default : DamageGuard.CheckAsync(damaged, key, slot, isChange);
+
+    private static async ValueTask<MutationDecision> DecideAsync(
+        Func<ResolvedRegister, CancellationToken, ValueTask<MutationDecision>> decide,
+        PreparedRegister prepared,
+        ObjectError damage,
+        bool mayReplaceDamaged,
+        CancellationToken cancellationToken)
+    {
+        if (damage != ObjectError.None && !(damage == ObjectError.RecordDamaged && mayReplaceDamaged))
+        {
+            return MutationDecision.Stop(damage);
+        }
+
+        MutationDecision decision = await decide(prepared.ToResolved(), cancellationToken);
+        bool isReplacement = decision.Draft is { Slot.IsNull: true, KeepsBirth: false, OwnBirth: null };
+        return damage == ObjectError.None || isReplacement ? decision : MutationDecision.Stop(damage);
     }
 
     private static Proposal ProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)

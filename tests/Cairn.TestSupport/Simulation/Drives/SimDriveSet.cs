@@ -78,8 +78,8 @@ internal sealed class SimDriveSet
                 Name = disks[place].Name,
                 MountAsync = onFault => MountAsync(disks[place], process, format, onFault),
                 FormatEmptyAsync = () => FormatEmptyAsync(disks[place], process, format),
-                MayRenewIndexAsync = new IndexRenewal(format.Drive, () => opened, process.Time).MayBeginAsync,
-                RenewIndexAsync = () => RenewIndexAsync(disks[place], process, format),
+                IsOtherRepairing = () => opened.Any(bay => bay.IsRepairing),
+                RepairIndexAsync = (_, _) => RepairIndexAsync(disks[place], process, format),
                 Time = process.Time,
                 Scheduler = process.Work,
             });
@@ -186,7 +186,7 @@ internal sealed class SimDriveSet
         }
     }
 
-    private static async ValueTask RenewIndexAsync(SimDisk disk, SimProcess process, DriveFormat expected)
+    private static async ValueTask RepairIndexAsync(SimDisk disk, SimProcess process, DriveFormat expected)
     {
         SimMount mount = disk.Mount();
         DriveFormat? found = await DriveFormatter.ReadAsync(new SimFiles(mount), CancellationToken.None);
@@ -195,12 +195,9 @@ internal sealed class SimDriveSet
             throw new DriveIoException(DriveFault.Offline, refusal);
         }
 
-        IndexBatch inline = RetainInlineShards(disk);
-        disk.Tables.Clear();
-        disk.Tables.Apply(inline.Changes);
-        disk.World.Record(disk.Name, "index begun anew");
-        await using SimIndex index = await SimIndex.OpenAsync(mount, process);
-        await DriveFormatter.RenewIndexAsync(index, expected);
+        await (await SimIndex.OpenAsync(mount, process)).DisposeAsync();
+        await SimIndexRepair.RunAsync(disk, expected.Drive);
+        disk.World.Record(disk.Name, "index repaired");
     }
 
     private static async ValueTask<MountedDrive> MountAsync(

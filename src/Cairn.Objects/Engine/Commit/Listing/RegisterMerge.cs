@@ -12,7 +12,8 @@ namespace Cairn.Objects.Engine.Commit.Listing;
 /// (DriveCoverage), and each of them has a current row or has reached its end. A drive that joins later starts at the
 /// merge's current position.
 /// Failure: a drive that fails or does not vote is replaced if the remaining drives are too few. A late drive is
-/// replaced too, unless it responds before its replacement does.
+/// replaced too, unless it responds before its replacement does. A drive that did not vote may join again at a later
+/// register, because it may have lost only a range of keys.
 /// Concurrency: one listing.
 /// </remarks>
 internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement, ListRequest request)
@@ -25,6 +26,8 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     private readonly StreamOrder _order = new();
     private readonly HashSet<int> _used = [];
     private readonly List<DriveStream> _at = [];
+    private readonly List<int> _abstaining = [];
+    private readonly HashSet<int> _mayRejoin = [];
     private ReadOnlyMemory<byte> _position = request.From;
     private bool _isBehindPosition;
     private Partition? _partition;
@@ -236,6 +239,13 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
             OlderThan = null;
         }
 
+        // These drives abstained before this register.
+        if (_abstaining.Count > 0)
+        {
+            _mayRejoin.UnionWith(_abstaining);
+            _abstaining.Clear();
+        }
+
         Name = name;
         _position = name;
         _isBehindPosition = false;
@@ -250,6 +260,17 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     }
 
     private void AddDrives()
+    {
+        AddUnusedDrives();
+        if (!_coverage.IsComplete && _mayRejoin.Count > 0)
+        {
+            _used.ExceptWith(_mayRejoin);
+            _mayRejoin.Clear();
+            AddUnusedDrives();
+        }
+    }
+
+    private void AddUnusedDrives()
     {
         for (int i = 0; i < _preferred.Length && !_coverage.IsComplete; i++)
         {
@@ -332,6 +353,11 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
             if (stream.Call is not { IsCompleted: true } call)
             {
                 continue;
+            }
+
+            if (await call is { IsOk: true, Value.IsVoting: false })
+            {
+                _abstaining.Add(stream.Drive.Index);
             }
 
             bool isTaken = stream.TryTake(await call);

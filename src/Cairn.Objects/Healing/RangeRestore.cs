@@ -1,0 +1,126 @@
+using Cairn.Drives;
+using Cairn.Drives.Local;
+using Cairn.Drives.Records;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
+using Cairn.Primitives.Jobs;
+
+namespace Cairn.Objects.Healing;
+
+/// <summary>Restores the ranges that a drive of this node has lost with part of its index.</summary>
+/// <remarks>
+/// Steps for each range: (1) restore the registers that are known to be damaged; (2) compare the range with the other
+/// drives, and restore the registers that differ; (3) end the range, so that the drive votes in it again.
+/// Invariants: no step waits for another drive to become healthy, so drives with different damage restore each other.
+/// Failure: the range stays until a pass has succeeded, and each step can be repeated.
+/// See: docs/design/lost-ranges.md.
+/// </remarks>
+internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job job, HealProgress progress)
+{
+    private const int PageSize = 256;
+
+    // These passes take about half a minute. Drives that restore each other need two or three.
+    private const int MaxFruitlessPasses = 5;
+
+    private int _fruitlessPasses;
+    private volatile bool _lacksWitness;
+
+    private IEnumerable<DriveHandle> Others =>
+        engine.Drives.Where(drive => drive != target && engine.Layout.Drives[drive.Index].Duty != LayoutDuty.Left);
+
+    /// <returns>False if a range is left that another attempt may restore.</returns>
+    public async ValueTask<bool> RunAsync(CancellationToken stopping)
+    {
+        if (engine.Damage.FindBay(target.Id)?.Drive is not { Damage.IsEmpty: false } drive)
+        {
+            return true;
+        }
+
+        // A drive that has lost only its status abstains through that range, which needs no quorum to end.
+        if (drive.State == DriveState.Recovering
+            && drive.Damage.Ranges.Any(range => range.IsOfStatus)
+            && await target.EndRecoveryAsync() != DriveFault.None)
+        {
+            return false;
+        }
+
+        bool isOnlyDrive = drive.Damage.IsOnlyDrive();
+        _lacksWitness = false;
+        bool isDone = true;
+        foreach (LostRange range in drive.Damage.Ranges.Where(range => !isOnlyDrive || range.IsOfStatus))
+        {
+            // The rebuild fills an empty index much faster, and there is nothing outdated in it.
+            bool isNeedless = isOnlyDrive || (range.IsOfEmptyIndex && drive.State == DriveState.Recovering);
+            isDone &= (isNeedless || await TryRestoreAsync(drive, range, stopping))
+                && await drive.Damage.EndAsync(range) == DriveFault.None; // (3)
+        }
+
+        bool isFruitless = _lacksWitness && Others.All(other => other.State != DriveState.Offline);
+        _fruitlessPasses = isFruitless ? _fruitlessPasses + 1 : 0;
+        drive.Damage.LacksSources = _fruitlessPasses >= MaxFruitlessPasses;
+        return isDone;
+    }
+
+    private void NoteNoWitness() => _lacksWitness = true;
+
+    private async ValueTask<bool> TryRestoreAsync(LocalDrive drive, LostRange range, CancellationToken stopping)
+    {
+        if (progress.Activity == HealActivity.Idle)
+        {
+            progress.Begin(drive.State == DriveState.Recovering ? HealActivity.Rebuilding : HealActivity.Catching);
+        }
+
+        bool isRestored = await TryRestoreDamagedAsync(drive, range, stopping); // (1)
+        isRestored &= await new RangeComparison(engine, target, range, NoteNoWitness)
+            .TryRunAsync(keys => TryRestoreAsync(drive, keys, stopping), stopping); // (2)
+        if (!isRestored || !range.IsOfStatus)
+        {
+            return isRestored;
+        }
+
+        DriveHandle[] sources = [.. Others.Where(other => other.State != DriveState.Offline)];
+        return await BucketGateCopy.TryBringAsync(sources, target)
+            && await ChangeNoteCopy.TryBringAsync(engine, sources, target, stopping);
+    }
+
+    private async ValueTask<bool> TryRestoreDamagedAsync(LocalDrive drive, LostRange range, CancellationToken stopping)
+    {
+        bool isRestored = true;
+        RegisterKey? after = null;
+        while (await drive.ListDamagedAsync(range, after, PageSize, stopping) is { IsOk: true } page)
+        {
+            if (page.Value.Count == 0)
+            {
+                return isRestored;
+            }
+
+            isRestored &= await TryRestoreAsync(drive, [.. page.Value.Select(line => line.Key).Distinct()], stopping);
+            after = page.Value[^1].Key;
+        }
+
+        return false;
+    }
+
+    private async ValueTask<bool> TryRestoreAsync(LocalDrive drive, IReadOnlyList<RegisterKey> keys, CancellationToken stopping)
+    {
+        RegisterRestore registers = new(engine, target, NoteNoWitness);
+        bool[] isRestored = new bool[keys.Count];
+        await engine.Pace.RunAsync(
+            BackgroundKind.Repair,
+            keys.Count,
+            async number => await job.TryAsync(keys[number], () => RestoreAsync(number), stopping),
+            stopping,
+            drives: 1);
+        return isRestored.All(isDone => isDone);
+
+        async ValueTask RestoreAsync(int number)
+        {
+            HealOutcome outcome = await registers.RunAsync(drive, keys[number], stopping);
+            progress.Count(keys[number], outcome);
+            isRestored[number] = outcome.IsWhole;
+        }
+    }
+}

@@ -1,0 +1,279 @@
+using System.Text;
+using Cairn.Drives.Index;
+using Cairn.Drives.Records;
+using Cairn.Drives.Registers;
+using Cairn.Objects;
+using Cairn.Objects.Healing;
+using Cairn.Objects.Listing;
+using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation.Disks;
+using Cairn.TestSupport.Simulation.Drives;
+using Cairn.TestSupport.Simulation.Stores;
+using Xunit;
+
+namespace Cairn.SimulationTests.Stores;
+
+/// <summary>Stores whose drives have lost parts of their indexes.</summary>
+public sealed class LostRangeTests
+{
+    private const int Keys = 8;
+    private const string Bucket = StoreScenario.Bucket;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
+
+    /// <summary>Each key loses as many heads as the code has parity, and neighboring keys leave one drive unharmed.</summary>
+    [Theory]
+    [InlineData(2, 1)]
+    [InlineData(3, 1)]
+    [InlineData(4, 2)]
+    public void Drives_with_different_damage_restore_each_other(int drives, int parity) => Run(drives, async s =>
+    {
+        Content[] contents = await PutAllAsync(s);
+        int first = s.World.Random.Next(drives);
+        for (int key = 0; key < Keys; key += drives == 2 ? 2 : 1)
+        {
+            for (int copy = 0; copy < parity; copy++)
+            {
+                Rot(s.Store.Disks[(first + (key / 2) + copy) % drives], $"k{key}");
+            }
+        }
+
+        await RepairAsync(s);
+        await AwaitRestoredAsync(s);
+        for (int key = 0; key < Keys; key++)
+        {
+            Assert.Equal((ObjectError.None, contents[key]), await s.GetAsync($"k{key}"));
+            Assert.All(s.Store.Disks, disk => Assert.NotNull(ReadHead(disk, $"k{key}").Current));
+        }
+    });
+
+    [Fact]
+    public void Listing_passes_lost_ranges_that_cannot_be_restored_yet() => Run(4, async s =>
+    {
+        await PutAllAsync(s);
+        await s.Store.StopAsync();
+        for (int drive = 0; drive < 4; drive++)
+        {
+            Rot(s.Store.Disks[drive], $"k{2 * drive}");
+            await SimIndexRepair.RunAsync(s.Store.Disks[drive], s.Store.Bays[drive].Id);
+        }
+
+        await s.Store.StartAsync();
+        Assert.Equal(Keys, (await ListAsync(s)).Length);
+    });
+
+    [Fact]
+    public void Outdated_row_neither_revives_a_deleted_object_nor_an_overwritten_one() => Run(4, async s =>
+    {
+        await PutAllAsync(s);
+        SimDisk[] damaged = [.. s.Store.Disks.Take(2)];
+        IndexRow[][] old = [.. damaged.Select(disk => new[] { FindRow(disk, "k1"), FindRow(disk, "k2") })];
+        Content newer = s.Contents.Create(100);
+        Assert.Equal(ObjectError.None, await s.DeleteAsync("k1"));
+        Assert.Equal(ObjectError.None, await s.PutAsync("k2", newer));
+        await s.World.DelayAsync(TimeSpan.FromSeconds(20));
+        await s.Store.StopAsync();
+        for (int drive = 0; drive < damaged.Length; drive++)
+        {
+            Array.ForEach(old[drive], row => Uncover(damaged[drive], row));
+            await SimIndexRepair.RunAsync(damaged[drive], s.Store.Bays[drive].Id);
+        }
+
+        await s.Store.StartAsync();
+        for (int look = 0; look < 2; look++)
+        {
+            Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("k1")).Error);
+            Assert.Equal((ObjectError.None, newer), await s.GetAsync("k2"));
+            await AwaitRestoredAsync(s);
+        }
+
+        Assert.DoesNotContain("k1", await ListAsync(s));
+    });
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Drives_that_lose_their_status_need_no_operator(int damaged) => Run(damaged == 1 ? 1 : 4, async s =>
+    {
+        Content[] contents = await PutAllAsync(s);
+        await s.Store.StopAsync();
+        foreach (SimDisk disk in s.Store.Disks.Take(damaged))
+        {
+            disk.Tables.Table(IndexFamily.System).ToList()
+                .ForEach(row => disk.Tables.Replace(IndexFamily.System, row, row with { IsRotten = true }));
+        }
+
+        await s.Store.StartAsync();
+        await AwaitRestoredAsync(s);
+        Assert.Equal((ObjectError.None, contents[0]), await s.GetAsync("k0"));
+        Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("other")).Error);
+    });
+
+    [Fact]
+    public void Record_that_every_drive_has_lost_is_not_missing_until_it_is_given_up() => Run(4, async s =>
+    {
+        await PutAllAsync(s);
+        s.Store.Disks.ToList().ForEach(disk => Rot(disk, "k3"));
+        await RepairAsync(s);
+        await s.World.DelayAsync(TimeSpan.FromMinutes(3));
+        Assert.Equal(ObjectError.ReadQuorumLost, (await s.GetAsync("k3")).Error);
+        Assert.Equal(ObjectError.None, (await s.GetAsync("k4")).Error);
+        Assert.Null(await GiveUpAsync(s, isForced: false));
+        await AwaitRestoredAsync(s);
+        Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("k3")).Error);
+    });
+
+    [Fact]
+    public void Only_drive_reports_lost_keys_as_damaged_until_they_are_replaced_deleted_or_given_up() => Run(1, async s =>
+    {
+        Content[] contents = await PutAllAsync(s);
+        SimDisk disk = s.Store.Disks[0];
+        IndexRow old = FindRow(disk, "k5");
+        Assert.Equal(ObjectError.None, await s.PutAsync("k5", s.Contents.Create(100)));
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        Array.ForEach(["k1", "k2", "k3", "k4"], key => Rot(disk, key));
+        Uncover(disk, old);
+        await RepairAsync(s);
+        Assert.Equal(Keys, (await ListAsync(s)).Length);
+        Assert.Equal(ObjectError.RecordDamaged, await s.PutAsync("k1", s.Contents.Create(100), mustNotExist: true));
+        contents[1] = s.Contents.Create(100);
+        Assert.Equal(ObjectError.None, await s.PutAsync("k1", contents[1]));
+        (ObjectError completed, contents[2]) = await s.PutPartsAsync("k2", s.Contents.Create(100));
+        Assert.Equal(ObjectError.None, completed);
+        Assert.Equal(ObjectError.None, await s.DeleteAsync("k3"));
+        await s.World.DelayAsync(TimeSpan.FromMinutes(2));
+        await s.Store.RestartAsync(losesPower: true);
+        await AssertReadsAsync(ObjectError.RecordDamaged, "k4", "k4x", "k5");
+        Assert.Equal([$"{Bucket}/k4", $"{Bucket}/k5"], (await ListLostAsync(s)).Skip(1).Select(entry => entry.Name));
+        Assert.Null(await GiveUpAsync(s, isForced: false));
+        await AssertReadsAsync(ObjectError.NoSuchKey, "k4", "k4x");
+        Assert.Empty(await ListLostAsync(s));
+        Assert.Equal(ObjectError.None, await s.DeleteAsync("k5"));
+        await AwaitRestoredAsync(s);
+        Assert.Equal(5, (await ListAsync(s)).Length);
+
+        // The shards of the lost records have been freed.
+        Assert.Equal(5, disk.Tables.Table(IndexFamily.Shards).Count);
+
+        async Task AssertReadsAsync(ObjectError expected, params string[] keys)
+        {
+            foreach (int key in (int[])[0, 1, 2, 6, 7])
+            {
+                Assert.Equal((ObjectError.None, contents[key]), await s.GetAsync($"k{key}"));
+            }
+
+            Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("k3")).Error);
+            Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("k9")).Error);
+            foreach (string key in keys)
+            {
+                Assert.Equal(expected, (await s.GetAsync(key)).Error);
+            }
+        }
+    });
+
+    [Fact]
+    public void Only_drive_neither_serves_nor_deletes_older_versions_in_place_of_a_lost_one() => Run(1, async s =>
+    {
+        await s.Store.CallAsync(store => store.SetVersioningAsync(Bucket, BucketVersioning.Enabled, default));
+        await PutAllAsync(s);
+        VersionId older = ReadHead(s.Store.Disks[0], "k1").Current!.Slot;
+        await PutAllAsync(s);
+        Rot(s.Store.Disks[0], "k1");
+        await RepairAsync(s);
+        Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.DeleteAsync(Bucket, "k1", older, null, default))).Error);
+        Assert.Equal(ObjectError.RecordDamaged, (await s.GetAsync("k1")).Error);
+        Assert.Equal(ObjectError.None, await s.DeleteAsync("k1"));
+        Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("k1")).Error);
+    });
+
+    [Fact]
+    public void Only_drive_keeps_a_bucket_that_may_hold_lost_objects() => Run(1, async s =>
+    {
+        Assert.Equal(ObjectError.None, await s.PutAsync("k0", s.Contents.Create(100)));
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        Rot(s.Store.Disks[0], "k0");
+        await RepairAsync(s);
+        Assert.Equal(ObjectError.None, await s.DeleteAsync("k0"));
+        Assert.Equal(ObjectError.RecordDamaged, await s.Store.CallAsync(store => store.DeleteBucketAsync(Bucket, default)));
+    });
+
+    [Fact]
+    public void Lost_document_is_neither_absent_nor_created_again_without_force() => Run(1, async s =>
+    {
+        Assert.True((await s.Store.CallAsync(store => store.Documents.CreateAsync("policy", "deny"u8.ToArray(), default))).IsOk);
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        Rot(s.Store.Disks[0], "policy");
+        await RepairAsync(s);
+        Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.Documents.ReadAsync("policy", default))).Error);
+        Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.Documents.ListAsync("p", "", 9, default))).Error);
+        Assert.Equal(
+            ObjectError.RecordDamaged,
+            (await s.Store.CallAsync(store => store.Documents.CreateAsync("policy", "allow"u8.ToArray(), default))).Error);
+        Assert.Equal(ObjectError.None, await s.PutAsync("k0", s.Contents.Create(100)));
+        Assert.Contains("--force", await GiveUpAsync(s, isForced: false), StringComparison.Ordinal);
+        Assert.Null(await GiveUpAsync(s, isForced: true));
+        Assert.Equal(ObjectError.NoSuchDocument, (await s.Store.CallAsync(store => store.Documents.ReadAsync("policy", default))).Error);
+    });
+
+    private static void Run(int drives, Func<StoreScenario, Task> steps) => StoreScenario.Run(drives, steps, seeds: 3);
+
+    private static async Task<Content[]> PutAllAsync(StoreScenario s)
+    {
+        Content[] contents = new Content[Keys];
+        for (int key = 0; key < Keys; key++)
+        {
+            contents[key] = s.Contents.Create(100);
+            Assert.Equal(ObjectError.None, await s.PutAsync($"k{key}", contents[key]));
+        }
+
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        return contents;
+    }
+
+    private static IndexRow FindRow(SimDisk disk, string name) =>
+        disk.Tables.Table(IndexFamily.Heads).Single(row => Encoding.UTF8.GetString(row.Key[RegisterKey.HeaderSize..]) == name);
+
+    private static RegisterHead ReadHead(SimDisk disk, string name) => RegisterHead.Decode(FindRow(disk, name).Key, FindRow(disk, name).Value);
+
+    private static void Rot(SimDisk disk, string name) =>
+        disk.Tables.Replace(IndexFamily.Heads, FindRow(disk, name), FindRow(disk, name) with { IsRotten = true });
+
+    // The block that had replaced or deleted the row is damaged, so an older table shows through.
+    private static void Uncover(SimDisk disk, IndexRow old)
+    {
+        disk.Tables.Apply([new IndexChange(IndexFamily.Heads, old.Key, old.Value, false)]);
+        disk.Tables.Replace(IndexFamily.Heads, old, old with { IsRotten = true, Older = old.Value });
+    }
+
+    private static async Task RepairAsync(StoreScenario s)
+    {
+        await s.Store.CallAsync(async ValueTask<bool> (_) =>
+        {
+            await Task.WhenAll(s.Store.Bays.Select(bay => bay.Drive!.ScrubAsync(default, long.MaxValue, default).AsTask()));
+            return true;
+        });
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        Assert.All(s.Store.Disks, disk => Assert.DoesNotContain(disk.Tables.Table(IndexFamily.Heads), row => row.IsRotten));
+    }
+
+    private static async Task AwaitRestoredAsync(StoreScenario s)
+    {
+        Assert.True(
+            await s.Store.TryAwaitAsync(() => s.Store.Bays.All(bay => bay.Drive is { Damage.IsEmpty: true, IsRetaining: false }), Timeout),
+            s.Store.Condition());
+        Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+    }
+
+    private static async Task<string[]> ListAsync(StoreScenario s) =>
+        [.. (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = Bucket }, default))).Demand().Objects.Select(o => o.Key)];
+
+    private static async Task<IReadOnlyList<LostVersion>> ListLostAsync(StoreScenario s) =>
+        (await s.Store.CallAsync(store => new ValueTask<LostPage>(store.Lost.ListAsync(null, 50, default)))).Versions;
+
+    private static async Task<string?> GiveUpAsync(StoreScenario s, bool isForced)
+    {
+        string id = (await ListLostAsync(s))[0].Id;
+        return await s.Store.CallAsync(store => new ValueTask<string?>(store.Lost.GiveUpAsync(id, isForced, default)));
+    }
+}
