@@ -225,6 +225,10 @@ public sealed class LocalDrive : IDrive
         return ListJournalAsync(Id, after, limit, range.Covers, cancellationToken);
     }
 
+    /// <summary>Lists the buckets in which the drive holds objects, whether or not their records exist.</summary>
+    public ValueTask<DriveResult<IReadOnlyList<BucketId>>> ListUsedBucketsAsync(CancellationToken cancellationToken) =>
+        UseAsync(() => ScanAsync(() => BucketScan.Run(_parts.Index)), cancellationToken);
+
     /// <summary>Whether the current version, or the state of a slot, may have been lost with part of the index.</summary>
     public ValueTask<DriveResult<bool>> IsUnknownAsync(RegisterKey key, VersionId? slot, bool isChange) => UseAsync(
         () => DoubtReading.IsUnknownAsync(_parts.Index, _standing.Loss.Capture(), key, slot, isChange), CancellationToken.None);

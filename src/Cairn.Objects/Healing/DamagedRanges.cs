@@ -90,8 +90,17 @@ internal sealed class DamagedRanges(StoreEngine engine)
         return (true, "The drive does not accept writes. Try again when it does.");
     }
 
-    private static async Task<bool> TryEndAsync(LocalDrive drive, LostRange range, CancellationToken cancellationToken)
+    private static bool MayHold(LostRange range, RegisterSpace space) => range.IsOfHeads && range.Overlaps(RegisterKey.Of(space, default, []));
+
+    private async Task<bool> TryEndAsync(LocalDrive drive, LostRange range, CancellationToken cancellationToken)
     {
+        if (MayHold(range, RegisterSpace.Buckets)
+            && drive.Damage.IsOnlyDrive()
+            && !await RecoveredBuckets.TryCreateAsync(engine, drive, cancellationToken))
+        {
+            return false;
+        }
+
         RegisterKey? after = null;
         while (await drive.ListDamagedAsync(range, after, MaxConcurrentChanges, cancellationToken) is { IsOk: true } page)
         {
@@ -129,12 +138,11 @@ internal sealed class DamagedRanges(StoreEngine engine)
 
     private async Task<string?> FindRefusalAsync(LostRange range, CancellationToken cancellationToken)
     {
-        if (range.IsOfHeads
-            && (range.Overlaps(RegisterKey.Of(RegisterSpace.Documents, default, []))
-                || range.Overlaps(RegisterKey.Of(RegisterSpace.Buckets, default, []))))
+        if (MayHold(range, RegisterSpace.Documents) || MayHold(range, RegisterSpace.Buckets))
         {
             return "The range may have held buckets, users, policies or settings. Lost ones will count as never set, and older "
-                + "states may return. Add --force, and then check them.";
+                + $"states may return. On a single drive, a lost bucket returns as {RecoveredBuckets.Prefix}ID. Add --force, and then "
+                + "check them.";
         }
 
         IReadOnlyList<BucketEntry>? buckets = await new BucketWalk(engine).TryListAsync(cancellationToken);

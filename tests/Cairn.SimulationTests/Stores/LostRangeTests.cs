@@ -1,6 +1,5 @@
 using System.Text;
 using Cairn.Drives.Index;
-using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
@@ -18,6 +17,7 @@ namespace Cairn.SimulationTests.Stores;
 public sealed class LostRangeTests
 {
     private const int Keys = 8;
+    private const int EmptyHeadBytes = 28;
     private const string Bucket = StoreScenario.Bucket;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
@@ -44,7 +44,7 @@ public sealed class LostRangeTests
         for (int key = 0; key < Keys; key++)
         {
             Assert.Equal((ObjectError.None, contents[key]), await s.GetAsync($"k{key}"));
-            Assert.All(s.Store.Disks, disk => Assert.NotNull(ReadHead(disk, $"k{key}").Current));
+            Assert.All(s.Store.Disks, disk => Assert.True(FindRow(disk, $"k{key}").Value.Length > EmptyHeadBytes));
         }
     });
 
@@ -175,9 +175,10 @@ public sealed class LostRangeTests
     [Fact]
     public void Only_drive_neither_serves_nor_deletes_older_versions_in_place_of_a_lost_one() => Run(1, async s =>
     {
-        await s.Store.CallAsync(store => store.SetVersioningAsync(Bucket, BucketVersioning.Enabled, default));
+        await s.Store.CallAsync(store => store.UpdateBucketAsync(Bucket, bucket => bucket with { Versioning = BucketVersioning.Enabled }, default));
         await PutAllAsync(s);
-        VersionId older = ReadHead(s.Store.Disks[0], "k1").Current!.Slot;
+        VersionId older = (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = Bucket }, default)))
+            .Demand().Objects[1].Version;
         await PutAllAsync(s);
         Rot(s.Store.Disks[0], "k1");
         await RepairAsync(s);
@@ -216,6 +217,20 @@ public sealed class LostRangeTests
         Assert.Equal(ObjectError.NoSuchDocument, (await s.Store.CallAsync(store => store.Documents.ReadAsync("policy", default))).Error);
     });
 
+    [Fact]
+    public void Objects_of_a_lost_bucket_return_under_another_name() => Run(1, async s =>
+    {
+        await PutAllAsync(s);
+        Rot(s.Store.Disks[0], Bucket);
+        await RepairAsync(s);
+        await s.Store.RestartAsync(losesPower: false);
+        Assert.Equal(ObjectError.RecordDamaged, (await s.GetAsync("k0")).Error);
+        Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.CreateBucketAsync(Bucket, default))).Error);
+        Assert.Null(await GiveUpAsync(s, isForced: true));
+        string name = Assert.Single(await s.Store.CallAsync(store => store.Exact.ListBucketsAsync(default))).Name;
+        Assert.Equal(Keys, (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = name }, default))).Demand().Objects.Count);
+    });
+
     private static void Run(int drives, Func<StoreScenario, Task> steps) => StoreScenario.Run(drives, steps, seeds: 3);
 
     private static async Task<Content[]> PutAllAsync(StoreScenario s)
@@ -234,8 +249,6 @@ public sealed class LostRangeTests
     private static IndexRow FindRow(SimDisk disk, string name) =>
         disk.Tables.Table(IndexFamily.Heads).Single(row => Encoding.UTF8.GetString(row.Key[RegisterKey.HeaderSize..]) == name);
 
-    private static RegisterHead ReadHead(SimDisk disk, string name) => RegisterHead.Decode(FindRow(disk, name).Key, FindRow(disk, name).Value);
-
     private static void Rot(SimDisk disk, string name) =>
         disk.Tables.Replace(IndexFamily.Heads, FindRow(disk, name), FindRow(disk, name) with { IsRotten = true });
 
@@ -248,11 +261,7 @@ public sealed class LostRangeTests
 
     private static async Task RepairAsync(StoreScenario s)
     {
-        await s.Store.CallAsync(async ValueTask<bool> (_) =>
-        {
-            await Task.WhenAll(s.Store.Bays.Select(bay => bay.Drive!.ScrubAsync(default, long.MaxValue, default).AsTask()));
-            return true;
-        });
+        await s.Store.CallAsync(_ => Task.WhenAll(s.Store.Bays.Select(bay => bay.Drive!.ScrubAsync(default, long.MaxValue, default).AsTask())));
         await s.World.DelayAsync(TimeSpan.FromSeconds(10));
         Assert.All(s.Store.Disks, disk => Assert.DoesNotContain(disk.Tables.Table(IndexFamily.Heads), row => row.IsRotten));
     }
@@ -269,11 +278,11 @@ public sealed class LostRangeTests
         [.. (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = Bucket }, default))).Demand().Objects.Select(o => o.Key)];
 
     private static async Task<IReadOnlyList<LostVersion>> ListLostAsync(StoreScenario s) =>
-        (await s.Store.CallAsync(store => new ValueTask<LostPage>(store.Lost.ListAsync(null, 50, default)))).Versions;
+        (await s.Store.CallAsync(store => store.Lost.ListAsync(null, 50, default))).Versions;
 
     private static async Task<string?> GiveUpAsync(StoreScenario s, bool isForced)
     {
         string id = (await ListLostAsync(s))[0].Id;
-        return await s.Store.CallAsync(store => new ValueTask<string?>(store.Lost.GiveUpAsync(id, isForced, default)));
+        return await s.Store.CallAsync(store => store.Lost.GiveUpAsync(id, isForced, default));
     }
 }

@@ -26,14 +26,15 @@ internal static class LostCommand
             "give-up",
             "Deletes unreadable versions.",
             "The unreadable versions will be deleted, with any readable data that they overwrote. In a versioned "
-                + "bucket, the previous version becomes current. Bucket replication may pass the delete on."),
+                + "bucket, the previous version becomes current. Bucket replication may pass the delete on. In a lost "
+                + "range, missing records will count as deleted, and earlier states may return."),
     };
 
     private static CommandWithExamples BuildList()
     {
         var command = new CommandWithExamples(
             "list",
-            "Lists the versions that are lost, undecided, unreachable or unparsable.",
+            "Lists the versions that are lost, undecided, unreachable, unparsable or damaged.",
             [new("See what is lost", "cairn admin lost list"), new("For a script", "cairn admin lost list --json")])
         {
             Notes = """
@@ -81,7 +82,7 @@ internal static class LostCommand
         var all = new Option<bool>("--all") { Description = "Change every version on the list." };
         var force = new Option<bool>("--force")
         {
-            Description = "Proceed even if absent drives may hold the shards, or if only the record is unparsable.",
+            Description = "Proceed despite absent drives, an unparsable record, or settings and locks in a lost range.",
         };
         command.Add(ids);
         command.Add(all);
