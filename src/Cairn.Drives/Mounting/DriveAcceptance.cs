@@ -13,11 +13,12 @@ namespace Cairn.Drives.Mounting;
 public static class DriveAcceptance
 {
     /// <summary>Opens the drive once, as a node does, and ends its recovery. Durable on completion.</summary>
-    /// <exception cref="DriveIoException">The path is not a drive, the drive is in use, its log is unavailable, or the
-    /// device failed.</exception>
+    /// <exception cref="DriveIoException">The path is not a drive, the drive is in use or belongs to another user, its
+    /// log is unavailable, or the device failed.</exception>
     public static async Task RunAsync(string path, OsDriveOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
+        DriveOwner.Demand(path);
         string? log;
         DriveFormat format;
         await using (OfflineDrive drive = await OfflineDrive.OpenAsync(path))

@@ -8,7 +8,10 @@ using Cairn.Drives.Records;
 namespace Cairn.Drives.Mounting;
 
 /// <summary>A local drive that no node is using, opened read-only. Nothing on it changes.</summary>
-/// <remarks>Concurrency: one caller. The drive cannot be opened by a node until this is disposed.</remarks>
+/// <remarks>
+/// Concurrency: one caller. The drive cannot be opened by a node until this is disposed.
+/// See: <see cref="DriveOwner"/>, for a command that goes on to change the drive.
+/// </remarks>
 public sealed class OfflineDrive : IAsyncDisposable
 {
     private readonly IDisposable _lock;

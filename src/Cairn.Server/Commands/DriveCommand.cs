@@ -16,6 +16,13 @@ internal static class DriveCommand
 {
     private const string Codes = "The exit code is 0 if no data is lost, 4 if data would be lost, and 3 if a drive cannot be read.";
 
+    private enum Consent
+    {
+        None,
+        WholeDrives,
+        AllDrives,
+    }
+
     public static Command Build()
     {
         var command = new Command("drive", "Checks and accepts drives that may have lost writes, or removes MinIO's files from drives.");
@@ -36,7 +43,7 @@ internal static class DriveCommand
         };
         (Argument<string[]> drives, Option<bool> json) = AddCommon(command);
         command.SetAction((parsed, cancellationToken) => RunAsync(
-            parsed.GetValue(drives)!, static _ => false, parsed.GetValue(json), cancellationToken));
+            parsed.GetValue(drives)!, Consent.None, parsed.GetValue(json), cancellationToken));
         return command;
     }
 
@@ -72,8 +79,8 @@ internal static class DriveCommand
                 return Task.FromResult(ExitCodes.Failure);
             }
 
-            return RunAsync(
-                parsed.GetValue(drives)!, isWhole => isLossy || (isYes && isWhole), parsed.GetValue(json), cancellationToken);
+            Consent consent = isLossy ? Consent.AllDrives : isYes ? Consent.WholeDrives : Consent.None;
+            return RunAsync(parsed.GetValue(drives)!, consent, parsed.GetValue(json), cancellationToken);
         });
         return command;
     }
@@ -92,23 +99,27 @@ internal static class DriveCommand
     }
 
     /// <param name="patterns">All drives of the node.</param>
-    /// <param name="accepts">Whether to declare a drive good, by whether it is whole.</param>
+    /// <param name="consent">Which of the drives in doubt to accept.</param>
     /// <param name="isJson">For scripts.</param>
     /// <param name="cancellationToken">Ends the check.</param>
-    private static async Task<int> RunAsync(
-        string[] patterns, Func<bool, bool> accepts, bool isJson, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(string[] patterns, Consent consent, bool isJson, CancellationToken cancellationToken)
     {
         if (!OfflineDrives.TryExpand(patterns, "drive", out List<string> paths))
         {
             return ExitCodes.Usage;
         }
 
+        if (consent != Consent.None)
+        {
+            DriveOwner.Become(paths);
+        }
+
         DriveReview review = await DriveReview.RunAsync(paths, cancellationToken);
         List<ReviewedDrive> drives = [];
         foreach (ReviewedDrive drive in review.Drives)
         {
-            bool isAccepted = drive is { IsDoubted: true, Problem: null } && accepts(drive.IsWhole && review.Unseen == 0);
-            drives.Add(isAccepted ? await AcceptAsync(drive) : drive);
+            bool isAllowed = consent == Consent.AllDrives || (consent == Consent.WholeDrives && drive.IsWhole && review.Unseen == 0);
+            drives.Add(isAllowed && drive is { IsDoubted: true, Problem: null } ? await AcceptAsync(drive) : drive);
         }
 
         if (isJson)
