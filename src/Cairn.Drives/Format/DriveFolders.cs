@@ -7,7 +7,7 @@ internal static class DriveFolders
 
     public const string Shards = Drives.Shards.ShardFiles.Root;
 
-    /// <summary>Holds the inline shards of a damaged index until they are in the new one.</summary>
+    /// <summary>Holds the indexes that a repair has replaced, and the one that it is building.</summary>
     public const string Retained = "retained";
 
     public const string Documents = "documents";

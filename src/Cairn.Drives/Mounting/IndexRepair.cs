@@ -1,11 +1,114 @@
+using Cairn.Drives.Index;
+using Cairn.Drives.Index.Packs;
+using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Os;
+using Cairn.Drives.Records;
+using Cairn.Drives.Salvage;
+using Cairn.Drives.Shards;
+using Cairn.Primitives.Ids;
+
 namespace Cairn.Drives.Mounting;
 
 /// <summary>Replaces a damaged index with a new one that holds all of its readable rows.</summary>
+/// <remarks>
+/// Steps: (1) copy a scan of the old index into a new one; (2) record the losses in it; (3) swap the two; (4) record that
+/// the log is with the index. A log outside the drive is never changed, because the drive may be a copy.
+/// Failure: before (3), the old index stays in use, and none of its files has changed. After a crash before (4), the
+/// new index ignores the old log by its numbers. The repair can always be repeated.
+/// See: docs/design/index-repair.md.
+/// </remarks>
 internal static class IndexRepair
 {
-    public static Task<IndexRepairResult> RunAsync(IndexRepairParts parts, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    /// <exception cref="DriveIoException">
+    /// The index belongs to another drive, the log's file system is not mounted, or the device failed or is full.
+    /// </exception>
+    public static async Task<IndexRepairResult> RunAsync(IndexRepairParts parts, CancellationToken cancellationToken)
+    {
+        FoundLog log = await FoundLog.FindAsync(parts.Files, parts.LogFolders);
+        if (log.Failure is { Fault: not DriveFault.Corrupt } failure)
+        {
+            throw failure;
+        }
+
+        if (log is { Folder: null, Recorded: { } recorded })
+        {
+            await parts.Threads.RunAsync(() => WalLocation.DemandDevice(recorded));
+        }
+
+        IndexFolders folders = new(parts.Files.Root);
+        RocksDbSettings settings = new() { Environment = parts.Environment, Path = folders.New };
+        IndexRepairResult result;
+        await parts.Threads.RunAsync(() => OsFault.Guard(folders.Prepare));
+        try
+        {
+            result = await parts.Threads.RunAsync(() => OsFault.Guard(() => Copy(parts, folders, log, cancellationToken))); // (1)
+            await using RocksDbIndex index = await RocksDbIndex.OpenAsync(settings, parts.Threads);
+            await (parts.FinishAsync?.Invoke(index, result.Losses) ?? RecordLossesAsync(index, parts.Drive, result.Losses)); // (2)
+        }
+        catch
+        {
+            // The new index may have filled the drive.
+            await parts.Threads.RunAsync(() => OsFault.Guard(folders.DeleteNew));
+            throw;
+        }
+
+        string old = await parts.Threads.RunAsync(() => OsFault.Guard(folders.Swap)); // (3)
+        if (log.Recorded is not null || log.Problem is not null)
+        {
+            await new WalLocation(parts.Files, folders.Current, token: "").CreateAsync(wal: null); // (4)
+        }
+
+        return result with { OldIndex = old };
+    }
 
     /// <summary>Deletes the old indexes that repairs have kept in a drive's folder. It waits for the device.</summary>
-    public static void DeleteOldIndexes(string root) => throw new NotSupportedException();
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public static void DeleteOldIndexes(string root) => OsFault.Guard(new IndexFolders(root).DeleteOld);
+
+    private static IndexRepairResult Copy(IndexRepairParts parts, IndexFolders folders, FoundLog log, CancellationToken cancellationToken)
+    {
+        RocksDbSettings settings = new() { Environment = parts.Environment, Path = folders.New, LogDirectory = folders.New };
+        using IndexScan scan = new(settings with { Path = folders.Current, WalDirectory = log.Folder }, isLogMissing: log.Problem is not null);
+        using IndexBuilder index = new(settings with { Mode = RocksDbMode.Create });
+        IndexCopy copy = new(scan, index, cancellationToken)
+        {
+            RescuedShards = new PackScan(folders.Retained),
+            FindFileSize = data => new FileInfo(Path.Combine(parts.Files.Root, ShardFiles.PathOf(data))) is { Exists: true } file
+                ? file.Length
+                : null,
+            Report = (key, damage) => parts.OnDamagedKey?.Invoke(key, damage),
+            OnProgress = rows => parts.OnProgress?.Invoke(rows),
+        };
+        IndexLosses losses = copy.Run(parts.Drive);
+        index.Complete(folders.Current, firstLog: scan.LastLogFile + 1);
+        if (log.Folder is not null)
+        {
+            folders.KeepLog(log.Folder);
+        }
+
+        if (parts.IsThorough && (copy.ChecksAll || !losses.IsEmpty))
+        {
+            folders.KeepShards(IsUnused);
+        }
+
+        return new IndexRepairResult(losses, copy.Rows, OldIndex: "");
+
+        bool IsUnused(DataId data)
+        {
+            byte[] key = ShardRow.Key(data);
+            return scan.Packs.Resolve(key, index.Find(IndexFamily.Shards, key)) is not { } row || ShardRow.Decode(key, row).Referrers.Count == 0;
+        }
+    }
+
+    private static ValueTask RecordLossesAsync(RocksDbIndex index, DriveId drive, IndexLosses losses)
+    {
+        IndexBatch batch = new();
+        batch.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
+        if (!losses.IsEmpty)
+        {
+            batch.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(drive, isRecovering: true));
+        }
+
+        return index.WriteAsync(batch);
+    }
 }

@@ -22,12 +22,13 @@ internal sealed record IndexRepairParts
     public IReadOnlyList<string> LogFolders { get; init; } = [];
 
     /// <summary>
-    /// True if no other drive can make up for a loss. The repair then verifies every value in the packs, and keeps the
-    /// shard files that have lost their rows with the old index.
+    /// True if no other drive can make up for a loss. The shard files that no readable register uses are then kept with
+    /// the old index.
     /// </summary>
     public bool IsThorough { get; init; }
 
-    /// <summary>Writes further rows to the new index, before it replaces the old one.</summary>
+    /// <summary>Records the losses in the new index, before it replaces the old one.</summary>
+    /// <remarks>The index has the old identity row, unless that is lost. By default, any loss makes the drive recover.</remarks>
     public Func<IDriveIndex, IndexLosses, ValueTask>? FinishAsync { get; init; }
 
     /// <summary>Called for each key that the damage is known to concern. A key may occur more than once.</summary>

@@ -5,5 +5,5 @@ namespace Cairn.Drives.Mounting;
 /// <summary>The outcome of the repair of an index.</summary>
 /// <param name="Losses">What the new index may lack.</param>
 /// <param name="Rows">The number of rows that were copied.</param>
-/// <param name="OldIndex">The name of the folder in the drive that holds the old index.</param>
+/// <param name="OldIndex">The folder that holds the old index, relative to the drive.</param>
 public sealed record IndexRepairResult(IndexLosses Losses, long Rows, string OldIndex);

@@ -85,7 +85,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         await DriveFormatter.FinishAsync(mount.Files, index, format, isRecovering, CancellationToken.None);
     }
 
-    /// <summary>Replaces the index of a closed drive with one that holds only its inline shards.</summary>
+    /// <summary>Replaces the index of a closed drive with one that holds its readable rows.</summary>
     /// <exception cref="DriveIoException">The path holds another drive, or the device failed. The call can be
     /// repeated.</exception>
     public static async ValueTask RenewIndexAsync(
@@ -93,19 +93,15 @@ internal sealed class OsDriveMount : IAsyncDisposable
     {
         await using OsDriveMount mount = await TakeAsync(path, environment, options);
         await mount.DemandAsync(expected);
-        InlineShardRescue rescue = new(mount._folder.Path);
-        WalPlace? oldLog = await WalLocation.ReadAsync(mount.Files);
-        await mount.Threads.RunAsync(() => OsFault.Guard(() =>
+        IndexRepairParts parts = new()
         {
-            rescue.CopyRows(mount.Settings(oldLog?.Folder, RocksDbMode.ReadOnly));
-            RemoveIndex(mount._folder.Path, rescue);
-        }));
-        string? wal = mount.WalFolderOf(expected.Drive);
-        await mount._wal.CreateAsync(wal);
-        await using RocksDbIndex index = await RocksDbIndex.OpenAsync(
-            mount.Settings(wal, RocksDbMode.Create), mount.Threads);
-        await rescue.ImportAsync(index, mount.Threads);
-        await DriveFormatter.RenewIndexAsync(index, expected);
+            Drive = expected.Drive,
+            Files = mount.Files,
+            Threads = mount.Threads,
+            Environment = environment,
+            LogFolders = options.WalDirectory is { } logs ? [logs] : [],
+        };
+        await IndexRepair.RunAsync(parts, CancellationToken.None);
     }
 
     /// <summary>Replaces format.json of a drive that is not open.</summary>
@@ -307,7 +303,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
 
     // Delete CURRENT first, because the index cannot open without it. Otherwise a crash could leave an index that lacks
     // only its log, and that would open.
-    private static void RemoveIndex(string root, InlineShardRescue? rescue = null)
+    private static void RemoveIndex(string root)
     {
         string index = Path.Combine(root, DriveFolders.Index);
         if (PathStatus.IsFile(Path.Combine(index, Current)))
@@ -316,7 +312,6 @@ internal sealed class OsDriveMount : IAsyncDisposable
             LinuxCalls.SyncDirectory(index);
         }
 
-        rescue?.MovePacks();
         RemoveFolder(root, DriveFolders.Index);
     }
 

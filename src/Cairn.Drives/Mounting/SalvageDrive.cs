@@ -1,7 +1,6 @@
 using Cairn.Drives.Format;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Os;
-using Cairn.Drives.Records;
 using Cairn.Drives.Salvage;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
@@ -25,7 +24,8 @@ public sealed class SalvageDrive : IAsyncDisposable
     private readonly OsDriveFiles _files;
     private readonly Action<string> _warn;
     private IDisposable? _lock;
-    private RocksDbIndex? _database;
+    private IndexScan? _scan;
+    private SalvageShardRows? _shards;
     private DirectoryInfo? _messages;
     private bool _hasWholeLog;
 
@@ -41,7 +41,7 @@ public sealed class SalvageDrive : IAsyncDisposable
     /// <summary>The drive's ID, or null if neither the format file nor the index can be read.</summary>
     public DriveId? Id { get; private set; }
 
-    /// <summary>The index, or null if it cannot be opened.</summary>
+    /// <summary>The index, or null if nothing of it can be read.</summary>
     public SalvageIndex? Index { get; private set; }
 
     /// <summary>Whether nothing shows that the drive has lost a write that it had accepted.</summary>
@@ -89,7 +89,7 @@ public sealed class SalvageDrive : IAsyncDisposable
     /// <exception cref="DriveIoException">The file exists, but cannot be opened.</exception>
     public async ValueTask<SalvageShard?> FindShardAsync(DataId data, CancellationToken cancellationToken)
     {
-        if (Index is not null && await Index.FindShardRowAsync(data) is ShardRow { IsInline: true } row)
+        if (_shards?.Find(data) is { IsInline: true } row)
         {
             return new SalvageShard(data, row.Inline, file: null);
         }
@@ -103,17 +103,14 @@ public sealed class SalvageDrive : IAsyncDisposable
         return new SalvageShard(data, inline: default, await _files.OpenAsync(path, cancellationToken));
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
-        if (_database is not null)
-        {
-            await _database.DisposeAsync();
-        }
-
+        _scan?.Dispose();
         _environment.Dispose();
         _threads.Dispose();
         _messages?.Delete(recursive: true);
         _lock?.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     private void Identify()
@@ -143,19 +140,24 @@ public sealed class SalvageDrive : IAsyncDisposable
 
     private async Task OpenIndexAsync(IReadOnlyList<string> logFolders)
     {
+        FoundLog log = await FoundLog.FindAsync(_files, logFolders);
+        if (log.Problem is { } problem)
+        {
+            _warn(problem);
+        }
+
         // RocksDB may write its messages even in read-only mode.
         _messages = Directory.CreateTempSubdirectory("cairn-salvage-");
         RocksDbSettings settings = new()
         {
-            Mode = RocksDbMode.ReadOnly,
             Path = Path.Combine(Folder, DriveFolders.Index),
-            WalDirectory = await FindLogAsync(logFolders),
+            WalDirectory = log.Folder,
             LogDirectory = _messages.FullName,
             Environment = _environment,
         };
         try
         {
-            _database = await RocksDbIndex.OpenAsync(settings, _threads);
+            _scan = await _threads.RunAsync(() => new IndexScan(settings, isLogMissing: log.Problem is not null));
         }
         catch (DriveIoException failure)
         {
@@ -163,45 +165,19 @@ public sealed class SalvageDrive : IAsyncDisposable
             return;
         }
 
-        Index = await SalvageIndex.LoadAsync(_database, _warn);
+        _shards = new SalvageShardRows(_scan);
+        if (_scan.IsEmpty)
+        {
+            _warn("Only its shards are used, because its index has no tables and no log.");
+            return;
+        }
+
+        Index = await SalvageIndex.LoadAsync(_scan, _warn);
         Id ??= Index.Owner;
-        if (_database.WasLossy && _hasWholeLog)
+        _hasWholeLog = _scan.LostRecords.Count == 0;
+        if (!_hasWholeLog && log.Problem is null)
         {
-            _hasWholeLog = false;
-            _warn("Its write-ahead log is damaged or incomplete, so it may lack its latest writes.");
+            _warn("Its write-ahead log is damaged or incomplete, so it may lack some of its latest writes.");
         }
-    }
-
-    /// <returns>The folder of the log, or null if the log is stored with the index or is missing.</returns>
-    private async Task<string?> FindLogAsync(IReadOnlyList<string> logFolders)
-    {
-        try
-        {
-            if (await WalLocation.ReadAsync(_files) is not { } recorded)
-            {
-                _hasWholeLog = true;
-                return null;
-            }
-
-            // The given folders come first. If the drive is a copy, the recorded folder holds the original's log.
-            string name = Path.GetFileName(recorded.Folder);
-            foreach (string folder in logFolders.Select(parent => Path.Combine(parent, name)).Append(recorded.Folder))
-            {
-                if (await WalLocation.IsThereAsync(_files, recorded with { Folder = folder }))
-                {
-                    _hasWholeLog = true;
-                    return folder;
-                }
-            }
-
-            _warn($"Its write-ahead log is not in {Path.GetDirectoryName(recorded.Folder)}, so it may lack its latest "
-                + "writes. If that folder has moved, name it with --wal-dir.");
-        }
-        catch (DriveIoException failure)
-        {
-            _warn($"It may lack its latest writes, because its write-ahead log cannot be read: {failure.Message}");
-        }
-
-        return null;
     }
 }

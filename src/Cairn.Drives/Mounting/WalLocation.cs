@@ -110,7 +110,8 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         await CreateAsync(wal);
     }
 
-    private static void DemandDevice(WalPlace old)
+    /// <summary>Throws if the log may be absent only because its file system is not mounted.</summary>
+    public static void DemandDevice(WalPlace old)
     {
         string itsLog = $"its write-ahead log is in {old.Folder}, and ";
         if (old.MountPoint is { } mountPoint && !(PathStatus.IsFolder(mountPoint) && MountPoints.Contains(mountPoint)))

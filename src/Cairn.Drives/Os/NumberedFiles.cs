@@ -7,6 +7,8 @@ namespace Cairn.Drives.Os;
 /// <remarks>Failure: every method throws a DriveIoException when the device fails.</remarks>
 internal sealed class NumberedFiles(string folder, string prefix)
 {
+    public const string QuarantinePrefix = "unused-";
+
     /// <summary>Numbers of the files that are there, in order.</summary>
     public long[] List() => OsFault.Guard(() =>
     {
@@ -47,9 +49,21 @@ internal sealed class NumberedFiles(string folder, string prefix)
     /// <summary>Removes a file; durable after <see cref="Sync"/>.</summary>
     public void Delete(long number) => OsFault.Guard(() => File.Delete(PathOf(number)));
 
-    /// <summary>Renames a file so that it is no longer listed; durable after <see cref="Sync"/>.</summary>
-    public void Quarantine(long number) =>
-        OsFault.Guard(() => File.Move(PathOf(number), Path.Combine(folder, "unused-" + NameOf(number)), overwrite: true));
+    /// <inheritdoc cref="Quarantine(string, string)"/>
+    public void Quarantine(long number) => Quarantine(folder, NameOf(number));
+
+    /// <summary>Renames a file so that nothing reads or deletes it; durable once its folder is synced.</summary>
+    public static void Quarantine(string parent, string name) => OsFault.Guard(() =>
+    {
+        // An index can use a number again, and the earlier file of that name must survive too.
+        string target = Path.Combine(parent, QuarantinePrefix + name);
+        for (int copy = 2; PathStatus.IsEntry(target); copy++)
+        {
+            target = Path.Combine(parent, $"{QuarantinePrefix}{name}.{copy}");
+        }
+
+        File.Move(Path.Combine(parent, name), target);
+    });
 
     /// <summary>Makes earlier removals durable.</summary>
     public void Sync() => LinuxCalls.SyncDirectory(folder);

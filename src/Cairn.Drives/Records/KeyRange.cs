@@ -1,11 +1,12 @@
+using Cairn.Drives.Index;
+
 namespace Cairn.Drives.Records;
 
 /// <summary>Arithmetic on keys in byte order.</summary>
 internal static class KeyRange
 {
-    /// <summary>A key above every key of the index.</summary>
-    /// <remarks>Keys begin with a register space or a random ID, so no key consists only of 0xff bytes.</remarks>
-    public static byte[] End { get; } = [.. Enumerable.Repeat((byte)0xff, 32)];
+    /// <inheritdoc cref="KeyOrder.End"/>
+    public static byte[] End => KeyOrder.End;
 
     /// <summary>The lowest key that does not start with the prefix but is above all that do.</summary>
     public static byte[] Successor(ReadOnlySpan<byte> prefix)

@@ -1,6 +1,6 @@
 namespace Cairn.Drives.Salvage;
 
-/// <summary>What the damage to an index has done to one key.</summary>
+/// <summary>What the damage to an index has done to one key, from the worst to the mildest.</summary>
 public enum KeyDamage
 {
     /// <summary>The record of the key, or of one of its versions, is lost.</summary>

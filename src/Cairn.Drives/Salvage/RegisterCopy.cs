@@ -12,75 +12,75 @@ namespace Cairn.Drives.Salvage;
 /// </remarks>
 public sealed class RegisterCopy
 {
-    private readonly IDriveIndex _index;
+    private readonly IndexScan _scan;
     private readonly RegisterKey _key;
     private readonly List<RegisterEntry> _entries = [];
     private readonly HashSet<Ballot> _olderBirths = [];
 
-    private RegisterCopy(IDriveIndex index, RegisterKey key)
+    private RegisterCopy(IndexScan scan, RegisterKey key)
     {
-        _index = index;
+        _scan = scan;
         _key = key;
     }
 
-    /// <summary>Whether all rows were readable. Otherwise, the absence of an entry proves nothing.</summary>
+    /// <summary>
+    /// Whether all rows were readable. Otherwise, the absence of an entry proves nothing, and an entry may be outdated.
+    /// </summary>
     public bool IsIntact { get; private set; } = true;
 
     /// <summary>The slots that have entries. A slot may occur more than once.</summary>
     public IEnumerable<VersionId> Slots =>
         _entries.Select(entry => entry.Slot).Concat(_olderBirths.Select(birth => new VersionId(birth)));
 
-    public async ValueTask<IReadOnlyList<RegisterEntry>> ReadSlotAsync(VersionId slot)
+    public ValueTask<IReadOnlyList<RegisterEntry>> ReadSlotAsync(VersionId slot)
     {
         List<RegisterEntry> entries = _entries.FindAll(entry => entry.Slot == slot);
-        if (_olderBirths.Contains(slot.Birth) && await FindOlderAsync(slot.Birth) is { } older)
+        if (_olderBirths.Contains(slot.Birth) && FindOlder(slot.Birth) is { } older)
         {
             entries.Add(older.ToRegisterEntry());
         }
 
-        return entries;
+        return new(entries);
     }
 
-    internal static async ValueTask<RegisterCopy> ReadAsync(IDriveIndex index, RegisterKey key)
+    internal static RegisterCopy Read(IndexScan scan, RegisterKey key)
     {
-        RegisterCopy copy = new(index, key);
-        RegisterHead head = await copy.ReadHeadAsync();
-        copy._entries.AddRange(head.ToRegisterEntries());
-        if (head is not { VersionCount: 0, IsDamaged: false, IsEmpty: false })
+        RegisterCopy copy = new(scan, key);
+        try
         {
-            long count = await copy.ListOlderAsync();
-            copy.IsIntact &= count == head.VersionCount && !head.IsDamaged;
+            ScannedRow row = scan.Find(IndexFamily.Heads, key.Encoded.Span);
+            RegisterHead head = row.Value is null ? RegisterHead.Empty : RegisterHead.Decode(row.Key, row.Value);
+            copy._entries.AddRange(head.ToRegisterEntries());
+            copy.IsIntact = row.Doubt == RowDoubt.None && !head.IsDamaged;
+            if (head is not { VersionCount: 0, IsEmpty: false } || !copy.IsIntact)
+            {
+                long count = copy.ListOlder();
+                copy.IsIntact &= count == head.VersionCount;
+            }
+        }
+        catch (DriveIoException)
+        {
+            copy.IsIntact = false;
         }
 
         return copy;
     }
 
-    private async ValueTask<RegisterHead> ReadHeadAsync()
-    {
-        try
-        {
-            byte[]? row = await _index.GetAsync(IndexFamily.Heads, _key.Encoded);
-            return row is null ? RegisterHead.Empty : RegisterHead.Decode(_key.Encoded.Span, row);
-        }
-        catch (DriveIoException)
-        {
-            return new RegisterHead { IsDamaged = true };
-        }
-    }
-
     /// <returns>The number of readable rows.</returns>
-    private async ValueTask<long> ListOlderAsync()
+    private long ListOlder()
     {
         long count = 0;
-        IndexRange range = new(IndexFamily.Versions, _key.Encoded, VersionRow.UpperBound(_key.Encoded.Span));
-        foreach (byte[] row in new TolerantScan(_index, range, _ => IsIntact = false).ListKeys())
+        byte[] register = _key.Encoded.ToArray();
+        foreach (ScannedRow row in _scan.Read(IndexFamily.Versions, register, VersionRow.UpperBound(register)))
         {
-            if (await FindOlderAsync(VersionRow.BirthOf(row)) is not { } entry)
+            if (!VersionRow.IsOf(row.Key, register))
             {
                 continue;
             }
 
             count++;
+            IsIntact &= row.Doubt == RowDoubt.None;
+            StoredEntry entry = VersionRow.Decode(row.Key, row.Value);
             if (entry.Slot.IsNull)
             {
                 _entries.Add(entry.ToRegisterEntry());
@@ -94,12 +94,13 @@ public sealed class RegisterCopy
         return count;
     }
 
-    private async ValueTask<StoredEntry?> FindOlderAsync(Ballot birth)
+    private StoredEntry? FindOlder(Ballot birth)
     {
         try
         {
-            byte[] key = VersionRow.Key(_key, birth);
-            return await _index.GetAsync(IndexFamily.Versions, key) is { } row ? VersionRow.Decode(key, row) : null;
+            ScannedRow row = _scan.Find(IndexFamily.Versions, VersionRow.Key(_key, birth));
+            IsIntact &= row.Value is not null;
+            return row.Value is null ? null : VersionRow.Decode(row.Key, row.Value);
         }
         catch (DriveIoException)
         {

@@ -11,14 +11,14 @@ namespace Cairn.Drives.Salvage;
 /// <remarks>Concurrency: any number of readers. Failure: damage is reported once, and never thrown.</remarks>
 public sealed class SalvageIndex
 {
-    private readonly IDriveIndex _index;
+    private readonly IndexScan _scan;
     private readonly Action<string> _warn;
     private DriveStanding? _standing;
     private bool _hasGaps;
 
-    private SalvageIndex(IDriveIndex index, Action<string> warn)
+    private SalvageIndex(IndexScan scan, Action<string> warn)
     {
-        _index = index;
+        _scan = scan;
         _warn = warn;
     }
 
@@ -32,7 +32,7 @@ public sealed class SalvageIndex
     /// <summary>The drive's marks, or null if they cannot be read.</summary>
     public Testimony? Testimony { get; private set; }
 
-    /// <summary>Whether a listing has skipped damaged blocks.</summary>
+    /// <summary>Whether the reads so far have met a part of the index that is lost.</summary>
     public bool HasGaps => Volatile.Read(ref _hasGaps);
 
     /// <summary>The highest ballot that the drive has promised or accepted.</summary>
@@ -53,16 +53,21 @@ public sealed class SalvageIndex
             Scan(IndexFamily.Versions).Select(key => RegisterKey.FromEncoded(VersionRow.RegisterOf(key).ToArray())),
         ];
 
-        IEnumerable<byte[]> Scan(IndexFamily family) =>
-            new TolerantScan(_index, new IndexRange(family, prefix, KeyRange.Successor(prefix.Span)), NoteGap)
-                .ListKeys();
+        IEnumerable<byte[]> Scan(IndexFamily family) => ListKeys(family, prefix.ToArray(), KeyRange.Successor(prefix.Span));
     }
 
-    public ValueTask<RegisterCopy> ReadRegisterAsync(RegisterKey key) => RegisterCopy.ReadAsync(_index, key);
+    public ValueTask<RegisterCopy> ReadRegisterAsync(RegisterKey key) => new(RegisterCopy.Read(_scan, key));
 
-    internal static async Task<SalvageIndex> LoadAsync(IDriveIndex index, Action<string> warn)
+    internal static async Task<SalvageIndex> LoadAsync(IndexScan scan, Action<string> warn)
     {
-        SalvageIndex loaded = new(index, warn);
+        SalvageIndex loaded = new(scan, warn);
+        scan.RangeLost += () => loaded.NoteGap("A table file is damaged or missing.");
+        if (!scan.HasAllTables)
+        {
+            loaded.NoteGap("Its MANIFEST is damaged or missing, so a missing table file would not be noticed.");
+        }
+
+        await using ScannedStatus index = new(scan);
         try
         {
             byte[] identity = await index.GetAsync(IndexFamily.System, SystemRow.IdentityKey)
@@ -73,31 +78,40 @@ public sealed class SalvageIndex
         }
         catch (DriveIoException failure)
         {
-            loaded.NoteGap(failure);
+            loaded.NoteGap(failure.Message);
         }
 
         return loaded;
     }
 
-    internal async ValueTask<ShardRow?> FindShardRowAsync(DataId data)
+    // A file that can no longer be opened ends the list.
+    private IEnumerable<byte[]> ListKeys(IndexFamily family, byte[] lower, byte[] upper)
     {
-        try
+        using IEnumerator<ScannedRow> rows = _scan.Read(family, lower, upper).GetEnumerator();
+        while (TryMove())
         {
-            byte[] key = ShardRow.Key(data);
-            return await _index.GetAsync(IndexFamily.Shards, key) is { } row ? ShardRow.Decode(key, row) : null;
+            yield return rows.Current.Key;
         }
-        catch (DriveIoException)
+
+        bool TryMove()
         {
-            // The shard may still have a file. Otherwise it counts as missing.
-            return null;
+            try
+            {
+                return rows.MoveNext();
+            }
+            catch (DriveIoException failure)
+            {
+                NoteGap(failure.Message);
+                return false;
+            }
         }
     }
 
-    private void NoteGap(DriveIoException failure)
+    private void NoteGap(string cause)
     {
         if (!Interlocked.Exchange(ref _hasGaps, true))
         {
-            _warn($"Parts of its index cannot be read, and are skipped: {failure.Message}");
+            _warn($"Parts of its index cannot be read, and are skipped: {cause}");
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Cairn.Drives.Index;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
@@ -24,6 +25,9 @@ public sealed class SalvageCatalog
     /// <summary>The buckets that have a record, and those that a listing of keys has met so far.</summary>
     public IEnumerable<SalvagedBucket> Buckets => _buckets.Values.Where(IsVisible);
 
+    /// <summary>Whether the newest layout is readable, and has only one drive.</summary>
+    public bool HasOneDrive => _layout.HasOneDrive;
+
     /// <exception cref="InvalidDataException">The drives belong to different stores.</exception>
     public static async Task<SalvageCatalog> OpenAsync(
         IReadOnlyList<SalvageDrive> drives, CancellationToken cancellationToken)
@@ -38,6 +42,20 @@ public sealed class SalvageCatalog
         }
 
         return catalog;
+    }
+
+    /// <summary>Returns what users call a register.</summary>
+    public string Describe(RegisterKey key) =>
+        RegisterSpaces.Find(key.Space)?.Describe(_buckets.GetValueOrDefault(key.Bucket)?.Name ?? $"bucket-{key.Bucket}", key.Name)
+        ?? Convert.ToHexString(key.Encoded.Span);
+
+    /// <summary>Translates lost ranges of an index into buckets and keys. It leaves out the ranges of single keys.</summary>
+    public IReadOnlyList<LostKeys> Describe(IEnumerable<IndexRange> ranges)
+    {
+        (BucketId, string)[] buckets = [.. _buckets.Select(bucket => (bucket.Key, bucket.Value.Name))];
+        return [.. ranges.Where(range => !IsOneKey(range)).SelectMany(range => LostKeys.Split(range, buckets)).Distinct()];
+
+        static bool IsOneKey(IndexRange range) => range.Upper.Span is [.. var key, 0] && key.SequenceEqual(range.Lower.Span);
     }
 
     /// <summary>Whether the newest layout says that the drive was replaced or drained.</summary>

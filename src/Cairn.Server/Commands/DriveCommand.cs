@@ -25,9 +25,10 @@ internal static class DriveCommand
 
     public static Command Build()
     {
-        var command = new Command("drive", "Checks and accepts drives that may have lost writes, or removes MinIO's files from drives.");
+        var command = new Command("drive", "Checks, accepts and repairs a stopped node's drives, or removes MinIO's files from drives.");
         command.Add(BuildCheck());
         command.Add(BuildAccept());
+        command.Add(RepairCommand.Build());
         command.Add(RemoveMinioCommand.Build());
         return command;
     }
@@ -136,21 +137,25 @@ internal static class DriveCommand
             : ExitCodes.Findings;
     }
 
-    private static async Task<ReviewedDrive> AcceptAsync(ReviewedDrive drive)
+    private static async Task<ReviewedDrive> AcceptAsync(ReviewedDrive drive) =>
+        await TryAcceptAsync(drive.Path) is { } problem ? drive with { Problem = problem } : drive with { IsAccepted = true };
+
+    /// <returns>Why the drive was not accepted, or null if it was.</returns>
+    public static async Task<string?> TryAcceptAsync(string path)
     {
         try
         {
-            await DriveAcceptance.RunAsync(drive.Path, new OsDriveOptions
+            await DriveAcceptance.RunAsync(path, new OsDriveOptions
             {
                 Time = TimeProvider.System,
                 Entropy = new SystemEntropy(),
                 Scheduler = new ThreadPoolScheduler(),
             });
-            return drive with { IsAccepted = true };
+            return null;
         }
         catch (DriveIoException failure)
         {
-            return drive with { Problem = failure.Message };
+            return failure.Message;
         }
     }
 }

@@ -8,5 +8,6 @@ namespace Cairn.Server.Inspection;
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(List<DriveInspection>))]
 [JsonSerializable(typeof(List<ReviewedDrive>))]
+[JsonSerializable(typeof(List<RepairedDrive>))]
 [JsonSerializable(typeof(ReformPlan))]
 internal sealed partial class InspectionJson : JsonSerializerContext;

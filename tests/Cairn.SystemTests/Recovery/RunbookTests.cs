@@ -28,6 +28,14 @@ public sealed class RunbookTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_drive_is_damaged()
+    {
+        await StartAsync();
+        await File.WriteAllTextAsync($"{Nodes[1].DriveFolders[0]}/index/CURRENT", "", TestContext.Current.CancellationToken);
+        await RecoverAsync();
+    }
+
+    [Fact]
     public async Task A_node_is_lost()
     {
         await StartAsync();

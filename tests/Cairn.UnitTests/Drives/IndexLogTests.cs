@@ -101,8 +101,29 @@ public sealed class IndexLogTests : IDisposable
         Append(0, 3, 1);
         File.Delete(Files()[1]);
         (List<string> keys, LogEnd end) = Read();
-        Assert.Equal(["k0"], keys);
+        Assert.Equal(["k0", "k2"], keys);
         Assert.True(end.IsLossy);
+    }
+
+    // Each value holds the records of another log, whose sequence numbers overlap those of this one.
+    [Fact]
+    public void Flipped_bit_costs_only_its_record_and_no_value_passes_for_a_record()
+    {
+        Append(100, 4, 1 << 20);
+        byte[] other = File.ReadAllBytes(Files()[0]);
+        File.Delete(Files()[0]);
+        Append(0, 5, 1 << 20, other);
+        byte[] whole = File.ReadAllBytes(Files()[0]);
+        int size = whole.Length / 5;
+        for (int i = size; i < whole.Length; i++)
+        {
+            byte[] damaged = [.. whole];
+            damaged[i] ^= 0x04;
+            File.WriteAllBytes(Files()[0], damaged);
+            (List<string> keys, LogEnd end) = Read();
+            Assert.Equal(Enumerable.Range(0, 5).Where(number => number != i / size).Select(number => "k" + number), keys);
+            Assert.Equal(i / size < 4 ? 1 : null, Assert.Single(end.Lost).Count);
+        }
     }
 
     [Fact]

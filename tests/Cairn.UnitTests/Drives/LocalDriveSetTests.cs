@@ -309,7 +309,7 @@ public sealed class LocalDriveSetTests
     }
 
     [Fact]
-    public async Task Index_that_is_begun_anew_stops_being_one_before_it_loses_anything()
+    public async Task Index_that_is_replaced_keeps_all_of_its_files()
     {
         using ScratchDrives scratch = new(1);
         DriveFormat format;
@@ -318,13 +318,13 @@ public sealed class LocalDriveSetTests
             format = drives.Plan.Formats[0];
         }
 
-        TaskCompletionSource<string?> first = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        using FileSystemWatcher watcher = new(Path.Combine(scratch.Paths[0], "index"));
-        watcher.Deleted += (_, removal) => first.TrySetResult(removal.Name);
-        watcher.EnableRaisingEvents = true;
+        string[] before = List("index");
         using RocksDbEnvironment environment = new();
         await OsDriveMount.RenewIndexAsync(scratch.Paths[0], format, environment, scratch.Options);
-        Assert.Equal("CURRENT", await first.Task.WaitAsync(Token));
+        Assert.Equal(before, List("retained/index-1"));
+
+        string[] List(string folder) =>
+            [.. new DirectoryInfo(Path.Combine(scratch.Paths[0], folder)).GetFiles().Select(file => $"{file.Name} {file.Length}").Order()];
     }
 
     [Fact]

@@ -60,6 +60,62 @@ public sealed class RocksDbIndexTests
     }
 
     [Fact]
+    public async Task Log_with_a_damaged_stamp_is_a_loss_and_is_still_replayed()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        await fixture.PutAsync(IndexFamily.Heads, "a");
+        await fixture.CrashAsync(folder => File.WriteAllBytes(LogOf(folder), [0, .. File.ReadAllBytes(LogOf(folder))[1..]]));
+        Assert.True(fixture.WasLossy);
+        Assert.Equal("value of a", await fixture.GetAsync(IndexFamily.Heads, "a"));
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 2)]
+    public async Task Unknown_tables_and_packs_are_deleted_only_if_a_crash_explains_them(bool isCrash, int kept)
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        await fixture.PutAsync(IndexFamily.Heads, "a");
+        string[] names = ["000900.sst", "pack-0000000000000900"];
+        if (isCrash)
+        {
+            await fixture.CrashAsync(AddFiles);
+        }
+        else
+        {
+            await fixture.CloseAsync();
+            AddFiles(fixture.Folder);
+            await fixture.ReopenAsync();
+        }
+
+        Assert.Equal("value of a", await fixture.GetAsync(IndexFamily.Heads, "a"));
+        await fixture.CloseAsync();
+        Assert.Equal(kept, Directory.GetFiles(fixture.Folder, "unused-*").Length);
+        Assert.All(names, name => Assert.False(File.Exists(Path.Combine(fixture.Folder, name))));
+
+        void AddFiles(string folder) => Array.ForEach(names, name => File.WriteAllText(Path.Combine(folder, name), "unfinished"));
+    }
+
+    [Fact]
+    public async Task Manifest_that_has_lost_any_of_its_end_is_damage_and_no_file_changes()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        await fixture.ReopenAsync();
+        await fixture.PutAsync(IndexFamily.Heads, "a");
+        await fixture.CloseAsync();
+        string manifest = Assert.Single(Directory.GetFiles(fixture.Folder, "MANIFEST-*"));
+        byte[] whole = await File.ReadAllBytesAsync(manifest, TestContext.Current.CancellationToken);
+        string[] files = Directory.GetFiles(fixture.Folder);
+        for (int length = whole.Length - 1; length >= 0; length -= 23)
+        {
+            await File.WriteAllBytesAsync(manifest, whole[..length], TestContext.Current.CancellationToken);
+            DriveIoException fault = await Assert.ThrowsAsync<DriveIoException>(async () => await fixture.OpenAsync(RocksDbMode.Open));
+            Assert.True(fault.IsOfIndex, $"{length}: {fault.Message}");
+            Assert.Equal(files, Directory.GetFiles(fixture.Folder));
+        }
+    }
+
+    [Fact]
     public async Task Copy_of_a_loss_marker_that_was_recorded_is_no_loss()
     {
         await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
@@ -110,6 +166,7 @@ public sealed class RocksDbIndexTests
         });
         Assert.True(fixture.WasLossy);
         Assert.Equal("value of k0", await fixture.GetAsync(IndexFamily.Heads, "k0"));
+        Assert.Equal("value of k49", await fixture.GetAsync(IndexFamily.Heads, "k49"));
         await fixture.PutAsync(IndexFamily.Heads, "after");
         await fixture.ReopenAsync();
         Assert.True(fixture.WasLossy);

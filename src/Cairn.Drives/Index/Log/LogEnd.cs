@@ -7,7 +7,10 @@ namespace Cairn.Drives.Index.Log;
 /// <param name="IsLossy">True if the log is damaged before its end, so that acknowledged writes are lost.</param>
 internal readonly record struct LogEnd(long OldestFile, long NewestFile, long NextSequence, bool IsLossy)
 {
-    /// <summary>The size of the intact records in the newest file. A torn record may follow them.</summary>
+    /// <summary>The parts of the files that are lost.</summary>
+    public IReadOnlyList<LostRecords> Lost { get; init; } = [];
+
+    /// <summary>The size of the intact records that begin the newest file. A torn record may follow them.</summary>
     public long IntactBytes { get; init; }
 
     /// <summary>Where the last of those records begins, or 0 if there is none.</summary>

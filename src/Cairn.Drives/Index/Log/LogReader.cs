@@ -9,15 +9,23 @@ namespace Cairn.Drives.Index.Log;
 /// Purpose: distinguishes a torn last record, which a crash interrupted before it was acknowledged, from damage, which
 /// loses acknowledged writes. A record is torn if no record follows it, and either the file ends within it or it has a
 /// sector of zeros that the device never wrote. Zeros after the last record end the log in the same way. Anything else
-/// is damage.
+/// is damage, and reading continues at the next intact record.
+/// Invariants: no mark is replayed after a loss. The drive's own mark then stays behind the one that other drives
+/// remember, which makes the store remove the entries whose deletion was lost.
 /// </remarks>
-internal sealed class LogReader(NumberedFiles files)
+/// <param name="files">The files in the log's folder.</param>
+/// <param name="skipsBadSectors">True to treat an unreadable sector as damage, and not as a failure of the device.</param>
+internal sealed class LogReader(NumberedFiles files, bool skipsBadSectors = false)
 {
-    private const long NoSequence = -1;
-
-    private long _nextSequence = NoSequence;
+    private readonly List<LostRecords> _lost = [];
+    private long? _nextSequence;
     private long _intactBytes;
     private long _lastRecordOffset;
+
+    /// <summary>Reads files only to see how they end.</summary>
+    /// <exception cref="DriveIoException">A file cannot be opened.</exception>
+    public static LogEnd Check(NumberedFiles files, params long[] numbers) =>
+        new LogReader(files, skipsBadSectors: true).Run(numbers, static (record, _) => record.Dispose());
 
     /// <param name="numbers">The files that form the log, in order.</param>
     /// <param name="apply">Receives each batch's record with its size, and takes ownership of the buffer.</param>
@@ -29,22 +37,23 @@ internal sealed class LogReader(NumberedFiles files)
             return new LogEnd(1, 0, 0, false);
         }
 
-        bool isWhole = true;
-        for (int i = 0; i < numbers.Length && isWhole; i++)
+        bool isContinued = true;
+        for (int i = 0; i < numbers.Length && isContinued; i++)
         {
             using SafeFileHandle file = files.Open(numbers[i], FileAccess.Read);
-            isWhole = OsFault.Guard(() => ReadFile(file, i == numbers.Length - 1, apply));
+            isContinued = OsFault.Guard(() => ReadFile(file, files.NameOf(numbers[i]), i == numbers.Length - 1, apply));
         }
 
-        return new LogEnd(numbers[0], numbers[^1], Math.Max(0, _nextSequence), !isWhole)
+        return new LogEnd(numbers[0], numbers[^1], _nextSequence ?? 0, _lost.Count > 0)
         {
+            Lost = _lost,
             IntactBytes = _intactBytes,
             LastRecordOffset = _lastRecordOffset,
         };
     }
 
-    /// <returns>False when there is damage.</returns>
-    private bool ReadFile(SafeFileHandle file, bool isLast, Action<PooledBuffer<byte>, int> apply)
+    /// <returns>False if the file goes back to an earlier sequence number, so that it belongs to another log.</returns>
+    private bool ReadFile(SafeFileHandle file, string name, bool isLast, Action<PooledBuffer<byte>, int> apply)
     {
         long length = RandomAccess.GetLength(file);
         long offset = 0;
@@ -53,33 +62,50 @@ internal sealed class LogReader(NumberedFiles files)
         byte[] header = new byte[LogRecord.HeaderSize];
         while (offset < length)
         {
-            int read = FileReading.Fill(file, offset, header);
+            int read = Fill(file, offset, header);
             bool isHeader = LogRecord.TryReadHeader(header.AsSpan(0, read), out LogRecord record);
-            if (isHeader && _nextSequence != NoSequence && record.Sequence != _nextSequence)
+            if (isHeader && record.Sequence < _nextSequence)
             {
+                _lost.Add(new LostRecords(name, Count: null));
                 return false;
+            }
+
+            if (isHeader && record.Sequence > _nextSequence)
+            {
+                _lost.Add(new LostRecords(File: null, record.Sequence - _nextSequence));
             }
 
             int size = isHeader ? LogRecord.HeaderSize + record.PayloadLength : read;
             PooledBuffer<byte> bytes = BufferPool.Rent(size);
-            int found = FileReading.Fill(file, offset, bytes.Span[..size]);
+            int found = Fill(file, offset, bytes.Span[..size]);
             if (!isHeader || !record.IsIntact(bytes.Span[LogRecord.HeaderSize..found]))
             {
                 bool isShort = found < size || read < LogRecord.HeaderSize;
-                bool isTorn = isLast
-                    && (isShort || LogSectors.HasEmptySector(bytes.Span[..found], offset))
-                    && !HasRecordBehind(file, offset + (isHeader ? size : 1), length, isHeader);
+                bool mayBeTorn = isLast && (isShort || LogSectors.HasEmptySector(bytes.Span[..found], offset));
                 bytes.Dispose();
-                return isTorn;
+                byte[] rest = new byte[length - offset];
+                Fill(file, offset, rest);
+                if (!mayBeTorn || HasRecordBehind(rest.AsSpan(Math.Min(rest.Length, isHeader ? size : 1)), isHeader))
+                {
+                    _nextSequence = isHeader ? record.Sequence : _nextSequence;
+                    ReadBehindDamage(rest, name, apply);
+                }
+
+                return true;
             }
 
             if (offset == 0 && LogStamp.Decode(bytes.Span[..size]) is not null)
             {
                 bytes.Dispose();
             }
-            else
+            else if (_lost.Count == 0)
             {
                 apply(bytes, size);
+            }
+            else
+            {
+                ApplyWithoutMarks(bytes.Memory[LogRecord.HeaderSize..size], record.Sequence, apply);
+                bytes.Dispose();
             }
 
             _lastRecordOffset = offset;
@@ -91,13 +117,59 @@ internal sealed class LogReader(NumberedFiles files)
         return true;
     }
 
+    private void ReadBehindDamage(byte[] rest, string name, Action<PooledBuffer<byte>, int> apply)
+    {
+        int end = 0;
+        foreach ((int offset, LogRecord record) in LogSearch.FindRecords(rest, _nextSequence))
+        {
+            if (offset != end)
+            {
+                _lost.Add(new LostRecords(name, record.Sequence - _nextSequence));
+            }
+
+            ApplyWithoutMarks(rest.AsMemory(offset + LogRecord.HeaderSize, record.PayloadLength), record.Sequence, apply);
+            end = offset + LogRecord.HeaderSize + record.PayloadLength;
+            _nextSequence = record.Sequence + 1;
+        }
+
+        if (end == 0 || rest.AsSpan(end).ContainsAnyExcept((byte)0))
+        {
+            _lost.Add(new LostRecords(name, Count: null));
+            _nextSequence = null;
+        }
+    }
+
+    private int Fill(SafeFileHandle file, long offset, Span<byte> destination) =>
+        skipsBadSectors ? DamagedFile.Fill(file, offset, destination) : FileReading.Fill(file, offset, destination);
+
+    private static void ApplyWithoutMarks(ReadOnlyMemory<byte> payload, long sequence, Action<PooledBuffer<byte>, int> apply)
+    {
+        IndexBatch batch = new();
+        foreach (IndexChange change in LogRecord.Decode(payload).Where(change => !IsMark(change)))
+        {
+            if (change.IsDelete)
+            {
+                batch.Delete(change.Family, change.Key);
+            }
+            else
+            {
+                batch.Put(change.Family, change.Key, change.Value);
+            }
+        }
+
+        int size = LogRecord.SizeOf(batch);
+        PooledBuffer<byte> record = BufferPool.Rent(size);
+        LogRecord.Encode(batch, sequence, record.Span[..size]);
+        apply(record, size);
+    }
+
+    private static bool IsMark(IndexChange change) =>
+        change.Family == IndexFamily.System && (change.Key.Span.StartsWith("w"u8) || change.Key.Span.SequenceEqual("runs"u8));
+
     // If the bad record's size is known, the search starts after it, because its values may contain log records.
     // Any byte there shows that a later record was written, even if the damage has erased its header.
-    private static bool HasRecordBehind(SafeFileHandle file, long from, long length, bool isSizeKnown)
+    private static bool HasRecordBehind(ReadOnlySpan<byte> bytes, bool isSizeKnown)
     {
-        byte[] rest = new byte[Math.Max(0, length - from)];
-        int filled = FileReading.Fill(file, from, rest);
-        ReadOnlySpan<byte> bytes = rest.AsSpan(0, filled);
         if (isSizeKnown)
         {
             return bytes.ContainsAnyExcept((byte)0);

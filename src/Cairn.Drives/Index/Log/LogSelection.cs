@@ -6,7 +6,8 @@ namespace Cairn.Drives.Index.Log;
 /// <remarks>
 /// Purpose: copying a drive over an earlier copy leaves log files that the index has long absorbed. Replaying them
 /// would undo deletes and overwrites.
-/// Rules: (1) the log consists of the files with the checkpoint's stamp, from the checkpoint's first file on.
+/// Rules: (1) the log consists of the files with the checkpoint's stamp, from the checkpoint's first file on. A file
+/// whose stamp is damaged belongs to it if it has the number that the log needs.
 /// (2) Without such files, a release that knows no stamps may have written the log (<see cref="UnstampedLog"/>).
 /// (3) Writes are lost if the first file is missing, or if the log has moved on without this index.
 /// See: docs/design/drive-index.md.
@@ -20,6 +21,9 @@ internal sealed record LogSelection(long[] Replayed, bool IsLossy)
 
     /// <summary>The numbers of all other files.</summary>
     public long[] Ignored { get; private init; } = [];
+
+    /// <summary>The ignored files that hold changes of a later opening, which the index has never seen.</summary>
+    public long[] Unrelated { get; private init; } = [];
 
     /// <param name="files">The files in the log's folder.</param>
     /// <param name="findRow">Reads a row from RocksDB, before anything is replayed.</param>
@@ -35,26 +39,52 @@ internal sealed record LogSelection(long[] Replayed, bool IsLossy)
         return selection with { Ignored = [.. numbers.Except(selection.Replayed)] };
     }
 
+    /// <summary>Selects the files of the last opening, for an index whose checkpoint is lost.</summary>
+    /// <param name="files">The files in the log's folder.</param>
+    /// <param name="findRow">Reads a row that is known to be the newest in the tables.</param>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public static LogSelection Guess(NumberedFiles files, Func<IndexKey, byte[]?> findRow)
+    {
+        long[] numbers = files.List();
+        Dictionary<long, Guid?> stamps = numbers.ToDictionary(number => number, number => LogStamp.Read(files, number));
+        UnstampedLog unstamped = new(files, findRow);
+        Guid? last = numbers.Where(number => HasChanges(files, number)).Select(number => stamps[number]).LastOrDefault();
+        if (last is null)
+        {
+            return unstamped.Select(numbers);
+        }
+
+        long[] own = [.. numbers.Where(number => stamps[number] == last)];
+        return new LogSelection(unstamped.IsStale(own) ? [] : own, IsLossy: false);
+    }
+
     private static LogSelection Select(
         NumberedFiles files, long[] numbers, LogCheckpoint checkpoint, UnstampedLog unstamped, bool isExternal)
     {
         Dictionary<long, Guid?> stamps = numbers.ToDictionary(number => number, number => LogStamp.Read(files, number));
         long[] later = [.. numbers.Where(number => number >= checkpoint.FirstFile)];
-        long[] own = [.. later.Where(number => stamps[number] == checkpoint.Opening)];
-        if (own.Contains(checkpoint.FirstFile))
+        List<long> own = [];
+        foreach (long number in later)
         {
-            // (1) The next file may belong to the log although its stamp is damaged.
-            long next = own[^1] + 1;
-            bool isDamaged = later.Contains(next) && Scan(next) is { IsLossy: true, IntactBytes: 0 };
-            return new LogSelection(own, isDamaged) { Checkpoint = checkpoint };
+            bool isExpected = number == checkpoint.FirstFile ? checkpoint.NeedsFile : own.Contains(number - 1);
+            if (stamps[number] == checkpoint.Opening
+                || (isExpected && stamps[number] is null && LogReader.Check(files, number) is { IsLossy: true, IntactBytes: 0 }))
+            {
+                own.Add(number); // (1)
+            }
+        }
+
+        long[] unrelated = [.. later.Except(own).Where(number => stamps[number] is not null && HasChanges(files, number))];
+        if (own.Count > 0)
+        {
+            return new LogSelection([.. own], IsLossy: own[0] != checkpoint.FirstFile) { Checkpoint = checkpoint, Unrelated = unrelated };
         }
 
         LogSelection found = unstamped.Select([.. numbers.Where(number => stamps[number] is null)]); // (2)
-        bool hasMovedOn = isExternal
-            && later.Any(number => stamps[number] is not null && Scan(number).IntactBytes > LogStamp.Size);
-        bool isLossy = found.IsLossy || checkpoint.NeedsFile || hasMovedOn; // (3)
-        return found with { IsLossy = isLossy, Checkpoint = checkpoint };
-
-        LogEnd Scan(long number) => new LogReader(files).Run([number], static (record, _) => record.Dispose());
+        bool isLossy = found.IsLossy || checkpoint.NeedsFile || (isExternal && unrelated.Length > 0); // (3)
+        return found with { IsLossy = isLossy, Checkpoint = checkpoint, Unrelated = unrelated };
     }
+
+    private static bool HasChanges(NumberedFiles files, long number) =>
+        LogReader.Check(files, number) is var end && (end.IsLossy || end.IntactBytes > LogStamp.Size);
 }

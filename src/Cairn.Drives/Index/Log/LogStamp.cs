@@ -38,11 +38,11 @@ internal static class LogStamp
     }
 
     /// <returns>The opening that wrote the file, or null if the file does not begin with an intact stamp.</returns>
-    /// <exception cref="DriveIoException">The device failed.</exception>
+    /// <exception cref="DriveIoException">The file cannot be opened.</exception>
     public static Guid? Read(NumberedFiles files, long number)
     {
         using SafeFileHandle file = files.Open(number, FileAccess.Read);
         byte[] record = new byte[Size];
-        return Decode(record.AsSpan(0, OsFault.Guard(() => FileReading.Fill(file, 0, record))));
+        return Decode(record.AsSpan(0, OsFault.Guard(() => DamagedFile.Fill(file, 0, record))));
     }
 }

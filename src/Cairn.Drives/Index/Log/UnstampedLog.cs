@@ -65,6 +65,10 @@ internal sealed class UnstampedLog(NumberedFiles files, Func<IndexKey, byte[]?> 
         return new LogSelection(current.FirstOrDefault()?.Numbers ?? [], isLossy);
     }
 
+    /// <summary>Whether the index has a change that was made after the end of the files.</summary>
+    /// <exception cref="DriveIoException">The device failed, or the index is damaged.</exception>
+    public bool IsStale(long[] numbers) => Judge(Read(numbers)) == LogAge.Older;
+
     private static IndexKey SystemKey(ReadOnlySpan<byte> name) => new(IndexFamily.System, name.ToArray());
 
     private static int Compare(byte[]? left, byte[]? right) => left.AsSpan().SequenceCompareTo(right);

@@ -12,7 +12,8 @@ namespace Cairn.Drives.Index.Packs;
 /// </remarks>
 internal sealed class PackStore : IDisposable
 {
-    private const string Prefix = "pack-";
+    /// <summary>The prefix of the packs' file names.</summary>
+    public const string Prefix = "pack-";
 
     private readonly NumberedFiles _files;
     private readonly OpenPacks _open;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using Cairn.Drives.Index.RocksDb.Tables;
 using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.RocksDb;
@@ -299,6 +300,29 @@ internal sealed unsafe class RocksDbHandle
         }
         finally
         {
+            Exit();
+        }
+    }
+
+    /// <summary>Returns the numbers of the table files that the database consists of.</summary>
+    /// <exception cref="DriveIoException">Offline.</exception>
+    public long[] ListTables()
+    {
+        Enter();
+        nint files = RocksDbNative.LiveFiles(Database);
+        try
+        {
+            long[] numbers = new long[RocksDbNative.LiveFilesCount(files)];
+            for (int i = 0; i < numbers.Length; i++)
+            {
+                numbers[i] = TableFile.ParseNumber(Marshal.PtrToStringUTF8(RocksDbNative.LiveFilesName(files, i))!)!.Value;
+            }
+
+            return numbers;
+        }
+        finally
+        {
+            RocksDbNative.LiveFilesDestroy(files);
             Exit();
         }
     }

@@ -178,6 +178,18 @@ internal static unsafe partial class RocksDbNative
     [LibraryImport(Library, EntryPoint = "rocksdb_get_latest_sequence_number")]
     public static partial ulong GetLatestSequence(nint db);
 
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles")]
+    public static partial nint LiveFiles(nint db);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_count")]
+    public static partial int LiveFilesCount(nint files);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_name")]
+    public static partial nint LiveFilesName(nint files, int index);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_destroy")]
+    public static partial void LiveFilesDestroy(nint files);
+
     [LibraryImport(Library, EntryPoint = "rocksdb_property_value_cf", StringMarshalling = StringMarshalling.Utf8)]
     public static partial byte* GetProperty(nint db, nint family, string name);
 

@@ -1,5 +1,6 @@
 using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.Packs;
+using Cairn.Drives.Index.RocksDb.Tables;
 using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.RocksDb;
@@ -9,9 +10,10 @@ namespace Cairn.Drives.Index.RocksDb;
 /// RocksDB's own log is disabled, so its families are not consistent with each other after a crash. Each row may be in
 /// any state that it had since the oldest remaining log file was started. Replaying the whole log in order brings every
 /// row to its latest value.
-/// Steps: (1) select the files that continue the index, and replay them; (2) record a loss, or else delete the other
-/// files; (3) flush RocksDB; (4) begin a file with a new stamp; (5) store the checkpoint that names it; (6) drop the
-/// replayed files. After a crash before (5), the next opening selects the same files.
+/// Steps: (1) judge the index read-only (<see cref="IndexVerdict"/>), quarantine its unexplained files, and replay
+/// the log files that continue it; (2) record a loss, or else delete the other log files; (3) flush RocksDB; (4) begin
+/// a file with a new stamp; (5) store the checkpoint that names it; (6) drop the replayed files.
+/// After a crash before (5), the next opening selects the same files.
 /// </remarks>
 internal sealed class RocksDbOpening
 {
@@ -75,6 +77,8 @@ internal sealed class RocksDbOpening
         DemandRoom(settings);
         NumberedFiles files = new(settings.WalDirectory ?? settings.Path, IndexLog.FilePrefix);
         string[] manifests = ListStaleManifests(settings.Path);
+        IndexVerdict? verdict = settings.Mode == RocksDbMode.Open ? IndexVerdict.Read(settings, files) : null;
+        Array.ForEach(verdict?.UnexplainedFiles ?? [], name => NumberedFiles.Quarantine(settings.Path, name));
         RocksDbHandle handle = RocksDbHandle.Open(settings, whenUnused);
         PackStore? packs = null;
         IndexLog? log = null;
@@ -82,13 +86,14 @@ internal sealed class RocksDbOpening
         {
             bool isLogOnly = settings.Mode == RocksDbMode.LogOnly;
             bool isReadOnly = isLogOnly || settings.Mode == RocksDbMode.ReadOnly;
-            packs = PackStore.Open(settings.Path, ReadPacks(handle), isReadOnly, sizes.OpenPacks);
+            verdict ??= IndexVerdict.Read(settings, files, handle);
+            packs = PackStore.Open(settings.Path, verdict.Packs, isReadOnly, sizes.OpenPacks);
             RocksDbBuffer buffer = new(handle, new PackWriter(packs, handle.FindShard, sizes.PackBytes))
             {
                 IsReplay = true,
                 Pending = !isReadOnly && settings.IsPendingHead is { } isPending ? new PendingHeads(isPending) : null,
             };
-            LogSelection selection = Select(files, handle, settings); // (1)
+            LogSelection selection = verdict.Log; // (1)
             bool isTracked = buffer.Pending?.TryLoad(FindPendingRow(handle), selection, handle.GetSequence()) == true;
             string[] stale = [.. selection.Ignored.Select(files.NameOf), .. manifests];
             LogEnd end = new LogReader(files).Run(selection.Replayed, (record, size) =>
@@ -136,21 +141,6 @@ internal sealed class RocksDbOpening
         }
     }
 
-    private static LogSelection Select(NumberedFiles files, RocksDbHandle handle, RocksDbSettings settings)
-    {
-        try
-        {
-            return LogSelection.Read(files, FindRow, isExternal: settings.WalDirectory is not null);
-        }
-        catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt && settings.Mode == RocksDbMode.ReadOnly)
-        {
-            // The rest of a damaged index is still worth reading, but the age of its log is unknown.
-            return new LogSelection(files.List(), IsLossy: true);
-        }
-
-        byte[]? FindRow(IndexKey key) => handle.TryGet(key.Family, key.Bytes.Span, BlockUse.NotKept, out byte[]? row) ? row : null;
-    }
-
     private static byte[]? FindPendingRow(RocksDbHandle handle)
     {
         try
@@ -166,7 +156,7 @@ internal sealed class RocksDbOpening
 
     private static void Tidy(NumberedFiles files, LogSelection selection, LogEnd end, RocksDbSettings settings)
     {
-        // Records that follow a damaged one would never be read again.
+        // Nothing may be appended behind a damaged record, whose successors a rollback would not read.
         if (end.IsLossy && settings.Mode == RocksDbMode.LogOnly)
         {
             throw new DriveIoException(
@@ -179,7 +169,8 @@ internal sealed class RocksDbOpening
         }
         else
         {
-            Delete(files, selection.Ignored);
+            Array.ForEach(selection.Unrelated, files.Quarantine);
+            Delete(files, [.. selection.Ignored.Except(selection.Unrelated)]);
         }
     }
 
@@ -244,17 +235,8 @@ internal sealed class RocksDbOpening
     }
 
     // Each opening replaces the manifest. RocksDB ignores and deletes those that CURRENT does not name.
-    private static string[] ListStaleManifests(string folder) => OsFault.Guard<string[]>(() =>
-    {
-        string current = Path.Combine(folder, "CURRENT");
-        if (!PathStatus.IsFile(current))
-        {
-            return [];
-        }
-
-        IEnumerable<string> names = new DirectoryInfo(folder).GetFiles("MANIFEST-*").Select(file => file.Name);
-        return [.. names.Except([File.ReadAllText(current).Trim()])];
-    });
+    private static string[] ListStaleManifests(string folder) =>
+        Manifest.ReadCurrentName(folder) is { } current ? [.. Manifest.List(folder).Except([current])] : [];
 
     // Opening writes tables, a manifest and messages, and RocksDB does not handle a failure to write its messages.
     private static void DemandRoom(RocksDbSettings settings)
@@ -264,21 +246,5 @@ internal sealed class RocksDbOpening
             throw new DriveIoException(
                 DriveFault.Full, $"The index cannot be opened: it needs {LeastRoom} bytes and {MinInodes} inodes.");
         }
-    }
-
-    private static List<(long Number, long Length, long Live)> ReadPacks(RocksDbHandle handle)
-    {
-        List<(long Number, long Length, long Live)> packs = [];
-        using RocksDbCursor cursor = new(handle, null, IndexFamily.Shards, PackRow.Lower, PackRow.Upper);
-        while (cursor.MoveNext())
-        {
-            if (PackRow.IsKey(cursor.Key))
-            {
-                (long length, long live) = PackRow.Decode(cursor.Key, cursor.Value.ToArray());
-                packs.Add((PackRow.PackOf(cursor.Key), length, live));
-            }
-        }
-
-        return packs;
     }
 }

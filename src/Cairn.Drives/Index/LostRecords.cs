@@ -1,4 +1,4 @@
-namespace Cairn.Drives.Salvage;
+namespace Cairn.Drives.Index;
 
 /// <summary>Consecutive records of the write-ahead log that cannot be read.</summary>
 /// <param name="File">The name of their log file, or null if the file is missing.</param>

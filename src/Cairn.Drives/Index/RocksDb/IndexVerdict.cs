@@ -1,0 +1,116 @@
+using Cairn.Drives.Index.Log;
+using Cairn.Drives.Index.Packs;
+using Cairn.Drives.Index.RocksDb.Tables;
+using Cairn.Drives.Os;
+
+namespace Cairn.Drives.Index.RocksDb;
+
+/// <summary>What an index looks like before anything has written to it. Reading the verdict changes nothing.</summary>
+/// <remarks>
+/// Purpose: RocksDB takes a MANIFEST that has lost its last records for intact, and a writable opening deletes the
+/// tables and packs that the index does not name. They may hold the only copy of acknowledged writes.
+/// Rules: (1) an index without unknown files needs no further look, so a normal start reads no table in full.
+/// (2) A crash leaves unknown files whose rows are all in an intact log or in known files. They are deleted.
+/// (3) Otherwise, an unknown table with newer rows proves that the index is damaged.
+/// (4) All other unknown files are quarantined.
+/// See: docs/design/index-repair.md.
+/// </remarks>
+/// <param name="Packs">The rows of the packs.</param>
+/// <param name="Log">The log that continues the index.</param>
+/// <param name="UnexplainedFiles">The names of the tables and packs to quarantine.</param>
+internal sealed record IndexVerdict(List<(long Number, long Length, long Live)> Packs, LogSelection Log, string[] UnexplainedFiles)
+{
+    /// <summary>Opens the index for reading, judges it, and closes it.</summary>
+    /// <exception cref="DriveIoException">The index is damaged (IsOfIndex), or the device failed.</exception>
+    public static IndexVerdict Read(RocksDbSettings settings, NumberedFiles logs)
+    {
+        RocksDbHandle handle = RocksDbHandle.Open(settings with { Mode = RocksDbMode.ReadOnly }, static _ => { });
+        try
+        {
+            return Read(settings, logs, handle);
+        }
+        finally
+        {
+            handle.Close();
+        }
+    }
+
+    /// <summary>Judges an index that is new, or is open only for reading.</summary>
+    /// <exception cref="DriveIoException">The index is damaged (IsOfIndex), or the device failed.</exception>
+    public static IndexVerdict Read(RocksDbSettings settings, NumberedFiles logs, RocksDbHandle handle)
+    {
+        IndexVerdict verdict = new(ReadPacks(handle), SelectLog(logs, handle, settings), []);
+        NumberedFiles packs = new(settings.Path, PackStore.Prefix);
+        long[] packFiles = packs.List();
+        long[] packRows = [.. verdict.Packs.Select(pack => pack.Number)];
+        long[] tables = [.. TableFile.List(settings.Path).Except(handle.ListTables())];
+        string[] unknown = [.. tables.Select(TableFile.NameOf), .. packFiles.Except(packRows).Select(packs.NameOf)];
+        if (unknown.Length == 0)
+        {
+            return verdict; // (1)
+        }
+
+        // RocksDB skips a block of zeros in the MANIFEST without an error.
+        if (Manifest.Read(Path.Combine(settings.Path, Manifest.ReadCurrentName(settings.Path)!)).HasGap)
+        {
+            throw Damaged("its MANIFEST has lost records");
+        }
+
+        if (!packRows.Except(packFiles).Any() && ShowsCrash(verdict.Log, logs))
+        {
+            return verdict; // (2)
+        }
+
+        if (tables.Length > 0 && TableInventory.Read(settings.Path).HasUnlistedRows)
+        {
+            throw Damaged("its MANIFEST does not list its newest tables"); // (3)
+        }
+
+        return verdict with { UnexplainedFiles = unknown }; // (4)
+    }
+
+    // An opening that is interrupted before it stores its checkpoint leaves a log file without changes.
+    private static bool ShowsCrash(LogSelection log, NumberedFiles files)
+    {
+        if (log.Replayed.Length > 0)
+        {
+            return !log.IsLossy && !LogReader.Check(files, log.Replayed).IsLossy;
+        }
+
+        return !log.IsLossy && log.Unrelated.Length == 0 && log.Ignored.Any(number => number >= log.Checkpoint?.FirstFile);
+    }
+
+    private static DriveIoException Damaged(string cause) =>
+        new(DriveFault.Corrupt, $"The index is damaged: {cause}.") { IsOfIndex = true };
+
+    private static LogSelection SelectLog(NumberedFiles files, RocksDbHandle handle, RocksDbSettings settings)
+    {
+        try
+        {
+            return LogSelection.Read(files, FindRow, isExternal: settings.WalDirectory is not null);
+        }
+        catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt && settings.Mode == RocksDbMode.ReadOnly)
+        {
+            // The rest of a damaged index is still worth reading, but the age of its log is unknown.
+            return new LogSelection(files.List(), IsLossy: true);
+        }
+
+        byte[]? FindRow(IndexKey key) => handle.TryGet(key.Family, key.Bytes.Span, BlockUse.NotKept, out byte[]? row) ? row : null;
+    }
+
+    private static List<(long Number, long Length, long Live)> ReadPacks(RocksDbHandle handle)
+    {
+        List<(long Number, long Length, long Live)> packs = [];
+        using RocksDbCursor cursor = new(handle, null, IndexFamily.Shards, PackRow.Lower, PackRow.Upper);
+        while (cursor.MoveNext())
+        {
+            if (PackRow.IsKey(cursor.Key))
+            {
+                (long length, long live) = PackRow.Decode(cursor.Key, cursor.Value.ToArray());
+                packs.Add((PackRow.PackOf(cursor.Key), length, live));
+            }
+        }
+
+        return packs;
+    }
+}

@@ -1,0 +1,46 @@
+using Cairn.Drives.Index;
+using Cairn.Drives.Index.Log;
+using Cairn.Drives.Index.RocksDb.Tables;
+using Cairn.Drives.Os;
+
+namespace Cairn.Drives.Salvage;
+
+/// <summary>The last change of each key in the intact records of a log. It takes about as much memory as the log's files.</summary>
+internal sealed class LoggedRows
+{
+    private Dictionary<IndexFamily, TableEntry[]> _families = [];
+
+    public IReadOnlyList<LostRecords> Lost { get; private set; } = [];
+
+    public bool IsEmpty => _families.Count == 0;
+
+    /// <exception cref="DriveIoException">A file cannot be opened.</exception>
+    public static LoggedRows Read(NumberedFiles files, LogSelection selection)
+    {
+        Dictionary<IndexKey, byte[]?> rows = [];
+        LogEnd end = new LogReader(files, skipsBadSectors: true).Run(selection.Replayed, (record, size) =>
+        {
+            using (record)
+            {
+                foreach (IndexChange change in LogRecord.Decode(record.Memory[LogRecord.HeaderSize..size]))
+                {
+                    rows[new IndexKey(change.Family, change.Key.ToArray())] = change.IsDelete ? null : change.Value.ToArray();
+                }
+            }
+        });
+        return new LoggedRows
+        {
+            Lost = selection.IsLossy && !end.IsLossy ? [default] : end.Lost,
+            _families = rows
+                .GroupBy(row => row.Key.Family, row => new TableEntry(row.Key.Bytes.ToArray(), long.MaxValue, row.Value))
+                .ToDictionary(family => family.Key, family => family.OrderBy(entry => entry.Key, KeyOrder.Comparer).ToArray()),
+        };
+    }
+
+    public IEnumerable<TableEntry> List(IndexFamily family, byte[] lower, byte[] upper)
+    {
+        TableEntry[] entries = _families.GetValueOrDefault(family, []);
+        int first = KeyOrder.FindFirst(entries, static entry => entry.Key, lower);
+        return entries.Skip(first).TakeWhile(entry => KeyOrder.IsBelow(entry.Key, upper));
+    }
+}

@@ -1,0 +1,165 @@
+using Cairn.Drives.Index;
+using Cairn.Drives.Records;
+using Cairn.Drives.Registers;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Drives.Salvage;
+
+/// <summary>Checks the registers of a new index against its shards, and reports those that a loss concerns.</summary>
+/// <remarks>
+/// Purpose: if the newest row of a key is lost, an older table may still hold one that was overwritten or deleted. The
+/// families are stored in separate files, so the others usually show whether that happened.
+/// Rules for a row that is in doubt: (1) it is dropped if its shards have been released, or if it counts other versions
+/// than there are. (2) It is kept if its shards are still in use. (3) Without shards, it is dropped if a filter names
+/// it, unless it is the record that a whole bucket depends on. (4) A kept row is reported if a filter names it, or if it
+/// has no shards. Not noticed: new tags or locks of a version, if the table that held them is lost with its filter.
+/// </remarks>
+internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
+{
+    private LostRanges Lost => copy.Scan.Lost;
+
+    public void Run()
+    {
+        bool lacksShards = Lost.HasAny(IndexFamily.Shards);
+        if (!copy.ChecksAll && !lacksShards && !Lost.HasAny(IndexFamily.Heads) && !Lost.HasAny(IndexFamily.Versions))
+        {
+            return;
+        }
+
+        foreach (ScannedRow row in copy.Read(IndexFamily.Heads))
+        {
+            RegisterKey key = RegisterKey.FromEncoded(row.Key);
+            RegisterHead head = RegisterHead.Decode(row.Key, row.Value);
+            if (copy.ChecksAll || row.Doubt != RowDoubt.None || copy.MayLackVersions(key)
+                || (lacksShards && (head.VersionCount > 0 || head.Entries.Any(entry => entry.Value.Data.Any(IsInLostRange)))))
+            {
+                Check(key, head, row.Doubt);
+            }
+        }
+
+        CheckVersionsWithoutHead();
+    }
+
+    private void CheckVersionsWithoutHead()
+    {
+        RegisterKey previous = default;
+        foreach (ScannedRow row in copy.Read(IndexFamily.Versions))
+        {
+            RegisterKey key = RegisterKey.FromEncoded(VersionRow.RegisterOf(row.Key).ToArray());
+            if (key == previous || !(copy.ChecksAll || row.Doubt != RowDoubt.None || Lost.Contains(IndexFamily.Heads, key.Encoded.Span)))
+            {
+                continue;
+            }
+
+            previous = key;
+            if (copy.Scan.Find(IndexFamily.Heads, key.Encoded.Span) is { Value: null } head
+                && CheckVersions(key, head.Doubt == RowDoubt.None ? RegisterHead.Empty : null).Count > 0)
+            {
+                copy.LoseHead(key);
+            }
+        }
+    }
+
+    private void Check(RegisterKey key, RegisterHead head, RowDoubt doubt)
+    {
+        (long count, Ballot nullBirth) = CheckVersions(key, doubt == RowDoubt.None ? head : null);
+        if (doubt != RowDoubt.None
+            && (copy.Index.Find(IndexFamily.Heads, key.Encoded.Span) is null
+                || (count != head.VersionCount && !copy.MayLackVersions(key)) // (1)
+                || !MayKeep(key, head.Entries, doubt)))
+        {
+            copy.LoseHead(key);
+            Release(head.Entries);
+            return;
+        }
+
+        foreach (StoredEntry entry in head.Entries)
+        {
+            Refer(key, entry);
+        }
+
+        if (count != head.VersionCount)
+        {
+            byte[] row = (head with { VersionCount = count, NullBirth = nullBirth }).Encode(key.Encoded.Span);
+            copy.Index.Put(IndexFamily.Heads, key.Encoded, row);
+            Lost.Add(IndexFamily.Versions, KeyOrder.After(key.Encoded.Span), VersionRow.UpperBound(key.Encoded.Span));
+            copy.Report(key, count < head.VersionCount ? KeyDamage.RecordLost : KeyDamage.MayBeOutdated);
+        }
+    }
+
+    /// <param name="key">The register.</param>
+    /// <param name="head">Its head, or null if that is in doubt.</param>
+    /// <returns>The number of versions that remain, and the birth of the null version among them.</returns>
+    private (long Count, Ballot NullBirth) CheckVersions(RegisterKey key, RegisterHead? head)
+    {
+        long count = 0;
+        Ballot nullBirth = Ballot.Zero;
+        byte[] register = key.Encoded.ToArray();
+        foreach (ScannedRow row in copy.Scan.Read(IndexFamily.Versions, KeyOrder.After(register), VersionRow.UpperBound(register)))
+        {
+            if (!VersionRow.IsOf(row.Key, register))
+            {
+                continue;
+            }
+
+            StoredEntry entry = VersionRow.Decode(row.Key, row.Value);
+            bool hasLeft = head is not null && (head.VersionCount == 0 || head.Entries.Any(other => other.Slot == entry.Slot));
+            if (row.Doubt != RowDoubt.None && (hasLeft || !MayKeep(key, [entry], row.Doubt)))
+            {
+                copy.Index.Delete(IndexFamily.Versions, row.Key);
+                Release([entry]);
+                continue;
+            }
+
+            Refer(key, entry);
+            nullBirth = entry.Slot.IsNull ? entry.Birth : nullBirth;
+            count++;
+        }
+
+        return (count, nullBirth);
+    }
+
+    private bool MayKeep(RegisterKey key, IReadOnlyList<StoredEntry> entries, RowDoubt doubt)
+    {
+        bool[] areInUse =
+        [
+            .. from entry in entries
+               from data in entry.Value.Data
+               where !IsInLostRange(data)
+               select shards.IsReferredBy(data, new ShardReferrer(key, entry.Slot)),
+        ];
+        bool hasShards = areInUse.Length > 0;
+        if (areInUse.Contains(false) || (!hasShards && doubt == RowDoubt.Likely && key.Space != RegisterSpace.Buckets))
+        {
+            return false; // (1), (3)
+        }
+
+        if (!hasShards || doubt == RowDoubt.Likely)
+        {
+            copy.Report(key, KeyDamage.MayBeOutdated); // (4)
+        }
+
+        return true; // (2)
+    }
+
+    private void Refer(RegisterKey key, StoredEntry entry)
+    {
+        foreach (DataId data in entry.Value.Data.Where(data => copy.ChecksAll || IsInLostRange(data)))
+        {
+            if (!shards.TryRefer(data, new ShardReferrer(key, entry.Slot)))
+            {
+                copy.Report(key, KeyDamage.ShardLost);
+            }
+        }
+    }
+
+    private void Release(IReadOnlyList<StoredEntry> entries)
+    {
+        foreach (DataId data in entries.SelectMany(entry => entry.Value.Data))
+        {
+            shards.Recheck(data);
+        }
+    }
+
+    private bool IsInLostRange(DataId data) => Lost.Contains(IndexFamily.Shards, ShardRow.Key(data));
+}
