@@ -68,7 +68,8 @@ internal static class IndexRepair
     private static IndexRepairResult Copy(IndexRepairParts parts, IndexFolders folders, FoundLog log, CancellationToken cancellationToken)
     {
         RocksDbSettings settings = new() { Environment = parts.Environment, Path = folders.New, LogDirectory = folders.New };
-        using IndexScan scan = new(settings with { Path = folders.Current, WalDirectory = log.Folder }, isLogMissing: log.Problem is not null);
+        using IndexScan scan = new(
+            settings with { Path = folders.Current, WalDirectory = log.Folder }, isLogMissing: log.Problem is not null);
         using IndexBuilder index = new(settings with { Mode = RocksDbMode.Create });
         IndexCopy copy = new(scan, index, cancellationToken)
         {
@@ -96,7 +97,8 @@ internal static class IndexRepair
         bool IsUnused(DataId data)
         {
             byte[] key = ShardRow.Key(data);
-            return scan.Packs.Resolve(key, index.Find(IndexFamily.Shards, key)) is not { } row || ShardRow.Decode(key, row).Referrers.Count == 0;
+            return scan.Packs.Resolve(key, index.Find(IndexFamily.Shards, key)) is not { } row
+                || ShardRow.Decode(key, row).Referrers.Count == 0;
         }
     }
 

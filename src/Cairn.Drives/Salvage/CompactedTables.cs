@@ -30,7 +30,8 @@ internal sealed class CompactedTables
     /// <param name="inventory">The tables of the index.</param>
     public CompactedTables(TableInventory inventory)
     {
-        foreach (IGrouping<IndexFamily?, TableFile> family in inventory.Tables.Where(table => table.Length > 0).GroupBy(table => table.Family))
+        IEnumerable<TableFile> present = inventory.Tables.Where(table => table.Length > 0);
+        foreach (IGrouping<IndexFamily?, TableFile> family in present.GroupBy(table => table.Family))
         {
             bool isSmall = family.Sum(table => table.Length) < SmallFamilyBytes;
             foreach (TableFile input in family)

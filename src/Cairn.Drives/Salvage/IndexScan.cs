@@ -87,7 +87,9 @@ internal sealed class IndexScan : IDisposable
         foreach (ScannedRow row in _merge.Read(family, lower, upper, _log.List(family, lower, upper)))
         {
             // A row can have been damaged in memory, before its block got a checksum.
-            if (family is IndexFamily.Heads or IndexFamily.Versions && row.Value is not null && !RowSeal.IsIntact(family, row.Key, row.Value))
+            if (family is IndexFamily.Heads or IndexFamily.Versions
+                && row.Value is not null
+                && !RowSeal.IsIntact(family, row.Key, row.Value))
             {
                 Lose(family, row.Key, KeyOrder.After(row.Key));
                 yield return new ScannedRow(row.Key, null, RowDoubt.Possible);

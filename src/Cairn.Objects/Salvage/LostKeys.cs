@@ -14,7 +14,11 @@ namespace Cairn.Objects.Salvage;
 public sealed record LostKeys(string Kind, string? Bucket, string? From, string? To)
 {
     private static readonly (RegisterSpace Space, string Kind)[] StoreKinds =
-        [(RegisterSpace.Buckets, "buckets"), (RegisterSpace.Documents, "users and settings"), (RegisterSpace.Changes, "change log segments")];
+    [
+        (RegisterSpace.Buckets, "buckets"),
+        (RegisterSpace.Documents, "users and settings"),
+        (RegisterSpace.Changes, "change log segments"),
+    ];
 
     private static readonly (RegisterSpace Space, string Kind)[] BucketKinds =
         [(RegisterSpace.Objects, "objects"), (RegisterSpace.Uploads, "unfinished uploads"), (RegisterSpace.Parts, "unfinished uploads")];

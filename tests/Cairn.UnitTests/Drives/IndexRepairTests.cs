@@ -102,7 +102,8 @@ public sealed class IndexRepairTests : IAsyncDisposable
         LocalDrive drive = ((DriveBay)_drive.Drive).Drive!;
         (RegisterEntry Entry, byte[] Content)[] needed = [.. _live.Values.DistinctBy(live => live.Content.Length)];
         DataId[] unneeded = [.. _live.Values.Except(needed).Select(live => live.Entry.Data[0])];
-        Assert.False(await Expect.Ok(drive.FreeRetainedAsync(needed.Select(live => live.Entry.Data[0]).ToHashSet(), drive.Retentions, Token)));
+        HashSet<DataId> kept = [.. needed.Select(live => live.Entry.Data[0])];
+        Assert.False(await Expect.Ok(drive.FreeRetainedAsync(kept, drive.Retentions, Token)));
         foreach ((RegisterEntry entry, byte[] content) in needed)
         {
             Assert.Equal(content, await _drive.ReadShardAsync(entry.Data[0]));
@@ -176,7 +177,8 @@ public sealed class IndexRepairTests : IAsyncDisposable
         byte[] key = ShardRow.Key(data);
         byte[] row = new ShardRow { Referrers = [], IsInline = true, Inline = "rescued"u8.ToArray() }.Encode(key);
         string retained = Directory.CreateDirectory(Path.Combine(_drive.Folder, "retained")).FullName;
-        await File.WriteAllBytesAsync(Path.Combine(retained, "pack-7ffffffeffffffff"), [.. PackEntry.EncodeHeader(key, row.Length), .. row], Token);
+        await File.WriteAllBytesAsync(
+            Path.Combine(retained, "pack-7ffffffeffffffff"), [.. PackEntry.EncodeHeader(key, row.Length), .. row], Token);
 
         await RepairAsync();
 

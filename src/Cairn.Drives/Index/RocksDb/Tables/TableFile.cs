@@ -77,7 +77,8 @@ internal sealed class TableFile
     public bool Overlaps(byte[] lower, byte[] upper) => KeyOrder.IsBelow(Lower, upper) && KeyOrder.IsBelow(lower, Upper);
 
     /// <summary>Whether a readable row or deletion has a certain sequence number.</summary>
-    public bool HasSequence(Func<long, bool> matches) => Read([], KeyOrder.End).Any(entry => entry.GapEnd is null && matches(entry.Sequence));
+    public bool HasSequence(Func<long, bool> matches) =>
+        Read([], KeyOrder.End).Any(entry => entry.GapEnd is null && matches(entry.Sequence));
 
     /// <summary>Lists the newest entry of each key in a range, and the gaps that overlap the range, in order.</summary>
     public IEnumerable<TableEntry> Read(byte[] lower, byte[] upper)

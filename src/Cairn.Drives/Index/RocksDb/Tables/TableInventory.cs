@@ -20,13 +20,15 @@ internal sealed record TableInventory(IReadOnlyList<TableFile> Tables, bool IsCe
     public static TableInventory Read(string folder)
     {
         bool exists = PathStatus.IsFolder(folder);
-        Dictionary<long, Found> files = (exists ? TableFile.List(folder) : []).ToDictionary(number => number, number => Find(folder, number));
+        Dictionary<long, Found> files =
+            (exists ? TableFile.List(folder) : []).ToDictionary(number => number, number => Find(folder, number));
         (Manifest? manifest, bool isRolledBack) = exists ? ChooseManifest(folder, files) : default;
         HashSet<long> foreign = FindForeign(files.Values);
         if (manifest is null)
         {
             // The file of another database has probably replaced one of this database.
-            List<TableFile> all = [.. files.Values.Where(file => file.Length > 0 && !foreign.Contains(file.Number)).Select(file => file.Open())];
+            List<TableFile> all =
+                [.. files.Values.Where(file => file.Length > 0 && !foreign.Contains(file.Number)).Select(file => file.Open())];
             return new TableInventory(all.Count == 0 || foreign.Count > 0 ? [.. all, TableFile.CreateLost(null)] : all, false, false);
         }
 
@@ -50,7 +52,8 @@ internal sealed record TableInventory(IReadOnlyList<TableFile> Tables, bool IsCe
                where manifest.MayOmit(file.Number, file.Properties?.Family)
                select file.Open(),
         ];
-        bool hasNewer = unlisted.Exists(table => table.Family is { } family && table.HasSequence(found => found > manifest.GetMaxSequence(family)));
+        bool hasNewer = unlisted.Exists(
+            table => table.Family is { } family && table.HasSequence(found => found > manifest.GetMaxSequence(family)));
         if (!hasNewer && !manifest.IsDamaged && missing.Count == 0)
         {
             unlisted.Clear(); // (2)
@@ -113,7 +116,8 @@ internal sealed record TableInventory(IReadOnlyList<TableFile> Tables, bool IsCe
         [
             .. from database in databases
                let isMixedIn = database != databases[0]
-                   && (database.Length == 1 || (database[0].Number < databases[0][^1].Number && databases[0][0].Number < database[^1].Number))
+                   && (database.Length == 1
+                       || (database[0].Number < databases[0][^1].Number && databases[0][0].Number < database[^1].Number))
                from file in database
                where isMixedIn || (file.Properties!.Number != 0 && file.Properties.Number != file.Number)
                select file.Number,
