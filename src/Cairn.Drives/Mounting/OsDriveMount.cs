@@ -315,7 +315,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
 
     // Delete CURRENT first, because the index cannot open without it. Otherwise a crash could leave an index that lacks
     // only its log, and that would open.
-    private static void RemoveIndex(string root, InlineShardRescue? rescue = null)
+    private static void RemoveIndex(string root)
     {
         string index = Path.Combine(root, DriveFolders.Index);
         if (PathStatus.IsFile(Path.Combine(index, Current)))
@@ -324,7 +324,6 @@ internal sealed class OsDriveMount : IAsyncDisposable
             LinuxCalls.SyncDirectory(index);
         }
 
-        rescue?.MovePacks();
         RemoveFolder(root, DriveFolders.Index);
     }
 
