@@ -96,7 +96,7 @@ public sealed class LocalDrive : IDrive
         try
         {
             DriveStanding standing = await DriveStanding.LoadAsync(parts.Index, parts.Id);
-            standing.Loss.Ranges = await LossRow.ReadAsync(parts.Index, LossRow.Key);
+            standing.Loss.Ranges = await LossRow.ReadAsync(parts.Index);
             IndexBatch batch = new();
             if (!standing.WasUnclean)
             {

@@ -81,12 +81,9 @@ public sealed class IndexDamage
             return;
         }
 
-        LostRange[] ended = LossRow.Decode(LossRow.EndedKey, await scope.GetIntactAsync(IndexFamily.System, LossRow.EndedKey));
-        scope.Put(IndexFamily.System, LossRow.EndedKey, LossRow.Encode(LossRow.EndedKey, [.. ended, range]));
-        scope.Put(IndexFamily.System, LossRow.Key, LossRow.Encode(LossRow.Key, left));
+        scope.Put(IndexFamily.System, LossRow.Key, LossRow.Encode(left));
         byte[] identity = SystemRow.EncodeIdentity(_standing.Id, !_standing.IsVoting, hasLostRanges: left.Length > 0);
         scope.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
-        scope.BeginRetention();
 
         // The caller has already made the registers right, so readers need not wait until this is durable.
         _standing.Loss.Ranges = left;

@@ -47,11 +47,11 @@ internal sealed class LossRecorder(DriveId drive)
         byte[]? identity = await index.GetAsync(IndexFamily.System, SystemRow.IdentityKey);
         byte[]? highest = await index.GetAsync(IndexFamily.System, SystemRow.HighestKey);
         Ballot ballot = (highest is null ? Ballot.Zero : SystemRow.DecodeBallot(SystemRow.HighestKey, highest)).Next;
-        LossState earlier = new() { Ranges = await LossRow.ReadAsync(index, LossRow.Key) };
+        LossState earlier = new() { Ranges = await LossRow.ReadAsync(index) };
         List<LostRange> added = [.. losses.Ranges
             .Where(range => range.Family is IndexFamily.Heads or IndexFamily.Versions)
             .Select(range => new LostRange(range, ballot))];
-        if (losses.Records.Count == 0 && !_hasTooManyNames)
+        if (!_hasTooManyNames)
         {
             await ConfirmAsync(index, added, earlier); // (1)
         }
@@ -90,7 +90,7 @@ internal sealed class LossRecorder(DriveId drive)
         IndexBatch batch = new();
         if (ranges.Length > 0)
         {
-            batch.Put(IndexFamily.System, LossRow.Key, LossRow.Encode(LossRow.Key, ranges));
+            batch.Put(IndexFamily.System, LossRow.Key, LossRow.Encode(ranges));
         }
 
         if (isRecovering)

@@ -1,6 +1,7 @@
 using Cairn.Drives.Index;
 using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Losses;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Salvage;
@@ -37,13 +38,14 @@ internal static class IndexRepair
 
         IndexFolders folders = new(parts.Files.Root);
         RocksDbSettings settings = new() { Environment = parts.Environment, Path = folders.New };
+        LossRecorder recorder = new(parts.Drive);
         IndexRepairResult result;
         await parts.Threads.RunAsync(() => OsFault.Guard(folders.Prepare));
         try
         {
-            result = await parts.Threads.RunAsync(() => OsFault.Guard(() => Copy(parts, folders, log, cancellationToken))); // (1)
+            result = await parts.Threads.RunAsync(() => OsFault.Guard(() => Copy(parts, folders, log, recorder, cancellationToken))); // (1)
             await using RocksDbIndex index = await RocksDbIndex.OpenAsync(settings, parts.Threads);
-            await (parts.FinishAsync?.Invoke(index, result.Losses) ?? RecordLossesAsync(index, parts.Drive, result.Losses)); // (2)
+            await recorder.FinishAsync(index, result.Losses); // (2)
         }
         catch
         {
@@ -65,7 +67,8 @@ internal static class IndexRepair
     /// <exception cref="DriveIoException">The device failed.</exception>
     public static void DeleteOldIndexes(string root) => OsFault.Guard(new IndexFolders(root).DeleteOld);
 
-    private static IndexRepairResult Copy(IndexRepairParts parts, IndexFolders folders, FoundLog log, CancellationToken cancellationToken)
+    private static IndexRepairResult Copy(
+        IndexRepairParts parts, IndexFolders folders, FoundLog log, LossRecorder recorder, CancellationToken cancellationToken)
     {
         RocksDbSettings settings = new() { Environment = parts.Environment, Path = folders.New, LogDirectory = folders.New };
         using IndexScan scan = new(
@@ -77,7 +80,7 @@ internal static class IndexRepair
             FindFileSize = data => new FileInfo(Path.Combine(parts.Files.Root, ShardFiles.PathOf(data))) is { Exists: true } file
                 ? file.Length
                 : null,
-            Report = (key, damage) => parts.OnDamagedKey?.Invoke(key, damage),
+            Report = recorder.Note + parts.OnDamagedKey,
             OnProgress = rows => parts.OnProgress?.Invoke(rows),
         };
         IndexLosses losses = copy.Run(parts.Drive);
@@ -100,17 +103,5 @@ internal static class IndexRepair
             return scan.Packs.Resolve(key, index.Find(IndexFamily.Shards, key)) is not { } row
                 || ShardRow.Decode(key, row).Referrers.Count == 0;
         }
-    }
-
-    private static ValueTask RecordLossesAsync(RocksDbIndex index, DriveId drive, IndexLosses losses)
-    {
-        IndexBatch batch = new();
-        batch.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
-        if (!losses.IsEmpty)
-        {
-            batch.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(drive, isRecovering: true));
-        }
-
-        return index.WriteAsync(batch);
     }
 }

@@ -1,4 +1,3 @@
-using Cairn.Drives.Index;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
@@ -26,10 +25,6 @@ internal sealed record IndexRepairParts
     /// the old index.
     /// </summary>
     public bool IsThorough { get; init; }
-
-    /// <summary>Records the losses in the new index, before it replaces the old one.</summary>
-    /// <remarks>The index has the old identity row, unless that is lost. By default, any loss makes the drive recover.</remarks>
-    public Func<IDriveIndex, IndexLosses, ValueTask>? FinishAsync { get; init; }
 
     /// <summary>Called for each key that the damage is known to concern. A key may occur more than once.</summary>
     public Action<RegisterKey, KeyDamage>? OnDamagedKey { get; init; }

@@ -3,7 +3,6 @@ using Cairn.Drives.Commit;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Local;
-using Cairn.Drives.Losses;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Os.Scheduling;
@@ -99,7 +98,6 @@ internal sealed class OsDriveMount : IAsyncDisposable
     {
         await using OsDriveMount mount = await TakeAsync(path, environment, options);
         await mount.DemandAsync(expected);
-        LossRecorder recorder = new(expected.Drive);
         IndexRepairParts parts = new()
         {
             Drive = expected.Drive,
@@ -108,8 +106,6 @@ internal sealed class OsDriveMount : IAsyncDisposable
             Environment = environment,
             LogFolders = options.WalDirectory is { } logs ? [logs] : [],
             IsThorough = isThorough,
-            OnDamagedKey = recorder.Note,
-            FinishAsync = recorder.FinishAsync,
         };
         await IndexRepair.RunAsync(parts, cancellationToken);
     }

@@ -42,6 +42,12 @@ internal static class DoubtReading
             return false;
         }
 
+        // A bucket's record that has survived stays in use, because none of the bucket's objects can be read without it.
+        if (key.Space == RegisterSpace.Buckets && !isChange && head.Current is not null)
+        {
+            return false;
+        }
+
         if (asked.IsNull)
         {
             return (entry?.Birth ?? head.NullBirth) < repair;

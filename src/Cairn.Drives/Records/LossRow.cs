@@ -4,18 +4,14 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
 
-/// <summary>The rows of the System family that list <see cref="LostRange"/>s. Older releases ignore them.</summary>
+/// <summary>The row of the System family that lists each <see cref="LostRange"/>. Older releases ignore it.</summary>
 internal static class LossRow
 {
     private const byte Layout = 1;
 
-    /// <summary>Holds the ranges that have been neither restored nor given up.</summary>
     public static byte[] Key { get; } = "lost"u8.ToArray();
 
-    /// <summary>Holds the ranges that have ended, until the shards of their lost entries are freed.</summary>
-    public static byte[] EndedKey { get; } = "lost-ended"u8.ToArray();
-
-    public static byte[] Encode(byte[] key, IReadOnlyList<LostRange> ranges)
+    public static byte[] Encode(IReadOnlyList<LostRange> ranges)
     {
         ByteWriter writer = new(stackalloc byte[256], canGrow: true);
         writer.Byte(Layout);
@@ -30,20 +26,20 @@ internal static class LossRow
 
         writer.Raw(stackalloc byte[RowSeal.Size]);
         byte[] row = writer.Detach();
-        RowSeal.Write(IndexFamily.System, key, row);
+        RowSeal.Write(IndexFamily.System, Key, row);
         return row;
     }
 
     /// <returns>No ranges if the row is null.</returns>
     /// <exception cref="Os.DriveIoException">Corrupt, or written by a newer release.</exception>
-    public static LostRange[] Decode(byte[] key, byte[]? row)
+    public static LostRange[] Decode(byte[]? row)
     {
         if (row is null)
         {
             return [];
         }
 
-        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, Key, row));
         reader.ExpectVersion(Layout);
         LostRange[] ranges = new LostRange[reader.Count()];
         for (int i = 0; i < ranges.Length; i++)
@@ -57,6 +53,5 @@ internal static class LossRow
     }
 
     /// <exception cref="Os.DriveIoException">The row is corrupt, or the device failed.</exception>
-    public static async ValueTask<LostRange[]> ReadAsync(IDriveIndex index, byte[] key) =>
-        Decode(key, await index.GetAsync(IndexFamily.System, key));
+    public static async ValueTask<LostRange[]> ReadAsync(IDriveIndex index) => Decode(await index.GetAsync(IndexFamily.System, Key));
 }

@@ -24,14 +24,6 @@ internal sealed class RetainedShards(
     // A whole file cannot be read within the deadline of a call. Healing reads the rest before it commits the value.
     private const long CheckedTailBytes = 8 << 20;
 
-    /// <summary>Returns an inline shard's row without its referrers; null for a damaged row or that of a file.</summary>
-    public static byte[]? ToRetainedRow(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row) =>
-        key.Length == DataId.Size
-        && RowSeal.IsIntact(IndexFamily.Shards, key, row.Span)
-        && ShardRow.TryGetInline(key, row, out ReadOnlyMemory<byte> inline)
-            ? new ShardRow { Referrers = [], IsInline = true, Inline = inline }.Encode(key)
-            : null;
-
     public async ValueTask<bool> ContainsAsync(DataId data)
     {
         byte[] key = ShardRow.Key(data);
@@ -84,13 +76,14 @@ internal sealed class RetainedShards(
             return false;
         }
 
-        LostRange[] ended = await LossRow.ReadAsync(parts.Index, LossRow.EndedKey);
         byte[] after = [];
         while (await IndexPage.ReadAsync(parts.Index, IndexFamily.Shards, after, PageRows, PageBytes) is [_, ..] rows)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            IEnumerable<DataId> retained =
+                rows.Where(row => IsUnreferenced(row.Key, row.Row)).Select(row => DataId.Read(row.Key));
             await ChangeAsync(scope => standing.Retentions == retentions
-                ? FreeAsync(scope, rows, needed, ended)
+                ? DropAsync(scope, retained.Where(data => !needed.Contains(data)))
                 : ValueTask.CompletedTask);
             after = rows[^1].Key;
         }
@@ -105,7 +98,6 @@ internal sealed class RetainedShards(
         {
             if (standing.Retentions == retentions)
             {
-                scope.Delete(IndexFamily.System, LossRow.EndedKey);
                 scope.Delete(IndexFamily.System, SystemRow.RetainingKey);
                 standing.IsRetaining = false;
             }
@@ -117,27 +109,6 @@ internal sealed class RetainedShards(
 
     private static bool IsUnreferenced(byte[] key, byte[] row) =>
         RowSeal.IsIntact(IndexFamily.Shards, key, row) && ShardRow.Decode(key, row).Referrers.Count == 0;
-
-    private static async ValueTask FreeAsync(
-        BatchScope scope, List<(byte[] Key, byte[] Row)> rows, IReadOnlySet<DataId> needed, LostRange[] ended)
-    {
-        List<DataId> retained = [];
-        foreach ((byte[] key, byte[] row) in rows)
-        {
-            bool mayBeRetained = IsUnreferenced(key, row);
-            foreach (ShardReferrer referrer in LostReferrers.Find(key, row, ended))
-            {
-                mayBeRetained |= await LostReferrers.TryRemoveAsync(scope, key, referrer);
-            }
-
-            if (mayBeRetained && !needed.Contains(DataId.Read(key)))
-            {
-                retained.Add(DataId.Read(key));
-            }
-        }
-
-        await DropAsync(scope, retained);
-    }
 
     // An accept may have referred to a shard since the scan, so each row is read again.
     private static async ValueTask DropAsync(BatchScope scope, IEnumerable<DataId> shards)

@@ -14,7 +14,8 @@ namespace Cairn.S3.Requests;
 /// <summary>Finds what the settings of a request's buckets say, before anybody is authorised.</summary>
 /// <remarks>
 /// Invariants: settings that cannot be read are never taken for none. Such a request ends in 503; root alone can still put or
-/// delete them. The request is bound to the bucket that was found. Otherwise somebody could begin a request, delete the bucket, and
+/// delete them. Root can also use a bucket whose settings may be lost, because it could remove any restriction in them.
+/// The request is bound to the bucket that was found. Otherwise somebody could begin a request, delete the bucket, and
 /// end the request in the next bucket of that name.
 /// Cost: two look-ups in memory, and no allocation, for a bucket without settings.
 /// </remarks>
@@ -65,7 +66,7 @@ public static class BucketLookup
         try
         {
             ObjectResult<BucketSettings> settings = await call.Store.GetBucketSettingsAsync(found.Value, call.Cancellation);
-            model = !settings.IsOk ? BucketModel.Unknown(settings.Error.ToS3())
+            model = !settings.IsOk ? DescribeUnknown(call, settings.Error)
                 : ReferenceEquals(settings.Value, BucketSettings.None) ? BucketModel.None
                 : settings.Value.Read(BucketModel.Read);
         }
@@ -88,7 +89,8 @@ public static class BucketLookup
         }
 
         BucketModel model = GetModel(call, bucket);
-        if (model.Problem is not null && !IsMending(call, action))
+        bool isRootAdmitted = model.IsDamaged && call.Signature.Identity.Kind == IdentityKind.Root;
+        if (model.Problem is not null && !isRootAdmitted && !IsMending(call, action))
         {
             throw new S3Exception(model.Problem);
         }
@@ -107,6 +109,10 @@ public static class BucketLookup
         : bucket == call.Bucket ? call.BucketModel
         : bucket == call.OtherBucket.Bucket ? call.OtherBucket.Model
         : throw new InvalidOperationException("The request refers to a bucket whose settings were not loaded.");
+
+    private static BucketModel DescribeUnknown(S3Call call, ObjectError error) => error == ObjectError.RecordDamaged
+        ? BucketModel.Damaged(error.ToS3(), canEncrypt: call.Store.MasterKeys?.GetReport().Keys.Count > 0)
+        : BucketModel.Unknown(error.ToS3());
 
     private static bool IsMending(S3Call call, string action) =>
         call.Signature.Identity.Kind == IdentityKind.Root

@@ -69,10 +69,17 @@ public sealed record BucketModel
     /// <summary>Why nobody can know who may use the bucket; null when the settings were read.</summary>
     public S3Error? Problem { get; private init; }
 
+    /// <summary>Whether the settings may have been lost with part of the only drive's index.</summary>
+    public bool IsDamaged { get; private init; }
+
     /// <summary>The website configuration, or the error that visitors get instead.</summary>
     internal S3Result<WebsiteModel> Website { get; private init; } = S3Error.NoSuchWebsiteConfiguration;
 
     public static BucketModel Unknown(S3Error problem) => new() { Problem = problem };
+
+    /// <summary>The model of settings that may be lost. They may have asked for encryption, if the store has a key.</summary>
+    public static BucketModel Damaged(S3Error problem, bool canEncrypt) =>
+        new() { Problem = problem, IsDamaged = true, Encryption = canEncrypt ? new EncryptionRequest(EncryptionKind.SseS3) : null };
 
     /// <summary>The same of a bucket with that owner. It is made once, and not for every request.</summary>
     /// <param name="owner">As <see cref="BucketDescription.Owner"/>.</param>

@@ -2,6 +2,7 @@ using System.Globalization;
 using Cairn.Cli.Output;
 using Cairn.Drives.Index;
 using Cairn.Drives.Salvage;
+using Cairn.Objects.Healing;
 using Cairn.Objects.Salvage;
 
 namespace Cairn.Server.Inspection;
@@ -33,7 +34,9 @@ internal static class RepairText
         {
             { Problem: { } problem } => $"The new index is in place, but the command has failed afterward: {SafeText.Of(problem)}",
             { HasLosses: false } => "Start the node.",
-            { IsOnlyDrive: true } => "Start the node. Then restore these objects and settings from a backup, or delete them.",
+            { IsOnlyDrive: true } =>
+                "Start the node. Restore these objects from a backup or delete them, and then give up the lost ranges. "
+                + LostVersions.Listing.Describe(),
             _ => "Start the node. The store restores what this drive has lost from the other drives.",
         });
         output.WriteLine($"The old index is in {drive.OldIndex}. Delete that folder once the store is healthy.");

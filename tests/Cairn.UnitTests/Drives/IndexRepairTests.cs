@@ -103,6 +103,12 @@ public sealed class IndexRepairTests : IAsyncDisposable
         (RegisterEntry Entry, byte[] Content)[] needed = [.. _live.Values.DistinctBy(live => live.Content.Length)];
         DataId[] unneeded = [.. _live.Values.Except(needed).Select(live => live.Entry.Data[0])];
         HashSet<DataId> kept = [.. needed.Select(live => live.Entry.Data[0])];
+        Assert.False(await Expect.Ok(drive.FreeRetainedAsync(new HashSet<DataId>(), drive.Retentions, Token)));
+        foreach (LostRange range in drive.Damage.Ranges)
+        {
+            await Expect.Ok(drive.Damage.EndAsync(range));
+        }
+
         Assert.False(await Expect.Ok(drive.FreeRetainedAsync(kept, drive.Retentions, Token)));
         foreach ((RegisterEntry entry, byte[] content) in needed)
         {

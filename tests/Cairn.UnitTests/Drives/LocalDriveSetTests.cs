@@ -320,7 +320,7 @@ public sealed class LocalDriveSetTests
 
         string[] before = List("index");
         using RocksDbEnvironment environment = new();
-        await OsDriveMount.RenewIndexAsync(scratch.Paths[0], format, environment, scratch.Options);
+        await OsDriveMount.RepairIndexAsync(scratch.Paths[0], format, environment, scratch.Options, isThorough: false, Token);
         Assert.Equal(before, List("retained/index-1"));
 
         string[] List(string folder) =>

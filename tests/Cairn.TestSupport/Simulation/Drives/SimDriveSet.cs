@@ -5,7 +5,7 @@ using Cairn.Drives.Format;
 using Cairn.Drives.Index;
 using Cairn.Drives.Local;
 using Cairn.Drives.Os;
-using Cairn.Drives.Retention;
+using Cairn.Drives.Records;
 using Cairn.Primitives;
 using Cairn.TestSupport.Simulation.Disks;
 
@@ -109,9 +109,11 @@ internal sealed class SimDriveSet
         IndexBatch inline = new();
         foreach (IndexRow row in disk.Tables.Table(IndexFamily.Shards))
         {
-            if (!row.IsRotten && RetainedShards.ToRetainedRow(row.Key, row.Value) is { } retained)
+            if (!row.IsRotten
+                && RowSeal.IsIntact(IndexFamily.Shards, row.Key, row.Value)
+                && ShardRow.Decode(row.Key, row.Value) is { IsInline: true } shard)
             {
-                inline.Put(IndexFamily.Shards, row.Key, retained);
+                inline.Put(IndexFamily.Shards, row.Key, (shard with { Referrers = [] }).Encode(row.Key));
             }
         }
 

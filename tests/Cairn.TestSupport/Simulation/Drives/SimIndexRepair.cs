@@ -28,6 +28,7 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
         byte[][] dropped = [SystemRow.CleanKey, SystemRow.PendingKey, RecoveryKeys.Recalled, RecoveryKeys.Rebuild];
         disk.Tables.Apply(dropped.Select(key => new IndexChange(IndexFamily.System, key, default, true)));
         CorrectHeads(disk.Tables);
+        DropLostReferrers(disk.Tables);
         await recorder.FinishAsync(new SimIndexRepair(disk), new IndexLosses { Ranges = ranges });
     }
 
@@ -86,6 +87,26 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
         else if (family == IndexFamily.Shards && RowSeal.IsIntact(family, row.Key, row.Value))
         {
             ShardRow.Decode(row.Key, row.Value).Referrers.ToList().ForEach(referrer => recorder.Note(referrer.Key, KeyDamage.ShardLost));
+        }
+    }
+
+    private static void DropLostReferrers(SimTables tables)
+    {
+        IEnumerable<(byte[] Register, StoredEntry Entry)> entries = tables.Table(IndexFamily.Heads)
+            .SelectMany(row => RegisterHead.Decode(row.Key, row.Value).Entries.Select(entry => (row.Key, entry)))
+            .Concat(tables.Table(IndexFamily.Versions)
+                .Select(row => (VersionRow.RegisterOf(row.Key).ToArray(), VersionRow.Decode(row.Key, row.Value))));
+        HashSet<(DataId, ShardReferrer)> used =
+        [
+            .. from held in entries
+               from data in held.Entry.Value.Data
+               select (data, new ShardReferrer(RegisterKey.FromEncoded(held.Register), held.Entry.Slot)),
+        ];
+        foreach (IndexRow row in tables.Table(IndexFamily.Shards))
+        {
+            ShardRow shard = ShardRow.Decode(row.Key, row.Value);
+            shard = shard with { Referrers = [.. shard.Referrers.Where(referrer => used.Contains((DataId.Read(row.Key), referrer)))] };
+            tables.Apply([new IndexChange(IndexFamily.Shards, row.Key, shard.Encode(row.Key), false)]);
         }
     }
 
