@@ -24,14 +24,6 @@ internal sealed class RetainedShards(
     // A whole file cannot be read within the deadline of a call. Healing reads the rest before it commits the value.
     private const long CheckedTailBytes = 8 << 20;
 
-    /// <summary>Returns an inline shard's row without its referrers; null for a damaged row or that of a file.</summary>
-    public static byte[]? ToRetainedRow(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row) =>
-        key.Length == DataId.Size
-        && RowSeal.IsIntact(IndexFamily.Shards, key, row.Span)
-        && ShardRow.TryGetInline(key, row, out ReadOnlyMemory<byte> inline)
-            ? new ShardRow { Referrers = [], IsInline = true, Inline = inline }.Encode(key)
-            : null;
-
     public async ValueTask<bool> ContainsAsync(DataId data)
     {
         byte[] key = ShardRow.Key(data);
@@ -78,6 +70,12 @@ internal sealed class RetainedShards(
     public async ValueTask<bool> FreeAsync(
         IReadOnlySet<DataId> needed, int retentions, CancellationToken cancellationToken)
     {
+        if (!standing.Loss.IsEmpty)
+        {
+            // An entry in a lost range may refer to any shard.
+            return false;
+        }
+
         byte[] after = [];
         while (await IndexPage.ReadAsync(parts.Index, IndexFamily.Shards, after, PageRows, PageBytes) is [_, ..] rows)
         {

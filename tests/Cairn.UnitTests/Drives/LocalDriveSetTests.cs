@@ -309,7 +309,7 @@ public sealed class LocalDriveSetTests
     }
 
     [Fact]
-    public async Task Index_that_is_begun_anew_stops_being_one_before_it_loses_anything()
+    public async Task Index_that_is_replaced_keeps_all_of_its_files()
     {
         using ScratchDrives scratch = new(1);
         DriveFormat format;
@@ -318,17 +318,17 @@ public sealed class LocalDriveSetTests
             format = drives.Plan.Formats[0];
         }
 
-        TaskCompletionSource<string?> first = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        using FileSystemWatcher watcher = new(Path.Combine(scratch.Paths[0], "index"));
-        watcher.Deleted += (_, removal) => first.TrySetResult(removal.Name);
-        watcher.EnableRaisingEvents = true;
+        string[] before = List("index");
         using RocksDbEnvironment environment = new();
-        await OsDriveMount.RenewIndexAsync(scratch.Paths[0], format, environment, scratch.Options);
-        Assert.Equal("CURRENT", await first.Task.WaitAsync(Token));
+        await OsDriveMount.RepairIndexAsync(scratch.Paths[0], format, environment, scratch.Options, isThorough: false, Token);
+        Assert.Equal(before, List("retained/index-1"));
+
+        string[] List(string folder) =>
+            [.. new DirectoryInfo(Path.Combine(scratch.Paths[0], folder)).GetFiles().Select(file => $"{file.Name} {file.Length}").Order()];
     }
 
     [Fact]
-    public async Task Lost_indexes_of_two_drives_are_left_to_people()
+    public async Task Lost_indexes_of_two_drives_do_not_wait_for_each_other()
     {
         using ScratchDrives scratch = new(3);
         await (await scratch.OpenAsync()).DisposeAsync();
@@ -340,9 +340,14 @@ public sealed class LocalDriveSetTests
         await using LocalDriveSet drives = await scratch.OpenAsync();
         foreach (DriveBay bay in drives.Bays.Take(2))
         {
-            Assert.Equal(DriveState.Offline, bay.State);
-            Assert.True(bay.IsIndexDamaged);
-            Assert.Contains("empty its folder and restart the node", bay.Problem, StringComparison.Ordinal);
+            TaskCompletionSource repaired = new();
+            bay.Changed += changed => _ = changed.State == DriveState.Recovering && repaired.TrySetResult();
+            if (bay.State != DriveState.Recovering)
+            {
+                await repaired.Task.WaitAsync(Token);
+            }
+
+            Assert.Null(bay.Problem);
         }
     }
 

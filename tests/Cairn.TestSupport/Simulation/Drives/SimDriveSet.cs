@@ -5,7 +5,7 @@ using Cairn.Drives.Format;
 using Cairn.Drives.Index;
 using Cairn.Drives.Local;
 using Cairn.Drives.Os;
-using Cairn.Drives.Retention;
+using Cairn.Drives.Records;
 using Cairn.Primitives;
 using Cairn.TestSupport.Simulation.Disks;
 
@@ -78,8 +78,8 @@ internal sealed class SimDriveSet
                 Name = disks[place].Name,
                 MountAsync = onFault => MountAsync(disks[place], process, format, onFault),
                 FormatEmptyAsync = () => FormatEmptyAsync(disks[place], process, format),
-                MayRenewIndexAsync = new IndexRenewal(format.Drive, () => opened, process.Time).MayBeginAsync,
-                RenewIndexAsync = () => RenewIndexAsync(disks[place], process, format),
+                IsOtherRepairing = () => opened.Any(bay => bay.IsRepairing),
+                RepairIndexAsync = (_, _) => RepairIndexAsync(disks[place], process, format),
                 Time = process.Time,
                 Scheduler = process.Work,
             });
@@ -109,9 +109,11 @@ internal sealed class SimDriveSet
         IndexBatch inline = new();
         foreach (IndexRow row in disk.Tables.Table(IndexFamily.Shards))
         {
-            if (!row.IsRotten && RetainedShards.ToRetainedRow(row.Key, row.Value) is { } retained)
+            if (!row.IsRotten
+                && RowSeal.IsIntact(IndexFamily.Shards, row.Key, row.Value)
+                && ShardRow.Decode(row.Key, row.Value) is { IsInline: true } shard)
             {
-                inline.Put(IndexFamily.Shards, row.Key, retained);
+                inline.Put(IndexFamily.Shards, row.Key, (shard with { Referrers = [] }).Encode(row.Key));
             }
         }
 
@@ -186,7 +188,7 @@ internal sealed class SimDriveSet
         }
     }
 
-    private static async ValueTask RenewIndexAsync(SimDisk disk, SimProcess process, DriveFormat expected)
+    private static async ValueTask RepairIndexAsync(SimDisk disk, SimProcess process, DriveFormat expected)
     {
         SimMount mount = disk.Mount();
         DriveFormat? found = await DriveFormatter.ReadAsync(new SimFiles(mount), CancellationToken.None);
@@ -195,12 +197,9 @@ internal sealed class SimDriveSet
             throw new DriveIoException(DriveFault.Offline, refusal);
         }
 
-        IndexBatch inline = RetainInlineShards(disk);
-        disk.Tables.Clear();
-        disk.Tables.Apply(inline.Changes);
-        disk.World.Record(disk.Name, "index begun anew");
-        await using SimIndex index = await SimIndex.OpenAsync(mount, process);
-        await DriveFormatter.RenewIndexAsync(index, expected);
+        await (await SimIndex.OpenAsync(mount, process)).DisposeAsync();
+        await SimIndexRepair.RunAsync(disk, expected.Drive);
+        disk.World.Record(disk.Name, "index repaired");
     }
 
     private static async ValueTask<MountedDrive> MountAsync(
