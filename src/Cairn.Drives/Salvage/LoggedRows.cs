@@ -30,7 +30,7 @@ internal sealed class LoggedRows
         });
         return new LoggedRows
         {
-            Lost = selection.IsLossy && !end.IsLossy ? [default] : end.Lost,
+            Lost = (selection.IsLossy || selection.Unrelated.Length > 0) && !end.IsLossy ? [default] : end.Lost,
             _families = rows
                 .GroupBy(row => row.Key.Family, row => new TableEntry(row.Key.Bytes.ToArray(), long.MaxValue, row.Value))
                 .ToDictionary(family => family.Key, family => family.OrderBy(entry => entry.Key, KeyOrder.Comparer).ToArray()),

@@ -103,7 +103,7 @@ internal sealed class RowMerge(TableInventory inventory, TableFilters filters, A
         }
 
         bool hasFilters = inventory.IsCertain && Array.TrueForAll(newer, other => other.HasFilter);
-        return (hasFilters ? filters.MayBeInDamagedBlock(family, entry.Key) : null) switch
+        return (hasFilters ? filters.MayBeReplaced(family, entry) : null) switch
         {
             false => RowDoubt.None,
             true => RowDoubt.Likely,

@@ -269,7 +269,8 @@ public sealed class IndexRepairTests : IAsyncDisposable
             if (found is not null && !(_named.TryGetValue(key, out KeyDamage damage) && damage == KeyDamage.ShardLost))
             {
                 byte[] id = ShardRow.Key(live.Entry.Data[0]);
-                ShardRow shard = ShardRow.Decode(id, await drive.Index.GetAsync(IndexFamily.Shards, id));
+                byte[]? stored = await drive.Index.GetAsync(IndexFamily.Shards, id);
+                ShardRow shard = ShardRow.Decode(id, stored);
                 Assert.True(shard.IsInline ? shard.Inline.Span.SequenceEqual(live.Content) : shard.FileLength == live.Content.Length, name);
                 Assert.Equal(key, Assert.Single(shard.Referrers).Key);
             }

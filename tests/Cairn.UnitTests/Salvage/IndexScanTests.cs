@@ -46,8 +46,10 @@ public sealed class IndexScanTests : IDisposable
     public void Any_damage_to_a_file_costs_only_named_rows_and_revives_none_unnoticed()
     {
         WriteHistory();
-        Dictionary<string, byte[]> files = Directory.GetFiles(Folder).ToDictionary(path => path, File.ReadAllBytes);
-        foreach ((string path, byte[] bytes) in files.Where(file => file.Value.Length > 0))
+        Dictionary<string, byte[]> files = Tables()
+            .Concat([.. Directory.GetFiles(Folder, "MANIFEST-*"), Path.Combine(Folder, "CURRENT")])
+            .ToDictionary(path => path, File.ReadAllBytes);
+        foreach ((string path, byte[] bytes) in files)
         {
             for (int round = 0; round < 24; round++)
             {
