@@ -111,7 +111,7 @@ internal sealed class LostShards(StoreEngine engine)
             }
 
             // A completion does not read its parts, so it would acknowledge an object with an unreadable one.
-            Proposal value = views.ToProposal(open, prepared.Ballot) with { SpareShards = 0, AsksEveryDrive = true };
+            Proposal value = views.ToProposal(open, prepared.Ballot) with { SpareShards = 0, SafeHolders = 0, AsksEveryDrive = true };
             value = key.Space == RegisterSpace.Parts ? value.AsRemoval(prepared.Ballot) : value;
             AcceptRound round = await settler.ProposeAsync(views.Partition, value, cancellationToken);
             if (round.IsChosen)

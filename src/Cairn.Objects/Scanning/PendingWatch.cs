@@ -1,7 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Swaps;
 using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Scheduling;
 
@@ -17,13 +19,14 @@ namespace Cairn.Objects.Scanning;
 /// (1) Every second, ask this node's drives for values that have been pending for two seconds.
 /// (2) Settle each value. The nodes take turns: this node waits one more second for each online drive of another node
 /// that comes earlier in the partition, so that the other node goes first.
+/// (3) If the value is chosen but lacks its spare shards, give it more parity.
 /// Failure: a value that cannot be settled because too few drives respond stays as it is, and is retried with a growing
 /// backoff. The job stores nothing, because drives find their pending values again after a crash. Recovering drives are
 /// skipped: the rebuild commits their values after reading them back, and a value that has really lost its coordinator
 /// is also found on other drives.
 /// Concurrency: the job runs alongside client requests and settles one value at a time.
 /// </remarks>
-internal sealed class PendingWatch(StoreEngine engine)
+internal sealed class PendingWatch(StoreEngine engine, ExtraParity parity)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -33,6 +36,7 @@ internal sealed class PendingWatch(StoreEngine engine)
 
     private readonly Dictionary<PendingSlot, Attempt> _attempts = [];
     private readonly Job _job = engine.Jobs.Add("settle");
+    private readonly HeldCommits _held = new(engine, parity);
 
     /// <summary>Whether this is a drive of this node that holds an abandoned write. Reading its key may need a write quorum.</summary>
     /// <remarks>Any thread may call this method.</remarks>
@@ -103,7 +107,7 @@ internal sealed class PendingWatch(StoreEngine engine)
         TimeProvider time = engine.Environment.Time;
         if (!_attempts.TryGetValue(pending, out Attempt attempt))
         {
-            attempt = new Attempt(time.GetTimestamp(), TurnOf(drive, pending.Key) * Period);
+            attempt = new Attempt(time.GetTimestamp(), time.GetTimestamp(), TurnOf(drive, pending.Key) * Period);
             _attempts[pending] = attempt;
         }
 
@@ -113,16 +117,26 @@ internal sealed class PendingWatch(StoreEngine engine)
         }
 
         // If this settles the value, its commit is on the way, and the next pass does not find it again.
-        using StorePlacement.Use use = engine.Enter();
-        await _job.TryAsync(pending.Key, () => ClearAsync(pending, stopping), stopping);
-        _attempts[pending] = new Attempt(time.GetTimestamp(), Retries.Next(attempt.Pause));
+        TimeSpan waited = time.GetElapsedTime(attempt.Found) / (1 + TurnOf(drive, pending.Key));
+        await _job.TryAsync(pending.Key, () => ClearAsync(pending, waited, stopping), stopping);
+        _attempts[pending] = attempt with { Since = time.GetTimestamp(), Pause = Retries.Next(attempt.Pause) };
     }
 
-    private async ValueTask ClearAsync(PendingSlot pending, CancellationToken stopping)
+    private async ValueTask ClearAsync(PendingSlot pending, TimeSpan waited, CancellationToken stopping)
     {
-        if (!await engine.Quorum.Settler.ClearAsync(pending.Key, pending.Slot, stopping))
+        AcceptRound? held = null;
+        using (engine.Enter())
         {
-            engine.Losses.Suspect(pending.Key, pending.Slot);
+            if (!await engine.Quorum.Settler.ClearAsync(pending.Key, pending.Slot, stopping, round => held = round))
+            {
+                engine.Losses.Suspect(pending.Key, pending.Slot);
+            }
+        }
+
+        // (3)
+        if (held is not null)
+        {
+            await _held.FinishAsync(held, waited, stopping);
         }
     }
 
@@ -142,6 +156,6 @@ internal sealed class PendingWatch(StoreEngine engine)
         return turn;
     }
 
-    /// <summary>When the value was first seen or last tried, and how long to wait after that.</summary>
-    private readonly record struct Attempt(long Since, TimeSpan Pause);
+    /// <summary>When the value was first seen, when the present wait began, and how long that wait is.</summary>
+    private readonly record struct Attempt(long Found, long Since, TimeSpan Pause);
 }

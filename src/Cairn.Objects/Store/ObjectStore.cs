@@ -132,7 +132,7 @@ public sealed class ObjectStore : IAsyncDisposable
         Jobs = new JobControl(
             engine, new JobParts(Documents, _catalog, _settings, _buckets, Replicas.OwnWrites, _keys, _uploads, _abort));
         Layouts = new LayoutControl(engine, parts, Healing, Jobs);
-        _pending = new PendingWatch(engine);
+        _pending = new PendingWatch(engine, parity);
         Safety = new SafetyControl(engine, Healing, _pending, parts.Bays);
     }
 

@@ -139,7 +139,7 @@ internal sealed class RecodedPieces(StoreEngine engine, RegisterKey key, Registe
     private async ValueTask<bool> IsStillStagedAsync()
     {
         DataId[] ids = [.. _staged.Select(staged => staged.Piece.Id)];
-        foreach (int position in PositionSet.First(code.Total))
+        foreach (int position in Targets)
         {
             DriveResult<IShardHold> held = await _partition.Drives[position].HoldShardsAsync(ids);
             if (!held.IsOk)

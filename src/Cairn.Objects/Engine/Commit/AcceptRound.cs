@@ -11,7 +11,8 @@ namespace Cairn.Objects.Engine.Commit;
 /// enough drives hold it for its spare shards. Once true, it stays true.
 /// Commit: after the proposal is chosen, the round sends a commit to every drive that accepted it. The commit names the
 /// drives that missed the proposal. It is sent when all drives have responded, or after the straggler delay. A drive
-/// that accepts later gets its commit then. All of this happens even if the caller no longer waits.
+/// that accepts later gets its commit then. All of this happens even if the caller no longer waits. The commit of new
+/// data that lacks its spare shards is held back, so that the drives keep the previous value.
 /// </remarks>
 internal sealed class AcceptRound : DriveRound<AcceptReply>
 {
@@ -21,7 +22,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     private readonly CommitSender _commits;
     private readonly long _began;
     private bool _isCommitSent;
-    private bool _isCommitHeld;
+    private int _safeHolders;
 
     public AcceptRound(Partition partition, Proposal proposal, CommitSender commits, StoreEngine engine)
         : base(partition, engine)
@@ -32,6 +33,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
                 engine.PiecesOf(proposal.Key, proposal.Body, proposal.Data).Select(piece => piece.Code))
             : proposal.DataShards;
         Proposal = proposal;
+        _safeHolders = engine.Options.WaitsForSpareShards ? proposal.SafeHolders : 0;
         _began = engine.Environment.Time.GetTimestamp();
     }
 
@@ -81,6 +83,9 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     public bool IsChosen => IsEnough(Votes) && HasSpareShards(Accepted);
 
+    /// <summary>The proposal is chosen, but the drives that have accepted it so far are too few to commit it.</summary>
+    public bool IsCommitHeld => IsChosen && Accepted.Count < _safeHolders;
+
     /// <summary>A write quorum has accepted the proposal, which may still lack its spare shards.</summary>
     public bool HasQuorum => IsEnough(Votes) || Earlier is { HasQuorum: true };
 
@@ -109,18 +114,17 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
 
     public void Start()
     {
-        _isCommitHeld = Proposal is { AddsParity: true, SpareShards: 0 } && Earlier is { Proposal.SpareShards: > 0 };
         PositionSet preferred = Proposal.Positions & Partition.Writable();
         bool asksAll = Proposal.AsksEveryDrive || !IsEnough(preferred) || !HasSpareShards(preferred);
         Ask(asksAll ? Proposal.Positions & Partition.WritableAtAll() : preferred);
     }
 
-    /// <summary>Sends the commit of a waived proposal, which was held back to keep the previous value.</summary>
+    /// <summary>Sends the commit of a chosen proposal, even if it lacks its spare shards.</summary>
     public void ReleaseCommit()
     {
         lock (Gate)
         {
-            _isCommitHeld = false;
+            _safeHolders = 0;
         }
 
         CommitIfChosen();
@@ -228,7 +232,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         PositionSet holders;
         lock (Gate)
         {
-            if (_isCommitSent || _isCommitHeld || !IsChosen)
+            if (_isCommitSent || !IsChosen || IsCommitHeld)
             {
                 return;
             }

@@ -216,7 +216,6 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
                 proposal with
                 {
                     Ballot = ballot,
-                    AddsParity = false,
                     ExcludesYounger = views.HasNothingYounger(proposal.Birth),
                     SpareShards = views.CountSpareShards(winner),
                 },

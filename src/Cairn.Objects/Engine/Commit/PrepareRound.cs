@@ -28,7 +28,13 @@ internal sealed class PrepareRound(
     /// <summary>The ballot that the next attempt must exceed, usually because a drive has promised it.</summary>
     public Ballot Highest { get; private set; }
 
-    public void Start() => Ask(Partition.Reachable());
+    /// <summary>
+    /// The drives that have just chosen a value whose commit is held back. The round waits for a write quorum of them,
+    /// because nothing else shows that the value is certain.
+    /// </summary>
+    public PositionSet Awaited { get; init; }
+
+    public void Start() => Ask(Partition.Reachable() | Awaited);
 
     public ReplicaViews ToViews()
     {
@@ -98,6 +104,11 @@ internal sealed class PrepareRound(
     protected override bool AssessLate(TimeSpan age)
     {
         PositionSet promises = FindPromises();
+        if (!Partition.Quorums.CanWrite(promises & Awaited) && Partition.Quorums.CanWrite((promises | Outstanding) & Awaited))
+        {
+            return false;
+        }
+
         return Partition.Quorums.CanRead(promises) || !Partition.Quorums.CanRead(promises | Outstanding);
     }
 

@@ -73,6 +73,11 @@ internal sealed record Proposal
     /// <inheritdoc cref="RegisterEntry.SpareShards"/>
     public int SpareShards { get; init; }
 
+    /// <summary>
+    /// The commit drops the previous value, so it is held back while fewer drives than this have accepted the proposal.
+    /// </summary>
+    public int SafeHolders { get; init; }
+
     /// <summary>The shards that are sent with the accept, by position.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>>? InlineShards { get; init; }
 

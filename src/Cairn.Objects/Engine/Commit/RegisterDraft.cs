@@ -39,7 +39,7 @@ internal sealed record RegisterDraft
     /// <summary>The change may succeed twice, like setting tags, so it does not matter which writer has made it.</summary>
     public bool IsRepeatable { get; init; }
 
-    /// <summary>The caller adds parity if the spare shards are waived, and the previous value must stay until then.</summary>
+    /// <summary>The caller adds parity if the spare shards are waived, so missing shards need not be restored.</summary>
     public bool AddsParity { get; init; }
 
     public ReadOnlyMemory<byte> Body { get; init; }

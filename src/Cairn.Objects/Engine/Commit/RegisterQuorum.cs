@@ -272,6 +272,9 @@ internal sealed class RegisterQuorum
         {
             IsNewVersion = proposal.IsNewVersion || isNew,
             IsAmendment = draft is { KeepsBirth: true, IsSwap: false } && present is { IsCommitted: true },
+            SafeHolders = draft is { KeepsBirth: true, IsSwap: false } && present is not null
+                ? prepared.Views!.CountSafeHolders(present)
+                : 0,
             IsNoted = draft.IsSwap && present is not null && prepared.Views!.IsCommittedByQuorum(present),
             ExcludesYounger = prepared.Views!.HasNothingYounger(proposal.Birth),
 
@@ -300,7 +303,11 @@ internal sealed class RegisterQuorum
         if (isNewData && partition.Quorums.NeedsSpareShards(proposal.DataShards) && _engine.Options.WaitsForSpareShards)
         {
             IReadOnlyList<DataPiece> pieces = _olderCodes.PiecesOf(proposal.Key, draft);
-            proposal = proposal with { SpareShards = SpareShards.CountFor(partition, pieces) };
+            int spare = SpareShards.CountFor(partition, pieces);
+
+            // The parts of an upload keep their shards on the drives that miss its completion.
+            bool isWritten = draft.Staged is not null || draft.IsSwap;
+            proposal = proposal with { SpareShards = spare, SafeHolders = isWritten ? proposal.DataShards + spare : 0 };
         }
 
         bool isOutdated = _olderCodes.IsOutdated(partition.Layout, proposal.Key, draft);

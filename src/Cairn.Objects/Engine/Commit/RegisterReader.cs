@@ -263,7 +263,9 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
     {
         foreach (ValueGroup? group in (ReadOnlySpan<ValueGroup?>)[judgement.Current, judgement.Asked])
         {
-            if (group is { IsCommitted: false } && engine.Clock.LeadOf(group.Ballot) < -OrphanAge)
+            if (group is { IsCommitted: false }
+                && engine.Clock.LeadOf(group.Ballot) < -OrphanAge
+                && group.HoldersAtBallot.Count >= views.CountSafeHolders(group))
             {
                 engine.Commits.SendFound(views.Partition, views.Key, group);
             }

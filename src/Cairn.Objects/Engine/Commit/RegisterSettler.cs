@@ -46,13 +46,14 @@ internal sealed class RegisterSettler(StoreEngine engine)
     {
         Partition partition = engine.PartitionOf(key);
         int failedRestores = 0;
+        PositionSet holders = default;
         long began = engine.Environment.Time.GetTimestamp();
         for (int attempt = 0; attempt < engine.Options.MaxAttempts; attempt++)
         {
             await PauseAsync(attempt, began, cancellationToken);
 
             // (1)
-            PrepareRound round = new(partition, key, engine.Clock.Next(), slot, engine);
+            PrepareRound round = new(partition, key, engine.Clock.Next(), slot, engine) { Awaited = holders };
             round.Start();
             await round.WaitAsync(cancellationToken);
             ReplicaViews views = round.ToViews();
@@ -97,6 +98,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
             // (3)
             AcceptRound again = await WriteBackAsync(
                 views, judgement.OpenVerdict.Winner!, round.Ballot, cancellationToken);
+            holders = again.IsCommitHeld ? again.Accepted : default;
             failedRestores += partition.Quorums.CanWrite(again.Proposal.Positions) ? 0 : 1;
             bool maySucceed = failedRestores < MaxFailedRestores && HasWriteQuorum(partition);
             if (!again.IsChosen && !(WasOutbid(again.Highest, round.Ballot) && maySucceed))
@@ -118,16 +120,22 @@ internal sealed class RegisterSettler(StoreEngine engine)
     /// responses, the one drive that missed a removal may report the version, while the tombstone stays hidden on the
     /// other drives.
     /// </remarks>
+    /// <param name="key">The register.</param>
+    /// <param name="slot">The slot.</param>
+    /// <param name="cancellationToken">Cancellation leaves the slot to the next operation that needs it.</param>
+    /// <param name="onHeld">Receives the round that has chosen the slot's value, if it holds back its commit.</param>
     /// <returns>False if the slot cannot be cleared at the moment.</returns>
-    public async ValueTask<bool> ClearAsync(RegisterKey key, VersionId slot, CancellationToken cancellationToken)
+    public async ValueTask<bool> ClearAsync(
+        RegisterKey key, VersionId slot, CancellationToken cancellationToken, Action<AcceptRound>? onHeld = null)
     {
         Partition partition = engine.PartitionOf(key);
         VersionId due = slot;
+        PositionSet holders = default;
         long began = engine.Environment.Time.GetTimestamp();
         for (int attempt = 0; attempt < engine.Options.MaxAttempts; attempt++)
         {
             await PauseAsync(attempt, began, cancellationToken);
-            PrepareRound round = new(partition, key, engine.Clock.Next(), due, engine);
+            PrepareRound round = new(partition, key, engine.Clock.Next(), due, engine) { Awaited = holders };
             round.Start();
             await round.WaitAsync(cancellationToken);
             ReplicaViews views = round.ToViews();
@@ -157,11 +165,17 @@ internal sealed class RegisterSettler(StoreEngine engine)
                 continue;
             }
 
-            (bool isClear, Ballot highest) = verdict.Certainty == SlotCertainty.TooThin
-                ? (false, round.Highest)
+            (bool isClear, Ballot highest, AcceptRound? held) = verdict.Certainty == SlotCertainty.TooThin
+                ? (false, round.Highest, null)
                 : await ClearAsync(views, due, verdict.Winner, round.Ballot, cancellationToken);
+            holders = held?.Accepted ?? default;
             if (isClear && due == slot)
             {
+                if (held is not null)
+                {
+                    onHeld?.Invoke(held);
+                }
+
                 return true;
             }
 
@@ -315,13 +329,13 @@ internal sealed class RegisterSettler(StoreEngine engine)
         await Task.Delay(pause, engine.Environment.Time, cancellationToken);
     }
 
-    private async ValueTask<(bool IsClear, Ballot Highest)> ClearAsync(
+    private async ValueTask<(bool IsClear, Ballot Highest, AcceptRound? Held)> ClearAsync(
         ReplicaViews views, VersionId slot, ValueGroup? winner, Ballot ballot, CancellationToken cancellationToken)
     {
         List<ValueGroup> groups = views.GroupsOf(slot);
         if (groups.Count == 0)
         {
-            return (true, default);
+            return (true, default, null);
         }
 
         AcceptRound again = winner is not null
@@ -330,7 +344,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
                 views.Partition,
                 Proposal.Again(views.Key, groups[0].Entry, 0, ballot).AsRemoval(ballot, views.NothingChosenSince(slot)),
                 cancellationToken);
-        return (again.IsChosen, again.Highest);
+        return (again.IsChosen, again.Highest, again.IsCommitHeld ? again : null);
     }
 
     // A value that seems to have too few shards may have more on the drives that have not responded yet.

@@ -344,6 +344,36 @@ internal sealed class ReplicaViews(
         : _held.Where(held => held.Entry.Slot == group.Entry.Slot && group.IsSameValue(held.Entry))
             .Min(held => held.Entry.SpareShards);
 
+    /// <summary>Returns how many drives must hold a value before it is committed, or 0 if a write quorum is enough.</summary>
+    /// <remarks>
+    /// Only data that no drive has committed can replace a value that is safer than itself. The parts of an upload got
+    /// their spare shards when they were written, so several pieces count as new only in a swap.
+    /// </remarks>
+    public int CountSafeHolders(ValueGroup group)
+    {
+        RegisterEntry value = group.Entry;
+        if (group.IsCommitted || value.Data.Count == 0 || key.Space is not (RegisterSpace.Objects or RegisterSpace.Parts))
+        {
+            return 0;
+        }
+
+        bool isSwap = false;
+        foreach ((_, _, _, RegisterEntry entry) in _held)
+        {
+            bool hasSameData = entry.Data.SequenceEqual(value.Data);
+            if (hasSameData && entry.IsCommitted)
+            {
+                return 0;
+            }
+
+            isSwap |= !hasSameData && entry.Slot == value.Slot && entry.Birth == value.Birth;
+        }
+
+        IReadOnlyList<DataPiece> pieces = records.GetPieces(key.Space, value.Body);
+        int spare = pieces.Count == 1 || (pieces.Count > 1 && isSwap) ? SpareShards.CountFor(partition, pieces) : 0;
+        return spare == 0 ? 0 : DataShardsOf(value) + spare;
+    }
+
     /// <summary>
     /// Returns the youngest open version above this slot. It must be settled before the slot is used or changed.
     /// </summary>
@@ -563,6 +593,7 @@ internal sealed class ReplicaViews(
         {
             ExcludesYounger = HasNothingYounger(group.Entry.Birth),
             SpareShards = CountSpareShards(group),
+            SafeHolders = CountSafeHolders(group),
             IsNoted = isCommitted,
             IsOutdated = !isCommitted && OlderCodes.MayBeOutdated(partition.Layout, group.Entry),
             AloneSince = group.Entry.AloneSince ?? (group.Entry.IsRemoved ? null : group.Ballot.Next),

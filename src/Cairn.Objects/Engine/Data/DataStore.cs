@@ -15,8 +15,8 @@ internal sealed class DataStore(StoreEngine engine)
     /// Reads a body to its end, encodes it, and makes it durable on at least a write quorum of drives.
     /// </summary>
     /// <remarks>
-    /// Small data stays in memory instead (StagedData.InlineShards). If drives are missing, the data gets more parity
-    /// shards. If the body throws, the shards that were written are removed and the exception propagates.
+    /// Small data stays in memory instead (StagedData.InlineShards). If drives are missing or fail, the data gets more
+    /// parity shards. If the body throws, the shards that were written are removed and the exception propagates.
     /// </remarks>
     /// <returns>
     /// The staged data, or WriteQuorumLost, StorageFull or InvalidStorageClass if it cannot be stored.
@@ -52,11 +52,20 @@ internal sealed class DataStore(StoreEngine engine)
 
         bool needsSpareShards = partition.Quorums.NeedsSpareShards(code.DataShards);
         int holders = needsSpareShards ? CountWithSpace(partition, writable) : writable.Count;
-        using BodyStager stager = new(_engine, partition, WithParityFor(partition, code, holders), seal, body)
+        ErasureCode present = WithParityFor(partition, code, holders);
+        using BodyStager stager = new(_engine, partition, present, seal, body) { MayInline = mayInline };
+        ObjectResult<StagedData> staged = await stager.RunAsync(cancellationToken);
+        if (!staged.IsOk)
         {
-            MayInline = mayInline,
-        };
-        return await stager.RunAsync(cancellationToken);
+            return staged;
+        }
+
+        if (needsSpareShards && _engine.Options.WaitsForSpareShards && StagedParity.IsNeeded(staged.Value))
+        {
+            return await new StagedParity(_engine, key, seal).AddAsync(staged.Value, cancellationToken);
+        }
+
+        return present == code ? staged : staged.Value with { HasExtraParity = true };
     }
 
     /// <summary>

@@ -54,6 +54,9 @@ internal sealed class ObjectDataReader(
     /// <summary>The bytes will be stored again, so they are checked once more after they were copied into the pipe.</summary>
     public bool IsChecked { get; set; }
 
+    /// <summary>Decrypts a staged piece, which has no record that could describe its encryption.</summary>
+    public PieceSeal? Seal { get; init; }
+
     /// <inheritdoc cref="Versions.ObjectReader.WhenStreaming"/>
     public Func<Task>? OnStreaming { get; set; }
 
@@ -96,10 +99,8 @@ internal sealed class ObjectDataReader(
             }
 
             long count = Math.Min(length, ContentOf(index) - within);
-            using PieceOpening? opening = encryption is null
-                ? null
-                : new PieceOpening(
-                    encryption.Key.CipherOf(SealedIdOf(index), PartNumberOf(index)), _pieces[index], within, count);
+            using PieceOpening? opening =
+                CipherOf(index) is { } cipher ? new PieceOpening(cipher, _pieces[index], within, count) : null;
             long from = opening?.Offset ?? within;
             long stored = opening?.Length ?? count;
             if (TryCopyInline(destination, index, (int)from, (int)Math.Min(stored, int.MaxValue), opening))
@@ -136,7 +137,7 @@ internal sealed class ObjectDataReader(
     /// <returns>True if there are such pieces and they are held.</returns>
     private async ValueTask<bool> TrySwitchAsync(CancellationToken cancellationToken)
     {
-        if (engine.Layout.Progress.CodeEpoch == 0 || value.Data.Count == 0)
+        if (value.Data.Count == 0)
         {
             return false;
         }
@@ -180,7 +181,10 @@ internal sealed class ObjectDataReader(
     }
 
     private long ContentOf(int index) =>
-        encryption is null ? _pieces[index].Size : SealedSizes.ContentOf(_pieces[index].Size);
+        encryption is null && Seal is null ? _pieces[index].Size : SealedSizes.ContentOf(_pieces[index].Size);
+
+    private PieceCipher? CipherOf(int index) =>
+        encryption?.Key.CipherOf(SealedIdOf(index), PartNumberOf(index)) ?? Seal?.CipherOf(_given[index].Id);
 
     private DataId SealedIdOf(int index) => encryption?.Sealed.Home?.Pieces[index] ?? _given[index].Id;
 

@@ -8,7 +8,7 @@ namespace Cairn.Objects.Engine.Data;
 /// <remarks>
 /// Ownership: either commit it with a RegisterDraft that refers to it, or pass it to DataStore.DiscardAsync.
 /// </remarks>
-internal sealed class StagedData
+internal sealed record StagedData
 {
     public required DataPiece Piece { get; init; }
 
@@ -28,4 +28,7 @@ internal sealed class StagedData
 
     /// <summary>For large data, bit i is set if the drive at position i holds its shard durably.</summary>
     public uint SealedPositions { get; init; }
+
+    /// <summary>The piece may have more parity than its storage class, because drives were missing.</summary>
+    public bool HasExtraParity { get; init; }
 }

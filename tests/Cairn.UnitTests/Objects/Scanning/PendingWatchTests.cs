@@ -1,7 +1,9 @@
 using Cairn.Drives.Registers;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Scanning;
+using Cairn.Objects.Swaps;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
@@ -24,7 +26,7 @@ public sealed class PendingWatchTests
         }
 
         await store.DelayAsync(TimeSpan.FromSeconds(5));
-        await new PendingWatch(store.Engine).PassAsync(default);
+        await WatchOf(store).PassAsync(default);
         await store.SettleAsync();
         foreach (bool isVersion in (bool[])[true, false])
         {
@@ -45,7 +47,7 @@ public sealed class PendingWatchTests
         FaultyDrive[] drives = store.DrivesOf(KeyOf(3, false));
         drives[3].IsOffline = true;
         await store.DelayAsync(TimeSpan.FromSeconds(5));
-        await new PendingWatch(store.Engine).PassAsync(default);
+        await WatchOf(store).PassAsync(default);
         await store.SettleAsync();
         var missed = await drives[0].ListMissedAsync(drives[3].Id, null, 10, default);
         Assert.Equal(KeyOf(3, false), Assert.Single(missed.Value).Key);
@@ -57,7 +59,7 @@ public sealed class PendingWatchTests
         await store.MakeBucketAsync();
         await store.SettleAsync();
         await OrphanAsync(store, 2, isVersion: true);
-        await new PendingWatch(store.Engine).PassAsync(default);
+        await WatchOf(store).PassAsync(default);
         await store.SettleAsync();
         Assert.Equal(2, await CountPendingAsync(store));
     });
@@ -71,7 +73,7 @@ public sealed class PendingWatchTests
         store.Engine.Clock.Observe(new Ballot(store.Engine.Clock.Next().Clock + (3_600_000UL << 16), 1));
         await OrphanAsync(store, 3, isVersion: false);
         await store.DelayAsync(TimeSpan.FromSeconds(3));
-        await new PendingWatch(store.Engine).PassAsync(default);
+        await WatchOf(store).PassAsync(default);
         await store.SettleAsync();
         Assert.Equal(0, await CountPendingAsync(store));
     });
@@ -88,7 +90,7 @@ public sealed class PendingWatchTests
             drive.Distance = drive.Id == drives[2].Id ? 0 : 1;
         }
 
-        PendingWatch watch = new(store.Engine);
+        PendingWatch watch = WatchOf(store);
         await store.DelayAsync(TimeSpan.FromSeconds(2.5));
         await watch.PassAsync(default);
         Assert.Equal(0, drives[2].CallsOf("Prepare"));
@@ -108,7 +110,7 @@ public sealed class PendingWatchTests
         await store.ReplaceAsync(Array.IndexOf(store.Drives, recovering));
         await OrphanAsync(store, 1, isVersion: false);
         await store.DelayAsync(TimeSpan.FromSeconds(5));
-        await new PendingWatch(store.Engine).PassAsync(default);
+        await WatchOf(store).PassAsync(default);
         Assert.Single(recovering.FindPending(TimeSpan.FromSeconds(2)));
         Assert.Equal(0, recovering.CallsOf("Prepare"));
     });
@@ -122,7 +124,7 @@ public sealed class PendingWatchTests
         await OrphanAsync(store, 1, isVersion: true);
         FaultyDrive[] drives = store.DrivesOf(KeyOf(1, true));
         drives[1].IsOffline = true;
-        PendingWatch watch = new(store.Engine);
+        PendingWatch watch = WatchOf(store);
         for (int second = 0; second < 120; second++)
         {
             await store.DelayAsync(TimeSpan.FromSeconds(1));
@@ -146,6 +148,9 @@ public sealed class PendingWatchTests
         await store.DelayAsync(TimeSpan.FromSeconds(3));
         Assert.Equal(KeyOf(1, true), Assert.Single(store.Drives[0].FindPending(TimeSpan.FromSeconds(2))).Key);
     });
+
+    private static PendingWatch WatchOf(QuorumFixture store) =>
+        new(store.Engine, new ExtraParity(store.Engine, new VersionRequirement(store.Engine, register: null)));
 
     private static RegisterKey KeyOf(int holders, bool isVersion) => QuorumFixture.Key($"orphan {holders} {isVersion}");
 

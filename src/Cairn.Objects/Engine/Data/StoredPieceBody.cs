@@ -1,15 +1,12 @@
-using Cairn.Objects.Engine;
-using Cairn.Objects.Engine.Data;
+namespace Cairn.Objects.Engine.Data;
 
-namespace Cairn.Objects.Swaps;
-
-/// <summary>Supplies the stored bytes of one piece to the write that encodes them again.</summary>
+/// <summary>Supplies the bytes of one stored piece to the write that encodes them again.</summary>
 /// <remarks>
 /// Invariants: the bytes are checked from the drives that deliver them to the drives that store them. See
 /// docs/design/integrity.md. No MD5 is computed, because the record keeps its digests.
 /// Ownership: disposing the body stops the read. The source stays open for the next piece.
 /// </remarks>
-/// <param name="source">A reader that does not decrypt.</param>
+/// <param name="source">A reader of the piece. It decrypts only if the write encrypts again.</param>
 /// <param name="offset">The start of the piece in the source, in bytes.</param>
 /// <param name="sizeBytes">The size of the piece.</param>
 /// <param name="pace">Throttles the work in favor of clients. If null, the work is not throttled.</param>
