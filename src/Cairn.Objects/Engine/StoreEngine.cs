@@ -142,6 +142,12 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// </summary>
     public Action<DriveId, string> Repaired { get; set; } = static (_, _) => { };
 
+    /// <summary>
+    /// Called with the register and the body of a value that may have more parity than its storage class, after drives
+    /// have received it. It must return at once.
+    /// </summary>
+    public Action<RegisterKey, ReadOnlyMemory<byte>> SuspectExtraParity { get; set; } = static (_, _) => { };
+
     public async ValueTask TellRepairedAsync(DriveHandle drive, RegisterKey key) =>
         Repaired(drive.Id, await Jobs.DescribeAsync(key));
 

@@ -307,6 +307,7 @@ internal sealed class RegisterHealer(StoreEngine engine)
             return new HealOutcome(HealVerdict.Unavailable);
         }
 
+        engine.SuspectExtraParity(chosen.Key, chosen.Body);
         if (chosen is { IsRemoved: true, IsKept: false }
             && await Forgetting.IsEverywhereAsync(partition, chosen.Key, chosen.Slot, chosen.Ballot))
         {

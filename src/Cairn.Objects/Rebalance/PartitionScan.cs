@@ -13,9 +13,9 @@ namespace Cairn.Objects.Rebalance;
 /// <summary>Merges the listings of the drives of some partitions, and finds the slots that need work.</summary>
 /// <remarks>
 /// Purpose: each entry is listed once, and a slot that is in order costs no further call.
-/// Invariants: the scan reads every position that the layout's quorums count. Within a bucket, it lists the parts, then
-/// the uploads, and then the objects, and it lists none of them before the caller has processed the previous ones. Data
-/// moves in the same direction when an upload is completed, so it cannot slip behind the scan.
+/// Invariants: within a bucket, the scan lists the parts, then the uploads, and then the objects, and it lists none of
+/// them before the caller has processed the previous ones. Data moves in the same direction when an upload is
+/// completed, so it cannot slip behind the scan.
 /// </remarks>
 /// <param name="engine">The store.</param>
 /// <param name="partitions">The partitions, by their numbers. None of their positions may be moving.</param>
@@ -43,11 +43,15 @@ internal sealed class PartitionScan(
 
     private readonly PartitionFilter _filter = PartitionFilter.Of(partitions.Keys);
 
-    private readonly DriveHandle[] _drives =
+    /// <summary>The drives to list. By default, these are all positions that the layout's quorums count.</summary>
+    public IReadOnlyList<DriveHandle> Drives { get; init; } =
     [
         .. partitions.Values.SelectMany(partition => partition.Drives.Take(partition.Quorums.Counted.Count))
             .Select(replica => replica.Members[0].Drive).Distinct(),
     ];
+
+    /// <summary>If set, no other space is listed.</summary>
+    public RegisterSpace? OnlySpace { get; init; }
 
     /// <summary>Returns pages of registers. A page never spans two spaces.</summary>
     /// <exception cref="HealInterruptedException">
@@ -66,6 +70,11 @@ internal sealed class PartitionScan(
         foreach ((RegisterSpaceModel space, BucketId bucket) in
             RegisterSpaces.WithoutBucket.Select(space => (space, default(BucketId))).Concat(ofBuckets))
         {
+            if (OnlySpace is { } only && space.Space != only)
+            {
+                continue;
+            }
+
             await foreach (List<ScannedRegister> page in ReadAsync(space.Space, bucket, cancellationToken))
             {
                 yield return page;
@@ -94,9 +103,9 @@ internal sealed class PartitionScan(
             Bucket = bucket,
             Partitions = _filter,
             AllVersions = true,
-            Limit = Math.Clamp(MaxBufferedEntries / _drives.Length, MinListLimit, PageSlots),
+            Limit = Math.Clamp(MaxBufferedEntries / Drives.Count, MinListLimit, PageSlots),
         };
-        ScanCursor[] cursors = [.. _drives.Select(drive => new ScanCursor(drive, request, engine.EveryEpoch))];
+        ScanCursor[] cursors = [.. Drives.Select(drive => new ScanCursor(drive, request, engine.EveryEpoch))];
         List<ScannedRegister> page = [];
         int slots = 0;
         while (await FindFirstAsync(cursors, cancellationToken) is { } first)

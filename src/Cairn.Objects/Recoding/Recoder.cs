@@ -70,6 +70,28 @@ internal sealed class Recoder(StoreEngine engine)
         }
     }
 
+    /// <summary>Whether a record is of a version with fewer data shards than its storage class has.</summary>
+    public bool HasExtraParity(RegisterKey key, ReadOnlyMemory<byte> body)
+    {
+        IReadOnlyList<DataPiece> pieces =
+            key.Space == RegisterSpace.Objects && !body.IsEmpty ? engine.Records.GetPieces(key.Space, body) : [];
+        if (pieces.Count == 0)
+        {
+            return false;
+        }
+
+        try
+        {
+            ErasureCode code = CodeOf(VersionRecordCodec.DecodeHead(body.Span).StorageClass);
+            return pieces.Any(piece => piece.Code.DataShards < SmallPieces.GetCode(engine.Layout, code, piece.Size).DataShards);
+        }
+        catch (RecordFormatException)
+        {
+            // Such a version cannot be re-encoded, and its readers report it.
+            return false;
+        }
+    }
+
     /// <summary>Re-encodes the value of a slot, if it has data in another code.</summary>
     /// <exception cref="RecordFormatException">The record is malformed, or a newer release wrote it.</exception>
     public async ValueTask<RecodeOutcome> RecodeAsync(
@@ -105,11 +127,15 @@ internal sealed class Recoder(StoreEngine engine)
             return await RecodeUploadAsync(key, value, cancellationToken);
         }
 
-        ErasureCode code = CodeOf(VersionRecordCodec.DecodeHead(value.Body.Span).StorageClass);
+        string storageClass = VersionRecordCodec.DecodeHead(value.Body.Span).StorageClass;
+        ErasureCode code = CodeOf(storageClass);
         return await RecodeAsync(key, value, code, DescribeAsync, cancellationToken);
 
+        // A change of the code may have begun during the copy, and its scan may have found the old pieces in order.
         async ValueTask<byte[]?> DescribeAsync(RegisterValue present, IReadOnlyList<DataPiece> pieces) =>
-            await PendingNotes.ExistAsync(engine, key, present) ? null : EncodeVersion(key, present, pieces);
+            await PendingNotes.ExistAsync(engine, key, present) || CodeOf(storageClass) != code
+                ? null
+                : EncodeVersion(key, present, pieces);
     }
 
     /// <summary>Re-encodes the old parts of a planned version, if its completion would have to extend them.</summary>

@@ -4,6 +4,7 @@ using Cairn.Objects.Checks;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Rebalance;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Snapshots;
 using Cairn.Objects.Versions;
@@ -18,13 +19,15 @@ public sealed class HealingControl
     private readonly StoreEngine _engine;
     private readonly Healer _healer;
     private readonly StoreCheck _check;
+    private readonly ExtraParityWatch _parity;
     private readonly IReadOnlyList<DriveBay> _bays;
 
-    internal HealingControl(StoreEngine engine, ObjectStoreParts parts, ObjectKeys keys)
+    internal HealingControl(StoreEngine engine, ObjectStoreParts parts, ObjectKeys keys, ExtraParityWatch parity)
     {
         _engine = engine;
         _healer = new Healer(engine, parts.HealOptions);
         _check = new StoreCheck(engine, keys);
+        _parity = parity;
         _bays = parts.Bays;
     }
 
@@ -35,11 +38,15 @@ public sealed class HealingControl
         remove => _healer.Changed -= value;
     }
 
-    /// <summary>Whether a version waits for a repair, or for its re-encoding after a late write.</summary>
-    internal bool HasQueuedWork => _engine.Repairs.Count > 0;
+    /// <summary>Whether a version waits for a repair, or for its re-encoding after a late write or an outage.</summary>
+    internal bool HasQueuedWork => _engine.Repairs.Count > 0 || _parity.IsBusy;
 
     /// <summary>Reports that a drive was added, came back or went offline, so that it receives the writes it missed.</summary>
-    public void OnDriveChanged() => _healer.OnDriveChanged();
+    public void OnDriveChanged()
+    {
+        _healer.OnDriveChanged();
+        _parity.OnDriveChanged();
+    }
 
     /// <summary>
     /// Marks the drives whose nodes are silent or about to stop. Until the next call, requests prefer other drives, and a write that

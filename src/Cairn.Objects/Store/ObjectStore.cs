@@ -17,6 +17,7 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Multipart;
+using Cairn.Objects.Rebalance;
 using Cairn.Objects.Recoding;
 using Cairn.Objects.Records;
 using Cairn.Objects.Scanning;
@@ -66,6 +67,7 @@ public sealed class ObjectStore : IAsyncDisposable
     private readonly UploadAbort _abort;
     private readonly CrashSweep _sweep;
     private readonly PendingWatch _pending;
+    private readonly ExtraParityWatch _extraParity;
     private readonly IReadOnlyList<DriveBay> _bays;
 
     private ObjectStore(StoreEngine engine, ObjectStoreParts parts)
@@ -128,7 +130,8 @@ public sealed class ObjectStore : IAsyncDisposable
         MasterKeys = parts.MasterKeys;
         Transfers = new TransferMemory(engine, hasOtherNodes: parts.Peers is not null);
         _bays = parts.Bays;
-        Healing = new HealingControl(engine, parts, _keys);
+        _extraParity = new ExtraParityWatch(engine, _requirement, parts.Peers);
+        Healing = new HealingControl(engine, parts, _keys, _extraParity);
         Jobs = new JobControl(
             engine, new JobParts(Documents, _catalog, _settings, _buckets, Replicas.OwnWrites, _keys, _uploads, _abort));
         Layouts = new LayoutControl(engine, parts, Healing, Jobs);
@@ -462,6 +465,10 @@ public sealed class ObjectStore : IAsyncDisposable
         else if (record == ChangeNews.Record)
         {
             Changes.News.Receive();
+        }
+        else if (record.StartsWith(ExtraParityWatch.NewsPrefix, StringComparison.Ordinal))
+        {
+            _extraParity.Receive(record);
         }
         else
         {

@@ -61,7 +61,7 @@ internal sealed class OlderCodes(StoreEngine engine)
     private static PositionSet FindEncoded(Partition partition, IReadOnlyList<DataPiece> pieces) =>
         pieces.Count == 0 ? partition.All : PositionSet.First(pieces.Min(piece => piece.Code.Total));
 
-    // Data that has extra parity because a drive was missing is not outdated. It would flood the queue in an outage.
+    // Data that has extra parity because a drive was missing would flood the queue in an outage. ExtraParityWatch finds it.
     private bool HasOlderCode(StoreLayout layout, RegisterKey key, RegisterDraft draft)
     {
         if (draft.Staged is { Partition.Layout: var staged })

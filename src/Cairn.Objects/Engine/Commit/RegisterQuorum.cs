@@ -94,6 +94,7 @@ internal sealed class RegisterQuorum
 
             AcceptRound round = await ProposeWithDataAsync(partition, proposal, prepared: null, cancellationToken);
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
+            NoteParity(key, draft);
             if (fate == ProposalFate.Chosen)
             {
                 return ToValue(proposal, round);
@@ -187,6 +188,7 @@ internal sealed class RegisterQuorum
 
             AcceptRound round = await ProposeWithDataAsync(partition, proposal, started, cancellationToken);
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
+            NoteParity(key, draft);
             if (fate == ProposalFate.Chosen)
             {
                 RegisterValue? written = proposal.IsRemoved ? null : ToValue(proposal, round);
@@ -312,6 +314,15 @@ internal sealed class RegisterQuorum
 
         bool isOutdated = _olderCodes.IsOutdated(partition.Layout, proposal.Key, draft);
         return isOutdated ? proposal with { IsOutdated = true } : proposal;
+    }
+
+    // An ordinary put knows its code, so its record need not be decoded.
+    private void NoteParity(RegisterKey key, RegisterDraft draft)
+    {
+        if (draft.IsSwap || (draft.Staged?.HasExtraParity ?? draft is { KeepsBirth: false, Data.Count: > 0 }))
+        {
+            _engine.SuspectExtraParity(key, draft.Body);
+        }
     }
 
     private static RegisterValue ToValue(Proposal proposal, AcceptRound round)
