@@ -21,6 +21,8 @@ public abstract class DelegatingDrive(IDrive inner) : IDrive
 
     public virtual IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => Inner.FindPending(age);
 
+    public virtual TimeSpan? RecallAge => Inner.RecallAge;
+
     public virtual RebuildCheckpoint? Rebuild => Inner.Rebuild;
 
     public virtual void SaveRebuild(RebuildCheckpoint checkpoint) => Inner.SaveRebuild(checkpoint);

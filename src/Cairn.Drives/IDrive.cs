@@ -38,6 +38,12 @@ public interface IDrive : IAsyncDisposable
     /// </remarks>
     IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => [];
 
+    /// <summary>
+    /// The time since the drive has found the values that its previous run left pending, or null while it is still
+    /// looking for them. <see cref="FindPending"/> returns them for this age.
+    /// </summary>
+    TimeSpan? RecallAge => TimeSpan.MaxValue;
+
     /// <summary>How far the rebuild has come. It is null unless the drive is local and recovering.</summary>
     RebuildCheckpoint? Rebuild => null;
 

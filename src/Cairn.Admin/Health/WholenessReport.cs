@@ -53,6 +53,11 @@ internal static class WholenessReport
             report.Append(culture, $"{status.QueuedRepairs} damaged shards are waiting for repair\n");
         }
 
+        if (status.HasInterruptedWrites)
+        {
+            report.Append("the writes that were in progress when a drive stopped have not been settled yet\n");
+        }
+
         return report.ToString();
     }
 }

@@ -64,6 +64,8 @@ public sealed class DriveBay : IDrive
 
     public IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => Served?.FindPending(age) ?? [];
 
+    public TimeSpan? RecallAge => Served is { } drive ? drive.RecallAge : TimeSpan.MaxValue;
+
     public RebuildCheckpoint? Rebuild => Served?.Rebuild;
 
     public void SaveRebuild(RebuildCheckpoint checkpoint) => Served?.SaveRebuild(checkpoint);

@@ -1,6 +1,7 @@
 using Cairn.Drives.Index;
 using Cairn.Drives.Reading;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Commit;
 
@@ -14,7 +15,10 @@ internal static class PendingRecall
     // These share one sync, and leave most of the committer's queue to clients.
     private const int MaxConcurrentRecalls = 64;
 
-    /// <returns>False if some values were not recalled. They wait for a reader, or for the next opening.</returns>
+    /// <summary>An attempt may read all heads, so one that keeps failing is repeated rarely.</summary>
+    public static Backoff Retries { get; } = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(15));
+
+    /// <returns>False if some values were not recalled.</returns>
     /// <exception cref="Os.DriveIoException">The device failed.</exception>
     public static async ValueTask<bool> TryRunAsync(
         IDriveIndex index, Func<FaultOperation, ValueTask<DriveFault>> submit, CancellationToken closing)
@@ -49,7 +53,9 @@ internal static class PendingRecall
         {
             closing.ThrowIfCancellationRequested();
             DriveFault[] faults = await Task.WhenAll(some.Select(key => submit(new RecallOperation(key)).AsTask()));
-            isRecalled &= faults.All(fault => fault == DriveFault.None);
+
+            // A damaged register is repaired as a whole when a read or the scrub finds it.
+            isRecalled &= faults.All(fault => fault is DriveFault.None or DriveFault.Corrupt);
         }
 
         return isRecalled;

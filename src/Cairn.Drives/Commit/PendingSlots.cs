@@ -1,5 +1,6 @@
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
@@ -7,9 +8,9 @@ namespace Cairn.Drives.Commit;
 /// <remarks>
 /// Purpose: a coordinator can fail between accept and commit. This class finds such values without scanning the index.
 /// It measures their age with the local clock, because the clock that issued the ballot may be wrong.
-/// Invariants: for each register, the pending value with the lowest ballot is tracked. The age restarts when that value
-/// changes, so that a register under constant writes does not look abandoned. Accepting the same value again does not
-/// reset the age, so that repeated attempts that fail to settle it do not hide it.
+/// Invariants: for each register, the pending value with the lowest ballot is tracked. The age restarts when a new value
+/// takes its place, so that a register under constant writes does not look abandoned. A value that has waited behind it
+/// keeps its age. So does a value that is accepted again, so that attempts that fail to settle it do not hide it.
 /// Concurrency: only the committer records values, and any thread may query them.
 /// </remarks>
 internal sealed class PendingSlots(TimeProvider time)
@@ -40,9 +41,12 @@ internal sealed class PendingSlots(TimeProvider time)
                 {
                     _notes.Remove(key);
                 }
-                else if (!_notes.TryGetValue(key, out Note note) || !note.Value.IsSameAs(pending.Value))
+                else
                 {
-                    _notes[key] = new Note(pending.Value, now);
+                    Ballot behind = HighestBehind(head!, pending);
+                    _notes[key] = _notes.TryGetValue(key, out Note note)
+                        ? note.Advance(pending, behind, now)
+                        : new Note(pending.Value, now, behind, now);
                 }
             }
         }
@@ -78,5 +82,25 @@ internal sealed class PendingSlots(TimeProvider time)
         return lowest;
     }
 
-    private readonly record struct Note(EntryValue Value, long Since);
+    private static Ballot HighestBehind(RegisterHead head, StoredEntry lowest)
+    {
+        Ballot highest = Ballot.Zero;
+        for (int index = 0; index < head.Entries.Count; index++)
+        {
+            StoredEntry entry = head.Entries[index];
+            highest = !entry.IsCommitted && entry.Ballot > lowest.Ballot && entry.Ballot > highest ? entry.Ballot : highest;
+        }
+
+        return highest;
+    }
+
+    /// <summary>The tracked value, and the highest ballot of the other pending values, each with its time.</summary>
+    private readonly record struct Note(EntryValue Value, long Since, Ballot Behind, long BehindSince)
+    {
+        public Note Advance(StoredEntry lowest, Ballot behind, long now)
+        {
+            long since = Value.IsSameAs(lowest.Value) ? Since : lowest.Ballot <= Behind ? BehindSince : now;
+            return new Note(lowest.Value, since, behind, behind <= Behind ? BehindSince : now);
+        }
+    }
 }

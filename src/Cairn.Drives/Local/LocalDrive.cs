@@ -35,6 +35,7 @@ public sealed class LocalDrive : IDrive
     private readonly CancellationTokenSource _closing = new();
     private readonly DriveUse _use = new();
     private int _isDisposed;
+    private long _recalledAt;
     private volatile bool _isPendingKnown;
     private bool _isSwept;
 
@@ -75,6 +76,8 @@ public sealed class LocalDrive : IDrive
     public long BatchCount => _committer.BatchCount;
 
     public IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => _committer.Pending.Find(age);
+
+    public TimeSpan? RecallAge => _isPendingKnown ? _parts.Time.GetElapsedTime(_recalledAt) : null;
 
     public RebuildCheckpoint? Rebuild => _standing.Rebuild;
 
@@ -556,8 +559,8 @@ public sealed class LocalDrive : IDrive
         try
         {
             using BackgroundScope scope = BackgroundScope.Follow(_parts.Options.GetBackgroundShare);
-            bool isRecalled = !_standing.MayHavePending
-                || await PendingRecall.TryRunAsync(_parts.Index, SubmitAsync, _closing.Token);
+            bool isRecalled = !_standing.MayHavePending || await TryRecallAsync();
+            _recalledAt = _parts.Time.GetTimestamp();
             _isPendingKnown = isRecalled;
             if (_standing.WasUnclean)
             {
@@ -584,6 +587,29 @@ public sealed class LocalDrive : IDrive
         {
             _sweepEnded.SetResult();
         }
+    }
+
+    // The store is not healthy until this succeeds. A poisoned drive tries again when it has been reopened.
+    private async ValueTask<bool> TryRecallAsync()
+    {
+        for (int failures = 1; State is DriveState.Online or DriveState.Recovering; failures++)
+        {
+            try
+            {
+                if (await PendingRecall.TryRunAsync(_parts.Index, SubmitAsync, _closing.Token))
+                {
+                    return true;
+                }
+            }
+            catch (DriveIoException e)
+            {
+                Report(e);
+            }
+
+            await Task.Delay(PendingRecall.Retries.After(failures), _parts.Time, _closing.Token);
+        }
+
+        return false;
     }
 
     private async ValueTask TryMarkCleanAsync()

@@ -28,21 +28,15 @@ namespace Cairn.Objects.Scanning;
 /// </remarks>
 internal sealed class PendingWatch(StoreEngine engine, ExtraParity parity)
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    /// <summary>A live coordinator finishes a write within this time.</summary>
+    public static readonly TimeSpan OrphanAge = TimeSpan.FromSeconds(2);
 
-    // A live coordinator finishes a write within this time.
-    private static readonly TimeSpan OrphanAge = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly Backoff Retries = new(OrphanAge, TimeSpan.FromMinutes(1));
 
     private readonly Dictionary<PendingSlot, Attempt> _attempts = [];
     private readonly Job _job = engine.Jobs.Add("settle");
     private readonly HeldCommits _held = new(engine, parity);
-
-    /// <summary>Whether this is a drive of this node that holds an abandoned write. Reading its key may need a write quorum.</summary>
-    /// <remarks>Any thread may call this method.</remarks>
-    public bool HasAbandonedWrites(DriveHandle drive) =>
-        drive is { IsOwn: true, Drive: { } own }
-        && own.FindPending(OrphanAge).Any(pending => engine.PartitionOf(pending.Key).PositionOf(drive) >= 0);
 
     public async Task RunAsync(CancellationToken stopping)
     {

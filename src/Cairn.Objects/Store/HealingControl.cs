@@ -5,6 +5,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Scanning;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Snapshots;
 using Cairn.Objects.Versions;
@@ -109,8 +110,12 @@ public sealed class HealingControl
     /// <summary>Returns the progress of healing.</summary>
     public HealStatus GetStatus()
     {
-        // No journal says what an accepted drive lacks, so the drive is incomplete until it has been merged.
+        // Settling a write turns it into work for healing, so the state of healing is read afterward.
+        bool isInterrupted = new AbandonedWrites(_engine).AreLeftFromCrash;
         HealStatus status = _healer.GetStatus();
+        status = isInterrupted ? status with { IsWhole = false, HasInterruptedWrites = true } : status;
+
+        // No journal says what an accepted drive lacks, so the drive is incomplete until it has been merged.
         return !status.Drives.Any(IsAccepted) ? status : status with
         {
             IsWhole = false,

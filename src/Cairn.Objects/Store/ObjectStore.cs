@@ -136,7 +136,7 @@ public sealed class ObjectStore : IAsyncDisposable
             engine, new JobParts(Documents, _catalog, _settings, _buckets, Replicas.OwnWrites, _keys, _uploads, _abort));
         Layouts = new LayoutControl(engine, parts, Healing, Jobs);
         _pending = new PendingWatch(engine, parity);
-        Safety = new SafetyControl(engine, Healing, _pending, parts.Bays);
+        Safety = new SafetyControl(engine, Healing, parts.Bays);
     }
 
     /// <summary>Creates a store on open drives, and finishes in the background the work that a crash interrupted.</summary>

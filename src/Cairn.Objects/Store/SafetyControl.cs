@@ -24,14 +24,12 @@ public sealed class SafetyControl
 
     private readonly StoreEngine _engine;
     private readonly HealingControl _healing;
-    private readonly PendingWatch _pending;
     private readonly DriveProbes _probes;
 
-    internal SafetyControl(StoreEngine engine, HealingControl healing, PendingWatch pending, IReadOnlyList<DriveBay> bays)
+    internal SafetyControl(StoreEngine engine, HealingControl healing, IReadOnlyList<DriveBay> bays)
     {
         _engine = engine;
         _healing = healing;
-        _pending = pending;
         _probes = new DriveProbes(bays, engine.Environment.Time);
     }
 
@@ -96,8 +94,13 @@ public sealed class SafetyControl
         Task<NodeAnswers<ViewQuestion>> pings =
             Ping.AskAsync(questions, new ViewQuestion(), DriveProbes.Timeout, onlyNode: null, cancellationToken);
         Task<string[]> probing = _probes.FindStalledAsync();
+        Task<DriveHandle[]> abandoned = new AbandonedWrites(_engine).FindDrivesAsync(cancellationToken);
         await _engine.Usages.RefreshAsync(cancellationToken);
         string[] stalled = await probing;
+
+        // A drive that stalls between an accept and its commit keeps the value pending, but no margin counts that drive.
+        // Settling a write turns it into work for healing, so the state of healing is read afterward.
+        bool hasAbandonedWrites = (await abandoned).Any(drive => !stalled.Contains(drive.Id.ToString()));
         HashSet<string> silent = [.. (await pings).Missing.Where(node => !node.IsOlder).Select(node => node.Node)];
         silent.UnionWith(questions.GetDisconnected());
 
@@ -119,10 +122,6 @@ public sealed class SafetyControl
         bool hasDamage = weakened > 0
             || await LossJournal.ReadAsync(LossJournal.Unreadable, own, null, cancellationToken)
                 .AnyAsync(cancellationToken);
-
-        // A drive that stalls between an accept and its commit keeps the value pending, but no margin counts that drive.
-        bool hasAbandonedWrites =
-            placement.Drives.Any(drive => !stalled.Contains(drive.Id.ToString()) && _pending.HasAbandonedWrites(drive));
         return new NodeView(drives, stalled, hasDamage, hasAbandonedWrites);
     }
 }

@@ -110,6 +110,8 @@ internal sealed class SimLinks
         // The process at the other end, which would look after it, is this one.
         public override IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => bay.FindPending(age);
 
+        public override TimeSpan? RecallAge => bay.RecallAge;
+
         public override RebuildCheckpoint? Rebuild => bay.Rebuild;
 
         public override void SaveRebuild(RebuildCheckpoint checkpoint) => bay.SaveRebuild(checkpoint);
