@@ -116,6 +116,11 @@ internal static class ClusterAdvice
             string problem = drive.Problem ?? $"The drive is {drive.State}.";
             yield return new Advice("driveFailing", subject, $"{problem} If it does not recover, check the device or replace it.", Bad);
         }
+        else if (drive is { IsFull: true, State: "poisoned" })
+        {
+            const string Message = "The drive is too full even for deletes. Remove other files from its file system, or enlarge it.";
+            yield return new Advice("driveFull", subject, Message, Bad);
+        }
         else if (drive.IsFull)
         {
             yield return new Advice("driveFull", subject, "The drive is full and accepts no new data. Delete objects, or add drives.", Bad);

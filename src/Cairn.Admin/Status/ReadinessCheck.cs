@@ -94,12 +94,17 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
         if (quorum.FullDrives > 0)
         {
             string refused = quorum.WithoutRoom > 0
-                ? $" Writes to {quorum.WithoutRoom} of {quorum.Partitions} partitions are rejected, but deletes still work."
+                ? $" Writes to {quorum.WithoutRoom} of {quorum.Partitions} partitions are rejected."
                 : "";
+
+            // The tolerance leaves out the full drives that refuse deletes too.
+            string remedy = quorum is { WriteTolerance: < 0, AbsentDrives: 0 }
+                ? "Deletes fail too. Remove other files from their file systems, or enlarge them."
+                : "Delete objects, or add drives.";
             yield return new ReadinessReason(
                 "full",
                 false,
-                $"Full drives: {quorum.FullDrives} of {quorum.Drives}.{refused} Delete objects, or add drives.");
+                $"Full drives: {quorum.FullDrives} of {quorum.Drives}.{refused} {remedy}");
         }
 
         if (quorum.AbsentDrives > 0)

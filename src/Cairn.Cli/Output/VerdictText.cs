@@ -22,6 +22,7 @@ internal static class VerdictText
         "writesAtRisk" => $"If one more drive fails, writes to {Count(verdict.PartitionsAtRisk, verdict)} will stop.",
         "keyMissing" => "Some encrypted objects cannot be read, because a master key is missing.",
         "writesFail" => $"Writes to {Count(verdict.PartitionsWithoutWrites, verdict)} are refused. "
+            + (verdict.Advice.Any(advice => advice is { Code: "driveFull", Urgency: "bad" }) ? "Drives are full. " : "")
             + DescribeReads(verdict.Safety),
         "siteQuorumLost" => "Writes are refused, because too few of the other sites are connected.",
         "readsFail" => $"{Count(verdict.PartitionsWithoutReads, verdict)} cannot be read: too few drives are responding.",

@@ -85,9 +85,8 @@ internal sealed class PendingSlots(TimeProvider time)
     private static Ballot HighestBehind(RegisterHead head, StoredEntry lowest)
     {
         Ballot highest = Ballot.Zero;
-        for (int index = 0; index < head.Entries.Count; index++)
+        foreach (StoredEntry entry in head.Entries)
         {
-            StoredEntry entry = head.Entries[index];
             highest = !entry.IsCommitted && entry.Ballot > lowest.Ballot && entry.Ballot > highest ? entry.Ballot : highest;
         }
 

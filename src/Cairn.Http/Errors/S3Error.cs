@@ -344,7 +344,7 @@ public sealed record S3Error(string Code, int Status, string Message)
         "XMinioStorageFull",
         507,
         "Storage backend has reached its minimum free drive threshold. Please delete a few objects to proceed. "
-            + "The drives have run out of free space or of inodes.");
+            + "The drives have run out of free space or of inodes. If deletes fail too, remove other files from their file systems.");
 
     /// <summary>S3 has no quotas. Clients know MinIO's code, and some compare its message.</summary>
     public static readonly S3Error QuotaExceeded = new("XMinioAdminBucketQuotaExceeded", 400, "Bucket quota exceeded");

@@ -29,7 +29,7 @@ internal sealed class BucketGates(StoreEngine engine)
 
         ObjectError error = faults.Contains(DriveFault.Superseded) ? ObjectError.Conflict
             : engine.Partitions.All(partition => HasQuorum(partition, closed)) ? ObjectError.None
-            : ObjectError.WriteQuorumLost;
+            : await ExplainAsync();
         return (error, closed);
     }
 
@@ -41,12 +41,14 @@ internal sealed class BucketGates(StoreEngine engine)
         bool[] opened = Array.ConvertAll(faults, fault => fault == DriveFault.None);
         return faults.Contains(DriveFault.Superseded) ? ObjectError.Conflict
             : engine.Partitions.All(partition => HasQuorum(partition, opened)) ? ObjectError.None
-            : ObjectError.WriteQuorumLost;
+            : await ExplainAsync();
     }
 
     private static bool HasQuorum(Partition partition, bool[] done) =>
         partition.Quorums.CanWrite(partition.Find(replica => replica.Members.All(member =>
             member.Drive.Index < done.Length && done[member.Drive.Index])));
+
+    private ValueTask<ObjectError> ExplainAsync() => FullDrives.ExplainAsync(engine, ObjectError.WriteQuorumLost, engine.Partitions);
 
     private async Task<DriveFault[]> TellAsync(BucketGate gate) => await Task.WhenAll(
         engine.Drives.Select(drive => drive.SetBucketGateAsync(gate).AsTask()));

@@ -31,9 +31,8 @@ internal sealed class ChangeListener(ChangeLog log, TimeProvider time)
         _earlier = (end.Value, time.GetTimestamp());
 
         // The follower must also move if every listener leaves before the lag has passed. The log grows by up to four segments a second.
-        return end.IsOk && await KeepAsync(end.Value - (long)(4 * Lag.TotalSeconds), cancellationToken)
-            ? null
-            : "Too few drives are responding. Try again.";
+        ObjectError error = end.IsOk ? await KeepAsync(end.Value - (long)(4 * Lag.TotalSeconds), cancellationToken) : end.Error;
+        return error == ObjectError.None ? null : StoreFailures.Describe(error);
     }
 
     /// <summary>Returns the next changes, or none at the end of the log.</summary>
@@ -61,7 +60,8 @@ internal sealed class ChangeListener(ChangeLog log, TimeProvider time)
         return page.Changes;
     }
 
-    private async ValueTask<bool> KeepAsync(long position, CancellationToken cancellationToken) =>
+    private async ValueTask<ObjectError> KeepAsync(long position, CancellationToken cancellationToken) =>
         time.GetUtcNow() - (await log.FindStateAsync(cancellationToken)).Value?.Find(Follower)?.Seen < Lag
-        || await log.ConfirmAsync(Follower, position, cancellationToken) == ObjectError.None;
+            ? ObjectError.None
+            : await log.ConfirmAsync(Follower, position, cancellationToken);
 }

@@ -113,7 +113,7 @@ public sealed class ChangeLog
                 ObjectError.None => null,
                 ObjectError.Conflict => $"The change log is busy or has reached its limit of {MostFollowers} followers. Try again, "
                     + "or remove a follower if the limit is reached.",
-                _ => "Too few drives are responding. Try again.",
+                ObjectError error => StoreFailures.Describe(error),
             };
     }
 

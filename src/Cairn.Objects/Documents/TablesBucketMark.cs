@@ -22,6 +22,11 @@ public static class TablesBucketMark
     public static async Task<string?> CloseAsync(DocumentCatalog documents, CancellationToken cancellationToken)
     {
         DocumentResult written = await documents.UpdateAsync(Name, present => present is null ? [.. "{}"u8] : null, cancellationToken);
-        return written.Error == ObjectError.None ? null : $"Closing the tables bucket failed with {written.Error}. Start all nodes.";
+        return written.Error switch
+        {
+            ObjectError.None => null,
+            ObjectError.StorageFull => StoreFailures.Describe(written.Error),
+            _ => $"Closing the tables bucket failed with {written.Error}. Start all nodes.",
+        };
     }
 }

@@ -99,7 +99,8 @@ internal sealed class DriveHealing
             IsOwed = true;
             bool lacksSources = _target.State == DriveState.Recovering && _rebuild.LacksSources(_target);
             _attemptsWithoutSources = lacksSources ? _attemptsWithoutSources + 1 : 0;
-            Progress.Retry($"another attempt: {_obstacle}");
+            bool isFull = _engine.Usages.Find(_target) is { IsFull: true };
+            Progress.Retry($"another attempt: {(isFull ? "the drive is full; delete objects, or enlarge it" : _obstacle)}");
             await Task.Delay(pause, _engine.Environment.Time, stopping);
             Progress.GoOn();
             pause = new Backoff(_options.FirstRetry, _options.LastRetry).Next(pause);

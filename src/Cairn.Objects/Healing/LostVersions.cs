@@ -23,7 +23,7 @@ namespace Cairn.Objects.Healing;
 /// </remarks>
 public sealed class LostVersions
 {
-    private const string NoQuorum = "Too few drives are responding. Bring them back or replace them, and try again.";
+    private static readonly string NoQuorum = StoreFailures.Describe(ObjectError.ReadQuorumLost);
 
     private readonly StoreEngine _engine;
     private readonly LossProbe _probe;
@@ -143,7 +143,7 @@ public sealed class LostVersions
             cancellationToken);
         if (!written.IsOk)
         {
-            return written.Error == ObjectError.Conflict ? "The version has just changed. Try again." : NoQuorum;
+            return written.Error == ObjectError.Conflict ? "The version has just changed. Try again." : StoreFailures.Describe(written.Error);
         }
 
         await LossWatch.ReleaseAsync(_engine, line, written.Value, cancellationToken);
@@ -159,7 +159,7 @@ public sealed class LostVersions
             ObjectError.None => null,
             ObjectError.MasterKeyMissing =>
                 $"The earlier state needs the master key {key!.Wrapped.MasterKey}. Add it on all nodes, and try again.",
-            _ => NoQuorum,
+            ObjectError error => StoreFailures.Describe(error),
         };
     }
 

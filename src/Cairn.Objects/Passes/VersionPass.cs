@@ -344,19 +344,21 @@ internal sealed class VersionPass
 
     private async ValueTask SaveAsync(string run, int number, ShareWalk walk, CancellationToken cancellationToken)
     {
+        ObjectError error = ObjectError.None;
         for (int attempt = 0; attempt < MaxSaveAttempts; attempt++)
         {
             await _engine.Quorum.Settler.PauseAsync(attempt, cancellationToken);
-            if (IsLost(walk) || await TrySaveAsync(run, number, walk, cancellationToken))
+            error = IsLost(walk) ? ObjectError.None : await TrySaveAsync(run, number, walk, cancellationToken);
+            if (error == ObjectError.None)
             {
                 return;
             }
         }
 
-        throw new IOException("Cannot save the progress of the background scan: too few drives are responding.");
+        throw new IOException($"Cannot save the progress of the background scan. {StoreFailures.Describe(error)}");
     }
 
-    private async ValueTask<bool> TrySaveAsync(
+    private async ValueTask<ObjectError> TrySaveAsync(
         string run, int number, ShareWalk walk, CancellationToken cancellationToken)
     {
         bool isLost = false;
@@ -372,11 +374,11 @@ internal sealed class VersionPass
             cancellationToken);
         if (written.Error is not (ObjectError.None or ObjectError.NoSuchDocument))
         {
-            return false;
+            return written.Error;
         }
 
         walk.IsLost |= isLost;
         _status = written.IsOk ? PassCheckpoint.Decode(written.Document.Content).GetStatus() : _status;
-        return true;
+        return ObjectError.None;
     }
 }

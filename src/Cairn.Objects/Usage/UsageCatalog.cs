@@ -6,6 +6,7 @@ using Cairn.Objects.Changes;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit.Listing;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Usage;
@@ -145,7 +146,12 @@ public sealed class UsageCatalog
         {
             // Mostly another writer was in the way, whose table serves as well.
             table = await FindTableAsync(bucket, cancellationToken);
-            return table.Value?.Generation == 0 ? ObjectError.WriteQuorumLost : table;
+            if (table.Value?.Generation != 0)
+            {
+                return table;
+            }
+
+            return await FullDrives.ExplainAsync(_engine, ObjectError.WriteQuorumLost, _engine.Partitions);
         }
         finally
         {

@@ -179,6 +179,28 @@ public sealed class StoreScenarioTests
     });
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public void Drives_without_a_free_byte_are_named_as_the_cause_and_still_serve_reads(int drives) =>
+        StoreScenario.Run(drives, async s =>
+        {
+            Content content = s.Contents.Create(20_000);
+            Assert.Equal(ObjectError.None, await s.PutAsync("a", content));
+            await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+            s.Store.Disks.ToList().ForEach(disk => disk.CapacityBytes = disk.UsedBytes);
+            Assert.NotEqual(ObjectError.None, await s.DeleteAsync("b"));
+            await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+
+            Assert.Equal(ObjectError.StorageFull, await s.PutAsync("b", s.Contents.Create(100)));
+            Assert.Equal(ObjectError.StorageFull, await s.DeleteAsync("a"));
+            Assert.Equal(ObjectError.StorageFull, (await s.Store.CallAsync(store => store.CreateBucketAsync("other", default))).Error);
+            Assert.Equal((ObjectError.None, content), await s.GetAsync("a"));
+            QuorumStatus quorum = await s.Store.CallAsync(store => store.ReadQuorumStatusAsync(false, default));
+            Assert.True(quorum is { CanRead: true, CanWrite: false, AbsentDrives: 0, WriteTolerance: < 0 });
+        },
+        seeds: 2);
+
+    [Theory]
     [InlineData(0)]
     [InlineData(10)]
     public void Drives_without_inodes_refuse_writes_and_still_restart_read_and_delete(int free) =>

@@ -89,7 +89,7 @@ internal sealed class RegisterQuorum
             Proposal proposal = AdaptToCode(Proposal.Of(key, draft, _engine.Clock.Next()), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
-                return ObjectError.WriteQuorumLost;
+                return await FullDrives.ExplainAsync(_engine, ObjectError.WriteQuorumLost, [partition]);
             }
 
             AcceptRound round = await ProposeWithDataAsync(partition, proposal, prepared: null, cancellationToken);
@@ -157,7 +157,7 @@ internal sealed class RegisterQuorum
                     continue;
                 }
 
-                return prepared.Error;
+                return await FullDrives.ExplainAsync(_engine, prepared.Error, [use.Placement.PartitionOf(key)]);
             }
 
             MutationDecision decision = await decide(prepared.ToResolved(), cancellationToken);
@@ -171,7 +171,7 @@ internal sealed class RegisterQuorum
             Proposal proposal = AdaptToCode(ProposalOf(key, draft, prepared), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
-                return ObjectError.WriteQuorumLost;
+                return await FullDrives.ExplainAsync(_engine, ObjectError.WriteQuorumLost, [partition]);
             }
 
             if (!isExtended && _olderCodes.NeedsExtension(partition, key, draft) && BringsData(draft, prepared))

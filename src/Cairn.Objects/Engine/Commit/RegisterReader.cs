@@ -107,7 +107,7 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         {
             ObjectError.None => prepared.ToResolved(),
             ObjectError.Conflict => ObjectError.ReadQuorumLost,
-            _ => prepared.Error,
+            _ => await FullDrives.ExplainAsync(engine, prepared.Error, [engine.PartitionOf(key)]),
         };
     }
 

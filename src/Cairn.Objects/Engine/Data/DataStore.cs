@@ -47,7 +47,7 @@ internal sealed class DataStore(StoreEngine engine)
         PositionSet writable = partition.Writable() & PositionSet.First(code.Total);
         if (!partition.Quorums.CanWrite(writable))
         {
-            return ObjectError.WriteQuorumLost;
+            return await FullDrives.ExplainAsync(_engine, ObjectError.WriteQuorumLost, [partition]);
         }
 
         bool needsSpareShards = partition.Quorums.NeedsSpareShards(code.DataShards);

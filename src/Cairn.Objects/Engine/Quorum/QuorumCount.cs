@@ -42,6 +42,9 @@ internal static class QuorumCount
         bool[] hasRoom = [.. drives.Select(drive => drive is { Responds: true, IsFull: false })];
         bool[] isThereOrFull = [.. drives.Select(drive => drive.Responds || drive.IsFull)];
         bool[] isVotingOrFull = [.. drives.Select(drive => drive.Votes || drive.IsFull)];
+
+        // A drive that has no space even for deletes does not respond to writes, but it still serves reads.
+        bool[] isRead = [.. drives.Select(drive => drive.Votes || drive is { Responds: false, IsFull: true })];
         int unreadable = 0;
         int unwritable = 0;
         int withoutRoom = 0;
@@ -57,7 +60,7 @@ internal static class QuorumCount
             fewest = Math.Min(fewest, (voting & inUse).Count);
             readTolerance = Math.Min(readTolerance, spareReaders);
             writeTolerance = Math.Min(writeTolerance, CountSpare(voting, writes));
-            unreadable += spareReaders >= 0 ? 0 : 1;
+            unreadable += spareReaders >= 0 || CountSpare(partition.FindMarked(isRead), reads) >= 0 ? 0 : 1;
             if (spareReaders >= 0 && spareWriters >= 0)
             {
                 atRisk += (spareWriters == 0 && hasSpareWriters) || (spareReaders == 0 && hasSpareReaders) ? 1 : 0;
