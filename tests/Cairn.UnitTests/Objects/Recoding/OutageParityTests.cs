@@ -1,11 +1,11 @@
 using Cairn.Drives;
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Store;
@@ -77,7 +77,7 @@ public sealed class OutageParityTests
                 Assert.Equal([code], await rig.ReadCodesAsync(rig.KeyOf(key), version));
                 await rig.AssertContentAsync(key, content, version);
                 ObjectDescription description = await rig.Fixture.DescribeAsync(key, version);
-                shown.Add((description.ETag, description.LastModified, description.HasLegalHold));
+                shown.Add((description.ETag, description.LastModified, description.LegalHold));
             }
 
             return shown;
