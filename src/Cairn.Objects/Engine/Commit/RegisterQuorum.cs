@@ -90,11 +90,12 @@ internal sealed class RegisterQuorum
             Proposal proposal = AdaptToCode(Proposal.Of(key, draft, _engine.Clock.Next()), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
-                return ObjectError.WriteQuorumLost;
+                return await FullDrives.ExplainAsync(_engine, ObjectError.WriteQuorumLost, [partition]);
             }
 
             AcceptRound round = await ProposeWithDataAsync(partition, proposal, prepared: null, cancellationToken);
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
+            NoteParity(key, draft);
             if (fate == ProposalFate.Chosen)
             {
                 return ToValue(proposal, round);
@@ -159,7 +160,7 @@ internal sealed class RegisterQuorum
                     continue;
                 }
 
-                return prepared.Error;
+                return await FullDrives.ExplainAsync(_engine, prepared.Error, [use.Placement.PartitionOf(key)]);
             }
 
             ObjectError damage = await CheckAsync(_engine.Damage.Damaged, key, slot, isChange: true);
@@ -174,7 +175,7 @@ internal sealed class RegisterQuorum
             Proposal proposal = AdaptToCode(ProposalOf(key, draft, prepared), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
-                return ObjectError.WriteQuorumLost;
+                return await FullDrives.ExplainAsync(_engine, ObjectError.WriteQuorumLost, [partition]);
             }
 
             if (!isExtended && _olderCodes.NeedsExtension(partition, key, draft) && BringsData(draft, prepared))
@@ -191,6 +192,7 @@ internal sealed class RegisterQuorum
 
             AcceptRound round = await ProposeWithDataAsync(partition, proposal, started, cancellationToken);
             ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
+            NoteParity(key, draft);
             if (fate == ProposalFate.Chosen)
             {
                 RegisterValue? written = proposal.IsRemoved ? null : ToValue(proposal, round);
@@ -303,6 +305,9 @@ internal sealed class RegisterQuorum
         {
             IsNewVersion = proposal.IsNewVersion || isNew,
             IsAmendment = draft is { KeepsBirth: true, IsSwap: false } && present is { IsCommitted: true },
+            SafeHolders = draft is { KeepsBirth: true, IsSwap: false } && present is not null
+                ? prepared.Views!.CountSafeHolders(present)
+                : 0,
             IsNoted = draft.IsSwap && present is not null && prepared.Views!.IsCommittedByQuorum(present),
             ExcludesYounger = prepared.Views!.HasNothingYounger(proposal.Birth),
 
@@ -331,11 +336,24 @@ internal sealed class RegisterQuorum
         if (isNewData && partition.Quorums.NeedsSpareShards(proposal.DataShards) && _engine.Options.WaitsForSpareShards)
         {
             IReadOnlyList<DataPiece> pieces = _olderCodes.PiecesOf(proposal.Key, draft);
-            proposal = proposal with { SpareShards = SpareShards.CountFor(partition, pieces) };
+            int spare = SpareShards.CountFor(partition, pieces);
+
+            // The parts of an upload keep their shards on the drives that miss its completion.
+            bool isWritten = draft.Staged is not null || draft.IsSwap;
+            proposal = proposal with { SpareShards = spare, SafeHolders = isWritten ? proposal.DataShards + spare : 0 };
         }
 
         bool isOutdated = _olderCodes.IsOutdated(partition.Layout, proposal.Key, draft);
         return isOutdated ? proposal with { IsOutdated = true } : proposal;
+    }
+
+    // An ordinary put knows its code, so its record need not be decoded.
+    private void NoteParity(RegisterKey key, RegisterDraft draft)
+    {
+        if (draft.IsSwap || (draft.Staged?.HasExtraParity ?? draft is { KeepsBirth: false, Data.Count: > 0 }))
+        {
+            _engine.SuspectExtraParity(key, draft.Body);
+        }
     }
 
     private static RegisterValue ToValue(Proposal proposal, AcceptRound round)
