@@ -15,7 +15,10 @@ internal static class DriveFolders
     /// <exception cref="ArgumentException">The name is not a plain file name. The code chooses the names, so this is a
     /// bug.</exception>
     public static string DocumentPath(string name) =>
-        name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.') && name[0] != '.'
+        IsDocumentName(name)
             ? Documents + "/" + name
             : throw new ArgumentException($"{name} is not a valid document name.", nameof(name));
+
+    public static bool IsDocumentName(string name) =>
+        name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.') && name[0] != '.';
 }

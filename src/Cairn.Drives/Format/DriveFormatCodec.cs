@@ -7,6 +7,10 @@ namespace Cairn.Drives.Format;
 /// <summary>Encodes and decodes format.json.</summary>
 internal static class DriveFormatCodec
 {
+    /// <summary>Completes a clause about a format that could not be restored.</summary>
+    public const string LostAdvice = "and has no intact copy; start the node with all of its drives, restore the file from a "
+        + "backup, or read the drive with 'cairn salvage'";
+
     public static byte[] Encode(DriveFormat format)
     {
         DriveFormatDocument document = new()
@@ -18,6 +22,21 @@ internal static class DriveFormatCodec
             Epoch = format.Epoch,
         };
         return [.. JsonSerializer.SerializeToUtf8Bytes(document, DriveFormatJson.Default.DriveFormatDocument), (byte)'\n'];
+    }
+
+    /// <summary>Chooses between the two files of a format, and returns null if there is none.</summary>
+    /// <param name="copies">The files. The checked copy applies, unless it comes from another drive.</param>
+    /// <param name="witness">The drive that another document in the folder belongs to, if that is known.</param>
+    /// <exception cref="DriveIoException">NewerFormat, or Corrupt if the chosen file is not a valid format.</exception>
+    public static DriveFormat? Decode(DocumentCopies copies, DriveId? witness)
+    {
+        if (witness is not null && witness != copies.Owner && TryDecode(copies.Plain) is { } plain && plain.Drive == witness)
+        {
+            return plain;
+        }
+
+        byte[]? json = copies.Content;
+        return json is null ? null : Decode(json);
     }
 
     /// <exception cref="DriveIoException">NewerFormat, or Corrupt if the file is not a valid format.</exception>
@@ -51,6 +70,18 @@ internal static class DriveFormatCodec
         return format.Position >= 0 ? format : throw Unreadable(null);
     }
 
+    private static DriveFormat? TryDecode(byte[]? json)
+    {
+        try
+        {
+            return Decode(json);
+        }
+        catch (DriveIoException)
+        {
+            return null;
+        }
+    }
+
     private static DriveFormatDocument Parse(ReadOnlySpan<byte> json)
     {
         try
@@ -66,6 +97,6 @@ internal static class DriveFormatCodec
 
     private static DriveIoException Unreadable(Exception? inner) => new(
         DriveFault.Corrupt,
-        "its format.json is damaged; restore the file from a backup, or replace the drive with an empty one",
+        "its format.json is damaged, " + LostAdvice,
         inner);
 }

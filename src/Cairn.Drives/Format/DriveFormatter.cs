@@ -36,8 +36,7 @@ public static class DriveFormatter
         ArgumentNullException.ThrowIfNull(index);
         ArgumentNullException.ThrowIfNull(format);
         await FormatIndexAsync(index, format.Drive, isRecovering); // (2)
-        byte[] json = DriveFormatCodec.Encode(format);
-        await DriveDocuments.WriteAsync(files, DriveFormat.FileName, json, cancellationToken); // (3)
+        await WriteAsync(files, format, cancellationToken); // (3)
         await files.DeleteAsync(MarkName, cancellationToken); // (4)
         await files.SyncDirectoryAsync(string.Empty, cancellationToken);
     }
@@ -82,7 +81,15 @@ public static class DriveFormatter
     /// <exception cref="DriveIoException">NewerFormat, Corrupt, or the device failed.</exception>
     public static async ValueTask<DriveFormat?> ReadAsync(IDriveFiles files, CancellationToken cancellationToken)
     {
-        byte[]? json = await DriveDocuments.ReadAsync(files, DriveFormat.FileName, cancellationToken);
-        return json is null ? null : DriveFormatCodec.Decode(json);
+        DocumentCopies format = await CheckedDocuments.ReadAsync(files, DriveFormat.FileName, owner: null, cancellationToken);
+        DocumentCopies? witness = format.IsPlainDamaged
+            ? await CheckedDocuments.ReadAsync(files, WalPlace.FileName, owner: null, cancellationToken)
+            : null;
+        return DriveFormatCodec.Decode(format, witness?.Owner);
     }
+
+    /// <summary>Puts or replaces the format of a drive. Durable on completion.</summary>
+    /// <exception cref="DriveIoException">The write failed. Either the old format or the new one is in place.</exception>
+    internal static ValueTask WriteAsync(IDriveFiles files, DriveFormat format, CancellationToken cancellationToken) =>
+        CheckedDocuments.WriteAsync(files, DriveFormat.FileName, format.Drive, DriveFormatCodec.Encode(format), cancellationToken);
 }

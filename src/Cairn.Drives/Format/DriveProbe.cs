@@ -7,6 +7,12 @@ namespace Cairn.Drives.Format;
 /// <param name="Problem">For an unusable path, the text that completes "The drive at P cannot be used: ".</param>
 public sealed record DriveProbe(string Path, DriveFinding Finding, DriveFormat? Format = null, string? Problem = null)
 {
+    /// <summary>True if the format has a valid checksum. One that an older release wrote has none.</summary>
+    public bool IsFormatChecked { get; init; }
+
+    /// <summary>True if the path is unusable because it holds a drive whose format is damaged or missing.</summary>
+    public bool HasLostFormat { get; init; }
+
     /// <summary>True if a file system is mounted exactly at the path.</summary>
     public bool IsMountPoint { get; init; }
 

@@ -87,14 +87,16 @@ public sealed record DriveSetPlan
         Problem = "no file system is mounted there, although the other drives are mount points; mount the drive",
     };
 
-    private static DriveFormat? FindKnown(IReadOnlyList<DriveProbe> probes) => probes
-        .Select(probe => probe.Format)
-        .OfType<DriveFormat>()
-        .GroupBy(format => format.Deployment)
-        .OrderByDescending(group => group.Count())
-        .ThenByDescending(group => group.Max(format => format.Epoch))
-        .FirstOrDefault()?
-        .MaxBy(format => format.Epoch);
+    // Formats of one epoch are equal unless one is damaged. A checksum decides then, or else the drives that are present.
+    internal static DriveFormat? FindKnown(IReadOnlyList<DriveProbe> probes) => probes
+        .Where(probe => probe.Format is not null)
+        .GroupBy(probe => probe.Format!.Deployment)
+        .MaxBy(group => (group.Count(), group.Max(probe => probe.Format!.Epoch), group.Any(probe => probe.IsFormatChecked)))?
+        .MaxBy(probe => (probe.Format!.Epoch, probe.IsFormatChecked, CountPresent(probe.Format, probes)))!
+        .Format;
+
+    private static int CountPresent(DriveFormat format, IReadOnlyList<DriveProbe> probes) =>
+        probes.Count(probe => probe.Format is { } found && format.Drives.Contains(found.Drive));
 
     private static DriveSetPlan DecideNew(IReadOnlyList<DriveProbe> probes, IEntropy entropy)
     {

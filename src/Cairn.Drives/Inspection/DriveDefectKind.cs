@@ -20,4 +20,7 @@ public enum DriveDefectKind
 
     /// <summary>A block of the index cannot be read.</summary>
     BadIndex,
+
+    /// <summary>One of the two files of a document is damaged. The next start restores it from the other.</summary>
+    BadDocument,
 }

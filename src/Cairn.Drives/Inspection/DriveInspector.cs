@@ -1,3 +1,4 @@
+using Cairn.Drives.Format;
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
 using Cairn.Drives.Reading;
@@ -14,7 +15,7 @@ namespace Cairn.Drives.Inspection;
 /// <remarks>
 /// Steps: (1) check that heads and versions are readable and that all their data is present; (2) check that shard rows
 /// are readable and referenced, and that their files are intact; (3) check that each file has a row; (4) check the
-/// journal.
+/// journal; (5) check that each document matches its checked copy.
 /// Concurrency: one run; nothing else may use the drive.
 /// </remarks>
 internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, DriveId id, bool readsShards)
@@ -35,6 +36,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
         await WalkAsync(IndexFamily.Shards, CheckShardAsync, cancellationToken); // (2)
         await CheckFilesAsync(standing.WasUnclean, cancellationToken); // (3)
         await WalkAsync(IndexFamily.Journal, CheckLineAsync, cancellationToken); // (4)
+        await CheckDocumentsAsync(standing.WasUnclean, cancellationToken); // (5)
         return _report with
         {
             IsRecovering = !standing.IsVoting,
@@ -263,6 +265,25 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
         _report = _report with { JournalLines = _report.JournalLines + 1 };
         JournalRow.Decode(key, row);
         return Task.CompletedTask;
+    }
+
+    // A crash during a write can leave a partial file in the place of the checked copy.
+    private async Task CheckDocumentsAsync(bool wasUnclean, CancellationToken cancellationToken)
+    {
+        DocumentStore documents = new(files, id);
+        foreach (string path in await documents.ListAsync(cancellationToken))
+        {
+            DocumentCopies copies = await documents.ReadAsync(path, cancellationToken);
+            if (copies.IsPlainDamaged)
+            {
+                string problem = copies.Plain is null ? "is missing" : "differs from its checked copy";
+                Add(DriveDefectKind.BadDocument, $"{path} {problem}; the next start of the node repairs it");
+            }
+            else if (copies.IsCopyDamaged && !wasUnclean)
+            {
+                Add(DriveDefectKind.BadDocument, $"{path}{CheckedCopy.Suffix} is damaged; the next start of the node repairs it");
+            }
+        }
     }
 
     private void Add(DriveDefectKind kind, string what)

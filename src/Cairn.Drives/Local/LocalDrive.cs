@@ -48,9 +48,12 @@ public sealed class LocalDrive : IDrive
         _committer = new Committer(parts, _heads, standing, _files, _space, bundles) { OnFault = Report };
         Marks = new DriveMarks(standing, _committer, marks);
         _retained = new RetainedShards(parts, standing, _files, _committer);
+        Documents = new DocumentStore(parts.Files, parts.Id);
     }
 
     public DriveMarks Marks { get; }
+
+    internal DocumentStore Documents { get; }
 
     /// <summary>True while the drive keeps shards that none of its entries refers to.</summary>
     public bool IsRetaining => _standing.IsRetaining;
@@ -286,9 +289,19 @@ public sealed class LocalDrive : IDrive
     /// Reads a document that a higher layer stored on this drive. Returns null if there is none with that name.
     /// </summary>
     public ValueTask<DriveResult<byte[]?>> ReadDocumentAsync(string name, CancellationToken cancellationToken) =>
-        UseAsync(
-            () => DriveDocuments.ReadAsync(_parts.Files, DriveFolders.DocumentPath(name), cancellationToken),
-            cancellationToken);
+        UseAsync(async () => (await Documents.ReadAsync(DriveFolders.DocumentPath(name), cancellationToken)).Content, cancellationToken);
+
+    /// <summary>Reads both files of a document, for a caller that compares them with those of other drives.</summary>
+    public ValueTask<DriveResult<DocumentCopies>> ReadDocumentCopiesAsync(string name, CancellationToken cancellationToken) =>
+        UseAsync(() => Documents.ReadAsync(DriveFolders.DocumentPath(name), cancellationToken), cancellationToken);
+
+    /// <inheritdoc cref="CheckedDocuments.RepairAsync"/>
+    public ValueTask<DriveResult<bool>> RepairDocumentAsync(string name, byte[] content, CancellationToken cancellationToken) =>
+        UseAsync(() => Documents.RepairAsync(DriveFolders.DocumentPath(name), content, cancellationToken), cancellationToken);
+
+    /// <inheritdoc cref="DocumentStore.ScrubAsync"/>
+    public ValueTask<DriveResult<IReadOnlyList<string>>> ScrubDocumentsAsync(CancellationToken cancellationToken) =>
+        UseAsync(() => Documents.ScrubAsync(cancellationToken), cancellationToken);
 
     /// <summary>Whether the file system accepts changes and the index has finished its queued writes. Writes nothing.</summary>
     /// <remarks>It does not return while the device hangs.</remarks>
@@ -321,8 +334,7 @@ public sealed class LocalDrive : IDrive
             async () =>
             {
                 await _parts.Files.EnsureDirectoryAsync(DriveFolders.Documents, cancellationToken);
-                await DriveDocuments.WriteAsync(
-                    _parts.Files, DriveFolders.DocumentPath(name), content, cancellationToken);
+                await Documents.WriteAsync(DriveFolders.DocumentPath(name), content.ToArray(), cancellationToken);
                 return true;
             },
             cancellationToken);

@@ -8,7 +8,7 @@ namespace Cairn.Drives.Mounting;
 /// <remarks>Failure: the file with the drive's ID is deleted last, so the next call completes an interrupted one.</remarks>
 public static class DriveEraser
 {
-    private static readonly string[] Documents = [DriveFormat.FileName, DriveFormatter.MarkName, WalLocation.DocumentName];
+    private static readonly string[] Documents = [DriveFormat.FileName, DriveFormatter.MarkName, WalPlace.FileName];
 
     /// <summary>The names that a drive uses in its own folder.</summary>
     internal static readonly string[] KnownNames =

@@ -1,5 +1,6 @@
 using Cairn.Drives.Format;
 using Cairn.Drives.Os;
+using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Mounting;
@@ -42,15 +43,13 @@ public static class DriveProber
                 return Unusable(path, "it is a file; specify a folder");
             }
 
-            string format = Path.Combine(path, DriveFormat.FileName);
-            DriveProbe found = PathStatus.IsFile(format)
-                ? new DriveProbe(path, DriveFinding.Formatted, DriveFormatCodec.Decode(File.ReadAllBytes(format)))
-                : ProbeUnformatted(path);
+            DriveProbe found = ProbeFolder(path);
             return found with { IsMountPoint = MountPoints.Contains(root ?? path), MountPoint = MountPoints.Over(path) };
         }
         catch (DriveIoException e)
         {
-            return Unusable(path, e.IsDenied && AccessAdvice.For(path) is { } advice ? advice : e.Message.TrimEnd('.'));
+            string problem = e.IsDenied && AccessAdvice.For(path) is { } advice ? advice : e.Message.TrimEnd('.');
+            return Unusable(path, problem) with { HasLostFormat = e.Fault == DriveFault.Corrupt };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -60,14 +59,15 @@ public static class DriveProber
     }
 
     /// <summary>Reads a document of a drive that is not open. The value is null if the document does not exist.</summary>
-    public static async Task<DriveResult<byte[]?>> ReadDocumentAsync(string path, string name, TimeProvider time)
+    public static async Task<DriveResult<byte[]?>> ReadDocumentAsync(string path, DriveId drive, string name, TimeProvider time)
     {
         using DriveThreads threads = new("cairn-probe", count: 1, limit: 1);
         OsDriveFiles files = new(Path.GetFullPath(path), threads);
         try
         {
-            Task<byte[]?> reading = DriveDocuments.ReadAsync(files, DriveFolders.DocumentPath(name), CancellationToken.None).AsTask();
-            return await reading.EndsWithinAsync(AnswerLimit, time) ? await reading : DriveFault.Timeout;
+            Task<DocumentCopies> reading =
+                CheckedDocuments.ReadAsync(files, DriveFolders.DocumentPath(name), drive, CancellationToken.None).AsTask();
+            return await reading.EndsWithinAsync(AnswerLimit, time) ? (await reading).Content : DriveFault.Timeout;
         }
         catch (DriveIoException e)
         {
@@ -77,7 +77,11 @@ public static class DriveProber
 
     /// <summary>Whether an existing folder may be formatted.</summary>
     internal static bool IsEmpty(string folder) =>
-        !PathStatus.IsEntry(Path.Combine(folder, DriveFormat.FileName)) && ProbeUnformatted(folder).Finding == DriveFinding.Empty;
+        !PathStatus.IsEntry(Path.Combine(folder, DriveFormat.FileName)) && ProbeFolder(folder).Finding == DriveFinding.Empty;
+
+    /// <summary>Reads the format in a folder, and returns null if there is none.</summary>
+    /// <exception cref="DriveIoException">NewerFormat, Corrupt, or the device failed.</exception>
+    internal static DriveFormat? ReadFormat(string folder) => OsFault.Guard(() => ProbeFolder(folder).Format);
 
     /// <summary>Lists the entries that keep a folder from counting as empty.</summary>
     internal static IEnumerable<string> ListContent(string folder) => OwnEntries.List(folder).Where(
@@ -96,6 +100,17 @@ public static class DriveProber
         return found.Format is null ? found : Unusable(root, $"{root} is a drive of another store");
     }
 
+    private static DriveProbe ProbeFolder(string path)
+    {
+        DocumentCopies copies = StateFile.Read(Path.Combine(path, DriveFormat.FileName), DriveFormat.FileName);
+        DriveId? witness = copies.IsPlainDamaged
+            ? StateFile.ReadCopy(Path.Combine(path, WalPlace.FileName), WalPlace.FileName).Owner
+            : null;
+        return DriveFormatCodec.Decode(copies, witness) is { } format
+            ? new DriveProbe(path, DriveFinding.Formatted, format) { IsFormatChecked = copies.Owner == format.Drive }
+            : ProbeUnformatted(path);
+    }
+
     private static DriveProbe ProbeUnformatted(string path)
     {
         string[] names = [.. ListContent(path).Order(StringComparer.Ordinal)];
@@ -108,8 +123,13 @@ public static class DriveProber
         // start.
         string[] others = [.. names.Except(
             [DriveLock.FileName, DriveLock.TokenName, DriveFormatter.MarkName + DriveDocuments.TemporarySuffix])];
-        return isUnfinished || others.Length == 0
-            ? new DriveProbe(path, DriveFinding.Empty)
+        if (isUnfinished || others.Length == 0)
+        {
+            return new DriveProbe(path, DriveFinding.Empty);
+        }
+
+        return names.Contains(DriveFolders.Index) && names.Contains(WalPlace.FileName)
+            ? Unusable(path, "its format.json is missing, " + DriveFormatCodec.LostAdvice) with { HasLostFormat = true }
             : Unusable(path, DescribeFiles(others));
     }
 

@@ -10,8 +10,9 @@ namespace Cairn.Drives.Mounting;
 /// <summary>Finds all drives of a node, formats the new ones, and opens them.</summary>
 /// <remarks>
 /// Purpose: this is the entry point for the composition root.
-/// Steps: (1) probe every path; (2) decide on a plan; (3) format empty folders; (4) write the new epoch to the other
-/// drives; (5) open all drives; (6) settle the formats (<see cref="SettleAsync"/>); (7) record the drives outside them.
+/// Steps: (1) probe every path, and restore lost formats; (2) decide on a plan; (3) format empty folders; (4) write the
+/// new epoch to the other drives;
+/// (5) open all drives; (6) settle the formats (<see cref="SettleAsync"/>); (7) record the drives outside them.
 /// Until step (6), new drives that may turn out to replace others stay unfinished, because no store has accepted them.
 /// Drives that are left out keep their positions until the store is known not to need them. Either can take any number
 /// of starts.
@@ -50,6 +51,7 @@ public sealed class LocalDriveSet : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(paths);
         ArgumentNullException.ThrowIfNull(options);
         DriveProbe[] probes = await Task.WhenAll(paths.Select(path => DriveProber.ProbeAsync(path, options.Time))); // (1)
+        probes = await FormatRecovery.RunAsync(probes, options);
         DriveSetPlan plan = DriveSetPlan.Decide(probes, options.Remembered, options.Entropy); // (2)
         RocksDbEnvironment environment = new(options.Index);
         try
@@ -94,7 +96,7 @@ public sealed class LocalDriveSet : IAsyncDisposable
             }
         }
 
-        return options.Remembered.FindWait(await Task.WhenAll(probes));
+        return options.Remembered.FindWait(await FormatRecovery.RunAsync(await Task.WhenAll(probes), options));
     }
 
     /// <summary>Returns an error message if another process has locked all drives of this node, and otherwise null.</summary>

@@ -75,8 +75,8 @@ public sealed class OfflineDrive : IAsyncDisposable
 
     /// <summary>Reads a document as LocalDrive does. Returns null if there is none.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
-    public ValueTask<byte[]?> ReadDocumentAsync(string name, CancellationToken cancellationToken) =>
-        DriveDocuments.ReadAsync(_files, DriveFolders.DocumentPath(name), cancellationToken);
+    public async ValueTask<byte[]?> ReadDocumentAsync(string name, CancellationToken cancellationToken) =>
+        (await CheckedDocuments.ReadAsync(_files, DriveFolders.DocumentPath(name), Format.Drive, cancellationToken)).Content;
 
     public async ValueTask DisposeAsync()
     {

@@ -78,6 +78,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         await DriveFormatter.BeginAsync(mount.Files, CancellationToken.None);
         await mount.Threads.RunAsync(() => OsFault.Guard(() => ClearForFormat(mount._folder.Path)));
         string? wal = mount.WalFolderOf(format.Drive);
+        mount._wal.Owner = format.Drive;
         mount._wal.KeepFormer(wal);
         await mount._wal.CreateAsync(wal);
         await using RocksDbIndex index = await RocksDbIndex.OpenAsync(
@@ -115,8 +116,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         string path, DriveFormat format, RocksDbEnvironment environment, OsDriveOptions options)
     {
         await using OsDriveMount mount = await TakeAsync(path, environment, options);
-        await DriveDocuments.WriteAsync(
-            mount.Files, DriveFormat.FileName, DriveFormatCodec.Encode(format), CancellationToken.None);
+        await DriveFormatter.WriteAsync(mount.Files, format, CancellationToken.None);
     }
 
     /// <summary>Replaces format.json of a drive that this process has already opened and locked.</summary>
@@ -126,8 +126,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
     {
         using PinnedFolder folder = new(path);
         using DriveThreads threads = new("cairn-format", count: 1, MaxWaitingCalls);
-        await DriveDocuments.WriteAsync(
-            new OsDriveFiles(folder.Path, threads), DriveFormat.FileName, DriveFormatCodec.Encode(format), CancellationToken.None);
+        await DriveFormatter.WriteAsync(new OsDriveFiles(folder.Path, threads), format, CancellationToken.None);
     }
 
     /// <summary>Opens the drive that belongs at the path.</summary>
@@ -144,8 +143,9 @@ internal sealed class OsDriveMount : IAsyncDisposable
         try
         {
             mount = await TakeAsync(path, environment, options);
-            await mount.DemandAsync(expected);
+            DriveFormat found = await mount.DemandAsync(expected);
             await mount.OpenDriveAsync(expected.Drive, onFault);
+            await mount.RepairDocumentsAsync(found.Epoch == expected.Epoch ? expected : found);
             OsDriveMount opened = mount;
             return new MountedDrive(opened._drive!, opened.IsPresentAsync, opened.DisposeAsync)
             {
@@ -201,14 +201,33 @@ internal sealed class OsDriveMount : IAsyncDisposable
     }
 
     private ValueTask<bool> IsPresentAsync() => new(Threads.RunAsync(() =>
-        _lock.IsAt(_path) && PathStatus.IsFile(Path.Combine(_path, DriveFormat.FileName))));
+        _lock.IsAt(_path)
+        && (PathStatus.IsFile(Path.Combine(_path, DriveFormat.FileName))
+            || PathStatus.IsFile(Path.Combine(_path, DriveFormat.FileName + CheckedCopy.Suffix)))));
 
-    private async ValueTask DemandAsync(DriveFormat expected)
+    private async ValueTask<DriveFormat> DemandAsync(DriveFormat expected)
     {
         DriveFormat? found = await DriveFormatter.ReadAsync(Files, CancellationToken.None);
         if (DriveVerdict.Refusal(found, expected) is { } refusal)
         {
             throw new DriveIoException(DriveFault.Offline, refusal);
+        }
+
+        _wal.Owner = expected.Drive;
+        return found!;
+    }
+
+    // The index has confirmed the drive's ID and its log by now, so documents of an older release get their checksums too.
+    private async ValueTask RepairDocumentsAsync(DriveFormat format)
+    {
+        try
+        {
+            await _drive!.Documents.RepairAsync(DriveFormat.FileName, DriveFormatCodec.Encode(format), CancellationToken.None);
+            await _wal.RepairAsync(_drive.Documents);
+        }
+        catch (DriveIoException)
+        {
+            // A drive that is full or refuses writes still serves reads. The next opening tries again.
         }
     }
 

@@ -8,8 +8,9 @@ namespace Cairn.Drives.Mounting;
 /// <summary>The file in which the nodes of a machine record their drives.</summary>
 /// <remarks>
 /// Invariants: the file is replaced as a whole. A node changes only the entries of its own store and its own paths.
-/// Failure: an unreadable or invalid file does not prove that there were no drives
-/// (<see cref="RememberedDrives.Problem"/>). The next start that finds drives rewrites it.
+/// Failure: a damaged file is read from its checked copy. Without that, it does not prove that there were no drives
+/// (<see cref="RememberedDrives.Problem"/>). The next start that finds drives rewrites it. Deleting the file makes the
+/// node forget its drives, so the copy alone does not apply.
 /// Concurrency: several nodes may share the file. A lock on its folder serializes their writes.
 /// </remarks>
 /// <param name="folder">A folder outside the drives. It is created if it does not exist.</param>
@@ -62,7 +63,9 @@ public sealed class RememberedDriveFile(string folder)
     {
         try
         {
-            return PathStatus.Find(FilePath) is null ? RememberedDrives.None : new RememberedDrives(Load());
+            return PathStatus.Find(FilePath) is null
+                ? RememberedDrives.None
+                : new RememberedDrives(Decode(StateFile.ReadChecked(FilePath).Content));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or FormatException
             or KeyNotFoundException)
@@ -97,14 +100,16 @@ public sealed class RememberedDriveFile(string folder)
                 next[path] = drive;
             }
 
-            if (before.Problem is not null || !next.SequenceEqual(before.ByPath.OrderBy(known => known.Key, StringComparer.Ordinal)))
+            if (before.Problem is not null
+                || !next.SequenceEqual(before.ByPath.OrderBy(known => known.Key, StringComparer.Ordinal))
+                || (next.Count > 0 && !StateFile.ReadChecked(FilePath).IsIntact))
             {
                 Save(next);
             }
         });
 
-    private Dictionary<string, RememberedDrive> Load() =>
-        (JsonSerializer.Deserialize(File.ReadAllBytes(FilePath), DriveFormatJson.Default.RememberedLines) ?? []).ToDictionary(
+    private static Dictionary<string, RememberedDrive> Decode(ReadOnlySpan<byte> json) =>
+        (JsonSerializer.Deserialize(json, DriveFormatJson.Default.RememberedLines) ?? []).ToDictionary(
             line => line.Key,
             line => new RememberedDrive(
                 new DeploymentId(Guid.ParseExact(line.Value[Store], "N")),
@@ -115,7 +120,7 @@ public sealed class RememberedDriveFile(string folder)
     private void Save(SortedDictionary<string, RememberedDrive> drives)
     {
         Dictionary<string, Dictionary<string, string>> lines = drives.ToDictionary(drive => drive.Key, drive => LineOf(drive.Value));
-        StateFile.Put(FilePath, JsonSerializer.SerializeToUtf8Bytes(lines, DriveFormatJson.Default.RememberedLines));
+        StateFile.PutChecked(FilePath, JsonSerializer.SerializeToUtf8Bytes(lines, DriveFormatJson.Default.RememberedLines));
     }
 
     private static Dictionary<string, string> LineOf(RememberedDrive drive)

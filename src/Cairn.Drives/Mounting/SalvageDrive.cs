@@ -82,8 +82,8 @@ public sealed class SalvageDrive : IAsyncDisposable
     }
 
     /// <exception cref="DriveIoException">The document exists, but cannot be read.</exception>
-    public ValueTask<byte[]?> ReadDocumentAsync(string name, CancellationToken cancellationToken) =>
-        DriveDocuments.ReadAsync(_files, DriveFolders.DocumentPath(name), cancellationToken);
+    public async ValueTask<byte[]?> ReadDocumentAsync(string name, CancellationToken cancellationToken) =>
+        (await CheckedDocuments.ReadAsync(_files, DriveFolders.DocumentPath(name), Id, cancellationToken)).Content;
 
     /// <summary>Opens a shard, even if the index does not know its file. Returns null if there is none.</summary>
     /// <exception cref="DriveIoException">The file exists, but cannot be opened.</exception>
@@ -132,8 +132,7 @@ public sealed class SalvageDrive : IAsyncDisposable
 
         try
         {
-            byte[] format = OsFault.Guard(() => File.ReadAllBytes(Path.Combine(Folder, DriveFormat.FileName)));
-            Id = DriveFormatCodec.Decode(format).Drive;
+            Id = DriveProber.ReadFormat(Folder)?.Drive ?? throw new DriveIoException(DriveFault.NotFound, "It is missing.");
         }
         catch (DriveIoException failure) when (failure.Fault != DriveFault.NewerFormat)
         {

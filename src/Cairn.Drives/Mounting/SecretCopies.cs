@@ -1,3 +1,4 @@
+using System.Text;
 using Cairn.Drives.Format;
 using Cairn.Drives.Os;
 
@@ -6,7 +7,7 @@ namespace Cairn.Drives.Mounting;
 /// <summary>The copies of a small secret file, which only their owner may read.</summary>
 /// <remarks>
 /// Invariants: no folder is created, so an unmounted drive stays empty. A copy that cannot be read is never changed.
-/// Failure: a copy whose device fails or hangs is skipped.
+/// Failure: a copy whose device fails or hangs is skipped. One that fails its checksum comes after all others.
 /// </remarks>
 public sealed class SecretCopies(IReadOnlyList<string> files, TimeProvider time)
 {
@@ -14,10 +15,21 @@ public sealed class SecretCopies(IReadOnlyList<string> files, TimeProvider time)
         new([.. drives.Select(drive => Path.Join(drive, DriveFolders.Documents, name))], time);
 
     /// <summary>Returns the distinct contents, the newest first.</summary>
-    public async Task<string[]> ReadAsync()
+    /// <param name="onDamage">Receives the path of each copy that is damaged or has been deleted.</param>
+    public async Task<string[]> ReadAsync(Action<string>? onDamage = null)
     {
-        (string? Text, DateTime Time)[] copies = await ForEachAsync(file => (Read(file), File.GetLastWriteTimeUtc(file)));
-        return [.. copies.OrderByDescending(copy => copy.Time).Select(copy => copy.Text).OfType<string>().Distinct()];
+        (bool IsDamaged, string? Text, DateTime Time)[] copies = await ForEachAsync(file =>
+            (SecretFile.Check(file) == SecretState.Changed, Read(file), File.GetLastWriteTimeUtc(file)));
+        foreach (string file in files.Where((_, index) => copies[index].IsDamaged))
+        {
+            onDamage?.Invoke(file);
+        }
+
+        return
+        [
+            .. copies.OrderBy(copy => copy.IsDamaged).ThenByDescending(copy => copy.Time)
+                .Select(copy => copy.Text).OfType<string>().Distinct(),
+        ];
     }
 
     /// <summary>Returns whether at least one copy has the text durably.</summary>
@@ -33,7 +45,11 @@ public sealed class SecretCopies(IReadOnlyList<string> files, TimeProvider time)
         bool hasFolder = PathStatus.IsFolder(Path.GetDirectoryName(file)!);
         if (hasFolder && Read(file) != text)
         {
-            StateFile.Put(file, System.Text.Encoding.UTF8.GetBytes(text), StateFile.OwnerOnly);
+            SecretFile.Put(file, Encoding.UTF8.GetBytes(text));
+        }
+        else if (hasFolder && SecretFile.Check(file) != SecretState.Intact)
+        {
+            SecretFile.TryPutChecksum(file);
         }
 
         return hasFolder;
@@ -43,6 +59,7 @@ public sealed class SecretCopies(IReadOnlyList<string> files, TimeProvider time)
     {
         if (Read(file) is not null)
         {
+            SecretFile.TryDeleteChecksum(file);
             File.Delete(file);
             LinuxCalls.SyncDirectory(Path.GetDirectoryName(file)!);
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using Cairn.Drives.Format;
 using Cairn.Drives.Os;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Mounting;
 
@@ -17,20 +18,46 @@ namespace Cairn.Drives.Mounting;
 /// <param name="token">A token that was never used before.</param>
 internal sealed class WalLocation(OsDriveFiles files, string index, string token)
 {
-    public const string DocumentName = "wal-location";
     private const string MarkName = "cairn-log";
 
+    private WalPlace? _place;
+
+    /// <summary>The drive's ID. Set it before the first write.</summary>
+    public DriveId Owner { get; set; }
+
     /// <summary>Reads where the index last wrote its log. Returns null if the log is stored with the index.</summary>
-    public static async ValueTask<WalPlace?> ReadAsync(OsDriveFiles files) =>
-        WalPlace.Decode(await DriveDocuments.ReadAsync(files, DocumentName, CancellationToken.None));
+    public static async ValueTask<WalPlace?> ReadAsync(OsDriveFiles files)
+    {
+        DocumentCopies copies = await ReadCopiesAsync(files, WalPlace.FileName, owner: null);
+        if (copies.IsPlainDamaged)
+        {
+            DocumentCopies format = await ReadCopiesAsync(files, DriveFormat.FileName, owner: null);
+            copies = await ReadCopiesAsync(files, WalPlace.FileName, format.Owner);
+        }
+
+        return WalPlace.Decode(copies.Content);
+    }
 
     /// <summary>Whether the log that the drive needs is at the recorded location.</summary>
     /// <exception cref="DriveIoException">The location could not be checked.</exception>
     public static async ValueTask<bool> IsThereAsync(OsDriveFiles files, WalPlace place)
     {
-        byte[]? mark = await DriveDocuments.ReadAsync(files.At(place.Folder), MarkName, CancellationToken.None);
-        return mark is not null
+        DocumentCopies marks = await ReadCopiesAsync(files.At(place.Folder), MarkName, owner: null);
+        return HasToken(marks.Checked) || HasToken(marks.Plain);
+
+        bool HasToken(byte[]? mark) => mark is not null
             && (place.Token is null || Encoding.UTF8.GetString(mark).Contains(place.Token, StringComparison.Ordinal));
+    }
+
+    /// <summary>Rewrites the damaged files of the location and its marker. Call it after <see cref="SettleAsync"/>.</summary>
+    /// <exception cref="DriveIoException">A write failed.</exception>
+    public async ValueTask RepairAsync(DocumentStore documents)
+    {
+        await documents.RepairAsync(WalPlace.FileName, _place?.Encode() ?? [], CancellationToken.None);
+        if (_place is { Token: { } recorded })
+        {
+            await CheckedDocuments.RepairAsync(files.At(_place.Folder), MarkName, Owner, EncodeMark(recorded), CancellationToken.None);
+        }
     }
 
     /// <summary>Renames the log of a replaced drive with the same ID, because it holds that drive's last writes.</summary>
@@ -48,7 +75,7 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
     {
         if (wal is null)
         {
-            await DriveDocuments.WriteAsync(files, DocumentName, default, CancellationToken.None);
+            await RecordAsync(null);
             return;
         }
 
@@ -74,7 +101,8 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
     /// mounted.</exception>
     public async ValueTask SettleAsync(string? wal, Func<string?, ValueTask> closeAsync)
     {
-        WalPlace? old = await ReadAsync(files);
+        WalPlace? old = await ChooseAsync(wal);
+        _place = old;
         bool isThere = old is null || await IsThereAsync(files, old);
         if (isThere && old?.Folder == wal)
         {
@@ -110,6 +138,11 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         await CreateAsync(wal);
     }
 
+    private static ValueTask<DocumentCopies> ReadCopiesAsync(OsDriveFiles folder, string name, DriveId? owner) =>
+        CheckedDocuments.ReadAsync(folder, name, owner, CancellationToken.None);
+
+    private static byte[] EncodeMark(string token) => Encoding.UTF8.GetBytes($"The log of a Cairn drive. Do not remove.\n{token}\n");
+
     private static void DemandDevice(WalPlace old)
     {
         string itsLog = $"its write-ahead log is in {old.Folder}, and ";
@@ -137,15 +170,29 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         }
     }
 
+    // A checked copy may be an older one. It gives way if only the document itself leads to a log at the requested place.
+    private async ValueTask<WalPlace?> ChooseAsync(string? wal)
+    {
+        DocumentCopies copies = await ReadCopiesAsync(files, WalPlace.FileName, Owner);
+        WalPlace? recorded = WalPlace.Decode(copies.Content);
+        WalPlace? plain = WalPlace.Decode(copies.Plain);
+        bool isOutdated = copies is { IsPlainDamaged: true, Plain: not null } && !await FitsAsync(recorded) && await FitsAsync(plain);
+        return isOutdated ? plain : recorded;
+
+        async ValueTask<bool> FitsAsync(WalPlace? place) => place?.Folder == wal && (place is null || await IsThereAsync(files, place));
+    }
+
     // Write the marker first. A location that is recorded without a token accepts any marker, so a crash in between is
     // safe.
     private async ValueTask MarkAsync(string wal)
     {
-        byte[] mark = Encoding.UTF8.GetBytes($"The log of a Cairn drive. Do not remove.\n{token}\n");
-        await DriveDocuments.WriteAsync(files.At(wal), MarkName, mark, CancellationToken.None);
+        await CheckedDocuments.WriteAsync(files.At(wal), MarkName, Owner, EncodeMark(token), CancellationToken.None);
         await RecordAsync(new WalPlace(wal, token, MountPoints.Over(wal)));
     }
 
-    private ValueTask RecordAsync(WalPlace place) =>
-        DriveDocuments.WriteAsync(files, DocumentName, place.Encode(), CancellationToken.None);
+    private ValueTask RecordAsync(WalPlace? place)
+    {
+        _place = place;
+        return CheckedDocuments.WriteAsync(files, WalPlace.FileName, Owner, place?.Encode() ?? [], CancellationToken.None);
+    }
 }

@@ -1,3 +1,5 @@
+using Cairn.Drives.Format;
+
 namespace Cairn.Drives.Os;
 
 /// <summary>Small files outside the drives in which a node keeps persistent state.</summary>
@@ -17,39 +19,67 @@ public static class StateFile
     {
         string folder = Path.GetDirectoryName(path)!;
         Directory.CreateDirectory(folder);
-        string unfinished = path + ".new";
-        File.Delete(unfinished);
-        using (var file = new FileStream(
-            unfinished,
-            new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode }))
-        {
-            file.Write(content);
-            file.Flush();
-            LinuxCalls.SyncContent(file.SafeFileHandle);
-        }
-
+        string unfinished = path + CheckedCopy.Suffix;
+        Create(unfinished, content, mode);
         File.Move(unfinished, path, overwrite: true);
         LinuxCalls.SyncDirectory(folder);
     }
 
-    /// <summary>
-    /// Creates a file that only its owner may read, unless it already exists. A lock serializes processes that share
-    /// the folder.
-    /// </summary>
-    /// <returns>False if the file already exists, in which case it is left unchanged.</returns>
-    /// <exception cref="IOException">The file cannot be written, or its existence could not be checked.</exception>
-    public static bool TryCreateSecret(string path, ReadOnlySpan<byte> content)
+    /// <summary>Writes a file as <see cref="Put"/> does, and then its <see cref="CheckedCopy"/>.</summary>
+    /// <remarks>The checksum covers the path, so the copy of a file in another folder is not valid here.</remarks>
+    /// <exception cref="IOException">The write failed. The file has its old content or the new.</exception>
+    public static void PutChecked(string path, byte[] content, UnixFileMode? mode = null)
     {
-        string folder = Path.GetDirectoryName(path)!;
-        Directory.CreateDirectory(folder);
-        using var turn = LinuxCalls.OpenDirectory(folder);
-        LinuxCalls.Lock(turn);
-        if (PathStatus.IsEntry(path))
-        {
-            return false;
-        }
+        Put(path, content, mode);
+        PutCopy(path, Path.GetFullPath(path), content, mode);
+    }
 
-        Put(path, content, OwnerOnly);
-        return true;
+    /// <summary>Reads a file that <see cref="PutChecked"/> or an older release wrote.</summary>
+    /// <exception cref="IOException">The file cannot be read, and has no valid copy.</exception>
+    public static DocumentCopies ReadChecked(string path) => Read(path, Path.GetFullPath(path));
+
+    /// <param name="path">The file's path.</param>
+    /// <param name="name">The name that the checksum covers.</param>
+    internal static DocumentCopies Read(string path, string name)
+    {
+        DocumentCopies copies = ReadCopy(path, name);
+        try
+        {
+            return copies with { Plain = PathStatus.IsEntry(path) ? File.ReadAllBytes(path) : null };
+        }
+        catch (IOException) when (copies.Checked is not null)
+        {
+            return copies;
+        }
+    }
+
+    /// <summary>Reads only the checked copy of a file. One that cannot be read counts as damaged.</summary>
+    internal static DocumentCopies ReadCopy(string path, string name)
+    {
+        string copy = path + CheckedCopy.Suffix;
+        try
+        {
+            return DocumentCopies.Decode(name, owner: null, plain: null, PathStatus.IsFile(copy) ? File.ReadAllBytes(copy) : null);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return new DocumentCopies { IsCopyDamaged = true };
+        }
+    }
+
+    internal static void PutCopy(string path, string name, byte[] content, UnixFileMode? mode)
+    {
+        Create(path + CheckedCopy.Suffix, new CheckedCopy(Owner: default, content).Encode(name), mode);
+        LinuxCalls.SyncDirectory(Path.GetDirectoryName(path)!);
+    }
+
+    private static void Create(string path, ReadOnlySpan<byte> content, UnixFileMode? mode)
+    {
+        File.Delete(path);
+        using FileStream file = new(
+            path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode });
+        file.Write(content);
+        file.Flush();
+        LinuxCalls.SyncContent(file.SafeFileHandle);
     }
 }

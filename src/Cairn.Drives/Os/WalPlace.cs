@@ -9,6 +9,8 @@ namespace Cairn.Drives.Os;
 /// <param name="MountPoint">The mount point of the folder's file system. Null for the root or if unknown.</param>
 internal sealed record WalPlace(string Folder, string? Token, string? MountPoint)
 {
+    public const string FileName = "wal-location";
+
     public byte[] Encode() => Encoding.UTF8.GetBytes($"{Folder}\n{Token}\n{MountPoint}");
 
     /// <returns>Null if the log is stored with the index.</returns>

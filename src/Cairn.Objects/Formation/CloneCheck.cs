@@ -10,8 +10,9 @@ namespace Cairn.Objects.Formation;
 /// <summary>Keeps the layouts of two copies of a store apart.</summary>
 /// <remarks>
 /// Purpose: ballots order layouts only within one history, so the layout of a rehearsal could replace the real one.
-/// Rules: (1) a node treats a foreign node as silent. (2) A starting node to which half of the connected nodes are
-/// foreign waits, and withholds its vote from all, because an empty node cannot recognize it.
+/// Rules: (1) a node treats a foreign node as silent. (2) A starting node to which half of the connected nodes with
+/// a layout are foreign waits, and withholds its vote from all, because an older node may not recognize it. (3) A node
+/// that is starting or has no marks also compares the other nodes with each other (<see cref="RivalSurvey"/>).
 /// Concurrency: any caller.
 /// See: docs/design/formation.md.
 /// </remarks>
@@ -23,7 +24,12 @@ internal sealed class CloneCheck(LinkedNodes nodes, FormationService own)
     // For each node, the process that has failed its last check.
     private readonly ConcurrentDictionary<int, NodeIdentity> _foreign = new();
 
-    /// <summary>Applies rule (1). It calls each process of another node only until that process has passed.</summary>
+    // For each node, the process that had no layout at its last check.
+    private readonly ConcurrentDictionary<int, NodeIdentity> _blank = new();
+
+    private RivalSurvey Rivals => field ??= new RivalSurvey(nodes, own, node => ReadAsync(node, CancellationToken.None));
+
+    /// <summary>Applies rules (1) and (3).</summary>
     /// <returns>Null if the histories cannot be compared now.</returns>
     public async ValueTask<bool?> IsForeignAsync(int node, CancellationToken cancellationToken)
     {
@@ -32,21 +38,76 @@ internal sealed class CloneCheck(LinkedNodes nodes, FormationService own)
             return null;
         }
 
-        if (peer.Versions.Newest < ProtocolRange.WithRecovery || _admitted.GetValueOrDefault(node) == peer)
+        if (peer.Versions.Newest < ProtocolRange.WithRecovery)
         {
             return false;
         }
 
-        // New drives have no history that another node could contradict.
-        if (own.Bays.All(bay => bay.Drive?.Marks.Testify().Remembered is []))
+        bool isAdmitted = _admitted.GetValueOrDefault(node) == peer;
+        bool hasMarks = isAdmitted || own.Bays.Any(bay => bay.Drive?.Marks.Testify().Remembered is [_, ..]);
+        if (hasMarks && !own.IsStarting)
         {
-            _admitted[node] = peer;
-            return false;
+            Rivals.Clear();
+            return isAdmitted ? false : await CompareAsync(node, peer, cancellationToken);
         }
 
+        // All calls of one round join the same survey, so it begins before anything is awaited.
+        Task<bool?> surveying = Rivals.IsOutvotedAsync(node);
+        bool? isForeign = hasMarks && !isAdmitted ? await CompareAsync(node, peer, cancellationToken) : false;
+        bool? isOutvoted = await surveying.WaitAsync(cancellationToken);
+        if (isOutvoted == true)
+        {
+            _admitted.TryRemove(node, out _);
+        }
+
+        return isForeign == false ? isOutvoted : isForeign;
+    }
+
+    /// <summary>Applies rule (2).</summary>
+    /// <inheritdoc cref="IFormationNodes.CheckCopyAsync"/>
+    public async ValueTask<(string What, Remedy? Remedy)?> CheckStartAsync(
+        int[] responding, CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(responding.Select(node => IsForeignAsync(node, cancellationToken).AsTask()));
+        string[] foreign = UpdateVote();
+        if (!own.WithholdsVote)
+        {
+            return Rivals.FindTie() is [_, ..] tied ? (Describe(string.Join(" and ", tied)), null) : null;
+        }
+
+        string what = Describe($"this node and {string.Join(", ", foreign)}");
+        if (!await HoldHearingAsync(responding, cancellationToken))
+        {
+            return (what, null);
+        }
+
+        Remedy accept = DriveReconciliation.CreateRemedy(nodes.Names[nodes.Self], own.Bays);
+        what += " If this node is not a clone, and the others were restored from snapshots, accept its drives to "
+            + $"keep their data. Its layout may then replace theirs. {accept.Describe()}";
+        return (what, accept);
+    }
+
+    private static string Describe(string rivals) =>
+        $"an operator, because {rivals} have run in different copies of this store, and their layouts differ. Stop the "
+        + "machines of the copy, and start the original ones. If an original is gone, use empty drives instead, and keep "
+        + "the old ones for 'cairn salvage'.";
+
+    /// <summary>Applies rule (1). A process that has passed is not called again.</summary>
+    private async ValueTask<bool?> CompareAsync(int node, NodeIdentity peer, CancellationToken cancellationToken)
+    {
         if (await ReadAsync(node, cancellationToken) is not { } theirs)
         {
             return null;
+        }
+
+        bool isBlank = theirs.LayoutHash.Length == 0;
+        if (isBlank)
+        {
+            _blank[node] = peer;
+        }
+        else
+        {
+            _blank.TryRemove(node, out _);
         }
 
         // The vote is read only if it matters, because it waits for this node's drives, which may hang.
@@ -59,7 +120,7 @@ internal sealed class CloneCheck(LinkedNodes nodes, FormationService own)
         }
 
         _foreign.TryRemove(node, out _);
-        if (ours.Testimonies.Count > 0 && theirs.Testimonies.Count > 0)
+        if (!isBlank && ours.Testimonies.Count > 0 && theirs.Testimonies.Count > 0)
         {
             _admitted[node] = peer;
         }
@@ -67,37 +128,12 @@ internal sealed class CloneCheck(LinkedNodes nodes, FormationService own)
         return nodes.PeerOf(node) == peer ? false : null;
     }
 
-    /// <summary>Applies rule (2).</summary>
-    /// <inheritdoc cref="IFormationNodes.CheckCopyAsync"/>
-    public async ValueTask<(string What, Remedy? Remedy)?> CheckStartAsync(
-        int[] responding, CancellationToken cancellationToken)
-    {
-        await Task.WhenAll(responding.Select(node => IsForeignAsync(node, cancellationToken).AsTask()));
-        string[] foreign = UpdateVote();
-        if (!own.WithholdsVote)
-        {
-            return null;
-        }
-
-        string what = $"an operator, because this node and {string.Join(", ", foreign)} have run in different copies "
-            + "of this store, and their layouts differ. Stop the machines of the copy, and start the original ones. "
-            + "If an original is gone, use empty drives instead, and keep the old ones for 'cairn salvage'.";
-        if (!await HoldHearingAsync(responding, cancellationToken))
-        {
-            return (what, null);
-        }
-
-        Remedy accept = DriveReconciliation.CreateRemedy(nodes.Names[nodes.Self], own.Bays);
-        what += " If this node is not a clone, and the others were restored from snapshots, accept its drives to "
-            + $"keep their data. Its layout may then replace theirs. {accept.Describe()}";
-        return (what, accept);
-    }
-
     /// <returns>The names of the connected nodes that are foreign.</returns>
     private string[] UpdateVote()
     {
         string[] foreign = [.. nodes.Names.Where((_, node) => HasFailed(node))];
-        int others = Enumerable.Range(0, nodes.Count).Count(node => nodes.PeerOf(node) is not null);
+        int others = Enumerable.Range(0, nodes.Count)
+            .Count(node => nodes.PeerOf(node) is { } peer && _blank.GetValueOrDefault(node) != peer);
         own.WithholdsVote = 2 * foreign.Length > others;
         return foreign;
 

@@ -1,6 +1,7 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Drives;
 using Cairn.Drives.Bays;
+using Cairn.Drives.Format;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
@@ -20,7 +21,8 @@ namespace Cairn.Objects.Formation;
 /// could leave the new state on too few of its drives, which would look like a lost vote. The new state reaches an added
 /// drive only after more than half of the previous drives, so that those can never again supply the previous state.
 /// Failure: a save that reached too few drives may be found by one start and missed by the next; so what is found is
-/// brought to enough drives before anybody hears of it.
+/// brought to enough drives before anybody hears of it. A damaged copy is no answer (<see cref="StoredVotes"/>), and is
+/// replaced.
 /// </remarks>
 public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptorStore
 {
@@ -30,31 +32,31 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
     private HashSet<DriveId> _voting = [];
     private AcceptorState? _last;
 
+    /// <summary>True if other nodes can supply the layout, so that damaged copies count as a lost vote.</summary>
+    public bool HasOtherNodes { get; init; }
+
     public async ValueTask<AcceptorState?> LoadAsync(CancellationToken cancellationToken)
     {
-        Dictionary<DriveId, AcceptorState?> answers = [];
-        foreach (DriveBay bay in bays)
+        Dictionary<DriveId, DocumentCopies> copies = await ReadAsync(cancellationToken);
+        StoredVotes votes = new(copies);
+        Dictionary<DriveId, AcceptorState?> answers = votes.Confirmed;
+        (AcceptorState? newest, HashSet<DriveId> voting, int holders, int needed) = Count(answers);
+        if (holders < needed)
         {
-            if (bay.Drive is { } drive)
-            {
-                DriveResult<byte[]?> read = await drive.ReadDocumentAsync(Document, cancellationToken);
-                if (read.IsOk && TryDecode(read.Value, out AcceptorState? state))
-                {
-                    answers.Add(bay.Id, state);
-                }
-            }
+            // An unconfirmed copy may be the only one that is left of an acknowledged save.
+            answers = votes.Plausible;
+            (newest, voting, holders, needed) = Count(answers);
         }
 
-        AcceptorState? newest = FindNewest(answers.Values);
-        HashSet<DriveId> voting = VotingIn(newest);
-        int holders = CountPlaces(voting, [.. answers.Where(answer => answer.Value is not null).Select(answer => answer.Key)]);
-        int needed = voting.Count - MajorityOf(voting) + 1;
         if (newest is null || holders < needed)
         {
             _last = null;
-            return answers.Count == bays.Count && bays.Count >= voting.Count
-                ? null
-                : throw Missing(holders, needed, voting.Count, answers);
+            if ((HasOtherNodes ? copies.Count : answers.Count) < bays.Count || bays.Count < voting.Count)
+            {
+                throw Missing(holders, needed, voting.Count, [.. answers.Keys], [.. copies.Keys]);
+            }
+
+            return null;
         }
 
         // If no added drive has the newest state, it may not have reached more than half of the previous drives yet.
@@ -64,11 +66,7 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
             && answers.All(answer => before.Contains(answer.Key) || !newest.Equals(answer.Value));
         _voting = isGrowing ? before : voting;
         _last = newest;
-        if (answers.Values.Any(state => !newest.Equals(state)))
-        {
-            await SaveAsync(newest, cancellationToken);
-        }
-
+        await RepairAsync(newest, copies, answers, cancellationToken);
         return newest;
     }
 
@@ -102,6 +100,54 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
         await WriteAsync(state, voting, cancellationToken);
         _voting = voting;
         _last = state;
+    }
+
+    private async ValueTask<Dictionary<DriveId, DocumentCopies>> ReadAsync(CancellationToken cancellationToken)
+    {
+        Dictionary<DriveId, DocumentCopies> copies = [];
+        foreach (DriveBay bay in bays)
+        {
+            if (bay.Drive is { } drive && await drive.ReadDocumentCopiesAsync(Document, cancellationToken) is { IsOk: true } read)
+            {
+                copies.Add(bay.Id, read.Value);
+            }
+        }
+
+        return copies;
+    }
+
+    /// <returns>The newest state, the drives that vote by it, how many of them hold a state, and how many must.</returns>
+    private (AcceptorState? Newest, HashSet<DriveId> Voting, int Holders, int Needed) Count(Dictionary<DriveId, AcceptorState?> answers)
+    {
+        AcceptorState? newest = FindNewest(answers.Values);
+        HashSet<DriveId> voting = VotingIn(newest);
+        int holders = CountPlaces(voting, [.. answers.Where(answer => answer.Value is not null).Select(answer => answer.Key)]);
+        return (newest, voting, holders, voting.Count - MajorityOf(voting) + 1);
+    }
+
+    // Only a drive with another state has to be written. A node whose drives are all full must still start.
+    private async ValueTask RepairAsync(
+        AcceptorState newest,
+        Dictionary<DriveId, DocumentCopies> copies,
+        Dictionary<DriveId, AcceptorState?> answers,
+        CancellationToken cancellationToken)
+    {
+        byte[] bytes = AgreementCodec.Encode(newest);
+        bool isBehind = answers.Values.Any(state => !newest.Equals(state));
+        foreach (DriveBay bay in bays.Where(bay => copies.ContainsKey(bay.Id)))
+        {
+            bool isCurrent = answers.TryGetValue(bay.Id, out AcceptorState? state) && newest.Equals(state);
+            bool needsRepair = isCurrent ? !copies[bay.Id].IsIntact : !isBehind;
+            if (needsRepair && bay.Drive is { } drive)
+            {
+                _ = await drive.RepairDocumentAsync(Document, bytes, cancellationToken);
+            }
+        }
+
+        if (isBehind)
+        {
+            await SaveAsync(newest, cancellationToken);
+        }
     }
 
     private async ValueTask WriteAsync(AcceptorState state, HashSet<DriveId> voting, CancellationToken cancellationToken)
@@ -155,23 +201,24 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
     private HashSet<DriveId> VotingIn(AcceptorState? state)
     {
         HashSet<DriveId> all = [.. bays.Select(bay => bay.Id)];
-        if (state is not { Document.Version: > 0 } || !TryDecode(state.Document, out StoreLayout? layout))
+        if (state is not { Document.Version: > 0 } || StoredVotes.DecodeLayout(state.Document) is not { } layout)
         {
             return all;
         }
 
-        string? node = layout!.Drives.FirstOrDefault(drive => all.Contains(drive.Id))?.Node;
+        string? node = layout.Drives.FirstOrDefault(drive => all.Contains(drive.Id))?.Node;
         HashSet<DriveId> own =
             [.. layout.Drives.Where(drive => drive.Node == node && drive.Duty != LayoutDuty.Left).Select(drive => drive.Id)];
         return own.Count > 0 ? own : all;
     }
 
     private MissingDrivesException Missing(
-        int holders, int needed, int voting, Dictionary<DriveId, AcceptorState?> answers)
+        int holders, int needed, int voting, HashSet<DriveId> answered, HashSet<DriveId> read)
     {
-        bool areLeftOut = bays.Count < voting && answers.Count == bays.Count;
-        string reasons = string.Join(
-            " ", bays.Where(bay => !answers.ContainsKey(bay.Id)).Select(bay => bay.Problem ?? $"The drive at {bay.Name} cannot be read."));
+        bool areLeftOut = bays.Count < voting && answered.Count == bays.Count;
+        string reasons = string.Join(" ", bays.Where(bay => !answered.Contains(bay.Id)).Select(bay => read.Contains(bay.Id)
+            ? $"The layout in {bay.Name}/documents/{Document} is damaged. Restore it from a backup, or use 'cairn salvage'."
+            : bay.Problem ?? $"The drive at {bay.Name} cannot be read."));
         return new MissingDrivesException(areLeftOut
             ? $"The store has {voting} drives on this node, but the node was started with {bays.Count}. "
                 + "Start the node with all of its drives."
@@ -179,35 +226,5 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
         {
             AreLeftOut = areLeftOut,
         };
-    }
-
-    private static bool TryDecode(AgreedDocument document, out StoreLayout? layout)
-    {
-        try
-        {
-            layout = LayoutCodec.Decode(document.Content);
-            return true;
-        }
-        catch (InvalidDataException)
-        {
-            // LayoutFormation refuses it with a message; until then every drive counts.
-            layout = null;
-            return false;
-        }
-    }
-
-    // A damaged copy is no answer; the others have it, too.
-    internal static bool TryDecode(byte[]? document, out AcceptorState? state)
-    {
-        state = null;
-        try
-        {
-            state = document is null ? null : AgreementCodec.DecodeState(document);
-            return true;
-        }
-        catch (InvalidDataException)
-        {
-            return false;
-        }
     }
 }

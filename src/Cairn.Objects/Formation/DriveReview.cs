@@ -76,14 +76,24 @@ public sealed class DriveReview
     private static async Task<StoreLayout?> FindLayoutAsync(List<OfflineDrive> drives, CancellationToken cancellationToken)
     {
         AgreedDocument? newest = null;
+        string? unreadable = null;
         foreach (OfflineDrive drive in drives)
         {
-            if (await drive.ReadDocumentAsync(DriveAcceptorStore.Document, cancellationToken) is { } document
-                && AgreementCodec.DecodeState(document).Document is var agreed
-                && agreed.Version > (newest?.Version ?? 0))
+            byte[]? document = await drive.ReadDocumentAsync(DriveAcceptorStore.Document, cancellationToken);
+            if (StoredVotes.DecodeUnchecked(document)?.Document is not { } agreed)
+            {
+                unreadable = document is null ? unreadable : drive.Path;
+            }
+            else if (agreed.Version > (newest?.Version ?? 0))
             {
                 newest = agreed;
             }
+        }
+
+        if (newest is null && unreadable is not null)
+        {
+            throw new FormationException(
+                $"The layout on {unreadable} is damaged, or comes from a newer release. Name all drives of the node, or update Cairn.");
         }
 
         return newest is null ? null : LayoutFormation.Decode(newest);

@@ -40,8 +40,8 @@ public static class EraseCheck
             }
 
             present.Add(format.Drive);
-            DriveResult<byte[]?> copy = await DriveProber.ReadDocumentAsync(path, DriveAcceptorStore.Document, time);
-            if (!copy.IsOk || !DriveAcceptorStore.TryDecode(copy.Value, out AcceptorState? state))
+            DriveResult<byte[]?> copy = await DriveProber.ReadDocumentAsync(path, format.Drive, DriveAcceptorStore.Document, time);
+            if (!copy.IsOk || !StoredVotes.TryDecode(copy.Value, out AcceptorState? state))
             {
                 unreadablePath = path;
             }

@@ -30,10 +30,12 @@ public sealed class FormationService(
 
     internal IReadOnlyList<DriveBay> Bays => Marks?.Bays ?? [];
 
+    internal bool IsStarting => standing.Epoch < 0;
+
     /// <summary>True while this node is starting, and its layout may come from another copy of the store.</summary>
     internal bool WithholdsVote
     {
-        get => Volatile.Read(ref field) && standing.Epoch < 0;
+        get => Volatile.Read(ref field) && IsStarting;
         set => Volatile.Write(ref field, value);
     }
 

@@ -88,7 +88,7 @@ public sealed class StoreFormation : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(parts);
         (IReadOnlyList<DriveBay> bays, StoreEnvironment environment) = (parts.Drives.Bays, parts.Environment);
         NodeDescription description = await DescribeAsync(parts, stop);
-        AgreementAcceptor acceptor = new(new DriveAcceptorStore(bays));
+        AgreementAcceptor acceptor = new(new DriveAcceptorStore(bays) { HasOtherNodes = parts.Topology.IsDistributed });
         OwnDrives ownDrives = new(parts.Own.Name, bays);
         environment.Resources.Add(() => InodeShortage.Find(bays));
         MarkExchange marks = new(bays, environment, parts.Logger);

@@ -12,6 +12,7 @@ namespace Cairn.Objects.Scrub;
 /// <remarks>
 /// Steps: (1) wait until the last complete check is old enough; (2) go on where the check stopped; (3) hand what is bad to
 /// healing; (4) note on the drive how far it is.
+/// Every turn also checks the documents of the drive, which are few and small.
 /// Failure: a drive that goes ends its turn; the next one goes on from the last note when the drive is back, and reads
 /// twice what lies between.
 /// </remarks>
@@ -69,6 +70,11 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
     /// <returns>How long to wait.</returns>
     private async Task<TimeSpan> RunAsync(LocalDrive drive, CancellationToken stopping)
     {
+        if (await drive.ScrubDocumentsAsync(stopping) is { IsOk: true, Value: [_, ..] repaired })
+        {
+            Log.DocumentsRepaired(engine.Jobs.Logger, name, repaired);
+        }
+
         if (await ScrubNote.ReadAsync(drive, stopping) is not { } note)
         {
             // A new drive has nothing old enough to have rotted.

@@ -42,7 +42,7 @@ internal sealed class MasterKeyFile(ServerModel model) : IMasterKeySource
                 return problem;
             }
 
-            StateFile.TryCreateSecret(_path, Encoding.UTF8.GetBytes(text));
+            SecretFile.TryCreate(_path, Encoding.UTF8.GetBytes(text));
             _file = null; // The next look is due at once.
             return null;
         }

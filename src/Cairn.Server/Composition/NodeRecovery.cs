@@ -140,7 +140,7 @@ internal sealed partial class NodeRecovery(ServerModel model, RecoveryNode node)
                 throw new BackupException($"The master keys need a safe place: {problem}. Choose a file with --master-key-file.");
             }
 
-            StateFile.TryCreateSecret(model.MasterKeyFile, Encoding.UTF8.GetBytes(manifest.FormatKeyFile()));
+            SecretFile.TryCreate(model.MasterKeyFile, Encoding.UTF8.GetBytes(manifest.FormatKeyFile()));
         }
 
         MasterKeyFile source = new(model);

@@ -69,5 +69,16 @@ internal static class ConvertedDrives
 
             root.Write(root.Record with { LastActivity = root.LastActivity });
         }
+        else if (!root.IsRecordIntact)
+        {
+            try
+            {
+                root.Write(root.Record);
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                // A drive that is full or refuses writes still serves reads. The next start tries again.
+            }
+        }
     }
 }

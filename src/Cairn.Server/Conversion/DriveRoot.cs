@@ -24,6 +24,9 @@ internal sealed record DriveRoot(string Location)
 
     public ConversionRecord? Record { get; private init; }
 
+    /// <summary>Whether the record and its checked copy agree.</summary>
+    public bool IsRecordIntact { get; private init; }
+
     public DateTime LastActivity { get; private init; }
 
     /// <summary>Explains why the snapshot is incomplete. If this is set, a null record does not mean that the drive has none.</summary>
@@ -59,7 +62,7 @@ internal sealed record DriveRoot(string Location)
     {
         NestedDrive.EnsureFolder(Location);
         byte[] content = JsonSerializer.SerializeToUtf8Bytes(record, ConversionJson.Default.ConversionRecord);
-        StateFile.Put(RecordPath, content, StateFile.OwnerOnly);
+        StateFile.PutChecked(RecordPath, content, StateFile.OwnerOnly);
     }
 
     /// <summary>Returns the path of a folder of MinIO that differs from the record, or null if there is none.</summary>
@@ -79,7 +82,7 @@ internal sealed record DriveRoot(string Location)
                 HasMinio = MinioDriveSource.SystemFolders.Any(name => PathStatus.IsFolder(Path.Join(root.Location, name))),
                 HasFolder = PathStatus.IsFolder(root.Folder),
             };
-            root = root.HasFolder ? root with { Format = DriveProber.Probe(root.DrivePath).Format, Record = root.ReadRecord() } : root;
+            root = root.HasFolder ? root.ReadRecord() with { Format = DriveProber.Probe(root.DrivePath).Format } : root;
             return root.HasMinio ? root with { LastActivity = MinioFiles.ReadLastActivity(root.Location) } : root;
         }
         catch (JsonException)
@@ -93,16 +96,33 @@ internal sealed record DriveRoot(string Location)
         }
     }
 
-    private ConversionRecord? ReadRecord()
+    private static ConversionRecord Decode(byte[] json)
     {
-        if (!PathStatus.IsEntry(RecordPath))
-        {
-            return null;
-        }
-
-        ConversionRecord? record = JsonSerializer.Deserialize(File.ReadAllBytes(RecordPath), ConversionJson.Default.ConversionRecord);
+        ConversionRecord? record = JsonSerializer.Deserialize(json, ConversionJson.Default.ConversionRecord);
         return record?.Version == ConversionRecord.CurrentVersion && (record.Folders?.Keys.All(MinioFiles.IsTopFolder) ?? true)
             ? record
             : throw new JsonException();
+    }
+
+    private static ConversionRecord? TryDecode(byte[]? json)
+    {
+        try
+        {
+            return json is null ? null : Decode(json);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private DriveRoot ReadRecord()
+    {
+        DocumentCopies copies = StateFile.ReadChecked(RecordPath);
+        DriveRoot root = this with { Record = copies.Content is { } json ? Decode(json) : null, IsRecordIntact = copies.IsIntact };
+
+        // An older checked copy must not undo the end of a conversion, because the next one would discard the clients' changes.
+        DriveRoot plain = root with { Record = TryDecode(copies.Plain) };
+        return plain.IsConverted && !root.IsConverted ? plain : root;
     }
 }

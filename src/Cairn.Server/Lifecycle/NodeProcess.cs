@@ -95,12 +95,13 @@ internal static class NodeProcess
 
     private static (RootCredential Credential, bool IsNew) ReadRoot(ServerModel model, ILogger logger)
     {
+        SecretCheck.CheckMasterKeys(model.MasterKeyFile, logger);
         if (model.RootCredential is { } given)
         {
             return (given, false);
         }
 
-        (RootCredential, bool) root = CredentialsFile.ReadOrGenerate(model.CredentialsFile);
+        (RootCredential, bool) root = SecretCheck.ReadRoot(model.CredentialsFile, logger);
         if (CredentialsFile.FindWarning(model.CredentialsFile) is { } warning)
         {
             Log.Ignored(logger, warning);

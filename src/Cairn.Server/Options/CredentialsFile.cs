@@ -81,6 +81,20 @@ internal static class CredentialsFile
         return null;
     }
 
+    /// <summary>Records a checksum of the file if its password looks generated, and otherwise removes the checksum.</summary>
+    /// <remarks>A user's next password may differ from the last in one bit, which must not be taken for damage.</remarks>
+    public static void PutChecksum(string path, RootCredential credential)
+    {
+        if (credential.LooksGenerated)
+        {
+            SecretFile.TryPutChecksum(path);
+        }
+        else
+        {
+            SecretFile.TryDeleteChecksum(path);
+        }
+    }
+
     public static string Format(RootCredential credential) =>
         $"{ServerSettings.RootUser.EnvironmentName}={credential.User}\n"
         + $"{ServerSettings.RootPassword.EnvironmentName}={credential.Password}\n";
@@ -92,6 +106,7 @@ internal static class CredentialsFile
         try
         {
             StateFile.Put(path, Encoding.UTF8.GetBytes(note + Format(credential)), StateFile.OwnerOnly);
+            PutChecksum(path, credential);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -20,6 +20,11 @@ internal sealed record RootCredential(string User, string Password)
     // Anyone who records a handshake can test passwords against it, so each guess must be expensive.
     private const int Iterations = 210_000;
 
+    private const int UserLength = 20;
+    private const int PasswordLength = 40;
+
+    public bool LooksGenerated => User.Length == UserLength && Password.Length == PasswordLength;
+
     public static bool IsValidUser(string user) =>
         user.Length is >= 3 and <= 128 && !user.Any(c => c is '=' or ',' or '/' || char.IsWhiteSpace(c) || c < ' ');
 
@@ -28,8 +33,8 @@ internal sealed record RootCredential(string User, string Password)
 
     /// <summary>A credential nobody can guess: 100 and 238 bits, in the lengths AWS uses.</summary>
     public static RootCredential Generate() => new(
-        RandomNumberGenerator.GetString(UserAlphabet, 20),
-        RandomNumberGenerator.GetString(PasswordAlphabet, 40));
+        RandomNumberGenerator.GetString(UserAlphabet, UserLength),
+        RandomNumberGenerator.GetString(PasswordAlphabet, PasswordLength));
 
     /// <summary>Derives the secret with which nodes or sites that share this credential authenticate.</summary>
     public string DeriveSecret(string purpose) => Convert.ToHexString(Rfc2898DeriveBytes.Pbkdf2(

@@ -32,7 +32,8 @@ internal sealed class PasswordCopy(ServerModel model, IEnumerable<string> drives
         {
             string[] paths = [.. model.Topology.AsGiven.Select(drive => drive.Path)];
             PasswordCopy copy = new(model, paths.Concat(paths.Select(NestedDrive.PathIn)), logger);
-            if (Parse(await copy._copies.ReadAsync()).FirstOrDefault() is { } saved
+            string[] texts = await copy._copies.ReadAsync(file => PersistenceLog.SavedSecretDamaged(logger, file));
+            if (Parse(texts).FirstOrDefault() is { } saved
                 && saved != CredentialsFile.ReadOrGenerate(model.CredentialsFile).Credential)
             {
                 CredentialsFile.Write(model.CredentialsFile, saved, note: "");

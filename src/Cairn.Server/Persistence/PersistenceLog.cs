@@ -32,4 +32,16 @@ internal static partial class PersistenceLog
     [LoggerMessage(9366, LogLevel.Information, "Restored the generated root credential from the drives. To replace it, "
         + "set CAIRN_ROOT_USER and CAIRN_ROOT_PASSWORD.")]
     public static partial void PasswordRestored(ILogger logger);
+
+    [LoggerMessage(9367, LogLevel.Warning, "{File} was damaged in one bit, and has been repaired. Check its device.")]
+    public static partial void SecretRepaired(ILogger logger, string file);
+
+    [LoggerMessage(9368, LogLevel.Warning, "{File} no longer holds the root credential that the node generated. Unless you "
+        + "changed or deleted it, it is damaged: restore it from a backup, or set CAIRN_ROOT_USER and "
+        + "CAIRN_ROOT_PASSWORD to the previous values, and restart the node.")]
+    public static partial void CredentialChanged(ILogger logger, string file);
+
+    [LoggerMessage(9369, LogLevel.Warning, "The saved secret {File} is damaged or missing. If users cannot sign in, "
+        + "restore it from a backup, or set CAIRN_ROOT_PASSWORD_OLD to the previous root password, and restart the node.")]
+    public static partial void SavedSecretDamaged(ILogger logger, string file);
 }

@@ -50,7 +50,8 @@ internal sealed class SpareKeyFile
             PersistenceLog.SpareKeyOnDrives(_logger, _folder);
         }
 
-        string[] texts = [.. await _home.ReadAsync(), .. await _elsewhere.ReadAsync()];
+        void Warn(string file) => PersistenceLog.SavedSecretDamaged(_logger, file);
+        string[] texts = [.. await _home.ReadAsync(Warn), .. await _elsewhere.ReadAsync()];
         _earlier = [.. texts.SelectMany(text => text.Split('\n')).Where(IsKey).Distinct().Take(MaxEarlierKeys)];
         return [.. _earlier.Select(key => Convert.FromHexString(key))];
     }

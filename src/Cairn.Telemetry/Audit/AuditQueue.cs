@@ -1,13 +1,14 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using Cairn.Primitives.Checksums;
 
 namespace Cairn.Telemetry.Audit;
 
 /// <summary>Records that wait on disk for their receiver, oldest first.</summary>
 /// <remarks>
 /// Layout: numbered files of whole lines, which are removed once all their lines were received, and the file "position" with
-/// the number of the first and the place in it up to which its lines were received. That file is locked while the queue is
-/// open. Invariants: no record is skipped; one can be read a second time after an end without warning.
+/// the number of the first, the place in it up to which its lines were received, and a checksum. That file is locked while the
+/// queue is open. Invariants: no record is skipped; one can be read a second time after an end without warning.
 /// Failure: a full queue refuses new records, so that what it has stays without gaps. The files are not synced: a crash of the
 /// process loses nothing of them, one of the machine may lose the last seconds.
 /// Concurrency: one caller appends while another reads.
@@ -15,6 +16,9 @@ namespace Cairn.Telemetry.Audit;
 internal sealed class AuditQueue : IAuditDestination, IDisposable
 {
     private const string Extension = ".jsonl";
+
+    /// <summary>Older releases read and write only these bytes of the position.</summary>
+    private const int PositionBytes = 2 * sizeof(long);
 
     private readonly Lock _gate = new();
     private readonly string _folder;
@@ -187,23 +191,27 @@ internal sealed class AuditQueue : IAuditDestination, IDisposable
         File.Delete(PathOf(number));
     }
 
-    // One write of sixteen bytes within a page: a process that is killed leaves the old ones or the new ones.
+    // One write within a page: a process that is killed leaves the old ones or the new ones.
     private void WritePosition()
     {
-        Span<byte> bytes = stackalloc byte[2 * sizeof(long)];
+        Span<byte> bytes = stackalloc byte[PositionBytes + sizeof(ulong)];
         lock (_gate)
         {
             BinaryPrimitives.WriteInt64LittleEndian(bytes, OldestNumber);
             BinaryPrimitives.WriteInt64LittleEndian(bytes[sizeof(long)..], _received);
         }
 
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[PositionBytes..], Crc64Nvme.Compute(bytes[..PositionBytes]));
         RandomAccess.Write(_position.SafeFileHandle, bytes, fileOffset: 0);
     }
 
+    // A damaged position could skip records, so the oldest file is then sent again.
     private long ReadPosition()
     {
-        Span<byte> bytes = stackalloc byte[2 * sizeof(long)];
-        return RandomAccess.Read(_position.SafeFileHandle, bytes, fileOffset: 0) == bytes.Length
+        Span<byte> bytes = stackalloc byte[PositionBytes + sizeof(ulong)];
+        int length = RandomAccess.Read(_position.SafeFileHandle, bytes, fileOffset: 0);
+        bool isIntact = BinaryPrimitives.ReadUInt64LittleEndian(bytes[PositionBytes..]) == Crc64Nvme.Compute(bytes[..PositionBytes]);
+        return (isIntact || length == PositionBytes)
             && _finished.TryPeek(out (long Number, long Length) oldest)
             && BinaryPrimitives.ReadInt64LittleEndian(bytes) == oldest.Number
                 ? Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(long)..]), 0, oldest.Length)

@@ -48,6 +48,7 @@ public sealed class InPlaceTests : IDisposable
 
         // One drive has an old record, and another one is replaced.
         _drives.Write("d2/.cairn/conversion.json", unfinished);
+        File.Delete(_drives.At("d2/.cairn/conversion.json.new"));
         Directory.Delete(_drives.At("d1/.cairn"), recursive: true);
         Assert.Equal(19, await _drives.ServeAsync("on"));
         AssertLogged("To go back");
@@ -128,7 +129,22 @@ public sealed class InPlaceTests : IDisposable
         _drives.DeleteEverywhere(".cairn");
         await _drives.PrepareAsync("on");
         _drives.Write("d1/.cairn/conversion.json", record);
+        File.Delete(_drives.At("d1/.cairn/conversion.json.new"));
         await _drives.AssertRemovalRefusedAsync("not the one that the conversion created");
+    }
+
+    [Fact]
+    public async Task Damaged_records_are_restored_from_their_checked_copies()
+    {
+        await _drives.PrepareAsync("on");
+        string record = await File.ReadAllTextAsync(_drives.At("d1/.cairn/conversion.json"), SampleDrives.Token);
+        foreach (int drive in Enumerable.Range(1, 4))
+        {
+            _drives.Write($"d{drive}/.cairn/conversion.json", "damaged");
+        }
+
+        await _drives.PrepareAsync("");
+        Assert.Equal(record, await File.ReadAllTextAsync(_drives.At("d1/.cairn/conversion.json"), SampleDrives.Token));
     }
 
     [Fact]

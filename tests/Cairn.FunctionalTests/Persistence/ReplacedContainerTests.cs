@@ -45,7 +45,11 @@ public sealed class ReplacedContainerTests : IDisposable
         await RunAsync("third-password", secretsOnDrive: 0, hasStateVolume: true);
     }
 
-    private string[] FindSecrets() => Directory.GetFiles($"{_root}/data/documents", ".cairn-*");
+    // The files that end in .new hold only checksums.
+    private static string[] ListSecrets(string folder, string pattern) =>
+        [.. Directory.GetFiles(folder, pattern).Where(path => !path.EndsWith(".new", StringComparison.Ordinal))];
+
+    private string[] FindSecrets() => ListSecrets($"{_root}/data/documents", ".cairn-*");
 
     /// <summary>Runs a node until its secrets are as expected. The keys of the first run must work in each run.</summary>
     private async Task<RootCredential> RunAsync(
@@ -72,7 +76,7 @@ public sealed class ReplacedContainerTests : IDisposable
         {
             await SignInAsync(new() { Endpoint = new(node.Addresses.First()), AccessKey = root.User, SecretKey = root.Password });
             while (FindSecrets().Length != secretsOnDrive
-                || Directory.GetFiles(state, ".cairn-spare-*").Length != (spare == "on" && hasStateVolume ? 1 : 0))
+                || ListSecrets(state, ".cairn-spare-*").Length != (spare == "on" && hasStateVolume ? 1 : 0))
             {
                 await Task.Delay(20, stop.Token);
             }

@@ -119,6 +119,34 @@ public sealed class RestoredClusterTests
         Assert.All(_cluster.Nodes, node => Assert.False(node.Layout!.IsStopped));
     });
 
+    // If the clone cannot reach the original node, only the node between them can notice the conflict.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Empty_node_does_not_carry_the_layout_of_a_clone(bool isCut) => Run(nodes: 3, async () =>
+    {
+        (SimNode kept, SimNode empty, SimNode stray) = (_cluster.Nodes[0], _cluster.Nodes[1], _cluster.Nodes[2]);
+        SimSnapshot clone = await RehearseLayoutChangeAsync();
+        SimSnapshot original = TakeSnapshots()[2];
+        empty.Kill(losesPower: false);
+        if (isCut)
+        {
+            _cluster.Network.Faults.Cut(kept.Address, stray.Address);
+        }
+
+        Swap(stray, clone);
+        empty.Replace(0);
+        empty.Start();
+        await _world.DelayAsync(TimeSpan.FromSeconds(30));
+        Assert.False(kept.Layout!.IsStopped);
+        Assert.Contains("different copies", empty.Problem, StringComparison.Ordinal);
+
+        _cluster.Network.Faults.MendAll();
+        Swap(stray, original);
+        await AwaitWholeAsync();
+        Assert.All(_cluster.Nodes, node => Assert.False(node.Layout!.IsStopped));
+    });
+
     // Production has never heard of the clone's drive, and the rehearsal has never seen the third node run.
     [Fact]
     public void Replacement_from_a_rehearsed_reform_retires_no_original_drive() => Run(async () =>
@@ -237,9 +265,11 @@ public sealed class RestoredClusterTests
         node.Start();
     }
 
-    private void Run(Func<Task> steps) => _world.Run(async () =>
+    private void Run(Func<Task> steps) => Run(nodes: 4, steps);
+
+    private void Run(int nodes, Func<Task> steps) => _world.Run(async () =>
     {
-        _cluster = new SimCluster(_world, 4, 1, StoreMutation.None);
+        _cluster = new SimCluster(_world, nodes, 1, StoreMutation.None);
         await _cluster.StartAllAsync(Timeout);
         await AwaitWholeAsync();
         Assert.True((await _cluster.Nodes[0].CallAsync(store => store.CreateBucketAsync("bucket", default).AsTask())).IsOk);
@@ -273,7 +303,7 @@ public sealed class RestoredClusterTests
         SimSnapshot[] copy = TakeSnapshots();
         await RestartAsync();
         await PauseMovesAsync();
-        SimSnapshot clone = TakeSnapshots()[3];
+        SimSnapshot clone = TakeSnapshots()[^1];
         await RestartAsync(copy);
         await AwaitWholeAsync();
         await PutAsync("before");

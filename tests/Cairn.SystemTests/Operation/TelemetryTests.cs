@@ -28,6 +28,7 @@ public sealed class TelemetryTests
         await node.StopAsync();
         string copy = node.DriveFolders.Select(drive => Path.Combine(drive, "documents", "metrics-1")).First(File.Exists);
         await File.WriteAllBytesAsync(copy, new byte[100], Token);
+        File.Delete(copy + ".new");
         await node.StartAsync();
         await Eventually.HoldsAsync(HasUploadAsync);
 

@@ -81,7 +81,7 @@ public sealed class SalvageSampleTests : IDisposable
             printf 'rotten bytes' | dd of=d1/$shard bs=1 seek=30 conv=notrunc
             printf 'rotten bytes' | dd of=d2/$shard bs=1 seek=200000 conv=notrunc
             truncate -s 1000000 d3/$shard
-            rm -r d1/lock d1/format.json d3/index
+            rm -r d1/lock d1/format.json* d3/index
             """);
 
         Assert.Equal(intact, await SalvageLargeAsync("d1", "d2", "d3"));

@@ -104,7 +104,7 @@ public sealed class LocalDriveSetTests
         await (await scratch.OpenAsync()).DisposeAsync();
         string file = Path.Combine(scratch.Paths[0], DriveFormat.FileName);
         string newer = (await File.ReadAllTextAsync(file, Token)).Replace("\"version\": 1", "\"version\": 2", StringComparison.Ordinal);
-        await File.WriteAllTextAsync(file, newer, Token);
+        await ReplaceAsync(file, newer);
         await using LocalDriveSet drives = await scratch.OpenAsync();
         Assert.Equal(DriveState.Offline, drives.Bays[0].State);
         Assert.Contains("format 2", drives.Bays[0].Problem, StringComparison.Ordinal);
@@ -113,11 +113,12 @@ public sealed class LocalDriveSetTests
     }
 
     [Fact]
-    public async Task Damaged_format_is_refused()
+    public async Task Damaged_format_is_refused_if_nothing_else_identifies_the_drive()
     {
         using ScratchDrives scratch = new(2);
         await (await scratch.OpenAsync()).DisposeAsync();
-        await File.WriteAllTextAsync(Path.Combine(scratch.Paths[0], DriveFormat.FileName), "{ \"version\": ", Token);
+        await ReplaceAsync(Path.Combine(scratch.Paths[0], DriveFormat.FileName), "{ \"version\": ");
+        Directory.Delete(Path.Combine(scratch.Paths[0], "index"), recursive: true);
         await using LocalDriveSet drives = await scratch.OpenAsync();
         Assert.Equal(DriveState.Offline, drives.Bays[0].State);
         Assert.Contains("damaged", drives.Bays[0].Problem, StringComparison.Ordinal);
@@ -217,6 +218,7 @@ public sealed class LocalDriveSetTests
         Directory.Delete(scratch.Paths[1], recursive: true);
         Directory.CreateDirectory(scratch.Paths[1]);
         string obstacle = Path.Combine(scratch.Paths[2], DriveFormat.FileName + ".new");
+        File.Delete(obstacle);
         Directory.CreateDirectory(obstacle);
         await using (LocalDriveSet drives = await scratch.OpenAsync())
         {
@@ -275,10 +277,11 @@ public sealed class LocalDriveSetTests
         {
             string file = Path.Combine(path, DriveFormat.FileName);
             string text = await File.ReadAllTextAsync(file, Token);
-            await File.WriteAllTextAsync(file, text.Replace("\"epoch\": 1", "\"epoch\": 0", StringComparison.Ordinal), Token);
+            await ReplaceAsync(file, text.Replace("\"epoch\": 1", "\"epoch\": 0", StringComparison.Ordinal));
         }
 
         File.Delete(Path.Combine(scratch.Paths[2], DriveFormat.FileName));
+        File.Delete(Path.Combine(scratch.Paths[2], DriveFormat.FileName + ".new"));
         await File.WriteAllTextAsync(Path.Combine(scratch.Paths[2], DriveFormatter.MarkName), "", Token);
         await using LocalDriveSet again = await scratch.OpenAsync();
         Assert.Equal(ids, again.Bays.Select(bay => bay.Id));
@@ -581,7 +584,7 @@ public sealed class LocalDriveSetTests
         // As if a device had been mounted there.
         string location = Path.Combine(scratch.Paths[0], "wal-location");
         string[] lines = await File.ReadAllLinesAsync(location, Token);
-        await File.WriteAllTextAsync(location, $"{lines[0]}\n{lines[1]}\n{scratch.WalDirectory}", Token);
+        await ReplaceAsync(location, $"{lines[0]}\n{lines[1]}\n{scratch.WalDirectory}");
         string folder = Path.Combine(scratch.WalDirectory, id.ToString());
         Directory.Move(folder, scratch.Root + "/away");
         await using LocalDriveSet drives = await scratch.OpenAsync();
@@ -599,8 +602,8 @@ public sealed class LocalDriveSetTests
         scratch.WalDirectory = Path.Combine(scratch.Root, "wal");
         string folder = Path.Combine(scratch.WalDirectory, (await IdOfFirstAsync(scratch)).ToString());
         string location = Path.Combine(scratch.Paths[0], "wal-location");
-        await File.WriteAllTextAsync(location, folder, Token);
-        await File.WriteAllTextAsync(Path.Combine(folder, "cairn-log"), "The log of a Cairn drive. Do not remove.\n", Token);
+        await ReplaceAsync(location, folder);
+        await ReplaceAsync(Path.Combine(folder, "cairn-log"), "The log of a Cairn drive. Do not remove.\n");
         await using LocalDriveSet drives = await scratch.OpenAsync();
         Assert.Equal(DriveState.Online, drives.Bays[0].State);
         string token = (await File.ReadAllLinesAsync(location, Token))[1];
@@ -623,6 +626,13 @@ public sealed class LocalDriveSetTests
         await using LocalDriveSet again = await scratch.OpenAsync();
         byte[]? content = await Expect.Ok(again.Bays[0].Drive!.ReadDocumentAsync("layout.json", Token));
         Assert.Equal("two", Encoding.UTF8.GetString(content!));
+    }
+
+    // Every release deletes the checked copy when it replaces a document.
+    private static Task ReplaceAsync(string file, string text)
+    {
+        File.Delete(file + ".new");
+        return File.WriteAllTextAsync(file, text, Token);
     }
 
     // The drives are made, and closed.

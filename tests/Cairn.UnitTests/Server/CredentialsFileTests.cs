@@ -1,5 +1,7 @@
 using Cairn.Cli.Credentials;
 using Cairn.Server.Options;
+using Cairn.Server.Persistence;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Server;
@@ -34,6 +36,22 @@ public sealed class CredentialsFileTests : IDisposable
     }
 
     [Fact]
+    public void A_flipped_bit_is_repaired_in_a_generated_password_but_not_in_a_chosen_one()
+    {
+        RootCredential generated = SecretCheck.ReadRoot(FilePath, NullLogger.Instance).Credential;
+        byte[] bytes = File.ReadAllBytes(FilePath);
+        bytes[^2] ^= 1;
+        File.WriteAllBytes(FilePath, bytes);
+        Assert.Equal(generated, SecretCheck.ReadRoot(FilePath, NullLogger.Instance).Credential);
+
+        foreach (string password in (string[])["password2", "password3"])
+        {
+            File.WriteAllText(FilePath, CredentialsFile.Format(generated with { Password = password }));
+            Assert.Equal(password, SecretCheck.ReadRoot(FilePath, NullLogger.Instance).Credential.Password);
+        }
+    }
+
+    [Fact]
     public void Only_the_owner_can_read_the_file()
     {
         CredentialsFile.ReadOrGenerate(FilePath);
@@ -63,7 +81,7 @@ public sealed class CredentialsFileTests : IDisposable
         Assert.False(PrivateFile.IsAsPrivateAsPossible(FilePath));
 
         Assert.Contains("--credentials-file", CredentialsFile.FindWarning(FilePath), StringComparison.Ordinal);
-        Assert.Equal([FilePath], Directory.GetFiles(Path.GetDirectoryName(FilePath)!));
+        Assert.Equal([FilePath, FilePath + ".new"], Directory.GetFiles(Path.GetDirectoryName(FilePath)!).Order(StringComparer.Ordinal));
     }
 
     [Theory]

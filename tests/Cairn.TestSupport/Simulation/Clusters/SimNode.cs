@@ -268,7 +268,7 @@ internal sealed class SimNode
             [.. set.Bays.Select((bay, i) => new FencedDrive(_cluster.Wrap(bay, (_number * _disks.Count) + i), fence))];
         StoreEnvironment environment = new(process.Time, process.Entropy, process.Work);
         NodeDescription description = new(Name, _cluster.Arguments, [.. set.Bays.Select(bay => bay.Id)]);
-        AgreementAcceptor acceptor = new(new DriveAcceptorStore(set.Bays));
+        AgreementAcceptor acceptor = new(new DriveAcceptorStore(set.Bays) { HasOtherNodes = _cluster.Count > 1 });
         LayoutStanding standing = new(Name, fence);
         MarkExchange marks = new(set.Bays, environment, _cluster.World.Log);
         FormationService service = new(description, acceptor, standing, new Candidates(process.Time)) { Marks = marks };

@@ -181,8 +181,7 @@ internal sealed class SimDriveSet
         if ((await ProbeAsync(disk)).Format is { } found
             && found.Deployment == format.Deployment && found.Drive == format.Drive && found.Epoch < format.Epoch)
         {
-            await DriveDocuments.WriteAsync(
-                new SimFiles(disk.Mount()), DriveFormat.FileName, DriveFormatCodec.Encode(format), CancellationToken.None);
+            await DriveFormatter.WriteAsync(new SimFiles(disk.Mount()), format, CancellationToken.None);
         }
     }
 

@@ -36,6 +36,23 @@ public sealed class AuditQueueTests : IDisposable
     }
 
     [Fact]
+    public void Damaged_position_skips_no_record()
+    {
+        using (AuditQueue queue = new(_folder))
+        {
+            queue.Append("1\n2\n3\n4\n"u8);
+            queue.Advance(2);
+        }
+
+        string position = Path.Combine(_folder, "position");
+        byte[] bytes = File.ReadAllBytes(position);
+        bytes[sizeof(long)] ^= 4;
+        File.WriteAllBytes(position, bytes);
+        using AuditQueue again = new(_folder);
+        Assert.Equal("1\n2\n3\n4\n", Read(again));
+    }
+
+    [Fact]
     public void Half_a_line_of_a_killed_process_is_left_out()
     {
         using (AuditQueue queue = new(_folder))

@@ -1,0 +1,124 @@
+using Cairn.Cluster.Agreement;
+using Cairn.Drives.Mounting;
+using Cairn.Objects.Formation;
+using Cairn.Objects.Layout;
+using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Drives;
+using Cairn.UnitTests.Drives;
+using Xunit;
+
+namespace Cairn.UnitTests.Objects.Formation;
+
+/// <summary>Damages the file with the layout on real drives, with and without its checked copy.</summary>
+public sealed class DamagedVoteTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task Damaged_or_older_file_on_one_drive_is_replaced_by_the_current_vote(int count)
+    {
+        using ScratchDrives scratch = new(count);
+        await using LocalDriveSet drives = await scratch.OpenAsync();
+        string[] files = [PathOf(scratch.Paths[0]), PathOf(scratch.Paths[0]) + ".new"];
+        await new DriveAcceptorStore(drives.Bays).SaveAsync(VoteOf(drives, 1), Token);
+        Dictionary<string, byte[]> older = files.ToDictionary(file => file, File.ReadAllBytes);
+        await new DriveAcceptorStore(drives.Bays).SaveAsync(VoteOf(drives, 2), Token);
+        Random random = new(1);
+        foreach (string file in files)
+        {
+            byte[] original = await File.ReadAllBytesAsync(file, Token);
+            foreach (string kind in FileDamages.Kinds)
+            {
+                FileDamages.Apply(file, kind, older[file], random);
+                await AssertLoadsAsync(scratch, drives, VoteOf(drives, 2));
+                Assert.Equal(original, await File.ReadAllBytesAsync(file, Token));
+            }
+        }
+    }
+
+    // The first 61 bytes hold the ballots and the version. Some of these flips yield a vote that parses and looks newer.
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    public async Task Flipped_bit_never_wins(int count, bool isChecked)
+    {
+        using ScratchDrives scratch = new(count);
+        await using LocalDriveSet drives = await scratch.OpenAsync();
+        AcceptorState vote = VoteOf(drives, 1);
+        await new DriveAcceptorStore(drives.Bays).SaveAsync(vote, Token);
+        Random random = new(2);
+        for (int place = 0; place < 400; place += place < 64 ? 3 : 41)
+        {
+            byte[] bytes = AgreementCodec.Encode(vote);
+            WriteAsOlderRelease(isChecked ? [] : scratch.Paths, bytes);
+            bytes[place] ^= (byte)(1 << random.Next(8));
+            await File.WriteAllBytesAsync(PathOf(scratch.Paths[0]), bytes, Token);
+            await AssertLoadsAsync(scratch, drives, vote);
+        }
+    }
+
+    [Theory]
+    [InlineData(1, 1, 2)]
+    [InlineData(4, 3, 2)]
+    [InlineData(4, 1, 1)]
+    public async Task Newer_vote_of_an_older_release_applies_if_most_drives_have_it(int count, int written, int expected)
+    {
+        using ScratchDrives scratch = new(count);
+        await using LocalDriveSet drives = await scratch.OpenAsync();
+        await new DriveAcceptorStore(drives.Bays).SaveAsync(VoteOf(drives, 1), Token);
+        WriteAsOlderRelease(scratch.Paths[..written], AgreementCodec.Encode(VoteOf(drives, 2)));
+        await AssertLoadsAsync(scratch, drives, VoteOf(drives, expected));
+        Assert.All(scratch.Paths, path => Assert.True(File.Exists(PathOf(path) + ".new")));
+    }
+
+    [Fact]
+    public async Task Last_copy_of_an_acknowledged_vote_applies_without_a_checksum()
+    {
+        using ScratchDrives scratch = new(4);
+        await using LocalDriveSet drives = await scratch.OpenAsync();
+        await new DriveAcceptorStore(drives.Bays).SaveAsync(VoteOf(drives, 1), Token);
+        WriteAsOlderRelease(scratch.Paths[..1], AgreementCodec.Encode(VoteOf(drives, 2)));
+        WriteAsOlderRelease(scratch.Paths[1..3], [1, 2, 3]);
+        await AssertLoadsAsync(scratch, drives, VoteOf(drives, 2));
+    }
+
+    [Fact]
+    public async Task Vote_without_any_intact_copy_is_lost_in_a_cluster_and_named_on_a_single_node()
+    {
+        using ScratchDrives scratch = new(1);
+        await using LocalDriveSet drives = await scratch.OpenAsync();
+        await new DriveAcceptorStore(drives.Bays).SaveAsync(VoteOf(drives, 1), Token);
+        WriteAsOlderRelease(scratch.Paths, new byte[100]);
+
+        Assert.Null(await new DriveAcceptorStore(drives.Bays) { HasOtherNodes = true }.LoadAsync(Token));
+        MissingDrivesException missing =
+            await Assert.ThrowsAsync<MissingDrivesException>(async () => await new DriveAcceptorStore(drives.Bays).LoadAsync(Token));
+        Assert.Contains(PathOf(scratch.Paths[0]) + " is damaged", missing.Message, StringComparison.Ordinal);
+    }
+
+    private static string PathOf(string drive) => Path.Combine(drive, "documents", DriveAcceptorStore.Document);
+
+    private static void WriteAsOlderRelease(string[] drives, byte[] content)
+    {
+        foreach (string path in drives.Select(PathOf))
+        {
+            File.WriteAllBytes(path + ".new", content);
+            File.Move(path + ".new", path, overwrite: true);
+        }
+    }
+
+    private static async Task AssertLoadsAsync(ScratchDrives scratch, LocalDriveSet drives, AcceptorState expected)
+    {
+        Assert.Equal(expected, await new DriveAcceptorStore(drives.Bays).LoadAsync(Token));
+        Assert.All(scratch.Paths, path => Assert.Equal(AgreementCodec.Encode(expected), File.ReadAllBytes(PathOf(path))));
+    }
+
+    private static AcceptorState VoteOf(LocalDriveSet drives, int version)
+    {
+        StoreLayout layout = LayoutPlanner.PlanFirst([.. drives.Bays.Select(bay => new LayoutDrive(bay.Id, "node"))]);
+        Ballot ballot = Ballot.At(DateTimeOffset.UnixEpoch + TimeSpan.FromDays(20_000 + version));
+        return new(ballot, ballot, new AgreedDocument(drives.Deployment, version, LayoutCodec.Encode(layout)));
+    }
+}
