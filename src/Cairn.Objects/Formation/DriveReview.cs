@@ -32,7 +32,13 @@ public sealed class DriveReview
                 drives[i] = await OpenAsync(paths[i], open, cancellationToken);
             }
 
-            StoreLayout? layout = await FindLayoutAsync(open, cancellationToken);
+            (StoreLayout? layout, string? problem) = await FindLayoutAsync(open, cancellationToken);
+            if (problem is not null)
+            {
+                drives = [.. drives.Select(drive => drive with { Problem = drive.Problem ?? problem })];
+                return new DriveReview { Drives = drives, Unseen = 0 };
+            }
+
             IReadOnlyList<DriveLosses> losses = await DriveComparison.RunAsync(
                 open, (register, drive) => layout is null || Holds(layout, register, drive), cancellationToken);
             for (int i = 0; i < open.Count; i++)
@@ -73,7 +79,8 @@ public sealed class DriveReview
     }
 
     // The newest of several: a drive may have been away.
-    private static async Task<StoreLayout?> FindLayoutAsync(List<OfflineDrive> drives, CancellationToken cancellationToken)
+    private static async Task<(StoreLayout? Layout, string? Problem)> FindLayoutAsync(
+        List<OfflineDrive> drives, CancellationToken cancellationToken)
     {
         AgreedDocument? newest = null;
         string? unreadable = null;
@@ -92,11 +99,10 @@ public sealed class DriveReview
 
         if (newest is null && unreadable is not null)
         {
-            throw new FormationException(
-                $"The layout on {unreadable} is damaged, or comes from a newer release. Name all drives of the node, or update Cairn.");
+            return (null, $"The layout on {unreadable} is damaged or too new. Name all drives of the node, or update Cairn.");
         }
 
-        return newest is null ? null : LayoutFormation.Decode(newest);
+        return (newest is null ? null : LayoutFormation.Decode(newest), null);
     }
 
     private static bool Holds(StoreLayout layout, RegisterKey register, DriveId drive)

@@ -112,7 +112,7 @@ public sealed class InstallationTests(BuiltPackages built)
         Assert.False(Path.Exists(root.At("/etc/cairn")));
         // A drive lies where the service keeps its own files, and keeps its data. So do the keys without which it is worth nothing.
         Assert.Equal(
-            [root.At("/var/lib/cairn/.cairn-master-keys"), root.At("/var/lib/cairn/.cairn-master-keys.new"), root.At("/var/lib/cairn/drive4")],
+            ((string[])[".cairn-master-keys", ".cairn-master-keys.new", "drive4"]).Select(name => root.At("/var/lib/cairn/" + name)),
             Directory.EnumerateFileSystemEntries(root.At("/var/lib/cairn")).Order(StringComparer.Ordinal));
         Assert.NotEmpty(Directory.EnumerateFileSystemEntries(root.At("/var/lib/cairn/drive4")));
         Assert.NotEmpty(Directory.EnumerateFileSystemEntries(root.At("/mnt/cairn/drive1")));

@@ -39,7 +39,7 @@ public sealed class RollbackLayoutTests
         async Task SwitchToAsync(string program)
         {
             dev.InstallProgram($"exec {program} \"$@\"");
-            (await dev.AdminAsync("restart", "--force", "--patience", "60")).EnsureSuccess();
+            (await dev.AdminAsync("restart", "--patience", "60")).EnsureSuccess();
         }
     }
 }
