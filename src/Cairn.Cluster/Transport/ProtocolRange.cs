@@ -99,8 +99,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version with the messages and records that recovery needs. See versions.md.</summary>
     public const byte WithRecovery = 23;
 
+    /// <summary>The first version with the messages that protect stored data from mix-ups. See versions.md.</summary>
+    public const byte WithIntegrity = 24;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(OldestSupported, WithRecovery);
+    public static ProtocolRange Current => new(OldestSupported, WithIntegrity);
 
     /// <summary>Returns the highest version in both ranges, or null if there is none.</summary>
     public byte? Agree(ProtocolRange other)
