@@ -52,11 +52,11 @@ public abstract class DelegatingDrive(IDrive inner) : IDrive
         ListRequest request, CancellationToken cancellationToken) => Inner.ListAsync(request, cancellationToken);
 
     public virtual ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
-        DataId data, long sizeHint, CancellationToken cancellationToken) =>
-        Inner.CreateShardAsync(data, sizeHint, cancellationToken);
+        ShardId shard, long sizeHint, CancellationToken cancellationToken) =>
+        Inner.CreateShardAsync(shard, sizeHint, cancellationToken);
 
     public virtual ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(
-        DataId data, long size, CancellationToken cancellationToken) => Inner.ReplaceShardAsync(data, size, cancellationToken);
+        ShardId shard, long size, CancellationToken cancellationToken) => Inner.ReplaceShardAsync(shard, size, cancellationToken);
 
     public virtual ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken) =>
         Inner.AdmitLostShardAsync(data, size, cancellationToken);
@@ -69,8 +69,8 @@ public abstract class DelegatingDrive(IDrive inner) : IDrive
         Inner.HoldShardsAsync(data, cancellationToken);
 
     public virtual ValueTask<DriveFault> RestoreInlineAsync(
-        RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken) =>
-        Inner.RestoreInlineAsync(key, data, shard, cancellationToken);
+        RegisterKey key, ShardId id, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken) =>
+        Inner.RestoreInlineAsync(key, id, shard, cancellationToken);
 
     public virtual ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken) =>
         Inner.DropShardAsync(data, cancellationToken);

@@ -115,22 +115,22 @@ public interface IDrive : IAsyncDisposable
     ValueTask<DriveResult<ListReply>> ListAsync(ListRequest request, CancellationToken cancellationToken);
 
     /// <summary>Starts writing the shard of a new data ID.</summary>
-    /// <param name="data">An ID that is not yet on this drive.</param>
+    /// <param name="shard">Its data ID must not be on this drive yet.</param>
     /// <param name="sizeHint">The expected length in bytes, or 0 if unknown. It lets a full drive refuse early.</param>
     /// <param name="cancellationToken">A canceled call leaves nothing behind.</param>
     ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
-        DataId data, long sizeHint, CancellationToken cancellationToken);
+        ShardId shard, long sizeHint, CancellationToken cancellationToken);
 
     /// <summary>
     /// Starts writing a replacement for a lost or damaged shard file. The old file stays readable and unchanged until
     /// the new one is sealed. Sealing puts the new file in its place durably.
     /// </summary>
-    /// <param name="data">An entry on the drive must refer to this ID. Otherwise this call or the seal returns
+    /// <param name="shard">An entry on the drive must refer to its data ID. Otherwise this call or the seal returns
     /// NotFound.</param>
     /// <param name="size">The exact length in bytes. A shard of any other length cannot be sealed.</param>
     /// <param name="cancellationToken">A canceled call leaves nothing behind.</param>
     /// <returns>Busy while another caller is replacing or removing the shard.</returns>
-    ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(DataId data, long size, CancellationToken cancellationToken);
+    ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(ShardId shard, long size, CancellationToken cancellationToken);
 
     /// <summary>
     /// Allows an accept to refer to a shard whose data is lost everywhere, as if only its file on this drive had been
@@ -153,9 +153,9 @@ public interface IDrive : IAsyncDisposable
     /// </summary>
     ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data, CancellationToken cancellationToken);
 
-    /// <summary>Replaces a lost or corrupt inline shard of an entry the drive already holds. Durable on success.</summary>
+    /// <summary>Replaces a lost or wrong inline shard of an entry the drive already holds. Durable on success.</summary>
     ValueTask<DriveFault> RestoreInlineAsync(
-        RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken);
+        RegisterKey key, ShardId id, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken);
 
     /// <summary>
     /// Removes a useless shard: one that is sealed but has no entry (an aborted upload), one that blocks a shard that

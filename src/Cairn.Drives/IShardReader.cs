@@ -9,6 +9,15 @@ public interface IShardReader : IAsyncDisposable
     /// <summary>The length of the shard in bytes, excluding checksums.</summary>
     long Length { get; }
 
+    /// <summary>Which shard the drive has recorded this one to be, or null if it does not know or is too old to say.</summary>
+    /// <remarks>The drive does not know its position in the layout, so the caller must compare the two.</remarks>
+    ShardLabel? Label => null;
+
+    /// <summary>
+    /// Whether every read is checked against the label. If not, another drive's shard of the same piece would pass.
+    /// </summary>
+    bool IsProven => false;
+
     /// <summary>Announces the offset at which the caller will stop, so that the drive reads no further ahead.</summary>
     /// <remarks>By default, the drive expects the rest of the shard to be read. Any read stays allowed.</remarks>
     void LimitReadAhead(long offset)

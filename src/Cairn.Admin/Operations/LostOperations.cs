@@ -68,6 +68,7 @@ internal static class LostOperations
         LossKind.Lost => "lost",
         LossKind.Undecided => "undecided",
         LossKind.Unparsable => "unparsable",
+        LossKind.Corrupt => "corrupt",
         _ => "unreachable",
     };
 }

@@ -6,7 +6,7 @@ namespace Cairn.Client.Admin;
 /// <param name="Id">Identifies the entry when it is given up or reverted.</param>
 /// <param name="Name">The bucket and key, followed by the part or upload if it is not an object.</param>
 /// <param name="Version">The version ID, which is "null" in a bucket without versioning.</param>
-/// <param name="State">lost, undecided, unreachable or unparsable. There may be more.</param>
+/// <param name="State">lost, corrupt, undecided, unreachable or unparsable. There may be more.</param>
 public sealed record LostEntry(string Id, string Name, string Version, string State)
 {
     /// <summary>When the version was written, if that is known.</summary>

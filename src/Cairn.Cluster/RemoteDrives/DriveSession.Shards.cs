@@ -28,11 +28,13 @@ internal sealed partial class DriveSession
     private async ValueTask<CallReply> BeginShardAsync(
         IDrive drive,
         ReadOnlyMemory<byte> body,
-        Func<DataId, long, CancellationToken, ValueTask<DriveResult<IShardWriter>>> begin,
+        Func<ShardId, long, CancellationToken, ValueTask<DriveResult<IShardWriter>>> begin,
         CancellationToken token)
     {
-        (ulong handle, DataId data, long size) = Read(
-            body, static (ref ByteReader reader) => (reader.Number64(), reader.DataId(), reader.Number()));
+        (ulong handle, DataId data, long size, ShardLabel? label) = Read(
+            body,
+            static (ref ByteReader reader) =>
+                (reader.Number64(), reader.DataId(), reader.Number(), ShardLabelFields.ReadLabel(ref reader)));
         ServedWriter writer = new();
         if (!TryAdd(_writers, handle, writer))
         {
@@ -42,7 +44,7 @@ internal sealed partial class DriveSession
         DriveResult<IShardWriter> created = DriveFault.Timeout;
         try
         {
-            created = await begin(data, size, token);
+            created = await begin(new ShardId(data, label), size, token);
         }
         finally
         {
@@ -53,7 +55,7 @@ internal sealed partial class DriveSession
             }
         }
 
-        return AnswerOpened(drive, created.Fault, 0);
+        return AnswerCreated(drive, created.Fault);
     }
 
     private async ValueTask<CallReply> WriteShardAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
@@ -111,7 +113,7 @@ internal sealed partial class DriveSession
             }
         }
 
-        return AnswerOpened(drive, opened.Fault, opened.IsOk ? opened.Value.Length : 0);
+        return Answer(drive, opened, (frame, shard) => ShardLabelFields.WriteOpened(frame, shard, _peer.Version));
     }
 
     // The shard's bytes are read directly into the response frame.
@@ -201,10 +203,8 @@ internal sealed partial class DriveSession
         return Math.Min(reader.Number32(), MaxReadBytes);
     }
 
-    private static CallReply AnswerOpened(IDrive drive, DriveFault fault, long length) => Answer(
-        drive,
-        fault == DriveFault.None ? length : new DriveResult<long>(fault, 0),
-        static (frame, value) => new ByteWriter(frame).Number(value));
+    private static CallReply AnswerCreated(IDrive drive, DriveFault fault) =>
+        Answer(drive, new DriveResult<long>(fault, 0), static (frame, value) => new ByteWriter(frame).Number(value));
 
     private bool TryAdd<T>(Dictionary<ulong, T> shards, ulong handle, T shard)
     {

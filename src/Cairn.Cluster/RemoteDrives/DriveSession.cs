@@ -250,8 +250,11 @@ internal sealed partial class DriveSession : IServiceSession
     private static ValueTask<CallReply> RestoreInlineAsync(
         IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
-        (RegisterKey key, DataId data, ReadOnlyMemory<byte> shard) = Read(body, DriveRequestCodec.ReadRestoreInline);
-        return FaultAsync(drive, drive.RestoreInlineAsync(key, data, shard, token));
+        ((RegisterKey key, DataId data, ReadOnlyMemory<byte> shard), ShardLabel? label) = Read(
+            body,
+            static (ref ByteReader reader) =>
+                (DriveRequestCodec.ReadRestoreInline(ref reader), ShardLabelFields.ReadLabel(ref reader)));
+        return FaultAsync(drive, drive.RestoreInlineAsync(key, new ShardId(data, label), shard, token));
     }
 
     private static async ValueTask<CallReply> ListBucketGatesFromAsync(

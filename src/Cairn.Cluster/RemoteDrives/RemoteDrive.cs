@@ -186,17 +186,17 @@ public sealed partial class RemoteDrive : IDrive
     }
 
     public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
-        DataId data, long sizeHint, CancellationToken cancellationToken) =>
-        BeginShardAsync(DriveCallKind.CreateShard, data, sizeHint, cancellationToken);
+        ShardId shard, long sizeHint, CancellationToken cancellationToken) =>
+        BeginShardAsync(DriveCallKind.CreateShard, shard, sizeHint, cancellationToken);
 
     public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(
-        DataId data, long size, CancellationToken cancellationToken) =>
-        BeginShardAsync(DriveCallKind.ReplaceShard, data, size, cancellationToken);
+        ShardId shard, long size, CancellationToken cancellationToken) =>
+        BeginShardAsync(DriveCallKind.ReplaceShard, shard, size, cancellationToken);
 
     private async ValueTask<DriveResult<IShardWriter>> BeginShardAsync(
-        DriveCallKind kind, DataId data, long size, CancellationToken cancellationToken)
+        DriveCallKind kind, ShardId shard, long size, CancellationToken cancellationToken)
     {
-        if (GetBulkSession(data) is not { } session)
+        if (GetBulkSession(shard.Data) is not { } session)
         {
             return DriveFault.Offline;
         }
@@ -204,8 +204,9 @@ public sealed partial class RemoteDrive : IDrive
         ShardHandle handle = new(this, session);
         Frame frame = handle.Request(kind);
         ByteWriter writer = new(frame);
-        writer.DataId(data);
+        writer.DataId(shard.Data);
         writer.Number(Math.Max(0, size));
+        ShardLabelFields.WriteLabel(frame, shard.Label, session.Version);
         DriveResult<long> begun = await handle.OpenAsync(
             frame, DriveCallKind.DiscardShard, ReadLength, cancellationToken);
         return begun.IsOk
@@ -224,10 +225,11 @@ public sealed partial class RemoteDrive : IDrive
         Frame frame = handle.Request(DriveCallKind.OpenShard);
         ByteWriter writer = new(frame);
         writer.DataId(data);
-        DriveResult<long> opened = await handle.OpenAsync(
-            frame, DriveCallKind.CloseShard, ReadLength, cancellationToken);
+        DriveResult<(long, ShardLabel?, bool)> opened = await handle.OpenAsync(
+            frame, DriveCallKind.CloseShard, ShardLabelFields.ReadOpened, cancellationToken);
+        (long length, ShardLabel? label, bool isProven) = opened.Value;
         return opened.IsOk
-            ? new DriveResult<IShardReader>(DriveFault.None, new RemoteShardReader(handle, opened.Value))
+            ? new DriveResult<IShardReader>(DriveFault.None, new RemoteShardReader(handle, length, label, isProven))
             : opened.Fault;
     }
 
@@ -252,7 +254,7 @@ public sealed partial class RemoteDrive : IDrive
     }
 
     public async ValueTask<DriveFault> RestoreInlineAsync(
-        RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken)
+        RegisterKey key, ShardId id, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (CallSession is not { } session)
@@ -261,8 +263,9 @@ public sealed partial class RemoteDrive : IDrive
         }
 
         Frame frame = Request(DriveCallKind.RestoreInline, shard.Length + key.Encoded.Length);
-        DriveRequestCodec.WriteRestoreInline(frame, key, data, shard.Span);
+        DriveRequestCodec.WriteRestoreInline(frame, key, id.Data, shard.Span);
         DriveRequestCodec.WriteInlineChecksum(frame, shard.Span);
+        ShardLabelFields.WriteLabel(frame, id.Label, session.Version);
         return await CallForFaultAsync(session, frame, cancellationToken);
     }
 

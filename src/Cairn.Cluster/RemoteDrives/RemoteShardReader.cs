@@ -11,12 +11,16 @@ namespace Cairn.Cluster.RemoteDrives;
 /// Failure: the reader is bound to the connection that opened it. After that connection ends, reads return Offline.
 /// Concurrency: any number of reads may run at once.
 /// </remarks>
-internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShardReader
+internal sealed class RemoteShardReader(ShardHandle handle, long length, ShardLabel? label, bool isProven) : IShardReader
 {
     private bool _isDisposed;
     private long _limit = long.MaxValue;
 
     public long Length => length;
+
+    public ShardLabel? Label => label;
+
+    public bool IsProven => isProven;
 
     public void LimitReadAhead(long offset) => Volatile.Write(ref _limit, offset);
 

@@ -158,11 +158,11 @@ public sealed class DriveBay : IDrive
         Served is { } drive ? drive.ListAsync(request, cancellationToken) : Absent<ListReply>();
 
     public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
-        DataId data, long sizeHint, CancellationToken cancellationToken) =>
-        Served is { } drive ? drive.CreateShardAsync(data, sizeHint, cancellationToken) : Absent<IShardWriter>();
+        ShardId shard, long sizeHint, CancellationToken cancellationToken) =>
+        Served is { } drive ? drive.CreateShardAsync(shard, sizeHint, cancellationToken) : Absent<IShardWriter>();
 
-    public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(DataId data, long size, CancellationToken cancellationToken) =>
-        Served is { } drive ? drive.ReplaceShardAsync(data, size, cancellationToken) : Absent<IShardWriter>();
+    public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(ShardId shard, long size, CancellationToken cancellationToken) =>
+        Served is { } drive ? drive.ReplaceShardAsync(shard, size, cancellationToken) : Absent<IShardWriter>();
 
     public ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken) =>
         Served is { } drive ? drive.AdmitLostShardAsync(data, size, cancellationToken) : Absent();
@@ -175,8 +175,8 @@ public sealed class DriveBay : IDrive
         Served is { } drive ? drive.HoldShardsAsync(data, cancellationToken) : Absent<IShardHold>();
 
     public ValueTask<DriveFault> RestoreInlineAsync(
-        RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken) =>
-        Served is { } drive ? drive.RestoreInlineAsync(key, data, shard, cancellationToken) : Absent();
+        RegisterKey key, ShardId id, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken) =>
+        Served is { } drive ? drive.RestoreInlineAsync(key, id, shard, cancellationToken) : Absent();
 
     public ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken) =>
         Served is { } drive ? drive.DropShardAsync(data, cancellationToken) : Absent();

@@ -20,6 +20,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
     private readonly int _spareShards;
     private readonly byte[]? _inlineKey;
     private readonly byte[]? _inlineRow;
+    private InlineProofs _proofs;
 
     public AcceptOperation(AcceptRequest request)
     {
@@ -107,9 +108,10 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         StoredEntry? same = register.Entries.FirstOrDefault(
             entry => entry.Value.IsSameAs(_value) && (!entry.IsCommitted || entry.Ballot == _ballot));
         bool hasInline = false;
+        _proofs = default;
         for (int i = 0; i < _value.Data.Count; i++)
         {
-            ShardKind kind = await ReferAsync(scope, register, i);
+            ShardKind kind = await ReferAsync(scope, i);
             if (kind == ShardKind.None)
             {
                 return false;
@@ -122,6 +124,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         {
             ExcludesYounger = _excludesYounger,
             AloneSince = _aloneSince,
+            Proofs = _proofs,
 
             // A delayed accept must not demand spare shards again after its coordinator has waived them.
             SpareShards = Math.Min(_spareShards, same?.SpareShards ?? _spareShards),
@@ -138,10 +141,10 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         return true;
     }
 
-    private async ValueTask<ShardKind> ReferAsync(BatchScope scope, RegisterEdit register, int position)
+    private async ValueTask<ShardKind> ReferAsync(BatchScope scope, int piece)
     {
-        DataId data = _value.Data[position];
-        bool isOffered = position == 0 && _inlineRow is not null;
+        DataId data = _value.Data[piece];
+        bool isOffered = piece == 0 && _inlineRow is not null;
         byte[] key = isOffered ? _inlineKey! : ShardRow.Key(data);
 
         // A corrupt row is treated as absent. The inline bytes of the request, or a rewritten file, replace it.
@@ -158,18 +161,49 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
             return PutRow(scope, key, data, isOffered);
         }
 
-        if (!shard.IsReferredBy(Referrer))
+        ShardRow changed = shard.IsReferredBy(Referrer) ? shard : shard.With(Referrer);
+        if (shard.IsInline)
         {
-            scope.Put(IndexFamily.Shards, key, shard.With(Referrer).Encode(key));
+            InheritProof(piece, key, shard, await ReadOriginAsync(scope, data, changed));
+        }
+        else if (scope.Files.FindSealed(data) is { } claim)
+        {
+            // The shard's file was lost and has been rewritten. From here on, the existing row keeps the new file alive.
+            changed = changed with { Proof = claim.FindProof(_value.ShardIndex) ?? shard.Proof };
+            scope.NameFile(data);
+        }
+        else if (shard.Proof is null
+            && (await ReadOriginAsync(scope, data, changed)).Position is { } position
+            && position != _value.ShardIndex)
+        {
+            // The entry that records the shard's position is about to be superseded.
+            changed = changed with { Proof = new FileProof(new ShardLabel(position, DataShards: 0), default) };
         }
 
-        // The shard's file was lost and has been rewritten. From here on, the existing row keeps the new file alive.
-        if (!shard.IsInline && scope.Files.TryGetSealed(data, out _))
+        if (!ReferenceEquals(changed, shard))
         {
-            scope.NameFile(data);
+            scope.Put(IndexFamily.Shards, key, changed.Encode(key));
         }
 
         return shard.IsInline ? ShardKind.Inline : ShardKind.File;
+    }
+
+    private static ValueTask<ShardOrigin> ReadOriginAsync(BatchScope scope, DataId data, ShardRow shard) =>
+        ShardOrigin.ReadAsync(data, shard, scope.ReadHeadAsync, key => scope.GetAsync(IndexFamily.Versions, key));
+
+    // A new entry must not vouch for a shard that it has not brought. It only repeats what the older entries know.
+    private void InheritProof(int piece, byte[] key, ShardRow shard, ShardOrigin origin)
+    {
+        if (origin.Position is not { } position)
+        {
+            return;
+        }
+
+        ulong seal = origin.IsProven || origin.IsForeign ? ShardRow.ComputeSeal(key, Referrer, shard.Inline) : 0;
+        if (seal != 0 || position != _value.ShardIndex)
+        {
+            _proofs = _proofs.With(piece, new InlineProof(position, origin.IsForeign ? ~seal : seal));
+        }
     }
 
     private ShardKind PutRow(BatchScope scope, byte[] key, DataId data, bool isOffered)
@@ -177,15 +211,16 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         if (isOffered)
         {
             scope.Put(IndexFamily.Shards, key, _inlineRow!);
+            _proofs = _proofs.With(0, new InlineProof(_value.ShardIndex, ShardRow.SealOf(_inlineRow)));
             return ShardKind.Inline;
         }
 
-        if (!scope.Files.TryGetSealed(data, out long length))
+        if (scope.Files.FindSealed(data) is not { } claim)
         {
             return ShardKind.None;
         }
 
-        ShardRow shard = new() { Referrers = [Referrer], FileLength = length };
+        ShardRow shard = new() { Referrers = [Referrer], FileLength = claim.Length, Proof = claim.FindProof(_value.ShardIndex) };
         scope.Put(IndexFamily.Shards, key, shard.Encode(key));
         scope.NameFile(data);
         return ShardKind.File;

@@ -1,12 +1,11 @@
 using Cairn.Drives.Index;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
-using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>Replaces a lost or corrupt inline shard with a repaired one.</summary>
-internal sealed class RestoreInlineOperation(RegisterKey key, DataId data, byte[] shard) : FaultOperation
+/// <summary>Replaces a lost or wrong inline shard with a repaired one.</summary>
+internal sealed class RestoreInlineOperation(RegisterKey key, ShardId id, byte[] shard) : FaultOperation
 {
     private DriveFault _outcome;
 
@@ -14,7 +13,7 @@ internal sealed class RestoreInlineOperation(RegisterKey key, DataId data, byte[
 
     public override async ValueTask EvaluateAsync(BatchScope scope)
     {
-        byte[] rowKey = ShardRow.Key(data);
+        byte[] rowKey = ShardRow.Key(id.Data);
         List<ShardReferrer> referrers = await FindReferrersAsync(scope);
         if (referrers.Count == 0)
         {
@@ -22,8 +21,15 @@ internal sealed class RestoreInlineOperation(RegisterKey key, DataId data, byte[
             return;
         }
 
+        // Other registers and versions may refer to a shard that is intact, but wrong.
+        if (await scope.GetIntactAsync(IndexFamily.Shards, rowKey) is { } former)
+        {
+            referrers = [.. referrers.Union(ShardRow.Decode(rowKey, former).Referrers)];
+        }
+
         ShardRow row = new() { Referrers = referrers, IsInline = true, Inline = shard };
         scope.Put(IndexFamily.Shards, rowKey, row.Encode(rowKey));
+        await InlineProofOperation.RecordAsync(scope, id.Data, row, id.Label?.Position);
     }
 
     public override void Complete() => Fail(_outcome);
@@ -48,7 +54,7 @@ internal sealed class RestoreInlineOperation(RegisterKey key, DataId data, byte[
         foreach (StoredEntry entry in entries)
         {
             ShardReferrer referrer = new(key, entry.Slot);
-            if (entry.Value.Data.Contains(data) && !referrers.Contains(referrer))
+            if (entry.Value.Data.Contains(id.Data) && !referrers.Contains(referrer))
             {
                 referrers.Add(referrer);
             }

@@ -166,7 +166,11 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
 
         if (!shard.IsInline)
         {
-            await CheckFileAsync(data, shard.FileLength, cancellationToken);
+            await CheckFileAsync(data, shard, cancellationToken);
+        }
+        else if ((await ShardOrigin.ReadAsync(index, data, shard)).IsForeign)
+        {
+            Add(DriveDefectKind.BadShard, $"Shard {data} was not written to this drive.");
         }
     }
 
@@ -209,16 +213,16 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
         return versions;
     }
 
-    private async Task CheckFileAsync(DataId data, long length, CancellationToken cancellationToken)
+    private async Task CheckFileAsync(DataId data, ShardRow shard, CancellationToken cancellationToken)
     {
         try
         {
             IDriveFile file = await files.OpenAsync(ShardFiles.PathOf(data), cancellationToken);
             await using LocalShardReader reader = await LocalShardReader.OpenAsync(
-                data, file, length, static _ => { }, cancellationToken);
+                data, file, shard, static _ => { }, cancellationToken);
             await reader.CheckHeaderAsync(cancellationToken);
             byte[] buffer = new byte[ShardBuffer.Chunks * ShardLayout.ChunkSize];
-            for (long offset = 0; readsShards && offset < length; offset += buffer.Length)
+            for (long offset = 0; readsShards && offset < reader.Length; offset += buffer.Length)
             {
                 DriveResult<int> read = await reader.ReadAsync(offset, buffer, cancellationToken);
                 if (!read.IsOk)

@@ -27,6 +27,7 @@ public sealed class LocalDrive : IDrive
     private readonly LocalDriveParts _parts;
     private readonly DriveStanding _standing;
     private readonly ShardFiles _files;
+    private readonly ShardOpening _opening;
     private readonly SpaceGuard _space;
     private readonly HeadCache _heads;
     private readonly Committer _committer;
@@ -43,6 +44,7 @@ public sealed class LocalDrive : IDrive
         _parts = parts;
         _standing = standing;
         _files = new ShardFiles(parts.Files, parts.Scheduler) { OnFault = Report };
+        _opening = new ShardOpening(parts.Index, _files, Report);
         _space = new SpaceGuard(parts.Files, parts.Time, parts.Options);
         _heads = new HeadCache(parts.Options.CachedHeads);
         _committer = new Committer(parts, _heads, standing, _files, _space, bundles) { OnFault = Report };
@@ -166,16 +168,16 @@ public sealed class LocalDrive : IDrive
     }
 
     public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
-        DataId data, long sizeHint, CancellationToken cancellationToken) =>
+        ShardId shard, long sizeHint, CancellationToken cancellationToken) =>
         _standing.State == DriveState.Poisoned
             ? ValueTask.FromResult<DriveResult<IShardWriter>>(IsFull ? DriveFault.Full : DriveFault.Poisoned)
-            : UseAsync(() => CreateShardCoreAsync(data, sizeHint, cancellationToken), cancellationToken);
+            : UseAsync(() => CreateShardCoreAsync(shard, sizeHint, cancellationToken), cancellationToken);
 
     public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(
-        DataId data, long size, CancellationToken cancellationToken) =>
+        ShardId shard, long size, CancellationToken cancellationToken) =>
         _standing.State == DriveState.Poisoned
             ? ValueTask.FromResult<DriveResult<IShardWriter>>(IsFull ? DriveFault.Full : DriveFault.Poisoned)
-            : UseAsync(() => ReplaceShardCoreAsync(data, size, cancellationToken), cancellationToken);
+            : UseAsync(() => ReplaceShardCoreAsync(shard, size, cancellationToken), cancellationToken);
 
     public async ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken) =>
         (await UseAsync(() => new ValueTask<bool>(_files.TryAdmitLost(data, size)), cancellationToken)) switch
@@ -195,8 +197,8 @@ public sealed class LocalDrive : IDrive
     }
 
     public ValueTask<DriveFault> RestoreInlineAsync(
-        RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken) =>
-        SubmitAsync(new RestoreInlineOperation(key, data, shard.ToArray()), cancellationToken);
+        RegisterKey key, ShardId id, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken) =>
+        SubmitAsync(new RestoreInlineOperation(key, id, shard.ToArray()), cancellationToken);
 
     public ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken) =>
         new(DropShardToItsEndAsync(data).WaitAsync(cancellationToken));
@@ -247,14 +249,30 @@ public sealed class LocalDrive : IDrive
     /// </summary>
     /// <param name="from">The checkpoint to resume from, or the default value to start at the beginning.</param>
     /// <param name="maxBytes">The step ends with the row or shard that reaches this many bytes.</param>
+    /// <param name="positionOf">Returns the drive's position in the partition of a register, or -1.</param>
     /// <param name="cancellationToken">A canceled step has no result.</param>
     public ValueTask<DriveResult<ScrubStep>> ScrubAsync(
-        ScrubCheckpoint from, long maxBytes, CancellationToken cancellationToken) =>
+        ScrubCheckpoint from, long maxBytes, Func<RegisterKey, int> positionOf, CancellationToken cancellationToken) =>
         UseAsync(
-            () => new DriveScrubber(_parts.Index, _files, SubmitAsync).RunAsync(from, maxBytes, cancellationToken),
+            () => new DriveScrubber(_parts.Index, _files, SubmitAsync) { PositionOf = positionOf }
+                .RunAsync(from, maxBytes, cancellationToken),
             cancellationToken);
 
-    /// <summary>Like <see cref="ScrubAsync"/>, but only adds up the work, without reading any shard.</summary>
+    /// <summary>Scrubs without a layout, so the positions of shards are not checked.</summary>
+    public ValueTask<DriveResult<ScrubStep>> ScrubAsync(
+        ScrubCheckpoint from, long maxBytes, CancellationToken cancellationToken) =>
+        ScrubAsync(from, maxBytes, static _ => -1, cancellationToken);
+
+    /// <summary>Records that the bytes that a scrub has read are this shard. Later reads are checked against them.</summary>
+    public ValueTask<DriveFault> ProveAsync(UnprovenShard shard, ShardLabel label)
+    {
+        ArgumentNullException.ThrowIfNull(shard);
+        return shard.Tags is { } tags
+            ? SubmitAsync(new FileProofOperation(shard.Data, FileProof.Of(label, tags), isOptional: true))
+            : SubmitAsync(new InlineProofOperation(shard.Data, shard.Inline, label.Position));
+    }
+
+    /// <summary>Like a scrub, but only adds up the work, without reading any shard.</summary>
     public ValueTask<DriveResult<ScrubStep>> WeighAsync(ScrubCheckpoint from, CancellationToken cancellationToken) =>
         UseAsync(() => ScrubWeight.ReadAsync(_parts.Index, from), cancellationToken);
 
@@ -393,8 +411,9 @@ public sealed class LocalDrive : IDrive
     }
 
     private async ValueTask<IShardWriter> CreateShardCoreAsync(
-        DataId data, long sizeHint, CancellationToken cancellationToken)
+        ShardId shard, long sizeHint, CancellationToken cancellationToken)
     {
+        DataId data = shard.Data;
         if (IsRetaining && await _retained.TryAdoptFileAsync(data, sizeHint))
         {
             throw new DriveIoException(DriveFault.Busy, $"Shard {data} was retained, and need not be written again.");
@@ -406,16 +425,18 @@ public sealed class LocalDrive : IDrive
         }
 
         (IDriveFile file, ShardClaim claim) = await _files.CreateAsync(data, sizeHint, cancellationToken);
+        claim.Label = shard.Label;
         return new LocalShardWriter(claim, file, _files, ReportShard);
     }
 
     private async ValueTask<IShardWriter> ReplaceShardCoreAsync(
-        DataId data, long size, CancellationToken cancellationToken)
+        ShardId shard, long size, CancellationToken cancellationToken)
     {
-        ShardReplacement replacement = new(_parts.Index, _files, _space, data, size);
+        ShardReplacement replacement = new(_parts.Index, _files, _space, shard.Data, size, RecordAsync);
         try
         {
             (IDriveFile file, ShardClaim claim) = await replacement.BeginAsync(cancellationToken);
+            claim.Label = shard.Label;
             return new LocalShardWriter(claim, file, _files, ReportShard) { Replacement = replacement };
         }
         catch
@@ -423,6 +444,9 @@ public sealed class LocalDrive : IDrive
             replacement.Dispose();
             throw;
         }
+
+        ValueTask<DriveFault> RecordAsync(FileProof? proof) =>
+            SubmitAsync(new FileProofOperation(shard.Data, proof, isOptional: false));
     }
 
     // The drop continues even if the caller stops waiting, because stopping halfway would leave an orphan.
@@ -439,14 +463,7 @@ public sealed class LocalDrive : IDrive
         byte[] row = await _parts.Index.GetAsync(IndexFamily.Shards, key)
             ?? _files.Holds.FindRow(data)
             ?? throw new DriveIoException(DriveFault.NotFound, $"Shard {data} is not on this drive.");
-        if (ShardRow.TryGetInline(key, row, out ReadOnlyMemory<byte> inline))
-        {
-            return new InlineShardReader(inline);
-        }
-
-        IDriveFile file = await _files.OpenAsync(data, cancellationToken);
-        return await LocalShardReader.OpenAsync(
-            data, file, ShardRow.Decode(key, row).FileLength, Report, cancellationToken);
+        return await _opening.OpenAsync(data, ShardRow.Decode(key, row), cancellationToken);
     }
 
     private async ValueTask<IShardHold> HoldShardsCoreAsync(IReadOnlyList<DataId> wanted)
@@ -471,11 +488,11 @@ public sealed class LocalDrive : IDrive
         try
         {
             // A shard leaves the sealed set only after it has a row, so check the sealed set first.
-            bool isSealed = _files.TryGetSealed(data, out long length);
+            ShardClaim? claim = _files.FindSealed(data);
             byte[] key = ShardRow.Key(data);
             row = await _parts.Index.GetAsync(IndexFamily.Shards, key)
                 ?? _files.Holds.FindRow(data)
-                ?? (isSealed ? new ShardRow { Referrers = [], FileLength = length }.Encode(key) : null);
+                ?? (claim is null ? null : new ShardRow { Referrers = [], FileLength = claim.Length }.Encode(key));
         }
         catch (DriveIoException e)
         {

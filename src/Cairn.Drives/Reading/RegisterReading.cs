@@ -40,7 +40,8 @@ internal static class RegisterReading
             }
 
             StoredEntry? noncurrent = await ReadNoncurrentAsync(index, key, slot, head);
-            (RegisterView view, bool isWhole) = await CompleteAsync(index, standing, head, noncurrent, slot, withInline);
+            (RegisterView view, bool isWhole) =
+                await CompleteAsync(index, standing, head, noncurrent, slot, withInline ? key : null);
             if (isWhole && (slot is null || noncurrent is not null || head.VersionCount == 0))
             {
                 return view;
@@ -84,12 +85,12 @@ internal static class RegisterReading
         RegisterHead head,
         StoredEntry? noncurrent,
         VersionId? slot,
-        bool withInline)
+        RegisterKey? inlineOf)
     {
         RegisterHead shown = noncurrent is null ? head : head with { Entries = [.. Merge(head.Entries, noncurrent)] };
         (bool isVoting, Ballot floor) = (standing.IsVoting && !head.IsDamaged, head.FloorOn(standing.Forgotten));
-        StoredEntry? wanted = withInline && FindWanted(shown.Entries, slot) is { HasInline: true } found ? found : null;
-        ReadOnlyMemory<byte>? inline = wanted is null ? null : await TryReadInlineAsync(index, wanted.Value.Data[0]);
+        StoredEntry? wanted = inlineOf is not null && FindWanted(shown.Entries, slot) is { HasInline: true } found ? found : null;
+        ReadOnlyMemory<byte>? inline = wanted is null ? null : await TryReadInlineAsync(index, inlineOf!.Value, wanted);
         RegisterView view = new(isVoting, head.Promised, shown.ToRegisterEntries())
         {
             Floor = floor,
@@ -125,14 +126,20 @@ internal static class RegisterReading
     }
 
     // A bad shard does not fail the read of the register. The caller opens the shard next and gets the fault there.
-    private static async ValueTask<ReadOnlyMemory<byte>?> TryReadInlineAsync(IDriveIndex index, DataId data)
+    private static async ValueTask<ReadOnlyMemory<byte>?> TryReadInlineAsync(IDriveIndex index, RegisterKey register, StoredEntry entry)
     {
-        byte[] key = ShardRow.Key(data);
+        byte[] key = ShardRow.Key(entry.Value.Data[0]);
+        InlineProof proof = entry.Proofs.Find(0) ?? new InlineProof(entry.Value.ShardIndex, 0);
         try
         {
             byte[]? row = await index.GetAsync(IndexFamily.Shards, key);
             // A conditional expression would convert null to empty memory, which is a valid shard.
-            if (row is not null && ShardRow.TryGetInline(key, row, out ReadOnlyMemory<byte> inline))
+            if (row is not null
+                && ShardRow.TryGetInline(key, row, out ReadOnlyMemory<byte> inline)
+                && proof.Position == entry.Value.ShardIndex
+                && (proof.Seal == 0
+                    || proof.Seal == ShardRow.SealOf(row)
+                    || proof.Seal == ShardRow.ComputeSeal(key, new ShardReferrer(register, entry.Slot), inline)))
             {
                 return inline;
             }

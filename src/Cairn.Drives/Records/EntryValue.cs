@@ -16,6 +16,8 @@ internal sealed class EntryValue
     private const byte RemovedFlag = 1;
     private const byte NullSlotFlag = 2;
 
+    private readonly DataId[] _data;
+
     private EntryValue(ReadOnlyMemory<byte> encoded)
     {
         Encoded = encoded;
@@ -25,7 +27,7 @@ internal sealed class EntryValue
         Birth = reader.Ballot();
         IsRemoved = (flags & RemovedFlag) != 0;
         Slot = (flags & NullSlotFlag) != 0 ? VersionId.Null : new VersionId(Birth);
-        Data = ReadIds(ref reader);
+        _data = ReadIds(ref reader);
         Body = reader.Rest();
     }
 
@@ -39,7 +41,7 @@ internal sealed class EntryValue
 
     public byte ShardIndex { get; }
 
-    public IReadOnlyList<DataId> Data { get; }
+    public IReadOnlyList<DataId> Data => _data;
 
     public ReadOnlyMemory<byte> Body { get; }
 
@@ -64,6 +66,9 @@ internal sealed class EntryValue
         writer.Raw(entry.Body.Span);
         return new EntryValue(encoded);
     }
+
+    /// <summary>Returns the index of a data ID, or -1.</summary>
+    public int IndexOf(DataId data) => Array.IndexOf(_data, data);
 
     public bool IsSameAs(EntryValue other) => Encoded.Span.SequenceEqual(other.Encoded.Span);
 

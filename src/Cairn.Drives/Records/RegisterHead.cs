@@ -74,9 +74,10 @@ internal sealed record RegisterHead
         {
             int size = 2 + Ballot.Size + (NullBirth != Ballot.Zero ? Ballot.Size : 0) + ByteWriter.SizeOfNumber(VersionCount)
                 + ByteWriter.SizeOfNumber(Entries.Length) + RowSeal.Size;
+            bool hasProofs = HasProofs;
             foreach (StoredEntry entry in Entries)
             {
-                size += entry.EncodedSize;
+                size += entry.EncodedSize + (hasProofs ? entry.ProofsSize : 0);
             }
 
             return size;
@@ -100,6 +101,8 @@ internal sealed record RegisterHead
         }
     }
 
+    private bool HasProofs => Entries.Any(static entry => !entry.Proofs.Encoded.IsEmpty);
+
     /// <exception cref="Os.DriveIoException">Corrupt, or written by a newer release.</exception>
     public static RegisterHead Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
@@ -113,6 +116,11 @@ internal sealed record RegisterHead
         for (int i = 0; i < entries.Length; i++)
         {
             entries[i] = StoredEntry.Read(ref reader);
+        }
+
+        foreach (StoredEntry entry in entries)
+        {
+            entry.ReadProofs(ref reader);
         }
 
         return new RegisterHead
@@ -159,6 +167,11 @@ internal sealed record RegisterHead
         foreach (StoredEntry entry in Entries)
         {
             entry.Write(ref writer);
+        }
+
+        foreach (StoredEntry entry in HasProofs ? Entries : [])
+        {
+            writer.Bytes(entry.Proofs.Encoded.Span);
         }
 
         RowSeal.Write(Index.IndexFamily.Heads, key, row);

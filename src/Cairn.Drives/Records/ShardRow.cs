@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Codecs;
@@ -10,7 +11,7 @@ namespace Cairn.Drives.Records;
 /// </summary>
 /// <remarks>
 /// Layout: version, kind (1: inline, 2: file), count of referrers, each with key length, key and slot; then the inline
-/// bytes, or the length of the shard in its file.
+/// bytes, or the length of the shard in its file and an optional proof, which older releases ignore and drop.
 /// </remarks>
 internal sealed record ShardRow
 {
@@ -27,6 +28,18 @@ internal sealed record ShardRow
     /// <summary>The length of the shard in its file, in bytes, excluding checksums.</summary>
     public long FileLength { get; init; }
 
+    public FileProof? Proof { get; init; }
+
+    /// <summary>Whether the row alone shows that a file holds the right shard.</summary>
+    public bool ProvesFile => Proof is { } proof && (proof.IsComplete || FileLength == 0);
+
+    /// <summary>Computes the checksum that an inline shard's row has if this is its only referrer.</summary>
+    /// <remarks>Most rows have one referrer, so writes and reads get this checksum without a second pass.</remarks>
+    public static ulong ComputeSeal(ReadOnlySpan<byte> key, ShardReferrer referrer, ReadOnlyMemory<byte> inline) =>
+        SealOf(new ShardRow { Referrers = [referrer], IsInline = true, Inline = inline }.Encode(key));
+
+    public static ulong SealOf(ReadOnlySpan<byte> row) => BinaryPrimitives.ReadUInt64LittleEndian(row[^RowSeal.Size..]);
+
     public static byte[] Key(DataId data)
     {
         byte[] key = new byte[DataId.Size];
@@ -37,7 +50,8 @@ internal sealed record ShardRow
     public byte[] Encode(ReadOnlySpan<byte> key)
     {
         int size = 2 + ByteWriter.SizeOfNumber(Referrers.Count) + RowSeal.Size
-            + (IsInline ? Inline.Length : ByteWriter.SizeOfNumber(FileLength));
+            + (IsInline ? Inline.Length : ByteWriter.SizeOfNumber(FileLength))
+            + (Proof is null ? 0 : ShardLabel.Size + Proof.Tags.Length);
         foreach (ShardReferrer referrer in Referrers)
         {
             int length = referrer.Key.Encoded.Length;
@@ -64,6 +78,13 @@ internal sealed record ShardRow
             writer.Number(FileLength);
         }
 
+        if (Proof is not null)
+        {
+            Span<byte> proof = row.AsSpan(size - RowSeal.Size - Proof.Tags.Length - ShardLabel.Size);
+            ShardLabel.Write(Proof.Label, proof);
+            Proof.Tags.Span.CopyTo(proof[ShardLabel.Size..]);
+        }
+
         RowSeal.Write(IndexFamily.Shards, key, row);
         return row;
     }
@@ -83,7 +104,7 @@ internal sealed record ShardRow
 
         return isInline
             ? new ShardRow { Referrers = referrers, IsInline = true, Inline = reader.Rest() }
-            : new ShardRow { Referrers = referrers, FileLength = reader.Number() };
+            : new ShardRow { Referrers = referrers, FileLength = reader.Number(), Proof = ReadProof(ref reader) };
     }
 
     /// <summary>
@@ -134,4 +155,9 @@ internal sealed record ShardRow
 
     public ShardRow Without(ShardReferrer referrer) =>
         this with { Referrers = [.. Referrers.Where(other => other != referrer)] };
+
+    private static FileProof? ReadProof(ref ByteReader reader) =>
+        !reader.IsAtEnd && ShardLabel.Read(reader.Raw(ShardLabel.Size)) is { } label
+            ? new FileProof(label, reader.Rest())
+            : null;
 }

@@ -17,6 +17,17 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
     private const byte AloneFlag = 8;
     private const int SpareShardsShift = 4;
 
+    private InlineProofs _proofs;
+
+    /// <summary>They follow the last entry of a row, where older releases ignore them.</summary>
+    public InlineProofs Proofs
+    {
+        get => _proofs;
+        init => _proofs = value;
+    }
+
+    public int ProofsSize => ByteWriter.SizeOfNumber(_proofs.Encoded.Length) + _proofs.Encoded.Length;
+
     /// <summary>See RegisterEntry. This flag belongs to the ballot, not to the value.</summary>
     public bool ExcludesYounger { get; init; }
 
@@ -59,6 +70,10 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
             SpareShards = flags >> SpareShardsShift,
         };
     }
+
+    /// <summary>Completes an entry that has just been read, if its row has proofs.</summary>
+    public void ReadProofs(ref ByteReader reader) =>
+        _proofs = reader.IsAtEnd ? default : new InlineProofs(reader.BytesMemory());
 
     /// <summary>Skips an encoded entry, and returns whether it is committed.</summary>
     public static bool Skip(ref ByteReader reader)

@@ -54,10 +54,16 @@ internal static class VersionRow
 
     public static byte[] Encode(ReadOnlySpan<byte> key, StoredEntry entry)
     {
-        byte[] row = new byte[1 + entry.EncodedSize + RowSeal.Size];
+        bool hasProofs = !entry.Proofs.Encoded.IsEmpty;
+        byte[] row = new byte[1 + entry.EncodedSize + (hasProofs ? entry.ProofsSize : 0) + RowSeal.Size];
         ByteWriter writer = new(row);
         writer.Byte(Layout);
         entry.Write(ref writer);
+        if (hasProofs)
+        {
+            writer.Bytes(entry.Proofs.Encoded.Span);
+        }
+
         RowSeal.Write(IndexFamily.Versions, key, row);
         return row;
     }
@@ -67,6 +73,8 @@ internal static class VersionRow
     {
         ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.Versions, key, row));
         reader.ExpectVersion(Layout);
-        return StoredEntry.Read(ref reader);
+        StoredEntry entry = StoredEntry.Read(ref reader);
+        entry.ReadProofs(ref reader);
+        return entry;
     }
 }

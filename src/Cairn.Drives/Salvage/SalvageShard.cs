@@ -15,6 +15,22 @@ namespace Cairn.Drives.Salvage;
 /// <param name="file">The shard's file, which this object disposes, or null for an inline shard.</param>
 public sealed class SalvageShard(DataId data, ReadOnlyMemory<byte> inline, IDriveFile? file) : IAsyncDisposable
 {
+    /// <summary>Reads the label of a shard file. Returns null if there is none, or if the header is unreadable.</summary>
+    public async ValueTask<ShardLabel?> FindLabelAsync(CancellationToken cancellationToken)
+    {
+        byte[] header = new byte[ShardLayout.HeaderSize];
+        try
+        {
+            int read = file is null ? 0 : await file.ReadAsync(0, header, cancellationToken);
+            return read == 0 ? null : ShardLayout.CheckHeader(data, header.AsSpan(0, read));
+        }
+        catch (DriveIoException)
+        {
+            // The chunks do not depend on the header.
+            return null;
+        }
+    }
+
     /// <summary>Fills a buffer of the chunk's length. Returns false if the chunk is missing or damaged.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask<bool> TryReadChunkAsync(long chunk, Memory<byte> buffer, CancellationToken cancellationToken)

@@ -20,7 +20,12 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
     private const int MaxRows = 256;
 
     private readonly List<ScrubFinding> _findings = [];
+    private readonly List<UnprovenShard> _unproven = [];
+    private readonly ShardOpening _opening = new(index, files, static _ => { });
     private long _byteCount;
+
+    /// <summary>Returns the drive's position in the partition of a register, or -1 if that is unknown.</summary>
+    public required Func<RegisterKey, int> PositionOf { get; init; }
 
     /// <exception cref="DriveIoException">The device failed, or the index itself is damaged.</exception>
     public async ValueTask<ScrubStep> RunAsync(ScrubCheckpoint from, long maxBytes, CancellationToken cancellationToken)
@@ -45,7 +50,10 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
         }
 
         ScrubCheckpoint next = rows.Count != 0 ? new ScrubCheckpoint(family, after) : new ScrubCheckpoint(family + 1, default);
-        return new ScrubStep(next, next.Family > IndexFamily.Shards, checkedCount, _byteCount, _findings, weight);
+        return new ScrubStep(next, next.Family > IndexFamily.Shards, checkedCount, _byteCount, _findings, weight)
+        {
+            Unproven = _unproven,
+        };
     }
 
     private ValueTask CheckAsync(IndexFamily family, byte[] key, byte[] row, CancellationToken cancellationToken)
@@ -74,9 +82,7 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
     {
         DataId data = DataId.Read(key);
         ShardRow? shard = RowSeal.IsIntact(IndexFamily.Shards, key, row) ? ShardRow.Decode(key, row) : null;
-        DriveFault fault = shard is null ? DriveFault.Corrupt
-            : shard.IsInline ? DriveFault.None
-            : await ReadFileAsync(data, shard.FileLength, cancellationToken);
+        DriveFault fault = shard is null ? DriveFault.Corrupt : await ReadShardAsync(data, shard, cancellationToken);
         if (fault == DriveFault.None || !await IsUnchangedAsync(key, row))
         {
             return;
@@ -90,11 +96,32 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
         _findings.Add(new ScrubFinding(ScrubFindingKind.Shard, fault, referrer?.Key, referrer?.Slot, data));
     }
 
-    private async ValueTask<DriveFault> ReadFileAsync(DataId data, long length, CancellationToken cancellationToken)
+    private async ValueTask<DriveFault> ReadShardAsync(DataId data, ShardRow shard, CancellationToken cancellationToken)
     {
-        DriveResult<long> read = await ShardCheck.ReadWholeAsync(files, data, length, cancellationToken);
-        _byteCount += read.IsOk ? read.Value : 0;
-        return read.Fault;
+        try
+        {
+            await using IShardReader reader = await _opening.OpenAsync(data, shard, cancellationToken);
+            int position = shard.Referrers.Count == 0 ? -1 : PositionOf(shard.Referrers[0].Key);
+            if (position >= 0 && reader.Label is { } label && label.Position != position)
+            {
+                return DriveFault.Corrupt;
+            }
+
+            ChunkTags? tags = reader.IsProven || shard.IsInline ? null : new();
+            DriveResult<long> read = shard.IsInline ? 0 : await ShardCheck.ReadWholeAsync(reader, data, tags, cancellationToken);
+            _byteCount += read.IsOk ? read.Value : 0;
+            if (read.IsOk && position >= 0 && !reader.IsProven)
+            {
+                (RegisterKey key, VersionId slot) = shard.Referrers[0];
+                _unproven.Add(new UnprovenShard(key, slot, data) { Tags = tags?.ToArray(), Inline = shard.Inline });
+            }
+
+            return read.Fault;
+        }
+        catch (DriveIoException e)
+        {
+            return e.Fault;
+        }
     }
 
     private async ValueTask<bool> IsUnchangedAsync(byte[] key, byte[] row) =>

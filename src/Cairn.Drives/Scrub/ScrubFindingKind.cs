@@ -10,7 +10,7 @@ public enum ScrubFindingKind
     Register,
 
     /// <summary>
-    /// A shard, inline or in a file, is corrupt or missing. It must be rebuilt from the other drives.
+    /// A shard, inline or in a file, is corrupt, missing or misplaced. It must be rebuilt from the other drives.
     /// </summary>
     Shard,
 }

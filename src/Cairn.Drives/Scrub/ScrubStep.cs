@@ -8,4 +8,8 @@ namespace Cairn.Drives.Scrub;
 /// <param name="Findings">The damage that this step found.</param>
 /// <param name="Weight">The work of this step, in the unit of <see cref="ScrubWeight"/>.</param>
 public sealed record ScrubStep(
-    ScrubCheckpoint Next, bool IsEnd, long RowCount, long ByteCount, IReadOnlyList<ScrubFinding> Findings, long Weight);
+    ScrubCheckpoint Next, bool IsEnd, long RowCount, long ByteCount, IReadOnlyList<ScrubFinding> Findings, long Weight)
+{
+    /// <summary>The shards that an older release wrote, or whose proofs it has dropped.</summary>
+    public IReadOnlyList<UnprovenShard> Unproven { get; init; } = [];
+}

@@ -5,6 +5,10 @@ internal sealed class InlineShardReader(ReadOnlyMemory<byte> shard) : IShardRead
 {
     public long Length => shard.Length;
 
+    public ShardLabel? Label { get; init; }
+
+    public bool IsProven { get; init; }
+
     public ValueTask<DriveResult<int>> ReadAsync(
         long offset, Memory<byte> destination, CancellationToken cancellationToken)
     {

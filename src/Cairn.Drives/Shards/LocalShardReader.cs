@@ -1,4 +1,5 @@
 using Cairn.Drives.Os;
+using Cairn.Drives.Records;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Memory;
 
@@ -7,7 +8,7 @@ namespace Cairn.Drives.Shards;
 /// <summary>Reads a shard file, checking every chunk it touches.</summary>
 /// <remarks>
 /// Invariants: the header is checked with the first chunk, because a separate read would cost a seek. The other chunks
-/// do not depend on it, since their checksums include the shard's ID.
+/// do not depend on it, since their checksums include the data ID, and the row has their tags.
 /// Concurrency: any number of reads at once.
 /// </remarks>
 internal sealed class LocalShardReader : IShardReader
@@ -15,27 +16,41 @@ internal sealed class LocalShardReader : IShardReader
     private readonly DataId _data;
     private readonly IDriveFile _file;
     private readonly Action<DriveIoException> _onFault;
+    private readonly ReadOnlyMemory<byte> _tags;
     private ReadWindows? _windows;
     private long _limit = long.MaxValue;
 
-    private LocalShardReader(DataId data, IDriveFile file, long length, Action<DriveIoException> onFault)
+    private LocalShardReader(DataId data, IDriveFile file, ShardRow row, Action<DriveIoException> onFault)
     {
         _data = data;
         _file = file;
         _onFault = onFault;
-        Length = length;
+        _tags = row.Proof?.Tags ?? default;
+        Length = row.FileLength;
+        Label = row.Proof?.Label;
+        IsProven = row.ProvesFile;
     }
 
     public long Length { get; }
 
+    public ShardLabel? Label { get; set; }
+
+    public bool IsProven { get; }
+
+    /// <summary>Opens a file of which only the length is known.</summary>
+    public static ValueTask<LocalShardReader> OpenAsync(
+        DataId data, IDriveFile file, long length, Action<DriveIoException> onFault, CancellationToken cancellationToken) =>
+        OpenAsync(data, file, new ShardRow { Referrers = [], FileLength = length }, onFault, cancellationToken);
+
     /// <summary>Opens a reader, which takes ownership of the file even if opening fails.</summary>
     /// <exception cref="DriveIoException">The file has the wrong length.</exception>
     public static async ValueTask<LocalShardReader> OpenAsync(
-        DataId data, IDriveFile file, long length, Action<DriveIoException> onFault, CancellationToken cancellationToken)
+        DataId data, IDriveFile file, ShardRow row, Action<DriveIoException> onFault, CancellationToken cancellationToken)
     {
         try
         {
-            LocalShardReader reader = new(data, file, length, onFault);
+            LocalShardReader reader = new(data, file, row, onFault);
+            long length = row.FileLength;
             bool isComplete = file.Length == ShardLayout.FileSize(length);
 
             // An empty shard has no first chunk, and a newer format may explain another length.
@@ -60,12 +75,13 @@ internal sealed class LocalShardReader : IShardReader
         }
     }
 
+    /// <returns>The label in the header, if it has one.</returns>
     /// <exception cref="DriveIoException">The header is damaged, or of another shard or a newer format.</exception>
-    public async ValueTask CheckHeaderAsync(CancellationToken cancellationToken)
+    public async ValueTask<ShardLabel?> CheckHeaderAsync(CancellationToken cancellationToken)
     {
         byte[] header = new byte[ShardLayout.HeaderSize];
         int read = await _file.ReadAsync(0, header, cancellationToken);
-        ShardLayout.CheckHeader(_data, header.AsSpan(0, read));
+        return CheckHeader(header.AsSpan(0, read));
     }
 
     public void LimitReadAhead(long offset) => Volatile.Write(ref _limit, offset);
@@ -141,6 +157,7 @@ internal sealed class LocalShardReader : IShardReader
         {
             return _file.TryReadCached(ShardLayout.HeaderSize + chunk * ShardLayout.FrameSize, destination, checksum)
                 && ShardLayout.IsIntact(_data, chunk, destination, checksum)
+                && HasTag(chunk, checksum)
                 && (chunk > 0 || TryCheckCachedHeader());
         }
         catch (DriveIoException)
@@ -158,9 +175,24 @@ internal sealed class LocalShardReader : IShardReader
             return false;
         }
 
-        ShardLayout.CheckHeader(_data, header);
+        CheckHeader(header);
         return true;
     }
+
+    private ShardLabel? CheckHeader(ReadOnlySpan<byte> header)
+    {
+        ShardLabel? found = ShardLayout.CheckHeader(_data, header);
+        if (!_tags.IsEmpty && found is { } label && label.Position != Label?.Position)
+        {
+            throw new DriveIoException(
+                DriveFault.Corrupt, $"The file of shard {_data} belongs to position {label.Position}, not to this drive.");
+        }
+
+        return found;
+    }
+
+    private bool HasTag(long chunk, ReadOnlySpan<byte> checksum) =>
+        ChunkTags.Match(_tags.Span, ShardLayout.ChunkCount(Length), chunk, checksum);
 
     // One chunk per call, so that it is verified while it is still in the processor's cache.
     private int ReadCachedChunks(long offset, Span<byte> destination)
@@ -194,7 +226,7 @@ internal sealed class LocalShardReader : IShardReader
 
         if (first == 0)
         {
-            ShardLayout.CheckHeader(_data, frames.Span);
+            CheckHeader(frames.Span);
             frames = frames[ShardLayout.HeaderSize..];
         }
 
@@ -220,6 +252,11 @@ internal sealed class LocalShardReader : IShardReader
             if (!ShardLayout.IsIntact(_data, chunk, frame))
             {
                 throw new DriveIoException(DriveFault.Corrupt, $"Chunk {chunk} of shard {_data} fails its checksum.");
+            }
+
+            if (!HasTag(chunk, frame[^ShardLayout.ChecksumSize..]))
+            {
+                throw new DriveIoException(DriveFault.Corrupt, $"Chunk {chunk} of shard {_data} was not written to this drive.");
             }
 
             ReadOnlySpan<byte> content = frame[skip..^ShardLayout.ChecksumSize];

@@ -17,6 +17,7 @@ internal sealed class LocalShardWriter(
     ShardClaim claim, IDriveFile file, ShardFiles files, Action<DriveIoException, bool> onFault) : IShardWriter
 {
     private readonly Lock _gate = new();
+    private readonly ChunkTags _tags = new();
     private bool _isBusy;
     private volatile bool _isDisposed;
     private PooledBuffer<byte>? _buffer;
@@ -176,6 +177,7 @@ internal sealed class LocalShardWriter(
                 EnsureBuffer();
             }
 
+            claim.Tags = _tags.ToArray();
             await FlushAsync(cancellationToken);
             isSync = true;
             await file.SyncAsync(cancellationToken);
@@ -280,14 +282,14 @@ internal sealed class LocalShardWriter(
         if (!_isBegun)
         {
             _isBegun = true;
-            ShardLayout.WriteHeader(claim.Data, between.Span);
+            ShardLayout.WriteHeader(new ShardId(claim.Data, claim.Label), between.Span);
             parts[0] = between[..ShardLayout.HeaderSize];
         }
 
         for (int i = 0; i < count; i++)
         {
             between = between[^((count - i) * ShardLayout.ChecksumSize)..];
-            _checksum.Add(ShardLayout.WriteChecksum(claim.Data, _chunk++, chunks[i].Span, between.Span));
+            AddChecksum(ShardLayout.WriteChecksum(claim.Data, _chunk++, chunks[i].Span, between.Span));
             parts[1 + (2 * i)] = chunks[i];
             parts[2 + (2 * i)] = between[..ShardLayout.ChecksumSize];
         }
@@ -317,7 +319,7 @@ internal sealed class LocalShardWriter(
         if (!_isBegun)
         {
             _isBegun = true;
-            ShardLayout.WriteHeader(claim.Data, _buffer.Span);
+            ShardLayout.WriteHeader(new ShardId(claim.Data, claim.Label), _buffer.Span);
             _buffered = _chunkStart = ShardLayout.HeaderSize;
         }
 
@@ -332,9 +334,15 @@ internal sealed class LocalShardWriter(
         }
 
         Span<byte> buffer = _buffer!.Span;
-        _checksum.Add(ShardLayout.WriteChecksum(claim.Data, _chunk++, buffer[_chunkStart.._buffered], buffer[_buffered..]));
+        AddChecksum(ShardLayout.WriteChecksum(claim.Data, _chunk++, buffer[_chunkStart.._buffered], buffer[_buffered..]));
         _buffered += ShardLayout.ChecksumSize;
         _chunkStart = _buffered;
+    }
+
+    private void AddChecksum(ulong checksum)
+    {
+        _checksum.Add(checksum);
+        _tags.Add(checksum);
     }
 
     private async ValueTask FlushAsync(CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using Cairn.Drives.Records;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Shards;
@@ -28,6 +29,17 @@ internal sealed class ShardClaim(DataId data, bool isReplacement = false)
 
     /// <summary>The file's ticket from <see cref="DirectorySyncs"/>; null until the file exists.</summary>
     public Lazy<Task>? DirectoryTicket { get; set; }
+
+    /// <summary>The label in the file's header.</summary>
+    public ShardLabel? Label { get; set; }
+
+    /// <summary>The tags of the chunks. They are null until all are written, and for a lost shard.</summary>
+    public byte[]? Tags { get; set; }
+
+    /// <summary>Returns the proof for the shard's row, or null if the shard has no file.</summary>
+    /// <param name="position">The position to record if the writer has named none.</param>
+    public FileProof? FindProof(byte position) =>
+        Tags is null ? null : FileProof.Of(Label ?? new ShardLabel(position, DataShards: 0), Tags);
 
     /// <returns>True.</returns>
     public bool Seal(long length)

@@ -192,13 +192,12 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
         }
     }
 
-    public bool TryGetSealed(DataId data, out long length)
+    /// <summary>Finds a shard that waits for an accept.</summary>
+    public ShardClaim? FindSealed(DataId data)
     {
         lock (_gate)
         {
-            ShardClaim? claim = _unnamed.GetValueOrDefault(data);
-            length = claim?.Length ?? 0;
-            return claim is { IsSealed: true };
+            return _unnamed.GetValueOrDefault(data) is { IsSealed: true } claim ? claim : null;
         }
     }
 

@@ -8,9 +8,9 @@ namespace Cairn.Drives.Shards;
 /// <summary>The format of a shard file: a header, then chunks that are each followed by a checksum.</summary>
 /// <remarks>
 /// Purpose: a checksum covers every byte. It is seeded with the data ID and the chunk's number, so a chunk is valid
-/// only in its own file and at its own position.
-/// Layout: "cairnshd" (8), version (1), zero (7), data ID (16), checksum of the header (8); then chunks of 64 KiB, the
-/// last one shorter, each with CRC-64/NVME (8, little endian). An empty shard has no chunk.
+/// only in its own piece and at its own offset. The label and ChunkTags tell the shards of one piece apart.
+/// Layout: "cairnshd" (8), version (1), label (2), zero (5), data ID (16), checksum of the header (8); then chunks of
+/// 64 KiB, the last one shorter, each with CRC-64/NVME (8, little endian). An empty shard has no chunk.
 /// A shard's length is stored in its row of the index. A file of any other length is corrupt.
 /// </remarks>
 internal static class ShardLayout
@@ -20,6 +20,7 @@ internal static class ShardLayout
     public const int FrameSize = ChunkSize + ChecksumSize;
     public const int HeaderSize = 40;
     private const byte Layout = 1;
+    private const int LabelOffset = 9;
     private const int ChecksummedHeaderSize = HeaderSize - ChecksumSize;
 
     private static ReadOnlySpan<byte> Magic => "cairnshd"u8;
@@ -39,18 +40,20 @@ internal static class ShardLayout
         return (position, (int)(FileSize(Math.Min(shardLength, end * ChunkSize)) - position));
     }
 
-    public static void WriteHeader(DataId data, Span<byte> header)
+    public static void WriteHeader(ShardId shard, Span<byte> header)
     {
         header[..HeaderSize].Clear();
         Magic.CopyTo(header);
         header[8] = Layout;
-        data.Write(header[16..]);
+        ShardLabel.Write(shard.Label, header[LabelOffset..]);
+        shard.Data.Write(header[16..]);
         BinaryPrimitives.WriteUInt64LittleEndian(
             header[ChecksummedHeaderSize..], Crc64Nvme.Compute(header[..ChecksummedHeaderSize]));
     }
 
+    /// <returns>The label, or null if an older release wrote or sent the shard.</returns>
     /// <exception cref="DriveIoException">Corrupt, or written by a newer release.</exception>
-    public static void CheckHeader(DataId data, ReadOnlySpan<byte> header)
+    public static ShardLabel? CheckHeader(DataId data, ReadOnlySpan<byte> header)
     {
         if (header.Length < HeaderSize
             || !header.StartsWith(Magic)
@@ -70,6 +73,8 @@ internal static class ShardLayout
         {
             throw new DriveIoException(DriveFault.Corrupt, $"The file of shard {data} holds another shard.");
         }
+
+        return ShardLabel.Read(header[LabelOffset..]);
     }
 
     /// <returns>The checksum.</returns>

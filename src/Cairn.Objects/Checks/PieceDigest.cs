@@ -64,10 +64,11 @@ internal sealed class PieceDigest : IDisposable
             return ContentVerdict.Intact;
         }
 
-        // A store that encrypts gives ETags that are not MD5s, so a difference from its ETag proves nothing.
+        // A store that encrypts gives ETags that are not MD5s, so a difference from its ETag proves nothing. Decryption
+        // authenticates the content.
         if (_isETagForeign)
         {
-            return _hash is null ? ContentVerdict.ForeignETag : ContentVerdict.Intact;
+            return _hash is null && _encryption is null ? ContentVerdict.ForeignETag : ContentVerdict.Intact;
         }
 
         return ContentVerdict.WrongContent;

@@ -3,6 +3,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Erasure;
 
 namespace Cairn.Objects.Checks;
@@ -10,7 +11,7 @@ namespace Cairn.Objects.Checks;
 /// <summary>Reads all shards of one piece side by side, and tests whether they belong to the same bytes.</summary>
 /// <remarks>
 /// Purpose: an ordinary read stops at k shards, so it never notices that one of the others is wrong.
-/// A shard that cannot be read is left out: the check of its drive reports or replaces it.
+/// A shard that is misplaced or cannot be read is left out: the check of its drive reports or replaces it.
 /// A piece that is older than some positions of its partition may have further parity shards there, which count too.
 /// </remarks>
 internal sealed class ShardComparison(Partition partition, DataPiece piece) : IAsyncDisposable
@@ -23,11 +24,29 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
     private readonly IShardReader?[] _readers = new IShardReader?[partition.Width];
     private readonly ShardBytes?[] _read = new ShardBytes?[partition.Width];
     private readonly byte[]?[] _computed = new byte[]?[partition.Width];
+    private readonly Crc64Nvme[] _checksums = new Crc64Nvme[partition.Width];
 
-    /// <summary>Whether a shard differs from what the first k readable ones imply.</summary>
-    public bool HasContradiction { get; private set; }
+    /// <summary>The sources are the first k readable shards, and these come first.</summary>
+    public PositionSet Preferred { get; init; }
 
-    /// <summary>Passes the stored bytes on in order, as the first k readable shards give them.</summary>
+    /// <summary>The shards of which at least a part was read.</summary>
+    public PositionSet Read { get; private set; }
+
+    /// <summary>The shards that were read completely, and are what the sources imply.</summary>
+    public PositionSet Agreeing { get; private set; } = partition.All;
+
+    /// <summary>The shards that differ from what the sources imply.</summary>
+    public PositionSet Differing { get; private set; }
+
+    /// <summary>Whether the sources imply that the last stripe is not filled up with zeros, so that one is wrong.</summary>
+    public bool HasWrongPadding { get; private set; }
+
+    /// <summary>Whether one of these shards has the same bytes as another one of those.</summary>
+    public bool HasCopy(PositionSet these, PositionSet those) => Enumerable.Range(0, partition.Width).Any(
+        first => these.Contains(first) && Enumerable.Range(0, partition.Width).Any(
+            second => second != first && those.Contains(second) && _checksums[first].Value == _checksums[second].Value));
+
+    /// <summary>Passes the stored bytes on in order, as the sources give them.</summary>
     /// <returns>False if fewer than k shards could be read somewhere.</returns>
     public async ValueTask<bool> RunAsync(Action<ReadOnlySpan<byte>> take, WorkPace pace, CancellationToken cancellationToken)
     {
@@ -38,14 +57,14 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
             cancellationToken.ThrowIfCancellationRequested();
             int length = (int)Math.Min(StepBytes, _geometry.ShardLength - offset);
             bool[] isRead = await Task.WhenAll(positions.Select(position => TryReadAsync(position, offset, length)));
-            int[] present = [.. positions.Where(position => isRead[position])];
+            int[] present = [.. positions.Where(position => isRead[position]).OrderBy(position => !Preferred.Contains(position))];
             if (present.Length < _code.DataShards)
             {
                 return false;
             }
 
             Memory<byte>[] shards = Compute(present[.._code.DataShards], length);
-            HasContradiction |= present.Any(position => !shards[position].Span.SequenceEqual(_read[position]!.Value.Memory.Span));
+            Compare(shards, present);
             PassOn(shards, offset, take);
             ReleaseStep();
             await pace.RestAsync((long)length * present.Length, cancellationToken);
@@ -71,7 +90,9 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
 
     private async Task<bool> TryReadAsync(int position, long offset, int length)
     {
-        if (_readers[position] is not { } reader || reader.Length != _geometry.ShardLength)
+        if (_readers[position] is not { } reader
+            || reader.Length != _geometry.ShardLength
+            || partition.Drives[position].IsMisplaced(reader))
         {
             return false;
         }
@@ -79,6 +100,21 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
         DriveResult<ShardBytes> read = await partition.Drives[position].FetchShardAsync(reader, offset, length);
         _read[position] = read.IsOk ? read.Value : null;
         return _read[position]?.Memory.Length == length;
+    }
+
+    private void Compare(Memory<byte>[] expected, int[] present)
+    {
+        PositionSet read = default;
+        foreach (int position in present)
+        {
+            ReadOnlySpan<byte> bytes = _read[position]!.Value.Memory.Span;
+            read = read.With(position);
+            _checksums[position].Append(bytes);
+            Differing = bytes.SequenceEqual(expected[position].Span) ? Differing : Differing.With(position);
+        }
+
+        Read |= read;
+        Agreeing &= read - Differing;
     }
 
     private void ReleaseStep()
@@ -111,9 +147,12 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
         {
             long stripe = (offset + column) / StripeGeometry.ChunkSize;
             int chunk = _geometry.ChunkLengthOf(stripe);
-            for ((int shard, int left) = (0, _geometry.PayloadOf(stripe)); left > 0; (shard, left) = (shard + 1, left - chunk))
+            for (int shard = 0; shard < _code.DataShards; shard++)
             {
-                take(shards[shard].Span.Slice(column, Math.Min(chunk, left)));
+                ReadOnlySpan<byte> bytes = shards[shard].Span.Slice(column, chunk);
+                int payload = Math.Clamp(_geometry.PayloadOf(stripe) - (shard * chunk), 0, chunk);
+                take(bytes[..payload]);
+                HasWrongPadding |= bytes[payload..].ContainsAnyExcept((byte)0);
             }
         }
     }

@@ -9,7 +9,6 @@ using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
-using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
 
@@ -49,13 +48,13 @@ internal sealed class StoreCheck
     private long _began;
 
     /// <param name="engine">The store.</param>
-    /// <param name="keys">Finds the data keys of encrypted versions.</param>
-    public StoreCheck(StoreEngine engine, ObjectKeys keys)
+    /// <param name="contents">Compares the contents of versions.</param>
+    public StoreCheck(StoreEngine engine, ContentCheck contents)
     {
         _engine = engine;
         _buckets = new BucketWalk(engine);
         _repair = new VersionRepair(engine, new RegisterHealer(engine));
-        _contents = new ContentCheck(engine, keys);
+        _contents = contents;
         _job = engine.Jobs.Add("check");
         _job.Measure = () => GetReport() is { IsRunning: true } report
             ? new JobProgress(report.Progress, RemainingOf(report))

@@ -27,6 +27,9 @@ internal sealed class LossJournal(StoreEngine engine)
     /// <summary>Marks a second line, which says that the slot's value may never have been acknowledged.</summary>
     public static DriveId Undecided { get; } = new(new Guid("ffffffff-ffff-ffff-ffff-fffffffffffd"));
 
+    /// <summary>Marks a second line, which says that the value's shards were readable, but wrong.</summary>
+    public static DriveId Corrupt { get; } = new(new Guid("ffffffff-ffff-ffff-ffff-fffffffffffc"));
+
     /// <summary>Called when a slot needs to be examined. It must return at once.</summary>
     public Action? Suspected { get; set; }
 
@@ -53,10 +56,15 @@ internal sealed class LossJournal(StoreEngine engine)
     }
 
     /// <summary>Lists a slot on the drives of its partition. Returns false if none of them stored the line.</summary>
-    public async ValueTask<bool> TryAddAsync(RegisterKey key, VersionId slot, bool isUndecided)
+    public ValueTask<bool> TryAddAsync(RegisterKey key, VersionId slot, bool isUndecided) =>
+        TryAddAsync(key, slot, isUndecided ? [Unreadable, Undecided] : [Unreadable]);
+
+    public ValueTask<bool> TryAddCorruptAsync(RegisterKey key, VersionId slot) => TryAddAsync(key, slot, [Unreadable, Corrupt]);
+
+    private async ValueTask<bool> TryAddAsync(RegisterKey key, VersionId slot, DriveId[] marks)
     {
         // No entry has this ballot, so the commit changes only the journal.
-        CommitRequest line = new(key, slot, engine.Clock.Next(), isUndecided ? [Unreadable, Undecided] : [Unreadable]);
+        CommitRequest line = new(key, slot, engine.Clock.Next(), marks);
         DriveFault[] faults = await Task.WhenAll(DrivesOf(key).Select(drive => drive.CommitAsync(line).AsTask()));
         return faults.Contains(DriveFault.None);
     }
@@ -64,7 +72,7 @@ internal sealed class LossJournal(StoreEngine engine)
     /// <summary>Removes the lines of a slot from all drives, unless they were written after this one.</summary>
     public async ValueTask RemoveAsync(MissedWrite line)
     {
-        MissedWrite[] lines = [line with { Drive = Unreadable }, line with { Drive = Undecided }];
+        MissedWrite[] lines = [line with { Drive = Unreadable }, line with { Drive = Undecided }, line with { Drive = Corrupt }];
         await Task.WhenAll(engine.Drives.Where(Responds).Select(drive => drive.ClearMissedAsync(lines).AsTask()));
     }
 

@@ -120,6 +120,17 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <summary>Shuts out releases that lack the space of fallbacks. Returns false if that must wait.</summary>
     public Func<CancellationToken, ValueTask<bool>> TryAllowFallbacksAsync { get; set; } = static _ => new(true);
 
+    /// <summary>
+    /// Finds and replaces the wrong shards of a value whose shards contradict each other. If that fails, it lists the
+    /// value as corrupt and returns false.
+    /// </summary>
+    public Func<RegisterKey, RegisterValue, CancellationToken, ValueTask<bool>> TryRepairContentAsync { get; set; } =
+        static (_, _, _) => new(false);
+
+    /// <summary>Reads all shards of a value, and returns whether they contradict each other or its record.</summary>
+    public Func<RegisterKey, RegisterValue, CancellationToken, ValueTask<bool>> IsCorruptAsync { get; set; } =
+        static (_, _, _) => new(false);
+
     public RegisterQuorum Quorum { get; }
 
     public DataStore Data { get; }

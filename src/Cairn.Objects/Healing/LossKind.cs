@@ -14,4 +14,7 @@ public enum LossKind
 
     /// <summary>Its record is malformed, or a newer release wrote it.</summary>
     Unparsable,
+
+    /// <summary>Its shards contradict each other or its record, and no repair has succeeded.</summary>
+    Corrupt,
 }

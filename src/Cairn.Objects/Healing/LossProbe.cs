@@ -52,7 +52,18 @@ internal sealed class LossProbe(StoreEngine engine)
             }
         }
 
-        return null;
+        return pieces.Count > 0 && await IsCorruptAsync(key, value, cancellationToken) ? LossKind.Corrupt : null;
+    }
+
+    // A value stays corrupt while a drive is offline, because the contradicting shard may be on that drive.
+    private async ValueTask<bool> IsCorruptAsync(RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
+    {
+        List<MissedWrite> lines = await engine.Losses.FindAsync(LossJournal.Corrupt, key, cancellationToken);
+        lines.RemoveAll(line => line.Slot != value.Slot);
+        Partition partition = engine.PartitionOf(key);
+        return lines is [var listed, ..]
+            && ((listed.Ballot > value.Birth && partition.ReachableAtAll() != partition.All)
+                || await engine.IsCorruptAsync(key, value, cancellationToken));
     }
 
     private async ValueTask<LossFinding> ReadAsync(RegisterKey key, VersionId slot, CancellationToken cancellationToken)

@@ -166,7 +166,8 @@ internal sealed class LostShards(StoreEngine engine)
         }
 
         await using IShardReader reader = opened.Value;
-        DriveResult<IShardWriter> created = await target.CreateShardAsync(data, reader.Length);
+        ShardId shard = new(data, reader.Label == ShardLabel.Unknown ? null : reader.Label);
+        DriveResult<IShardWriter> created = await target.CreateShardAsync(shard, reader.Length);
         if (!created.IsOk)
         {
             return DriveFault.None;

@@ -193,6 +193,12 @@ public sealed class LostVersions
                 + ". Wait for them, or add --force if they are gone for good.";
         }
 
+        if (!isForced && found.Kind == LossKind.Corrupt)
+        {
+            return "A download may still return the right bytes. Compare it with its source, and upload it again. "
+                + "Add --force to delete the version anyway.";
+        }
+
         return !isForced && found.Kind == LossKind.Unparsable
             ? "The data may be intact, and a newer release may read it. Upgrade, or add --force to delete it anyway."
             : null;

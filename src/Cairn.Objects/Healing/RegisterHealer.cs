@@ -237,7 +237,8 @@ internal sealed class RegisterHealer(StoreEngine engine)
         {
             if (value.Damaged.Contains(piece.Id))
             {
-                DriveFault fault = await _restorer.ReplaceAsync(partition, piece, drive, cancellationToken);
+                DriveFault fault = await _restorer.ReplaceAsync(
+                    partition, value.Key, RegisterValue.Of(value.Entry), piece, drive, cancellationToken);
                 if (fault is not (DriveFault.None or DriveFault.Corrupt or DriveFault.Busy))
                 {
                     return fault;
@@ -256,14 +257,11 @@ internal sealed class RegisterHealer(StoreEngine engine)
         int position = partition.PositionOf(target);
         DriveReplica drive = partition.MemberAt(position, target);
 
-        // After a layout change, a retained inline shard may belong to another position. A computed one replaces it.
-        if (!partition.Layout.Progress.HasBegun || !target.IsRetaining() || chosen.Data.Count == 0)
+        // Nothing shows to which position a retained inline shard belongs, so a computed one replaces it.
+        bool mayAdopt = !target.IsRetaining() || chosen.Data.Count == 0;
+        if (mayAdopt && await AdoptAsync() is { Fault: not DriveFault.NotFound } adopted)
         {
-            DriveResult<AcceptReply> reply = await ChangeAsync(() => drive.AcceptAsync(chosen.RequestFor(position)));
-            if (reply.Fault != DriveFault.NotFound)
-            {
-                return reply;
-            }
+            return adopted;
         }
 
         RestoredShards restored = await SupplyAsync(partition, chosen, PositionSet.Of(position), cancellationToken);
@@ -272,7 +270,31 @@ internal sealed class RegisterHealer(StoreEngine engine)
             InlineShards = restored.Inline,
             InlinePositions = restored.Inline is null ? default : restored.Positions,
         };
-        return await ChangeAsync(() => drive.AcceptAsync(filled.RequestFor(position)));
+        DriveResult<AcceptReply> reply = await ChangeAsync(() => drive.AcceptAsync(filled.RequestFor(position)));
+
+        // A full drive keeps its shard if that is the computed one.
+        if (reply.Fault == DriveFault.Full && !mayAdopt && restored.Inline is { } inline
+            && await HasBytesAsync(drive, chosen.Data[0], inline[position]))
+        {
+            return await AdoptAsync();
+        }
+
+        return reply;
+
+        ValueTask<DriveResult<AcceptReply>> AdoptAsync() => ChangeAsync(() => drive.AcceptAsync(chosen.RequestFor(position)));
+    }
+
+    private static async ValueTask<bool> HasBytesAsync(DriveReplica drive, DataId data, ReadOnlyMemory<byte> expected)
+    {
+        if (await drive.OpenShardAsync(data) is not { IsOk: true } opened)
+        {
+            return false;
+        }
+
+        await using IShardReader reader = opened.Value;
+        DriveResult<ShardBytes> read = await drive.FetchShardAsync(reader, 0, expected.Length);
+        using IDisposable? owner = read.Value.Owner;
+        return read.IsOk && read.Value.Memory.Span.SequenceEqual(expected.Span);
     }
 
     /// <summary>
@@ -412,6 +434,11 @@ internal sealed class RegisterHealer(StoreEngine engine)
         }
 
         await using IShardReader reader = opened.Value;
+        if (drive.IsMisplaced(reader))
+        {
+            return DriveFault.Corrupt;
+        }
+
         long offset = 0;
         while (offset < reader.Length)
         {

@@ -19,6 +19,21 @@ internal sealed class VersionRepair(StoreEngine engine, RegisterHealer healer)
     public async ValueTask<(int Repaired, bool IsWhole)> RunAsync(
         RepairTicket ticket, CancellationToken cancellationToken)
     {
+        // A misplaced shard stays for as long as the others cannot do without it, so one repair can enable another.
+        int total = 0;
+        for (int pass = 1; ; pass++)
+        {
+            (int repaired, bool isWhole) = await RunOnceAsync(ticket, cancellationToken);
+            total += repaired;
+            if (isWhole || repaired == 0 || pass == engine.Layout.Width)
+            {
+                return (total, isWhole);
+            }
+        }
+    }
+
+    private async ValueTask<(int Repaired, bool IsWhole)> RunOnceAsync(RepairTicket ticket, CancellationToken cancellationToken)
+    {
         Partition partition = engine.PartitionOf(ticket.Key);
         PositionSet due = await FindDueAsync(partition, ticket, cancellationToken);
         RegisterEntry? newest = await FindNewestAsync(partition, ticket);

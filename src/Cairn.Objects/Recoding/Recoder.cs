@@ -75,9 +75,9 @@ internal sealed class Recoder(StoreEngine engine)
     public async ValueTask<RecodeOutcome> RecodeAsync(
         RegisterKey key, VersionId slot, CancellationToken cancellationToken)
     {
-        // (1)
+        // (1) Inline shards that arrive with the record do not say whether they have a proof, so they are opened like files.
         ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(
-            key, slot, withInline: true, cancellationToken);
+            key, slot, withInline: false, cancellationToken);
         if (!read.IsOk)
         {
             return new RecodeOutcome(RecodeVerdict.Unavailable);

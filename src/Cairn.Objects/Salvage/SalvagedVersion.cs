@@ -68,8 +68,8 @@ public sealed class SalvagedVersion
                     ObjectEncryption? encryption = record.Fields.Encryption is { } key
                         ? keys.Open(_register.Key, key)
                         : null;
-                    await write(
-                        ReadAsync(record, encryption, Array.FindAll(sources, other => other != suspect), default));
+                    ShardSource[] others = Array.FindAll(sources, other => other != suspect);
+                    await write(ReadAsync(record, encryption, others, isRetry: suspect is not null, default));
                     return;
                 }
                 catch (UnreadableVersionException failure)
@@ -90,13 +90,14 @@ public sealed class SalvagedVersion
         VersionRecord record,
         ObjectEncryption? encryption,
         ShardSource[] sources,
+        bool isRetry,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ArrayBufferWriter<byte> content = new();
         for (int index = 0; index < record.Pieces.Count; index++)
         {
             using PieceDigest digest = new(record, index, encryption);
-            await using StripeDecoder decoder = new(record.Pieces[index], sources);
+            await using StripeDecoder decoder = new(record.Pieces[index], sources) { Compares = record.Fields.Origin is not null };
             for (long stripe = 0; stripe < decoder.StripeCount; stripe++)
             {
                 ReadOnlyMemory<byte> stored = await decoder.ReadAsync(stripe, cancellationToken);
@@ -105,10 +106,11 @@ public sealed class SalvagedVersion
                 yield return content.WrittenMemory;
             }
 
-            // Decryption authenticates the content, whatever its ETag is.
+            // Once shards have disagreed, content that the record does not confirm needs more than k that agree.
             ContentVerdict verdict = digest.Judge();
-            IsVerified = verdict == ContentVerdict.Intact || encryption is not null;
-            if (verdict == ContentVerdict.WrongContent || (!IsVerified && decoder.HasGuessed))
+            IsVerified = verdict == ContentVerdict.Intact;
+            bool isDoubtful = decoder.HasGuessed || !(decoder.Agrees ?? !isRetry);
+            if (verdict == ContentVerdict.WrongContent || (!IsVerified && isDoubtful))
             {
                 throw new UnreadableVersionException(
                     "Its shards do not match its ETag or checksum.") { IsMismatch = true };

@@ -11,7 +11,7 @@ namespace Cairn.Objects.Scrub;
 /// <summary>Reads one drive through once in a while, so that damage nobody meets is found while it can be repaired.</summary>
 /// <remarks>
 /// Steps: (1) wait until the last complete check is old enough; (2) go on where the check stopped; (3) hand what is bad to
-/// healing; (4) note on the drive how far it is.
+/// healing, and compare the shards that have no proof with those of the other drives; (4) note on the drive how far it is.
 /// Failure: a drive that goes ends its turn; the next one goes on from the last note when the drive is back, and reads
 /// twice what lies between.
 /// </remarks>
@@ -115,12 +115,15 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
         long slowBytes = 0;
         long findings = 0;
         long noted = _time.GetTimestamp();
-        while (await TakeStepAsync(() => drive.ScrubAsync(note.Checkpoint, stepBytes, stopping), stopping) is { } step)
+        ShardProving proving = new(engine, drive);
+        while (await TakeStepAsync(() => drive.ScrubAsync(note.Checkpoint, stepBytes, proving.PositionOf, stopping), stopping)
+            is { } step)
         {
             bytes += step.ByteCount;
             slowBytes += drive.IsSlow ? step.ByteCount : 0;
             findings += step.Findings.Count;
             Report(step.Findings);
+            await ProveAsync(proving, step.Unproven, stopping);
             if (step.IsEnd)
             {
                 Log.Scrubbed(engine.Jobs.Logger, name, bytes, findings);
@@ -161,6 +164,16 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
         }
 
         return step;
+    }
+
+    // (3)
+    private async ValueTask ProveAsync(ShardProving proving, IReadOnlyList<UnprovenShard> shards, CancellationToken stopping)
+    {
+        if (shards.Count > 0)
+        {
+            await engine.Pace.RunAsync(
+                BackgroundKind.Routine, shards.Count, index => proving.RunAsync(shards[index], stopping), stopping, drives: 1);
+        }
     }
 
     // (3)

@@ -36,7 +36,40 @@ internal sealed class DriveMerge(StoreEngine engine)
             }
         }
 
-        return await walk.TryRunAsync((key, entry) => TryMergeAsync(key, entry.Slot, stopping), stopping);
+        return await walk.TryRunAsync(VisitAsync, stopping);
+
+        async ValueTask<bool> VisitAsync(RegisterKey key, RegisterEntry entry)
+        {
+            bool isMerged = await TryMergeAsync(key, entry.Slot, stopping);
+            if (isMerged && engine.Layout.Progress.HasBegun && entry is { IsCommitted: true, Data.Count: > 0 })
+            {
+                await ReplaceMisplacedAsync(key, entry, stopping);
+            }
+
+            return isMerged;
+        }
+    }
+
+    // A snapshot may be from a time when its drive had another position in the partition.
+    private async ValueTask ReplaceMisplacedAsync(RegisterKey key, RegisterEntry entry, CancellationToken stopping)
+    {
+        Partition partition = engine.PartitionOf(key);
+        foreach (DriveReplica drive in partition.Drives.SelectMany(replica => replica.Members))
+        {
+            if (await RegisterHealer.FindCommittedAsync(drive, key, entry.Slot, entry.Ballot) is { } held
+                && held.ShardIndex != drive.Position
+                && !await RegisterHealer.HoldsAsync(drive, key, entry.Slot, entry.Ballot))
+            {
+                // What cannot be repaired now stays in the queue, and thus in the verdict.
+                RepairTicket ticket = new(key, entry.Slot);
+                if (!(await new VersionRepair(engine, _healer).RunAsync(ticket, stopping)).IsWhole)
+                {
+                    engine.Repairs.Add(ticket);
+                }
+
+                return;
+            }
+        }
     }
 
     private static ValueGroup? FindCommitted(ReplicaViews views, VersionId slot) =>

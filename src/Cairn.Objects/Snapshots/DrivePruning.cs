@@ -59,7 +59,7 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
             Demand(await drive.ClearNotesAsync([.. notes.Select(note => note.Ballot)], stopping));
         }
 
-        // The drive never accepted a file without a row, so nothing says to which position such a file belongs.
+        // The drive never accepted a file without a row, so the position of one from an older release is unknown.
         if (MayHaveMoved())
         {
             Demand(await drive.SweepOrphansAsync(stopping));
@@ -75,7 +75,7 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
     {
         ReplicaViews views = await ReadQuorumAsync(key, entry.Slot, stopping);
 
-        // A shard does not record its position, so one of a former position would be read as the wrong shard.
+        // An older release does not record the position of a retained shard, so it could be read as the wrong one.
         bool isInPlace = engine.PartitionOf(key).PositionOf(_target) == entry.ShardIndex;
         _formerPositions[StoreLayout.PartitionOf(key)] = entry.ShardIndex;
         if (!isInPlace || !await IsNeededAsync(views, entry, stopping))

@@ -24,7 +24,10 @@ public sealed class HealingControl
     {
         _engine = engine;
         _healer = new Healer(engine, parts.HealOptions);
-        _check = new StoreCheck(engine, keys);
+        ContentCheck contents = new(engine, keys);
+        engine.TryRepairContentAsync = contents.TryRepairAsync;
+        engine.IsCorruptAsync = contents.IsCorruptAsync;
+        _check = new StoreCheck(engine, contents);
         _bays = parts.Bays;
     }
 

@@ -28,7 +28,7 @@ internal static class HealCommand
             Notes = """
                 Cairn heals automatically; use this command to check right away. Each node checks its own drives and leaves
                 capacity for client requests. The check continues if you stop the command. Run the command again to follow it.
-                With --verify, objects whose content is wrong are reported but not changed.
+                With --verify, wrong shards are replaced too. An object that cannot be repaired is listed as lost.
                 The exit code is 0 if nothing is missing or damaged at the end, and 4 otherwise.
                 """,
         };

@@ -33,7 +33,7 @@ internal static class LostCommand
     {
         var command = new CommandWithExamples(
             "list",
-            "Lists the versions that are lost, undecided, unreachable or unparsable.",
+            "Lists the versions that are lost, corrupt, undecided, unreachable or unparsable.",
             [new("See what is lost", "cairn admin lost list"), new("For a script", "cairn admin lost list --json")])
         {
             Notes = """
@@ -81,7 +81,7 @@ internal static class LostCommand
         var all = new Option<bool>("--all") { Description = "Change every version on the list." };
         var force = new Option<bool>("--force")
         {
-            Description = "Proceed even if absent drives may hold the shards, or if only the record is unparsable.",
+            Description = "Proceed even if absent drives may hold the shards, or if the version is only corrupt or unparsable.",
         };
         command.Add(ids);
         command.Add(all);

@@ -55,9 +55,10 @@ internal static class InlineReads
             // The drive may have moved on to a later value, whose shard must not be mixed in.
             if (round.Replies[position] is { IsOk: true, Value: { HasInline: true, Entries: [var entry] } view }
                 && entry.Slot == value.Slot
-                && entry.Ballot == value.Ballot)
+                && entry.Ballot == value.Ballot
+                && entry.ShardIndex == position)
             {
-                shards[entry.ShardIndex] = view.Inline;
+                shards[position] = view.Inline;
             }
         }
 

@@ -249,10 +249,11 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
         ReadOnlyMemory<byte>?[]? shards = null;
         foreach (int position in round.Answered)
         {
-            if (round.Replies[position] is { IsOk: true, Value: { HasInline: true } view })
+            if (round.Replies[position] is { IsOk: true, Value: { HasInline: true } view }
+                && view.Entries[0].ShardIndex == position)
             {
                 shards ??= new ReadOnlyMemory<byte>?[round.Partition.Width];
-                shards[view.Entries[0].ShardIndex] = view.Inline;
+                shards[position] = view.Inline;
             }
         }
 

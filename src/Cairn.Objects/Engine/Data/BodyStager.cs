@@ -152,7 +152,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
     private async ValueTask<ObjectResult<StagedData>> StreamAsync(BatchPipeline batches, bool isEnd, CancellationToken cancellationToken)
     {
         int leastHolders = Targets?.Count ?? Math.Max(partition.Layout.LeastHolders, code.DataShards);
-        await using ShardSetWriter writer = new(engine, partition, _id, leastHolders);
+        await using ShardSetWriter writer = new(engine, partition, _id, code.DataShards, leastHolders);
         long hint = body.Length is { } length ? new StripeGeometry(StoredSizeOf(length), code.DataShards).ShardLength : 0;
         PositionSet encoded = Targets ?? PositionSet.First(code.Total);
         PositionSet preferred = partition.Writable() & encoded;

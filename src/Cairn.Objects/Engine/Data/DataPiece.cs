@@ -1,3 +1,4 @@
+using Cairn.Drives;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
@@ -9,4 +10,7 @@ namespace Cairn.Objects.Engine.Data;
 /// <param name="Id">The ID that names the piece's shards on all drives.</param>
 /// <param name="Size">The size in bytes before erasure coding.</param>
 /// <param name="Code">The numbers of data and parity shards (k and m).</param>
-internal sealed record DataPiece(DataId Id, long Size, ErasureCode Code);
+internal sealed record DataPiece(DataId Id, long Size, ErasureCode Code)
+{
+    public ShardId ShardAt(int position) => new(Id, new ShardLabel((byte)position, Code.DataShards));
+}

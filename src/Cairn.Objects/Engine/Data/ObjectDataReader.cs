@@ -48,8 +48,8 @@ internal sealed class ObjectDataReader(
     // The offset in the current piece at which the wanted range ends.
     private long _end;
 
-    /// <summary>A read failed because responding drives have lost too many shards, so waiting does not help.</summary>
-    public bool IsLost => _open is { IsLost: true };
+    /// <summary>A read failed because responding drives have too few right shards, so waiting does not help.</summary>
+    public bool IsLost => _open is { IsLost: true } or { HasContradiction: true };
 
     /// <summary>The bytes will be stored again, so they are checked once more after they were copied into the pipe.</summary>
     public bool IsChecked { get; set; }
@@ -273,7 +273,9 @@ internal sealed class ObjectDataReader(
                 {
                     throw new DataUnavailableException(
                         $"Data {piece.Id} cannot be read: "
-                        + $"fewer than {piece.Code.DataShards} of its shards are available.");
+                        + (_open is { HasContradiction: true }
+                            ? "its shards contradict each other."
+                            : $"fewer than {piece.Code.DataShards} of its shards are available."));
                 }
 
                 long rest = offset + count - range.Offset;
@@ -324,7 +326,13 @@ internal sealed class ObjectDataReader(
         TimeProvider time = engine.Environment.Time;
         long started = time.GetTimestamp();
         StripeRun? run = null;
-        while (run is null && _open is not { IsLost: true } && time.GetElapsedTime(started) < ReturnPatience)
+        if (_open is { HasContradiction: true } && await engine.TryRepairContentAsync(key, value, cancellationToken))
+        {
+            await CloseAsync();
+            run = await ReadAsync(index, range, cancellationToken);
+        }
+
+        while (run is null && !IsLost && time.GetElapsedTime(started) < ReturnPatience)
         {
             await Task.Delay(ReturnPause, time, cancellationToken);
             await CloseAsync();

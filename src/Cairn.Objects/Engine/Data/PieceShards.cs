@@ -10,7 +10,8 @@ namespace Cairn.Objects.Engine.Data;
 /// The shards of one piece. They are opened on demand, and missing ones are reconstructed from the others.
 /// </summary>
 /// <remarks>
-/// Invariants: all returned bytes were verified by a drive, or were computed from verified bytes.
+/// Invariants: all returned bytes were verified by a drive, or were computed from verified bytes. A shard is never
+/// used under another index than the one that its drive has recorded.
 /// Failure: a drive that has failed once is not asked again. To retry it, create a new instance.
 /// Concurrency: one ReadAsync at a time. Abandoned calls to drives may still be in flight, and the readers are closed
 /// only after those calls have ended.
@@ -27,6 +28,9 @@ internal sealed class PieceShards : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly long _shardLength;
     private PositionSet _failed;
+    private PositionSet _misplaced;
+    private PositionSet _unproven;
+    private PositionSet _duplicates;
     private PositionSet _previous;
     private long _previousOffset;
     private readonly HolderCount _holders = new();
@@ -54,17 +58,24 @@ internal sealed class PieceShards : IAsyncDisposable
 
     public StripeGeometry Geometry { get; }
 
-    /// <summary>The shards that responding drives reported as missing or damaged.</summary>
+    /// <summary>The shards that responding drives reported as missing or damaged, and the misplaced ones.</summary>
     public PositionSet Damaged { get; private set; }
 
     /// <summary>More shards are damaged than the parity can replace, so waiting does not help.</summary>
-    public bool IsLost => Damaged.Count > Code.ParityShards;
+    public bool IsLost => ((Damaged - _misplaced) | _duplicates).Count > Code.ParityShards;
+
+    /// <summary>Shards without a proof disagree, so one of them is wrong. Only a checked read can notice this.</summary>
+    public bool HasContradiction { get; private set; }
+
+    /// <summary>Whether shards at wrong positions may serve under their recorded index if the others are too few.</summary>
+    public bool UsesMisplaced { get; init; } = true;
 
     /// <summary>The positions that are never read, because their shards are to be reconstructed.</summary>
     public PositionSet Excluded { get; init; }
 
     /// <summary>
-    /// The data will be stored again, so each run gets checksums. See <see cref="StripeRun.Verify"/>.
+    /// The data will be stored again, so each run gets checksums. See <see cref="StripeRun.Verify"/>. Shards without a
+    /// proof are also compared with one more shard, so that a wrong one does not spread.
     /// </summary>
     public bool IsChecked { get; init; }
 
@@ -74,15 +85,20 @@ internal sealed class PieceShards : IAsyncDisposable
     /// <summary>
     /// Reads or reconstructs the same byte range of each wanted shard. The caller must dispose the run.
     /// </summary>
-    /// <returns>Null if too few shards are available.</returns>
+    /// <returns>Null if too few shards are available, or if they contradict each other.</returns>
     public async ValueTask<StripeRun?> ReadAsync(
         long offset, int length, PositionSet wanted, CancellationToken cancellationToken)
     {
         // Added positions rarely have shards of an older piece, so they are asked last.
         StripeRun? run = await ReadAsync(offset, length, wanted, Piece.Code.Total, cancellationToken);
-        if (run is null && Code.Total > Piece.Code.Total)
+        if (run is null && !HasContradiction && Code.Total > Piece.Code.Total)
         {
-            return await ReadAsync(offset, length, wanted, Code.Total, cancellationToken);
+            run = await ReadAsync(offset, length, wanted, Code.Total, cancellationToken);
+        }
+
+        if (run is null && !HasContradiction && UsesMisplaced && !_misplaced.IsEmpty)
+        {
+            run = await ReadMisplacedAsync(offset, length, wanted, cancellationToken);
         }
 
         return run;
@@ -106,6 +122,13 @@ internal sealed class PieceShards : IAsyncDisposable
             _failed |= round.Failed;
             _previous = round.Present;
             _previousOffset = offset;
+            if (round.IsServed && IsChecked && Code.DataShards > 1 && length > 0 && !(round.Present & _unproven).IsEmpty
+                && !await AgreeAsync(run, round.Present))
+            {
+                HasContradiction = true;
+                return null;
+            }
+
             if (round.IsServed && length > 0 && !(wanted - round.Present).IsEmpty)
             {
                 Compute(run, round.Present, wanted);
@@ -123,12 +146,96 @@ internal sealed class PieceShards : IAsyncDisposable
         }
     }
 
+    // The further shards go into a run of their own, because a late drive may still deliver into the given one.
+    private async ValueTask<bool> AgreeAsync(StripeRun run, PositionSet present)
+    {
+        using StripeRun further = new(run.Offset, run.Length, Code.Total);
+        PositionSet read = present;
+        foreach (int position in _partition.Reachable() - present - _failed - Excluded)
+        {
+            if (read.Count <= Code.DataShards)
+            {
+                bool isRead = (await ReadAsync(position, further)).IsOk;
+                read = isRead ? read.With(position) : read;
+                _failed = isRead ? _failed : _failed.With(position);
+            }
+        }
+
+        if (read.Count <= Code.DataShards)
+        {
+            return true;
+        }
+
+        Memory<byte>[] shards = new Memory<byte>[Code.Total];
+        int last = 0;
+        foreach (int position in read)
+        {
+            shards[position] = (present.Contains(position) ? run : further).PlaceOf(position);
+            last = position;
+        }
+
+        Memory<byte> stored = shards[last];
+        shards[last] = further.ComputedPlaceOf(last);
+        ReedSolomon.Get(Code.DataShards, Code.ParityShards).Reconstruct(
+            shards, new ShardMask(read.Without(last).Bits), new ShardMask(PositionSet.Of(last).Bits));
+        return stored.Span.SequenceEqual(shards[last].Span);
+    }
+
+    // Drives that were restored from snapshots may hold enough shards, but at each other's positions. A shard whose
+    // position is unknown comes last, and is assumed to be in place.
+    private async ValueTask<StripeRun?> ReadMisplacedAsync(
+        long offset, int length, PositionSet wanted, CancellationToken cancellationToken)
+    {
+        List<(int Position, int Index, bool IsGuess)> sources = [];
+        foreach (int position in _partition.All - (_failed - _misplaced) - Excluded)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            ShardLabel? label = (await OpenAsync(position)).Value?.Label;
+            bool isKnown = label?.Position < Code.Total;
+            sources.Add((position, isKnown ? label!.Value.Position : position, !isKnown));
+        }
+
+        StripeRun run = new(offset, length, Code.Total) { IsChecked = IsChecked };
+        PositionSet present = default;
+        try
+        {
+            foreach ((int position, int index, _) in sources.OrderBy(source => source.IsGuess))
+            {
+                if (present.Contains(index))
+                {
+                    _duplicates = _duplicates.With(position);
+                }
+                else if (present.Count < Code.DataShards && (await ReadAsync(position, index, run)).IsOk)
+                {
+                    present = present.With(index);
+                }
+            }
+
+            if (present.Count == Code.DataShards && length > 0 && !(wanted - present).IsEmpty)
+            {
+                Compute(run, present, wanted);
+            }
+
+            return present.Count == Code.DataShards ? run : null;
+        }
+        finally
+        {
+            if (present.Count < Code.DataShards)
+            {
+                run.Dispose();
+            }
+        }
+    }
+
     /// <summary>
     /// Adds one shard's range to the run. The read succeeds only if it returns all bytes.
     /// </summary>
-    public async ValueTask<DriveResult<bool>> ReadAsync(int position, StripeRun run)
+    public ValueTask<DriveResult<bool>> ReadAsync(int position, StripeRun run) => ReadAsync(position, index: null, run);
+
+    // Without an index, the shard must be that of its position.
+    private async ValueTask<DriveResult<bool>> ReadAsync(int position, int? index, StripeRun run)
     {
-        if (position < _inline.Count && _inline[position] is { } shard && shard.Length == _shardLength)
+        if (index is null && position < _inline.Count && _inline[position] is { } shard && shard.Length == _shardLength)
         {
             shard.Slice((int)run.Offset, run.Length).CopyTo(run.PlaceOf(position));
             run.NoteArrived(position);
@@ -149,9 +256,22 @@ internal sealed class PieceShards : IAsyncDisposable
                 return Failed(position, opened.Fault);
             }
 
-            if (opened.Value.Length != _shardLength)
+            if (!Fits(opened.Value))
             {
                 return Failed(position, DriveFault.Corrupt);
+            }
+
+            if (index is null && _partition.Drives[position].IsMisplaced(opened.Value))
+            {
+                return Failed(position, DriveFault.Corrupt, isMisplaced: true);
+            }
+
+            if (!opened.Value.IsProven)
+            {
+                lock (_gate)
+                {
+                    _unproven = _unproven.With(position);
+                }
             }
 
             opened.Value.LimitReadAhead(ReadAheadLimit);
@@ -168,8 +288,8 @@ internal sealed class PieceShards : IAsyncDisposable
                 return Failed(position, DriveFault.Corrupt);
             }
 
-            run.Adopt(position, read.Value);
-            run.NoteArrived(position);
+            run.Adopt(index ?? position, read.Value);
+            run.NoteArrived(index ?? position);
             return true;
         }
         finally
@@ -213,7 +333,10 @@ internal sealed class PieceShards : IAsyncDisposable
             Task<DriveResult<IShardReader>> opening = OpenAsync(position);
             TimeSpan limit = _partition.Drives[position].Timing.HedgeDelayOf(call);
             bool hasEnded = opening.IsCompleted || await opening.EndsWithinAsync(limit, _engine.Environment.Time);
-            if (!hasEnded || await opening is not { IsOk: true } opened || opened.Value.Length != _shardLength)
+            if (!hasEnded
+                || await opening is not { IsOk: true } opened
+                || !Fits(opened.Value)
+                || _partition.Drives[position].IsMisplaced(opened.Value))
             {
                 return null;
             }
@@ -226,6 +349,9 @@ internal sealed class PieceShards : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => ReleaseAsync();
+
+    private bool Fits(IShardReader shard) =>
+        shard.Length == _shardLength && (shard.Label is not { DataShards: > 0 } label || label.DataShards == Piece.Code.DataShards);
 
     private bool IsOpening(PositionSet positions)
     {
@@ -269,13 +395,14 @@ internal sealed class PieceShards : IAsyncDisposable
         }
     }
 
-    private DriveFault Failed(int position, DriveFault fault)
+    private DriveFault Failed(int position, DriveFault fault, bool isMisplaced = false)
     {
         if (fault is DriveFault.Corrupt or DriveFault.NotFound or DriveFault.Io)
         {
             lock (_gate)
             {
                 Damaged = Damaged.With(position);
+                _misplaced = isMisplaced ? _misplaced.With(position) : _misplaced.Without(position);
             }
         }
 

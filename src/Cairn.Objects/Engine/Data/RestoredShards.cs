@@ -11,4 +11,7 @@ internal readonly record struct RestoredShards(PositionSet Positions, IReadOnlyL
 {
     /// <summary>A drive refused a shard file, perhaps because another node is writing the same one.</summary>
     public bool WasRefused { get; init; }
+
+    /// <inheritdoc cref="PieceShards.HasContradiction"/>
+    public bool HasContradiction { get; init; }
 }

@@ -1,8 +1,8 @@
 using Cairn.Drives;
+using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
 
@@ -11,7 +11,8 @@ namespace Cairn.Objects.Engine.Data;
 /// </summary>
 /// <remarks>
 /// Failure: a drive that fails during the restore is skipped, and its partial shard is discarded. If no accept ever
-/// refers to a sealed shard, the drive removes that shard at its next start.
+/// refers to a sealed shard, the drive removes that shard at its next start. If the sources contradict each other,
+/// nothing is written until the wrong one has been found and replaced.
 /// </remarks>
 /// <param name="engine">The store.</param>
 /// <param name="pace">
@@ -22,9 +23,24 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
     // A restore holds this many bytes in memory for each of at least k + 1 shards.
     private const int StepLength = 4 * StripeGeometry.ChunkSize;
 
+    /// <summary>The positions whose shards are known to be wrong, although their drives find them intact.</summary>
+    public PositionSet Wrong { get; init; }
+
     /// <summary>Restores the shards of all data of a value on the drives at these positions.</summary>
     /// <returns>The positions that were restored. There are none if too few shards are left.</returns>
     public async ValueTask<RestoredShards> RestoreAsync(
+        Partition partition, Proposal value, PositionSet targets, CancellationToken cancellationToken)
+    {
+        RestoredShards restored = await RestoreOnceAsync(partition, value, targets, cancellationToken);
+        if (restored.HasContradiction && await TryRepairAsync(value.Key, value.ToValue(), cancellationToken))
+        {
+            return await RestoreOnceAsync(partition, value, targets, cancellationToken);
+        }
+
+        return restored;
+    }
+
+    private async ValueTask<RestoredShards> RestoreOnceAsync(
         Partition partition, Proposal value, PositionSet targets, CancellationToken cancellationToken)
     {
         IReadOnlyList<DataPiece> pieces = engine.PiecesOf(value.Key, value.Body, value.Data);
@@ -43,7 +59,11 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
         foreach (DataPiece piece in pieces)
         {
             RestoredShards files = await RestoreFilesAsync(partition, piece, restored.Positions, cancellationToken);
-            restored = files with { WasRefused = files.WasRefused || restored.WasRefused };
+            restored = files with
+            {
+                WasRefused = files.WasRefused || restored.WasRefused,
+                HasContradiction = files.HasContradiction || restored.HasContradiction,
+            };
         }
 
         return restored;
@@ -54,28 +74,72 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
     /// with the reconstruction.
     /// </summary>
     /// <returns>
-    /// None on success, NotFound if the drive has no file to replace, or Corrupt if too many shards are permanently
+    /// None on success, NotFound if the drive has no shard to replace, or Corrupt if too many shards are permanently
     /// lost. Any other fault says why the shard cannot be replaced at the moment.
     /// </returns>
     public async ValueTask<DriveFault> ReplaceAsync(
-        Partition partition, DataPiece piece, DriveReplica drive, CancellationToken cancellationToken)
+        Partition partition,
+        RegisterKey key,
+        RegisterValue value,
+        DataPiece piece,
+        DriveReplica drive,
+        CancellationToken cancellationToken)
     {
-        int position = partition.PositionOf(drive.Drive);
+        (DriveFault fault, bool hasContradiction) = await ReplaceOnceAsync(partition, key, piece, drive, cancellationToken);
+        if (hasContradiction && await TryRepairAsync(key, value, cancellationToken))
+        {
+            (fault, _) = await ReplaceOnceAsync(partition, key, piece, drive, cancellationToken);
+        }
+
+        return fault;
+    }
+
+    // A restorer that knows wrong shards already works for such a repair.
+    private async ValueTask<bool> TryRepairAsync(RegisterKey key, RegisterValue value, CancellationToken cancellationToken) =>
+        Wrong.IsEmpty && await engine.TryRepairContentAsync(key, value, cancellationToken);
+
+    private async ValueTask<(DriveFault Fault, bool HasContradiction)> ReplaceOnceAsync(
+        Partition partition, RegisterKey key, DataPiece piece, DriveReplica drive, CancellationToken cancellationToken)
+    {
+        int position = drive.Position;
         Lacking lacking = new(partition.Width) { Positions = PositionSet.Of(position) };
         lacking.Drives[position] = drive;
         DriveFault fault = DriveFault.None;
         PositionSet replaced = await FillAsync(partition, piece, lacking, BeginAsync, cancellationToken);
-        return !replaced.IsEmpty ? DriveFault.None
+        if (fault == DriveFault.NotFound && IsInline(piece) && await HasShardAsync(drive, piece))
+        {
+            RestoredShards restored = await RestoreInlineAsync(partition, piece, lacking.Positions, cancellationToken);
+            if (restored.Inline is not { } inline)
+            {
+                return (DriveFault.Busy, restored.HasContradiction);
+            }
+
+            fault = await drive.Drive.RestoreInlineAsync(key, piece.ShardAt(position), inline[position]);
+
+            // The response arrives on a thread for which the others of its batch still wait.
+            await Task.Yield();
+            return (fault, false);
+        }
+
+        fault = !replaced.IsEmpty ? DriveFault.None
             : lacking.IsLost ? DriveFault.Corrupt
             : fault == DriveFault.None ? DriveFault.Busy
             : fault;
+        return (fault, lacking.HasContradiction);
 
         async ValueTask<DriveResult<IShardWriter>> BeginAsync(Replica _, long length)
         {
-            DriveResult<IShardWriter> begun = await drive.Drive.ReplaceShardAsync(piece.Id, length);
+            DriveResult<IShardWriter> begun = await drive.Drive.ReplaceShardAsync(piece.ShardAt(position), length);
             fault = begun.Fault;
             return begun;
         }
+    }
+
+    private static async ValueTask<bool> HasShardAsync(DriveReplica drive, DataPiece piece)
+    {
+        DriveResult<IShardReader> opened = await drive.OpenShardAsync(piece.Id);
+        await (opened.Value?.DisposeAsync() ?? default);
+        return opened.Fault is DriveFault.None or DriveFault.Corrupt;
     }
 
     private bool IsInline(DataPiece piece)
@@ -93,7 +157,7 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
         using StripeRun? run = await shards.ReadAsync(0, length, targets, cancellationToken);
         if (run is null)
         {
-            return new RestoredShards(default, null);
+            return new RestoredShards(default, null) { HasContradiction = shards.HasContradiction };
         }
 
         ReadOnlyMemory<byte>[] inline = new ReadOnlyMemory<byte>[partition.Width];
@@ -123,11 +187,11 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
             missing = (await FindLackingAsync(partition, piece, missing, length)).Positions;
         }
 
-        return new RestoredShards(targets - missing, null) { WasRefused = wasRefused };
+        return new RestoredShards(targets - missing, null) { WasRefused = wasRefused, HasContradiction = lacking.HasContradiction };
 
         async ValueTask<DriveResult<IShardWriter>> BeginAsync(Replica drive, long size)
         {
-            DriveResult<IShardWriter> created = await CreateAsync(drive, piece.Id, size);
+            DriveResult<IShardWriter> created = await CreateAsync(drive, piece.ShardAt(drive.Position), size);
             wasRefused |= !created.IsOk;
             wasBusy |= created.Fault == DriveFault.Busy;
             return created;
@@ -166,7 +230,7 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
             {
                 int length = (int)Math.Min(StepLength, size - offset);
                 using StripeRun? run = await shards.ReadAsync(offset, length, live, cancellationToken)
-                    ?? await ReadAnewAsync(partition, piece, lacking, (offset, length, live), cancellationToken);
+                    ?? await ReadAnewAsync(partition, shards, lacking, (offset, length, live), cancellationToken);
                 if (run is null)
                 {
                     return default;
@@ -222,28 +286,37 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
     }
 
     // Retry with all shards. A shard that is damaged in another range may be intact in this one, and so may a shard
-    // that is being replaced.
+    // that is being replaced. A misplaced shard must not be needed for its own replacement, which would leave fewer
+    // than k different shards.
     private async ValueTask<StripeRun?> ReadAnewAsync(
         Partition partition,
-        DataPiece piece,
+        PieceShards failed,
         Lacking lacking,
         (long Offset, int Length, PositionSet Wanted) range,
         CancellationToken cancellationToken)
     {
-        await using PieceShards all = new(engine, partition, piece, []) { IsChecked = true };
+        if (failed.HasContradiction)
+        {
+            lacking.HasContradiction = true;
+            return null;
+        }
+
+        await using PieceShards all =
+            new(engine, partition, failed.Piece, []) { IsChecked = true, Excluded = Wrong, UsesMisplaced = false };
         StripeRun? run = await all.ReadAsync(range.Offset, range.Length, range.Wanted, cancellationToken);
         lacking.IsLost = run is null && all.IsLost;
+        lacking.HasContradiction = all.HasContradiction;
         return run;
     }
 
     // An upload may have left a file behind, if the drive failed before the record was written and also failed to
     // remove the file. That file blocks the new shard, so drop it and try again. The value is chosen, so the upload no
     // longer writes the file. Another restorer might, but then the drive responds with Busy.
-    private static async ValueTask<DriveResult<IShardWriter>> CreateAsync(Replica drive, DataId data, long length)
+    private static async ValueTask<DriveResult<IShardWriter>> CreateAsync(Replica drive, ShardId shard, long length)
     {
-        DriveResult<IShardWriter> created = await drive.CreateShardAsync(data, length);
-        return created.Fault == DriveFault.Io && await drive.DropShardAsync(data) == DriveFault.None
-            ? await drive.CreateShardAsync(data, length)
+        DriveResult<IShardWriter> created = await drive.CreateShardAsync(shard, length);
+        return created.Fault == DriveFault.Io && await drive.DropShardAsync(shard.Data) == DriveFault.None
+            ? await drive.CreateShardAsync(shard, length)
             : created;
     }
 
@@ -257,7 +330,7 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
             excluded = partition.Drives[position].IsJoint ? excluded.Without(position) : excluded;
         }
 
-        return new PieceShards(engine, partition, piece, []) { Excluded = excluded, IsChecked = true };
+        return new PieceShards(engine, partition, piece, []) { Excluded = excluded | Wrong, IsChecked = true };
     }
 
     // A drive may have the shard although no entry refers to it, if an upload was interrupted after sealing the data
@@ -311,5 +384,8 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
         /// shards.
         /// </summary>
         public bool IsLost { get; set; }
+
+        /// <inheritdoc cref="PieceShards.HasContradiction"/>
+        public bool HasContradiction { get; set; }
     }
 }

@@ -15,7 +15,7 @@ namespace Cairn.Objects.Engine.Data;
 /// Failure: disposing without Keep leaves nothing behind on the drives that respond.
 /// </remarks>
 internal sealed class ShardSetWriter(
-    StoreEngine engine, Partition partition, DataId data, int leastHolders) : IAsyncDisposable
+    StoreEngine engine, Partition partition, DataId data, byte dataShards, int leastHolders) : IAsyncDisposable
 {
     private readonly IShardWriter?[] _writers = new IShardWriter?[partition.Width];
     private bool _isKept;
@@ -94,7 +94,8 @@ internal sealed class ShardSetWriter(
 
     private async ValueTask<DriveFault> CreateAsync(int position, long sizeHint)
     {
-        DriveResult<IShardWriter> created = await partition.Drives[position].CreateShardAsync(data, sizeHint);
+        ShardId shard = new(data, new ShardLabel((byte)position, dataShards));
+        DriveResult<IShardWriter> created = await partition.Drives[position].CreateShardAsync(shard, sizeHint);
         _writers[position] = created.IsOk ? created.Value : null;
         return created.Fault;
     }

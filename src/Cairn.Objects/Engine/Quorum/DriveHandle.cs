@@ -128,15 +128,18 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
             ? Guard(drive.At(epoch).ListAsync(request, timing.Deadline()), DriveCall.List)
             : Absent<ListReply>();
 
-    public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(DataId data, long sizeHint) =>
+    public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint) =>
         _drive is { } drive
-            ? Guard(drive.CreateShardAsync(data, sizeHint, timing.Deadline()), DriveCall.WriteShard)
+            ? Guard(drive.CreateShardAsync(shard, sizeHint, timing.Deadline()), DriveCall.WriteShard)
             : Absent<IShardWriter>();
 
-    public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(DataId data, long size) =>
+    public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(ShardId shard, long size) =>
         _drive is { } drive
-            ? Guard(drive.ReplaceShardAsync(data, size, timing.Deadline()), DriveCall.WriteShard)
+            ? Guard(drive.ReplaceShardAsync(shard, size, timing.Deadline()), DriveCall.WriteShard)
             : Absent<IShardWriter>();
+
+    public ValueTask<DriveFault> RestoreInlineAsync(RegisterKey key, ShardId id, ReadOnlyMemory<byte> shard) =>
+        _drive is { } drive ? Guard(drive.RestoreInlineAsync(key, id, shard, timing.Deadline()), DriveCall.Write) : Absent();
 
     public ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size) =>
         _drive is { } drive ? Guard(drive.AdmitLostShardAsync(data, size, timing.Deadline()), DriveCall.Write) : Absent();

@@ -9,14 +9,17 @@ internal sealed class DriveReplica : Replica
 {
     private readonly long _epoch;
 
-    public DriveReplica(DriveHandle drive, long epoch)
+    public DriveReplica(DriveHandle drive, long epoch, int position)
     {
         Drive = drive;
         _epoch = epoch;
+        Position = position;
         Members = [this];
     }
 
     public DriveHandle Drive { get; }
+
+    public override int Position { get; }
 
     public override DriveId Id => Drive.Id;
 
@@ -50,8 +53,8 @@ internal sealed class DriveReplica : Replica
     public override ValueTask<DriveFault> ForgetAsync(RegisterKey key, VersionId slot, Ballot ballot) =>
         Drive.ForgetAsync(key, slot, ballot);
 
-    public override ValueTask<DriveResult<IShardWriter>> CreateShardAsync(DataId data, long sizeHint) =>
-        Drive.CreateShardAsync(data, sizeHint);
+    public override ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint) =>
+        Drive.CreateShardAsync(shard, sizeHint);
 
     public override ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data) => Drive.OpenShardAsync(data);
 

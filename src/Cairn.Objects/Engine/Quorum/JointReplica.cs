@@ -16,6 +16,8 @@ namespace Cairn.Objects.Engine.Quorum;
 /// </remarks>
 internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) : Replica
 {
+    public override int Position => leaving.Position;
+
     public override DriveId Id => leaving.Id;
 
     public override DriveState State => (leaving.State, arriving.State) switch
@@ -110,10 +112,10 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
     public override ValueTask<DriveFault> ForgetAsync(RegisterKey key, VersionId slot, Ballot ballot) =>
         BothAsync(leaving.ForgetAsync(key, slot, ballot), arriving.ForgetAsync(key, slot, ballot));
 
-    public override async ValueTask<DriveResult<IShardWriter>> CreateShardAsync(DataId data, long sizeHint)
+    public override async ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint)
     {
         (DriveResult<IShardWriter> left, DriveResult<IShardWriter> right) = await BothAsync(
-            leaving.CreateShardAsync(data, sizeHint), arriving.CreateShardAsync(data, sizeHint));
+            leaving.CreateShardAsync(shard, sizeHint), arriving.CreateShardAsync(shard, sizeHint));
         if (left.IsOk && right.IsOk)
         {
             return new JointShardWriter(leaving, left.Value, arriving, right.Value);

@@ -96,7 +96,8 @@ internal sealed record JointView : RegisterView
         view.HasInline
         && shown is { Data.Count: > 0 }
         && FirstLive(view.Entries, slot) is { Data.Count: > 0 } own
-        && own.Data[0] == shown.Data[0];
+        && own.Data[0] == shown.Data[0]
+        && own.ShardIndex == shown.ShardIndex;
 
     private static RegisterEntry? FirstLive(IReadOnlyList<RegisterEntry> entries, VersionId? slot)
     {

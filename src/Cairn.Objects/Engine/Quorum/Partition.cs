@@ -15,9 +15,9 @@ internal sealed class Partition
 
     /// <param name="index">The number of the partition.</param>
     /// <param name="layout">The layout that assigns drives to the partition.</param>
-    /// <param name="drives">The layout's drives by number, bound to its epoch.</param>
+    /// <param name="drives">The layout's drives by number.</param>
     /// <param name="quorums">The layout's quorums.</param>
-    public Partition(int index, StoreLayout layout, IReadOnlyList<DriveReplica> drives, Quorums quorums)
+    public Partition(int index, StoreLayout layout, IReadOnlyList<DriveHandle> drives, Quorums quorums)
     {
         Index = index;
         Epoch = layout.CallEpoch;
@@ -27,9 +27,9 @@ internal sealed class Partition
         Drives = new Replica[chosen.Length];
         for (int position = 0; position < chosen.Length; position++)
         {
-            DriveReplica drive = drives[chosen[position]];
+            DriveReplica drive = new(drives[chosen[position]], Epoch, position);
             Drives[position] = layout.JointAt(index, position) is { } joint
-                ? new JointReplica(drive, drives[joint.Arriving])
+                ? new JointReplica(drive, new DriveReplica(drives[joint.Arriving], Epoch, position))
                 : drive;
         }
     }

@@ -12,7 +12,6 @@ namespace Cairn.Objects.Engine.Quorum;
 internal sealed class PartitionList(StoreLayout layout, IReadOnlyList<DriveHandle> drives) : IReadOnlyList<Partition>
 {
     private readonly Partition?[] _partitions = new Partition?[StoreLayout.PartitionCount];
-    private readonly DriveReplica[] _replicas = [.. drives.Select(drive => new DriveReplica(drive, layout.CallEpoch))];
     private readonly HashSet<int> _left = [.. layout.Progress.Leftovers.Select(leftover => leftover.Partition)];
     private readonly Quorums _quorums = new(layout.QuorumRules);
 
@@ -32,7 +31,7 @@ internal sealed class PartitionList(StoreLayout layout, IReadOnlyList<DriveHandl
 
     private Partition Create(int index)
     {
-        Partition created = new(index, layout, _replicas, _quorums) { HasFormerDrive = _left.Contains(index) };
+        Partition created = new(index, layout, drives, _quorums) { HasFormerDrive = _left.Contains(index) };
         return Interlocked.CompareExchange(ref _partitions[index], created, null) ?? created;
     }
 }

@@ -16,6 +16,9 @@ internal abstract class Replica
     /// <summary>The ID of the drive that the layout's partition table names for this position.</summary>
     public abstract DriveId Id { get; }
 
+    /// <summary>The position in the partition, which is the index of the shards that belong here.</summary>
+    public abstract int Position { get; }
+
     public abstract DriveState State { get; }
 
     /// <summary>The response times of the drive from which the position is read.</summary>
@@ -60,7 +63,7 @@ internal abstract class Replica
 
     public abstract ValueTask<DriveFault> ForgetAsync(RegisterKey key, VersionId slot, Ballot ballot);
 
-    public abstract ValueTask<DriveResult<IShardWriter>> CreateShardAsync(DataId data, long sizeHint);
+    public abstract ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint);
 
     public abstract ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data);
 
@@ -68,9 +71,17 @@ internal abstract class Replica
 
     public abstract ValueTask<DriveResult<ShardBytes>> FetchShardAsync(IShardReader reader, long offset, int length);
 
-    /// <summary>Checks the header and the first chunk of a shard, because opening it checks only its length.</summary>
+    /// <summary>Whether the drive has recorded a shard as that of another position, or of an unknown one.</summary>
+    public bool IsMisplaced(IShardReader reader) => reader.Label is { } label && label.Position != Position;
+
+    /// <summary>Checks the position, header and first chunk of a shard, because opening it checks only its length.</summary>
     public async ValueTask<DriveFault> ProbeShardAsync(IShardReader reader)
     {
+        if (IsMisplaced(reader))
+        {
+            return DriveFault.Corrupt;
+        }
+
         if (reader.Length == 0)
         {
             return DriveFault.None;

@@ -111,18 +111,18 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
             : CallAsync("List", () => Inner.ListAsync(request, cancellationToken), cancellationToken);
 
     public async ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
-        DataId data, long sizeHint, CancellationToken cancellationToken)
+        ShardId shard, long sizeHint, CancellationToken cancellationToken)
     {
         DriveResult<IShardWriter> created = await CallAsync(
-            "CreateShard", () => Inner.CreateShardAsync(data, sizeHint, cancellationToken), cancellationToken);
+            "CreateShard", () => Inner.CreateShardAsync(shard, sizeHint, cancellationToken), cancellationToken);
         return created.IsOk ? new Writer(this, created.Value) : created;
     }
 
     public async ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(
-        DataId data, long size, CancellationToken cancellationToken)
+        ShardId shard, long size, CancellationToken cancellationToken)
     {
         DriveResult<IShardWriter> created = await CallAsync(
-            "ReplaceShard", () => Inner.ReplaceShardAsync(data, size, cancellationToken), cancellationToken);
+            "ReplaceShard", () => Inner.ReplaceShardAsync(shard, size, cancellationToken), cancellationToken);
         return created.IsOk ? new Writer(this, created.Value) : created;
     }
 
@@ -141,8 +141,8 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
         CallAsync("HoldShards", () => Inner.HoldShardsAsync(data, cancellationToken), cancellationToken);
 
     public ValueTask<DriveFault> RestoreInlineAsync(
-        RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken) =>
-        CallAsync("RestoreInline", () => Inner.RestoreInlineAsync(key, data, shard, cancellationToken), cancellationToken);
+        RegisterKey key, ShardId id, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken) =>
+        CallAsync("RestoreInline", () => Inner.RestoreInlineAsync(key, id, shard, cancellationToken), cancellationToken);
 
     public ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken) =>
         CallAsync("DropShard", () => Inner.DropShardAsync(data, cancellationToken), cancellationToken);
