@@ -14,6 +14,9 @@ internal static class RowFormat
     public static ByteReader Reader(ReadOnlyMemory<byte> row) =>
         new(row, static reason => new DriveIoException(DriveFault.Corrupt, $"A row is malformed: {reason}."));
 
+    /// <summary>Whether a row of Shards has the layout 1 and the kind 2, and so names a file. This does not verify it.</summary>
+    public static bool NamesFile(ReadOnlySpan<byte> row) => row is [1, 2, ..];
+
     /// <summary>Reads the first byte of a row, which is the version of its layout, and rejects any other version.</summary>
     public static void ExpectVersion(this ref ByteReader reader, byte supported)
     {

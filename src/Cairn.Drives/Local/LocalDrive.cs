@@ -505,7 +505,7 @@ public sealed class LocalDrive : IDrive
             return false;
         }
 
-        _files.Holds.Keep(data, row);
+        _files.Holds.Keep(data, ShardRow.Shorten(ShardRow.Key(data), row));
         return true;
     }
 

@@ -19,6 +19,9 @@ internal sealed record ShardRow
     private const byte InlineKind = 1;
     private const byte FileKind = 2;
 
+    // The 10,000 parts of an object then take at most 10 MiB.
+    private const int MaxKeptSize = 1 << 10;
+
     public required IReadOnlyList<ShardReferrer> Referrers { get; init; }
 
     public bool IsInline { get; init; }
@@ -147,7 +150,14 @@ internal sealed record ShardRow
     }
 
     /// <summary>Whether the row names a file. This does not verify the row.</summary>
-    public static bool IsOfFile(ReadOnlySpan<byte> row) => row is [Layout, FileKind, ..];
+    public static bool IsOfFile(ReadOnlySpan<byte> row) => RowFormat.NamesFile(row);
+
+    /// <summary>Returns a row to keep in memory. A reader holds all parts of an object, whose tags can take many MiB.</summary>
+    public static byte[] Shorten(ReadOnlySpan<byte> key, byte[] row) =>
+        row.Length > MaxKeptSize && IsOfFile(row) && RowSeal.IsIntact(IndexFamily.Shards, key, row)
+        && Decode(key, row) is { Proof: { } proof } shard
+            ? (shard with { Proof = proof with { Tags = default } }).Encode(key)
+            : row;
 
     public bool IsReferredBy(ShardReferrer referrer) => Referrers.Contains(referrer);
 

@@ -10,7 +10,7 @@ namespace Cairn.Drives.Shards;
 /// </remarks>
 internal sealed class ChunkTags
 {
-    // Longer shards get short tags, which keeps the rows of shards up to about 28 MiB out of the packs.
+    // Longer shards get short tags, so that a terabyte of them adds only 32 MiB to the index.
     private const int MaxChunksWithLongTags = 128;
 
     private readonly List<uint> _tags = [];

@@ -63,11 +63,10 @@ public sealed class ShardFilesTests
     public void Sealed_shard_that_was_given_up_is_not_offered_to_accepts() => Run(async (shards, unused) =>
     {
         await WriteAsync(shards);
-        Assert.True(shards.TryGetSealed(Data, out long length));
-        Assert.Equal(5, length);
+        Assert.Equal(5, shards.FindSealed(Data)?.Length);
         using ShardRemoval? removal = shards.TryBeginRemoval(Data);
         shards.Revoke(Data);
-        Assert.False(shards.TryGetSealed(Data, out _));
+        Assert.Null(shards.FindSealed(Data));
         await Assert.ThrowsAsync<DriveIoException>(
             () => shards.CreateAsync(Data, 0, TestContext.Current.CancellationToken).AsTask());
     });

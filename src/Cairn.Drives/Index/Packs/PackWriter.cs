@@ -65,7 +65,8 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
                 continue;
             }
 
-            bool isLarge = change.Value.Length >= LeastValue;
+            // The sweep and the scrub find the rows of files without reading any pack.
+            bool isLarge = change.Value.Length >= LeastValue && !RowFormat.NamesFile(change.Value.Span);
             canPack = canPack && (!isLarge || TryEnsurePack());
 
             // A value that looks like a location cannot stay in its row.

@@ -592,7 +592,7 @@ internal sealed class ReplicaViews(
         {
             // A drive sends the shard of the version that it considers current, or of the requested slot. That may be
             // another value than this one.
-            if (_views[position] is { HasInline: true } view && Owns(view, entry) && IsInPlace(view, entry, position))
+            if (_views[position] is { HasInline: true } view && Owns(view, entry, position))
             {
                 shards ??= new ReadOnlyMemory<byte>?[partition.Width];
                 shards[position] = view.Inline;
@@ -601,10 +601,6 @@ internal sealed class ReplicaViews(
 
         return RegisterValue.Of(entry) with { InlineShards = shards ?? [] };
     }
-
-    // A drive that was restored from a snapshot may hold the shard of a position that it had then.
-    private static bool IsInPlace(RegisterView view, RegisterEntry entry, int position) =>
-        view.Entries.All(held => held.Slot != entry.Slot || held.ShardIndex == position);
 
     /// <summary>Whether a write quorum has noted the value, so that its notes survive whenever it does.</summary>
     /// <remarks>Added positions copy the value without a note.</remarks>
@@ -646,13 +642,13 @@ internal sealed class ReplicaViews(
     private bool IsShownDeeper(int position, ValueGroup value) =>
         value.Holders.Contains(position) && !partition.Drives[position].IsJoint;
 
-    private bool Owns(RegisterView view, RegisterEntry entry)
+    private bool Owns(RegisterView view, RegisterEntry entry, int position)
     {
         foreach (RegisterEntry held in view.Entries)
         {
             if (!held.IsRemoved && (asked is null || held.Slot == asked))
             {
-                return held.Data.Count > 0 && held.Data[0] == entry.Data[0];
+                return held.Data.Count > 0 && held.Data[0] == entry.Data[0] && held.ShardIndex == position;
             }
         }
 

@@ -74,9 +74,15 @@ internal sealed class ShardCensus
 
         byte[] bytes = new byte[file.Length];
         file.Read(0, bytes);
-        byte[] header = new byte[ShardLayout.HeaderSize];
-        ShardLayout.WriteHeader(data, header);
-        return bytes.AsSpan().StartsWith(header) && ShardLayout.IsIntact(data, 0, bytes.AsSpan(header.Length));
+        try
+        {
+            ShardLayout.CheckHeader(data, bytes);
+            return ShardLayout.IsIntact(data, 0, bytes.AsSpan(ShardLayout.HeaderSize));
+        }
+        catch (Cairn.Drives.Os.DriveIoException)
+        {
+            return false;
+        }
     }
 
     private static ShardRow? FindRow(SimDisk disk, DataId data) =>

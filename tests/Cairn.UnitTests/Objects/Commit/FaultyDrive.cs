@@ -257,6 +257,10 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
 
         public long Length => _inner.Length;
 
+        public ShardLabel? Label => _inner.Label;
+
+        public bool IsProven => _inner.IsProven;
+
         public void LimitReadAhead(long offset) => _inner.LimitReadAhead(offset);
 
         public ValueTask<DriveResult<int>> ReadAsync(

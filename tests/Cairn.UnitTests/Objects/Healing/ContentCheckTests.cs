@@ -1,10 +1,12 @@
 using Cairn.Objects;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Healing;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Checksums;
+using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
@@ -60,23 +62,39 @@ public sealed class ContentCheckTests
     });
 
     [Theory]
-    [InlineData(null, 2)]
-    [InlineData(EncryptionKind.SseC, 0)]
-    public void One_wrong_shard_is_found_on_any_drive_also_if_it_is_parity(EncryptionKind? kind, int withWrongContent)
+    [InlineData(null)]
+    [InlineData(EncryptionKind.SseC)]
+    public void One_wrong_shard_is_replaced_on_any_drive_also_if_it_is_parity(EncryptionKind? kind)
     {
-        List<DamagedVersion> found = [];
         foreach (int drive in Enumerable.Range(0, 4))
         {
             Run(async fixture =>
             {
                 await PutTwiceAsync(fixture, RequestOf(kind));
+                List<string> right = DiskShards.Describe(fixture.Disks);
                 fixture.ForgeNewestShards(drive);
-                found.Add(Assert.Single((await CheckAsync(fixture)).Contents!.DamagedVersions));
+                CheckReport report = await CheckAsync(fixture);
+                Assert.Equal((true, 1), (report.IsWhole, report.Repaired));
+                Assert.Equal(right, DiskShards.Describe(fixture.Disks));
             });
         }
-
-        Assert.Equal(withWrongContent, found.Count(version => version.IsContentWrong));
     }
+
+    [Fact]
+    public void Version_that_cannot_be_repaired_stays_listed_until_it_is_deleted() => Run(async fixture =>
+    {
+        PutReceipt forged = await PutTwiceAsync(fixture, RequestOf(null));
+        fixture.ForgeNewestShards();
+        await CheckAsync(fixture);
+        await fixture.ReopenAsync();
+        await fixture.DelayAsync(TimeSpan.FromSeconds(20));
+
+        LostVersion listed = Assert.Single((await fixture.Store.Lost.ListAsync(null, 10, default)).Versions);
+        Assert.Equal((LossKind.Corrupt, null), (listed.Kind, listed.Remedy));
+        Assert.Contains("--force", await fixture.Store.Lost.GiveUpAsync(listed.Id, isForced: false, default));
+        await fixture.DeleteAsync("a", forged.Version);
+        Assert.Empty((await fixture.Store.Lost.ListAsync(null, 10, default)).Versions);
+    });
 
     [Fact]
     public void Versions_that_cannot_be_compared_are_counted_and_are_no_damage() => Run(async fixture =>
@@ -101,7 +119,7 @@ public sealed class ContentCheckTests
         Assert.Equal((1, forged.Origin!.Id.ToString()), (contents.Intact, Assert.Single(contents.DamagedVersions).Version));
     });
 
-    private static void Run(Func<StoreFixture, Task> scenario) => StoreFixture.Run(
+    internal static void Run(Func<StoreFixture, Task> scenario) => StoreFixture.Run(
         async fixture =>
         {
             fixture.Logger = NullLogger.Instance;
@@ -111,17 +129,17 @@ public sealed class ContentCheckTests
         },
         seeds: 1);
 
-    private static PutRequest RequestOf(EncryptionKind? kind) => StoreFixture.Request("a") with
+    internal static PutRequest RequestOf(EncryptionKind? kind) => StoreFixture.Request("a") with
     {
         Encryption = kind is { } known ? new(known) { CustomerKey = kind == EncryptionKind.SseC ? Customer : null } : null,
     };
 
-    private static PutRequest Foreign(StoreFixture fixture, byte number) => StoreFixture.Request("a") with
+    internal static PutRequest Foreign(StoreFixture fixture, byte number) => StoreFixture.Request("a") with
     {
         Origin = new(new Guid(0, 0, 0, [0, 0, 0, 0, 0, 0, 0, number]), fixture.Environment.Time.GetUtcNow()) { ETag = new('a', 32) },
     };
 
-    private static async Task<PutReceipt> PutAsync(
+    internal static async Task<PutReceipt> PutAsync(
         StoreFixture fixture, PutRequest request, byte[] bytes, ChecksumAlgorithm? checksum = null)
     {
         ObjectResult<PutReceipt> put = await fixture.Store.PutAsync(request, new TestBody(bytes, checksum), default);
@@ -137,7 +155,7 @@ public sealed class ContentCheckTests
     }
 
     // The parts have the numbers 3, 6, 9 and so on, because the key of a part comes from its number and not from its position.
-    private static async Task PutPartsAsync(StoreFixture fixture, EncryptionKind? kind, params byte[][] bodies)
+    internal static async Task PutPartsAsync(StoreFixture fixture, EncryptionKind? kind, params byte[][] bodies)
     {
         string upload = (await fixture.Store.CreateUploadAsync(RequestOf(kind), ChecksumAlgorithm.Sha256, ChecksumType.Composite, default))
             .Value!.UploadId;
@@ -151,7 +169,7 @@ public sealed class ContentCheckTests
         await fixture.SettleAsync();
     }
 
-    private static async Task<CheckReport> CheckAsync(StoreFixture fixture)
+    internal static async Task<CheckReport> CheckAsync(StoreFixture fixture)
     {
         fixture.Store.Healing.StartCheck(new CheckRequest { Id = "check", Verifies = true, Contents = new(0, 1) });
         while (fixture.Store.Healing.GetCheck()!.IsRunning)

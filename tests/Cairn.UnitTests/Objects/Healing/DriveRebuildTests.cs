@@ -184,8 +184,8 @@ public sealed class DriveRebuildTests
     {
         DataId data = Assert.Single(await FillAsync(store, 1, FileSize));
         store.DiskOf(0).Names.Find(ShardFiles.PathOf(data))!.Flip(0, 1);
-        DriveReplica target = new(store.Engine.HandleOf(store.Drives[0].Id), 0);
-        JointReplica joint = new(target, new(store.Engine.HandleOf(store.Drives[1].Id), 0));
+        DriveReplica target = await FindHolderAsync(0);
+        JointReplica joint = new(target, await FindHolderAsync(1));
         await using (IShardReader reader = (await joint.OpenShardAsync(data)).Value)
         {
             Assert.True((await reader.ReadAsync(0, new byte[1], CancellationToken.None)).IsOk);
@@ -195,6 +195,13 @@ public sealed class DriveRebuildTests
         Assert.True((await PassAsync(store)).IsComplete);
 
         Assert.True((await RegisterHealer.ReadBackAsync(target, data)).IsOk);
+
+        async Task<DriveReplica> FindHolderAsync(int drive)
+        {
+            DriveHandle handle = store.Engine.HandleOf(store.Drives[drive].Id);
+            await using IShardReader shard = (await handle.OpenShardAsync(data)).Value;
+            return new DriveReplica(handle, epoch: 0, shard.Label!.Value.Position);
+        }
     });
 
     private static void Run(Func<QuorumFixture, Task> scenario) => QuorumFixture.Run(4, scenario, seeds: 1);
@@ -212,7 +219,7 @@ public sealed class DriveRebuildTests
 
     private static async Task ExpectShardsAsync(QuorumFixture store, List<DataId> written)
     {
-        DriveReplica target = new(store.Engine.HandleOf(store.Drives[0].Id), 0);
+        DriveHandle target = store.Engine.HandleOf(store.Drives[0].Id);
         foreach (DataId data in written)
         {
             DriveResult<IShardReader> opened = await target.OpenShardAsync(data);

@@ -66,8 +66,9 @@ public sealed class ShardRepairTests
         Partition partition = store.Engine.PartitionOf(Key);
         DriveReplica drive = partition.Drives.SelectMany(replica => replica.Members).Single(each => each.Id == store.Drives[3].Id);
         DataPiece piece = new(data, Size, store.Engine.Layout.Standard);
-        await Assert.ThrowsAsync<BufferCorruptedException>(
-            () => new ShardRestorer(store.Engine).ReplaceAsync(partition, piece, drive, TestContext.Current.CancellationToken).AsTask());
+        RegisterValue value = (await store.Quorum.ReadAsync(Key, null, withInline: false, default)).Value!.Current!;
+        await Assert.ThrowsAsync<BufferCorruptedException>(() => new ShardRestorer(store.Engine)
+            .ReplaceAsync(partition, Key, value, piece, drive, TestContext.Current.CancellationToken).AsTask());
         Assert.Equal(DriveFault.Corrupt, await ReadAsync(store, 3, data, chunk: 5));
     });
 

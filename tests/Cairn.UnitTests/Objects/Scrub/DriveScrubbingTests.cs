@@ -1,7 +1,11 @@
+using Cairn.Drives;
+using Cairn.Drives.Index;
 using Cairn.Drives.Local;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Scrub;
+using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
+using Cairn.TestSupport.Simulation.Disks;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Healing;
 using Xunit;
@@ -61,6 +65,56 @@ public sealed class DriveScrubbingTests
         await store.DelayAsync(progress.Remaining.Value * 0.2);
         Assert.True(second.IsCompletedSuccessfully);
     });
+
+    [Theory]
+    [InlineData(3_000, false)]
+    [InlineData(3_000, true)]
+    [InlineData(400_000, false)]
+    [InlineData(400_000, true)]
+    public void An_old_shard_gets_a_proof_only_if_the_others_agree(int size, bool isWrong) => Run(async (store, unused) =>
+    {
+        await DriveHealingTests.PutAsync(store, QuorumFixture.Key("key"), size);
+        await store.SettleAsync();
+        await store.Drives[0].Inner.DisposeAsync();
+        DiskShards.Copy(store.DiskOf(isWrong ? 1 : 0), store.DiskOf(0));
+        DiskShards.DropProofs(store.DiskOf(0));
+        int repairs = 0;
+        store.Engine.TryRepairContentAsync = (_, _, _) => new(++repairs < 0);
+
+        LocalDrive drive = await ReopenAndScrubAsync(store);
+        await using IShardReader shard = (await drive.OpenShardAsync(FindData(store), default)).Value;
+        Assert.Equal((!isWrong, isWrong ? 1 : 0), (shard.IsProven, repairs));
+    });
+
+    [Theory]
+    [InlineData(3_000, false)]
+    [InlineData(3_000, true)]
+    [InlineData(400_000, false)]
+    [InlineData(400_000, true)]
+    public void A_shard_of_a_neighbor_is_replaced(int size, bool hasItsEntry) => Run(async (store, unused) =>
+    {
+        await DriveHealingTests.PutAsync(store, QuorumFixture.Key("key"), size);
+        await store.SettleAsync();
+        List<string> right = DiskShards.Describe([store.DiskOf(0)]);
+        await store.Drives[0].Inner.DisposeAsync();
+        (hasItsEntry ? DiskShards.Swap : (Action<SimDisk, SimDisk>)DiskShards.Copy)(store.DiskOf(1), store.DiskOf(0));
+
+        await ReopenAndScrubAsync(store);
+        await store.SettleAsync();
+        Assert.Equal(right, DiskShards.Describe([store.DiskOf(0)]));
+    });
+
+    private static DataId FindData(QuorumFixture store) =>
+        DataId.Read(store.DiskOf(0).Tables.Table(IndexFamily.Shards).Single().Key);
+
+    private static async Task<LocalDrive> ReopenAndScrubAsync(QuorumFixture store)
+    {
+        await store.ReopenAsync(0);
+        var drive = (LocalDrive)store.Drives[0].Inner;
+        await drive.WriteDocumentAsync("scrub", "0:\n1\n"u8.ToArray(), default);
+        await Create(store, null, null).TakeTurnAsync(drive, default);
+        return drive;
+    }
 
     private static DriveScrubbing Create(QuorumFixture store, TimeSpan? period, long? rate) =>
         new(store.Engine, new Healer(store.Engine, new HealOptions()), new ScrubOptions(period, rate), "drive");

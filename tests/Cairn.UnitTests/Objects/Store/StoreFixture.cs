@@ -57,6 +57,8 @@ internal sealed class StoreFixture : IAsyncDisposable
 
     public World World => _world;
 
+    public IReadOnlyList<SimDisk> Disks => _disks;
+
     public ObjectStore Store { get; private set; } = null!;
 
     /// <summary>A second coordinator over the same drives, as another node would be: its own clock and locks.</summary>
@@ -259,7 +261,7 @@ internal sealed class StoreFixture : IAsyncDisposable
         disk.Names.Files().Any(file => ReadAll(file.Inode).AsSpan().IndexOf(bytes) >= 0)
         || Enum.GetValues<IndexFamily>().Any(family => disk.Tables.Table(family).Any(row => row.Value.AsSpan().IndexOf(bytes) >= 0)));
 
-    /// <summary>Gives the newest shard of every disk the bytes of the oldest, under checksums that are right for it.</summary>
+    /// <summary>Gives the newest shard of every disk the bytes of the oldest, under right checksums and without a proof.</summary>
     /// <param name="only">The one disk to change; null for all.</param>
     public void ForgeNewestShards(int? only = null)
     {
@@ -285,6 +287,7 @@ internal sealed class StoreFixture : IAsyncDisposable
             }
 
             shards.Values.Last().Write(0, bytes);
+            DiskShards.DropProofs(disk);
         }
     }
 
@@ -299,9 +302,10 @@ internal sealed class StoreFixture : IAsyncDisposable
         return _process.RunAsync(async () => await call(store));
     }
 
-    public async Task ReopenAsync()
+    public async Task ReopenAsync(Action? whileClosed = null)
     {
         await DisposeAsync();
+        whileClosed?.Invoke();
         await OpenAsync();
     }
 
