@@ -196,7 +196,7 @@ public sealed class LostVersions
         if (!isForced && found.Kind == LossKind.Corrupt)
         {
             return "A download may still return the right bytes. Compare it with its source, and upload it again. "
-                + "Add --force to delete the version anyway.";
+                + "Add --force to delete the version anyway, which also deletes any good copies at other sites.";
         }
 
         return !isForced && found.Kind == LossKind.Unparsable

@@ -91,7 +91,7 @@ public sealed class SalvageSampleTests : IDisposable
     [Fact]
     public async Task A_shard_with_wrong_bytes_under_valid_checksums_is_left_out()
     {
-        // A chunk's checksum does not cover the index of its shard.
+        // A shard of this release does not record its index.
         string intact = await DamageAsync("cp -a d1 wrong; cp d2/$shard wrong/$shard");
 
         Assert.Equal(intact, await SalvageLargeAsync("wrong", "d1", "d3"));

@@ -72,6 +72,16 @@ public sealed class SalvageTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Shard_files_in_the_folders_of_other_drives_are_read_by_their_labels()
+    {
+        await StartAsync();
+        string large = await PutAsync("large", LargeBytes);
+        await StopAsync(_node);
+        await ShellAsync("mv drive1/shards moved; mv drive2/shards drive1; mv drive3/shards drive2; mv moved drive3/shards");
+        Assert.Equal([$"current {large}"], (await SalvageAsync(Drives)).VersionsOf("large"));
+    }
+
+    [Fact]
     public async Task Old_copies_of_drives_do_not_revive_deleted_or_overwritten_objects()
     {
         await StartAsync();

@@ -194,7 +194,7 @@ public sealed class RemoteDriveFaultTests
     public void Shard_that_was_being_written_when_the_connection_broke_is_removed() => Run(async scene =>
     {
         DataId data = scene.Fixture.NextData();
-        IShardWriter writer = await Expect.Ok(scene.Remote.CreateShardAsync(shard, 0, default));
+        IShardWriter writer = await Expect.Ok(scene.Remote.CreateShardAsync(data, 0, default));
         await Expect.Ok(writer.WriteAsync(new byte[1000], default));
         scene.Network.Disconnect(Client);
         Assert.Equal(DriveFault.Offline, await writer.SealAsync(null, default));
@@ -216,7 +216,7 @@ public sealed class RemoteDriveFaultTests
                         TimeSpan.FromMicroseconds(100 + (50 * (long)scene.World.Seed)), scene.World.Root.Time);
                     try
                     {
-                        await (await Expect.Ok(scene.Remote.CreateShardAsync(shard, 0, cancellation.Token))).DisposeAsync();
+                        await (await Expect.Ok(scene.Remote.CreateShardAsync(data, 0, cancellation.Token))).DisposeAsync();
                     }
                     catch (OperationCanceledException)
                     {

@@ -28,7 +28,8 @@ public sealed class ColdReadTests
     {
         Partition partition = store.Engine.PartitionOf(Key);
         store.LoseFile(Array.IndexOf(store.Drives, store.DrivesOf(Key)[0]), piece.Id);
-        await new ShardRestorer(store.Engine).ReplaceAsync(partition, piece, partition.Drives[0].Members[0], default);
+        var value = (await store.Quorum.ReadAsync(Key, null, withInline: false, default)).Value!.Current!;
+        await new ShardRestorer(store.Engine).ReplaceAsync(partition, Key, value, piece, partition.Drives[0].Members[0], default);
     });
 
     private static void Run(int size, int reads, int chunks, Func<QuorumFixture, DataPiece, Task> request) =>

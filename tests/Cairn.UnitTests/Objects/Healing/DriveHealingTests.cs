@@ -1,4 +1,6 @@
 using Cairn.Drives;
+using Cairn.Drives.Index;
+using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Engine;
@@ -99,7 +101,7 @@ public sealed class DriveHealingTests
         healer.OnDriveChanged();
         await store.DelayAsync(TimeSpan.FromSeconds(10));
 
-        Assert.True((await RegisterHealer.ReadBackAsync(ReplicaOf(store, away), data)).Value > 0);
+        Assert.True((await ReadBackAsync(store, away, data)).Value > 0);
         Assert.Equal(1, healer.GetStatus().Drives[2].Objects);
     });
 
@@ -119,7 +121,7 @@ public sealed class DriveHealingTests
         {
             RegisterEntry entry = Assert.Single((await ViewOnAsync(replaced, key)).Entries);
             Assert.True(entry.IsCommitted);
-            Assert.True((await RegisterHealer.ReadBackAsync(ReplicaOf(store, replaced), entry.Data[0])).Value > 0);
+            Assert.True((await ReadBackAsync(store, replaced, entry.Data[0])).Value > 0);
         }
 
         Assert.True(healer.GetStatus().IsWhole);
@@ -196,7 +198,7 @@ public sealed class DriveHealingTests
         store.Engine.Repairs.Add(new RepairTicket(key, VersionId.Null));
         await store.DelayAsync(TimeSpan.FromSeconds(5));
 
-        Assert.True((await RegisterHealer.ReadBackAsync(ReplicaOf(store, damaged), data)).Value > 0);
+        Assert.True((await ReadBackAsync(store, damaged, data)).Value > 0);
         Assert.Equal(1, healer.GetStatus().Repaired);
     });
 
@@ -218,9 +220,9 @@ public sealed class DriveHealingTests
         await store.DelayAsync(TimeSpan.FromMinutes(3));
         Assert.Equal(["bucket/data"], await new LostVersions(store.Engine).ReadNamesAsync(10, default));
         Assert.Equal(DriveState.Online, store.Drives[0].State);
-        Assert.True((await RegisterHealer.ReadBackAsync(ReplicaOf(store, store.Drives[0]), other)).Value > 0);
+        Assert.True((await ReadBackAsync(store, store.Drives[0], other)).Value > 0);
         Assert.Equal(["value"], await TextsOnAsync(store.Drives[0], lost));
-        Assert.Equal(DriveFault.NotFound, (await RegisterHealer.ReadBackAsync(ReplicaOf(store, store.Drives[0]), data)).Fault);
+        Assert.Equal(DriveFault.NotFound, (await ReadBackAsync(store, store.Drives[0], data)).Fault);
     });
 
     // As after a loose cable: their errors look like those of shards that are gone.
@@ -242,7 +244,7 @@ public sealed class DriveHealingTests
         Assert.Equal(DriveState.Online, store.Drives[0].State);
         Array.ForEach(store.Drives, static drive => drive.Refuse = null);
         await store.DelayAsync(TimeSpan.FromMinutes(20));
-        Assert.True((await RegisterHealer.ReadBackAsync(ReplicaOf(store, store.Drives[0]), data)).Value > 0);
+        Assert.True((await ReadBackAsync(store, store.Drives[0], data)).Value > 0);
     });
 
     // What is only away comes back: the drive must have its shard then, and does not count before.
@@ -262,7 +264,7 @@ public sealed class DriveHealingTests
         store.Drives[2].Refuse = null;
         await store.DelayAsync(TimeSpan.FromMinutes(3));
         Assert.Equal(DriveState.Online, store.Drives[0].State);
-        Assert.True((await RegisterHealer.ReadBackAsync(ReplicaOf(store, store.Drives[0]), data)).Value > 0);
+        Assert.True((await ReadBackAsync(store, store.Drives[0], data)).Value > 0);
     });
 
     // Regression: it was open for a bucket that the others had closed for ever. After a few such drives a write that comes very
@@ -315,7 +317,7 @@ public sealed class DriveHealingTests
         await store.DelayAsync(TimeSpan.FromMinutes(5));
 
         Assert.True(left < 0);
-        Assert.True((await RegisterHealer.ReadBackAsync(ReplicaOf(store, away), data)).Value > 0);
+        Assert.True((await ReadBackAsync(store, away, data)).Value > 0);
         Assert.Equal(1, healer.GetStatus().Drives[2].Objects);
 
         async Task LoseLaterAsync()
@@ -383,8 +385,14 @@ public sealed class DriveHealingTests
         Assert.Equal(ObjectError.None, removed.Error);
     }
 
-    private static Cairn.Objects.Engine.Quorum.DriveReplica ReplicaOf(QuorumFixture store, FaultyDrive drive) =>
-        new(store.Engine.HandleOf(drive.Id), 0);
+    // The shard is read at the position that the drive has in the partition of its referrer.
+    private static ValueTask<DriveResult<long>> ReadBackAsync(QuorumFixture store, FaultyDrive drive, DataId data)
+    {
+        var row = store.DiskOf(Array.IndexOf(store.Drives, drive)).Tables.Find(IndexFamily.Shards, ShardRow.Key(data));
+        RegisterKey key = row is null ? QuorumFixture.Key("none") : ShardRow.Decode(row.Key, row.Value).Referrers[0].Key;
+        return RegisterHealer.ReadBackAsync(
+            store.Engine.PartitionOf(key).Drives.Single(replica => replica.Id == drive.Id).Members[0], data);
+    }
 
     private static async Task<RegisterView> ViewOnAsync(FaultyDrive drive, RegisterKey key)
     {

@@ -35,7 +35,7 @@ public sealed class EverySpaceTests
 
         Assert.Empty(await FindAsync(store.Drives[0], keys));
         ObjectKeys noKeys = new(masterKeys: null, store.Engine.Environment.Entropy, new(store.Engine, null));
-        StoreCheck check = new(store.Engine, noKeys);
+        StoreCheck check = new(store.Engine, new ContentCheck(store.Engine, noKeys));
         check.Start(new CheckRequest { Id = "check" });
         await store.DelayAsync(TimeSpan.FromMinutes(1));
         Assert.True(check.GetReport()!.IsWhole);

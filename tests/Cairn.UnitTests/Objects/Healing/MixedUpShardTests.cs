@@ -68,7 +68,7 @@ public sealed class MixedUpShardTests
         // New tags give the entries the present positions, but bring no shards.
         foreach (VersionId version in versions.Keys.Skip(1))
         {
-            Assert.True((await fixture.Store.SetTagsAsync(StoreFixture.Bucket, "a", version, [new("k", "v")], default)).IsOk);
+            Assert.True((await fixture.Store.SetTagsAsync(StoreFixture.Bucket, "a", version, [new("k", "v")], null, default)).IsOk);
         }
 
         await ExpectAsync(fixture, versions);

@@ -70,7 +70,7 @@ public sealed class CheckDuringChangeTests
                 CheckReport filled = await CheckAsync(fixture);
                 Assert.True(filled is { IsWhole: true, Repaired: >= 2, Contents.Intact: 2 });
                 fixture.ForgeNewestShards(drive);
-                Assert.Single((await CheckAsync(fixture)).Contents!.DamagedVersions);
+                Assert.True(await CheckAsync(fixture) is { IsWhole: true, Repaired: 1, Contents.Intact: 2 });
             });
         }
     }
