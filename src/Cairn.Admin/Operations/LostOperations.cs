@@ -69,6 +69,7 @@ internal static class LostOperations
         LossKind.Undecided => "undecided",
         LossKind.Unparsable => "unparsable",
         LossKind.Damaged => "damaged",
+        LossKind.Corrupt => "corrupt",
         _ => "unreachable",
     };
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Codecs;
@@ -10,13 +11,16 @@ namespace Cairn.Drives.Records;
 /// </summary>
 /// <remarks>
 /// Layout: version, kind (1: inline, 2: file), count of referrers, each with key length, key and slot; then the inline
-/// bytes, or the length of the shard in its file.
+/// bytes, or the length of the shard in its file and an optional proof, which older releases ignore and drop.
 /// </remarks>
 internal sealed record ShardRow
 {
     private const byte Layout = 1;
     private const byte InlineKind = 1;
     private const byte FileKind = 2;
+
+    // The 10,000 parts of an object then take at most 10 MiB.
+    private const int MaxKeptSize = 1 << 10;
 
     public required IReadOnlyList<ShardReferrer> Referrers { get; init; }
 
@@ -26,6 +30,18 @@ internal sealed record ShardRow
 
     /// <summary>The length of the shard in its file, in bytes, excluding checksums.</summary>
     public long FileLength { get; init; }
+
+    public FileProof? Proof { get; init; }
+
+    /// <summary>Whether the row alone shows that a file holds the right shard.</summary>
+    public bool ProvesFile => Proof is { } proof && (proof.IsComplete || FileLength == 0);
+
+    /// <summary>Computes the checksum that an inline shard's row has if this is its only referrer.</summary>
+    /// <remarks>Most rows have one referrer, so writes and reads get this checksum without a second pass.</remarks>
+    public static ulong ComputeSeal(ReadOnlySpan<byte> key, ShardReferrer referrer, ReadOnlyMemory<byte> inline) =>
+        SealOf(new ShardRow { Referrers = [referrer], IsInline = true, Inline = inline }.Encode(key));
+
+    public static ulong SealOf(ReadOnlySpan<byte> row) => BinaryPrimitives.ReadUInt64LittleEndian(row[^RowSeal.Size..]);
 
     public static byte[] Key(DataId data)
     {
@@ -37,7 +53,8 @@ internal sealed record ShardRow
     public byte[] Encode(ReadOnlySpan<byte> key)
     {
         int size = 2 + ByteWriter.SizeOfNumber(Referrers.Count) + RowSeal.Size
-            + (IsInline ? Inline.Length : ByteWriter.SizeOfNumber(FileLength));
+            + (IsInline ? Inline.Length : ByteWriter.SizeOfNumber(FileLength))
+            + (Proof is null ? 0 : ShardLabel.Size + Proof.Tags.Length);
         foreach (ShardReferrer referrer in Referrers)
         {
             int length = referrer.Key.Encoded.Length;
@@ -64,6 +81,13 @@ internal sealed record ShardRow
             writer.Number(FileLength);
         }
 
+        if (Proof is not null)
+        {
+            Span<byte> proof = row.AsSpan(size - RowSeal.Size - Proof.Tags.Length - ShardLabel.Size);
+            ShardLabel.Write(Proof.Label, proof);
+            Proof.Tags.Span.CopyTo(proof[ShardLabel.Size..]);
+        }
+
         RowSeal.Write(IndexFamily.Shards, key, row);
         return row;
     }
@@ -83,7 +107,7 @@ internal sealed record ShardRow
 
         return isInline
             ? new ShardRow { Referrers = referrers, IsInline = true, Inline = reader.Rest() }
-            : new ShardRow { Referrers = referrers, FileLength = reader.Number() };
+            : new ShardRow { Referrers = referrers, FileLength = reader.Number(), Proof = ReadProof(ref reader) };
     }
 
     /// <summary>
@@ -126,7 +150,14 @@ internal sealed record ShardRow
     }
 
     /// <summary>Whether the row names a file. This does not verify the row.</summary>
-    public static bool IsOfFile(ReadOnlySpan<byte> row) => row is [Layout, FileKind, ..];
+    public static bool IsOfFile(ReadOnlySpan<byte> row) => RowFormat.NamesFile(row);
+
+    /// <summary>Returns a row to keep in memory. A reader holds all parts of an object, whose tags can take many MiB.</summary>
+    public static byte[] Shorten(ReadOnlySpan<byte> key, byte[] row) =>
+        row.Length > MaxKeptSize && IsOfFile(row) && RowSeal.IsIntact(IndexFamily.Shards, key, row)
+        && Decode(key, row) is { Proof: { } proof } shard
+            ? (shard with { Proof = proof with { Tags = default } }).Encode(key)
+            : row;
 
     public bool IsReferredBy(ShardReferrer referrer) => Referrers.Contains(referrer);
 
@@ -134,4 +165,9 @@ internal sealed record ShardRow
 
     public ShardRow Without(ShardReferrer referrer) =>
         this with { Referrers = [.. Referrers.Where(other => other != referrer)] };
+
+    private static FileProof? ReadProof(ref ByteReader reader) =>
+        !reader.IsAtEnd && ShardLabel.Read(reader.Raw(ShardLabel.Size)) is { } label
+            ? new FileProof(label, reader.Rest())
+            : null;
 }

@@ -17,4 +17,7 @@ public enum LossKind
 
     /// <summary>Its record may have been lost with part of a drive's index, and no other drive has it.</summary>
     Damaged,
+
+    /// <summary>Its shards contradict each other or its record, and no repair has succeeded.</summary>
+    Corrupt,
 }

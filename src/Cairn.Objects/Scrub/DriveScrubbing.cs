@@ -121,12 +121,15 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
         long slowBytes = 0;
         long findings = 0;
         long noted = _time.GetTimestamp();
-        while (await TakeStepAsync(() => drive.ScrubAsync(note.Checkpoint, stepBytes, stopping), stopping) is { } step)
+        ShardProving proving = new(engine, drive);
+        while (await TakeStepAsync(() => drive.ScrubAsync(note.Checkpoint, stepBytes, proving.PositionOf, stopping), stopping)
+            is { } step)
         {
             bytes += step.ByteCount;
             slowBytes += drive.IsSlow ? step.ByteCount : 0;
             findings += step.Findings.Count;
             Report(step.Findings);
+            await ProveAsync(proving, step.Unproven, stopping);
             if (step.IsEnd)
             {
                 Log.Scrubbed(engine.Jobs.Logger, name, bytes, findings);
@@ -167,6 +170,16 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
         }
 
         return step;
+    }
+
+    // (3)
+    private async ValueTask ProveAsync(ShardProving proving, IReadOnlyList<UnprovenShard> shards, CancellationToken stopping)
+    {
+        if (shards.Count > 0)
+        {
+            await engine.Pace.RunAsync(
+                BackgroundKind.Routine, shards.Count, index => proving.RunAsync(shards[index], stopping), stopping, drives: 1);
+        }
     }
 
     // (3)

@@ -623,7 +623,7 @@ internal sealed class ReplicaViews(
         {
             // A drive sends the shard of the version that it considers current, or of the requested slot. That may be
             // another value than this one.
-            if (_views[position] is { HasInline: true } view && Owns(view, entry))
+            if (_views[position] is { HasInline: true } view && Owns(view, entry, position))
             {
                 shards ??= new ReadOnlyMemory<byte>?[partition.Width];
                 shards[position] = view.Inline;
@@ -673,13 +673,13 @@ internal sealed class ReplicaViews(
     private bool IsShownDeeper(int position, ValueGroup value) =>
         value.Holders.Contains(position) && !partition.Drives[position].IsJoint;
 
-    private bool Owns(RegisterView view, RegisterEntry entry)
+    private bool Owns(RegisterView view, RegisterEntry entry, int position)
     {
         foreach (RegisterEntry held in view.Entries)
         {
             if (!held.IsRemoved && (asked is null || held.Slot == asked))
             {
-                return held.Data.Count > 0 && held.Data[0] == entry.Data[0];
+                return held.Data.Count > 0 && held.Data[0] == entry.Data[0] && held.ShardIndex == position;
             }
         }
 

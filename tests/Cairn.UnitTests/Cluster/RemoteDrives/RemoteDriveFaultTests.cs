@@ -335,9 +335,9 @@ public sealed class RemoteDriveFaultTests
         }
 
         public override async ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
-            DataId data, long sizeHint, CancellationToken cancellationToken)
+            ShardId shard, long sizeHint, CancellationToken cancellationToken)
         {
-            DriveResult<IShardWriter> created = await base.CreateShardAsync(data, sizeHint, cancellationToken);
+            DriveResult<IShardWriter> created = await base.CreateShardAsync(shard, sizeHint, cancellationToken);
             return created.IsOk ? new HangingWriter(this, created.Value) : created;
         }
 
