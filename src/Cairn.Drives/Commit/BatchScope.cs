@@ -234,9 +234,32 @@ internal sealed class BatchScope(
     /// <summary>Makes the drive keep its shards without an entry until the store has found them unneeded.</summary>
     public void BeginRetention()
     {
-        standing.IsRetaining = true;
         standing.Retentions++;
+        standing.TryApply(DriveEvent.ShardRetained);
+
+        // An earlier operation may have changed the status, and then failed and lost its rows.
         Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
+    }
+
+    /// <summary>Changes the drive's status and stores it. Returns false if the event does not apply.</summary>
+    public bool TryApply(DriveEvent change)
+    {
+        if (!standing.TryApply(change))
+        {
+            return false;
+        }
+
+        StoreStatus(change);
+        return true;
+    }
+
+    /// <summary>Stores the drive's status after an event that was applied in memory.</summary>
+    public void StoreStatus(DriveEvent applied)
+    {
+        foreach ((byte[] key, byte[]? row) in standing.TakeRows(applied))
+        {
+            Set(IndexFamily.System, key, row);
+        }
     }
 
     /// <summary>Removes the row of a shard. Its file is removed once that is durable.</summary>

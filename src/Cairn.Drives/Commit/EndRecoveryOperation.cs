@@ -1,28 +1,14 @@
-using Cairn.Drives.Index;
 using Cairn.Drives.Records;
 
 namespace Cairn.Drives.Commit;
 
 /// <summary>Ends recovery, so that the drive counts toward quorums.</summary>
-internal sealed class EndRecoveryOperation(DriveStanding standing) : FaultOperation
+/// <remarks>The drive may vote before this is durable, because it already holds every value. A crash only repeats the rebuild.</remarks>
+internal sealed class EndRecoveryOperation : FaultOperation
 {
     public override ValueTask EvaluateAsync(BatchScope scope)
     {
-        if (!standing.IsVoting)
-        {
-            scope.Delete(IndexFamily.System, RecoveryKeys.Rebuild);
-            scope.Put(
-                IndexFamily.System,
-                SystemRow.IdentityKey,
-                SystemRow.EncodeIdentity(standing.Id, isRecovering: false));
-        }
-
+        scope.TryApply(DriveEvent.Rebuilt);
         return ValueTask.CompletedTask;
-    }
-
-    public override void Complete()
-    {
-        standing.EndRecovery();
-        base.Complete();
     }
 }

@@ -52,6 +52,8 @@ public sealed class LocalDrive : IDrive
 
     public DriveMarks Marks { get; }
 
+    public DriveStatus Status => _standing.Status;
+
     /// <summary>True while the drive keeps shards that none of its entries refers to.</summary>
     public bool IsRetaining => _standing.IsRetaining;
 
@@ -107,9 +109,6 @@ public sealed class LocalDrive : IDrive
             if (parts.LostWrites)
             {
                 standing.BeginRecovery(batch);
-
-                // Lifting an earlier finding must not make the drive vote again.
-                batch.Delete(IndexFamily.System, MarkRow.SuspicionKey);
             }
 
             if (!batch.IsEmpty)
@@ -227,7 +226,7 @@ public sealed class LocalDrive : IDrive
         SubmitAsync(new ClearNotesOperation(changes), cancellationToken);
 
     public ValueTask<DriveFault> EndRecoveryAsync(CancellationToken cancellationToken) =>
-        SubmitAsync(new EndRecoveryOperation(_standing), cancellationToken);
+        SubmitAsync(new EndRecoveryOperation(), cancellationToken);
 
     public ValueTask<DriveResult<DriveUsage>> StatAsync(CancellationToken cancellationToken) =>
         UseAsync(() => _space.StatAsync(cancellationToken), cancellationToken);

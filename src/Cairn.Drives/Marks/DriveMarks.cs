@@ -25,14 +25,13 @@ public sealed class DriveMarks
     private readonly Dictionary<DriveId, DriveMark> _remembered;
     private readonly TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private DriveMark _own;
-    private DriveMark? _proof;
-    private Suspicion? _suspicion;
+
+    // The evidence of the latest finding.
+    private DriveMark _proof;
     private DriveMark[] _runs;
-    private volatile bool _isAccepted;
     private long _coveredBatches = -1;
     private long _raisedInBatch = -1;
     private long _announced;
-    private volatile bool _isTrusted;
 
     internal DriveMarks(DriveStanding standing, Committer committer, StoredMarks stored)
     {
@@ -41,9 +40,7 @@ public sealed class DriveMarks
         _remembered = stored.Marks.ToDictionary(mark => mark.Drive);
         _remembered.Remove(standing.Id, out DriveMark last);
         _own = new DriveMark(standing.Id, Run: 0, last.Count, last.Count);
-        _proof = stored.Proof;
-        _suspicion = stored.Suspicion;
-        _isAccepted = stored.IsAccepted;
+        _proof = stored.Proof ?? default;
         _runs = stored.ListRuns(last);
         committer.BeforeSlowWrite = CoverBatch;
         if (last.Count == 0)
@@ -55,28 +52,16 @@ public sealed class DriveMarks
     /// <summary>
     /// True if the drive was compared with the marks that other drives remember, and none has contradicted it since.
     /// </summary>
-    public bool IsTrusted => _isTrusted;
+    public bool IsTrusted => _standing.Status.Stage == DriveStage.Trusted;
 
     /// <summary>True if an operator made the drive vote, and it has not been merged with the others yet.</summary>
-    public bool IsAccepted => _isAccepted;
+    public bool IsAccepted => _standing.Status.Cleanup == DriveCleanup.Merge;
 
     /// <summary>True if the drive comes from another copy of the store.</summary>
-    public bool IsRefused => Volatile.Read(ref _suspicion) is { IsRefused: true };
-
-    /// <summary>The drive that testified against this one; null if there is no finding that could be lifted.</summary>
-    public DriveId? Witness => Volatile.Read(ref _suspicion)?.Witness;
+    public bool IsRefused => _standing.Status.Stage == DriveStage.Refused;
 
     /// <summary>True if the drive is out of service, because it is outdated or refused.</summary>
-    public bool IsRestored
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _proof is not null;
-            }
-        }
-    }
+    public bool IsRestored => _standing.Status.HasFinding;
 
     /// <summary>
     /// True if the drive was opened or has stored writes since its mark was last sent to the other drives.
@@ -88,27 +73,17 @@ public sealed class DriveMarks
             lock (_gate)
             {
                 bool isCurrent = _coveredBatches == _committer.BatchCount && _announced == _own.Count;
-                return _isTrusted && !isCurrent && _standing.State != DriveState.Poisoned;
+                return IsTrusted && !isCurrent && _standing.State != DriveState.Poisoned;
             }
         }
     }
-
-    // A new index holds no stale data, whatever other drives remember about the previous index.
-    private bool IsBlank => _own.Count == 0 && !_standing.IsVoting && _proof is null;
 
     /// <summary>Returns the testimony from memory, so that it is available even while the device hangs.</summary>
     public Testimony Testify()
     {
         lock (_gate)
         {
-            return new Testimony(_standing.Id, IsBlank ? [] : [.. _runs, _own], [.. _remembered.Values])
-            {
-                IsAccepted = _isAccepted,
-                Trust = IsRefused ? DriveTrust.Refused
-                    : _proof is not null ? DriveTrust.Outdated
-                    : _isTrusted ? DriveTrust.Trusted
-                    : DriveTrust.Unchecked,
-            };
+            return new Testimony(_standing.Id, [.. _runs, _own], [.. _remembered.Values]).With(_standing.Status);
         }
     }
 
@@ -119,41 +94,31 @@ public sealed class DriveMarks
     /// <returns>False if the finding is already known, or no longer applies.</returns>
     public bool TrySuspect(DriveId witness, DriveMark proof, bool isRefused)
     {
+        DriveEvent finding = isRefused ? DriveEvent.Outvoted : DriveEvent.Accused;
         lock (_gate)
         {
-            if (isRefused ? IsRefused : _proof is not null || !Testify().Lacks(proof))
+            if (!(isRefused || Testify().Lacks(proof)) || !_standing.TryApply(finding, witness))
             {
                 return false;
             }
 
-            bool wasVoting = _proof is null ? _standing.IsVoting : _suspicion is { WasVoting: true };
-            _suspicion = new Suspicion(witness, wasVoting, isRefused);
             _proof = proof;
-            _isTrusted = false;
         }
 
         // If this write fails, the drive is compared again when it is next opened.
         _committer.Submit(CreateOperation(scope =>
         {
-            if (_proof is { } mark && _suspicion is { } suspicion)
+            if (IsRestored)
             {
-                scope.Put(IndexFamily.System, MarkRow.RestoredKey, MarkRow.Encode(MarkRow.RestoredKey, mark));
-                scope.Put(IndexFamily.System, MarkRow.SuspicionKey, MarkRow.EncodeSuspicion(suspicion));
-                SetVoting(scope, false);
+                scope.StoreStatus(finding);
+                PutProof(scope);
             }
         }));
         return true;
     }
 
     /// <summary>Withdraws a finding that proved wrong, unless pruning has begun. The drive is then unchecked.</summary>
-    public ValueTask<DriveResult<DriveMark>> LiftAsync() => ChangeAsync(scope =>
-    {
-        if (_suspicion is { } suspicion)
-        {
-            SetVoting(scope, suspicion.WasVoting);
-            ClearFinding(scope);
-        }
-    });
+    public ValueTask<DriveResult<DriveMark>> LiftAsync() => ChangeAsync(scope => scope.TryApply(DriveEvent.Cleared));
 
     /// <summary>Makes the finding against an outdated drive final, and has the drive retain its shards.</summary>
     /// <returns>False if the drive is not outdated, or cannot be written.</returns>
@@ -162,25 +127,24 @@ public sealed class DriveMarks
         bool isOutdated = false;
         DriveResult<DriveMark> changed = await ChangeAsync(scope =>
         {
-            if (_proof is { } proof && !IsRefused)
+            isOutdated = scope.TryApply(DriveEvent.PruningBegan);
+            if (isOutdated)
             {
-                isOutdated = true;
-                _suspicion = null;
-                scope.Put(IndexFamily.System, MarkRow.RestoredKey, MarkRow.Encode(MarkRow.RestoredKey, proof));
-                scope.Delete(IndexFamily.System, MarkRow.SuspicionKey);
+                PutProof(scope);
                 scope.BeginRetention();
-                SetVoting(scope, false);
             }
         });
         return changed.IsOk && isOutdated;
     }
 
     /// <summary>Declares that the drive holds no deleted values, so that it can be checked again and rebuilt.</summary>
+    /// <remarks>A drive that was refused in the meantime stays refused.</remarks>
     public ValueTask<DriveResult<DriveMark>> EndPruningAsync() => ChangeAsync(scope =>
     {
-        SetVoting(scope, false);
-        ClearAcceptance(scope);
-        BeginHistory(scope, latest: 0);
+        if (scope.TryApply(DriveEvent.PruningEnded))
+        {
+            BeginHistory(scope, _proof.Count);
+        }
     });
 
     /// <summary>Makes the drive vote with whatever it holds, durably. A drive that votes is left unchanged.</summary>
@@ -189,29 +153,27 @@ public sealed class DriveMarks
     {
         DriveResult<DriveMark> changed = await ChangeAsync(scope =>
         {
-            if (_standing.IsVoting && _proof is null)
+            // A refused drive would be refused again for what it remembers.
+            DriveId[] forgotten = IsRefused ? [.. _remembered.Keys] : [];
+            if (!scope.TryApply(DriveEvent.Accepted))
             {
                 return;
             }
 
-            // A refused drive would be refused again for what it remembers.
-            foreach (DriveId other in IsRefused ? _remembered.Keys.ToArray() : [])
+            foreach (DriveId other in forgotten)
             {
                 _remembered.Remove(other);
                 scope.Delete(IndexFamily.System, MarkRow.Key(other));
             }
 
-            _isAccepted = true;
-            scope.Put(IndexFamily.System, MarkRow.AcceptedKey, SystemRow.EncodeMark(MarkRow.AcceptedKey));
             scope.BeginRetention();
-            SetVoting(scope, true);
-            BeginHistory(scope, latest: 0);
+            BeginHistory(scope, _proof.Count);
         });
         return changed.Fault;
     }
 
     /// <summary>Records that an accepted drive has been merged with all other drives.</summary>
-    public ValueTask<DriveResult<DriveMark>> EndAcceptanceAsync() => ChangeAsync(ClearAcceptance);
+    public ValueTask<DriveResult<DriveMark>> EndAcceptanceAsync() => ChangeAsync(scope => scope.TryApply(DriveEvent.Merged));
 
     /// <summary>Trusts the drive unless it was found to be restored. Only a drive with a new index has to write for this.</summary>
     /// <param name="run">A random number.</param>
@@ -222,7 +184,7 @@ public sealed class DriveMarks
         long latest;
         lock (_gate)
         {
-            isBlank = IsBlank;
+            isBlank = Testify().Runs.Count == 0;
             latest = FindLatest(remembered).Count;
         }
 
@@ -233,11 +195,10 @@ public sealed class DriveMarks
 
         lock (_gate)
         {
-            if (_proof is null && !_isTrusted)
+            if (_standing.TryApply(DriveEvent.Confirmed))
             {
                 // A drive that returns to service keeps its number, because its announced marks carry it.
                 _own = _own with { Run = _own.Run == 0 ? run : _own.Run };
-                _isTrusted = true;
                 _checked.TrySetResult();
             }
         }
@@ -290,7 +251,7 @@ public sealed class DriveMarks
     {
         lock (_gate)
         {
-            if (_isTrusted && _own.Count > _own.Opened)
+            if (IsTrusted && _own.Count > _own.Opened)
             {
                 _coveredBatches = _committer.BatchCount + 1;
                 Raise(scope);
@@ -312,34 +273,15 @@ public sealed class DriveMarks
     // Declares the drive's contents valid as they are, so that no remembered mark contradicts them.
     private void BeginHistory(BatchScope scope, long latest)
     {
-        long count = Math.Max(Math.Max(latest, _own.Count), _proof?.Count ?? 0) + HistoryGap;
+        long count = Math.Max(latest, _own.Count) + HistoryGap;
         _own = _own with { Opened = count, Count = count };
         _runs = [];
         _coveredBatches = -1;
-        ClearFinding(scope);
         Put(scope, _own);
     }
 
-    private void ClearFinding(BatchScope scope)
-    {
-        _proof = null;
-        _suspicion = null;
-        scope.Delete(IndexFamily.System, MarkRow.RestoredKey);
-        scope.Delete(IndexFamily.System, MarkRow.SuspicionKey);
-    }
-
-    private void ClearAcceptance(BatchScope scope)
-    {
-        _isAccepted = false;
-        scope.Delete(IndexFamily.System, MarkRow.AcceptedKey);
-    }
-
-    private void SetVoting(BatchScope scope, bool isVoting)
-    {
-        _standing.IsVoting = isVoting;
-        scope.Delete(IndexFamily.System, RecoveryKeys.Rebuild);
-        scope.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(_standing.Id, !isVoting));
-    }
+    private void PutProof(BatchScope scope) =>
+        scope.Put(IndexFamily.System, MarkRow.RestoredKey, MarkRow.Encode(MarkRow.RestoredKey, _proof));
 
     private static void Put(BatchScope scope, DriveMark mark)
     {

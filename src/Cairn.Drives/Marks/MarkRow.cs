@@ -1,4 +1,5 @@
 using Cairn.Drives.Index;
+using Cairn.Drives.Records;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
@@ -14,16 +15,10 @@ internal static class MarkRow
     /// Holds the mark that proved that this drive was restored to an older state. It exists until the drive is pruned
     /// or accepted, or the finding is lifted.
     /// </summary>
-    public static byte[] RestoredKey { get; } = "restored"u8.ToArray();
-
-    /// <summary>Holds a <see cref="Suspicion"/> while the finding against the drive can still be lifted.</summary>
-    public static byte[] SuspicionKey { get; } = "suspicion"u8.ToArray();
+    public static byte[] RestoredKey => StatusRows.RestoredKey;
 
     /// <summary>Holds the last marks of earlier openings.</summary>
     public static byte[] RunsKey { get; } = "runs"u8.ToArray();
-
-    /// <summary>This row exists from an operator's acceptance until the drive has been merged with the others.</summary>
-    public static byte[] AcceptedKey { get; } = "accepted"u8.ToArray();
 
     public static byte[] Key(DriveId drive) => [Prefix, .. drive.Value.ToByteArray(bigEndian: true)];
 
@@ -47,18 +42,6 @@ internal static class MarkRow
         return row;
     }
 
-    public static byte[] EncodeSuspicion(Suspicion suspicion)
-    {
-        byte[] row = new byte[1 + 16 + 2 + RowSeal.Size];
-        ByteWriter writer = new(row);
-        writer.Byte(Layout);
-        writer.Uuid(suspicion.Witness.Value);
-        writer.Flag(suspicion.WasVoting);
-        writer.Flag(suspicion.IsRefused);
-        RowSeal.Write(IndexFamily.System, SuspicionKey, row);
-        return row;
-    }
-
     public static DriveMark Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
         ByteReader reader = Open(key, row);
@@ -78,26 +61,18 @@ internal static class MarkRow
             }
         });
         byte[]? proof = await index.GetAsync(IndexFamily.System, RestoredKey);
-        byte[]? suspicion = proof is null ? null : await index.GetAsync(IndexFamily.System, SuspicionKey);
         byte[]? runs = await index.GetAsync(IndexFamily.System, RunsKey);
         return new StoredMarks(
             marks,
             runs is null ? [] : DecodeRuns(runs),
             proof is null ? null : Decode(RestoredKey, proof),
-            suspicion is null ? null : DecodeSuspicion(suspicion),
-            await index.GetAsync(IndexFamily.System, AcceptedKey) is not null);
+            await index.GetAsync(IndexFamily.System, StatusRows.AcceptedKey) is not null);
     }
 
     private static DriveMark[] DecodeRuns(byte[] row)
     {
         ByteReader reader = Open(RunsKey, row);
         return DriveMark.ReadList(ref reader);
-    }
-
-    private static Suspicion DecodeSuspicion(byte[] row)
-    {
-        ByteReader reader = Open(SuspicionKey, row);
-        return new Suspicion(new DriveId(reader.Uuid()), reader.Flag(), reader.Flag());
     }
 
     private static ByteReader Open(scoped ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)

@@ -1,3 +1,4 @@
+using Cairn.Drives.Records;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
@@ -16,6 +17,21 @@ public sealed record Testimony(DriveId Drive, IReadOnlyList<DriveMark> Runs, IRe
 
     /// <summary>An operator made the drive vote, and it may still lack values that it once acknowledged.</summary>
     public bool IsAccepted { get; init; }
+
+    /// <summary>Adds the drive's status to its history.</summary>
+    /// <remarks>A new index holds no stale data, whatever other drives remember about the previous index.</remarks>
+    internal Testimony With(DriveStatus status) => this with
+    {
+        Runs = Runs is [.., { Count: 0 }] && status is { IsComplete: false, HasFinding: false } ? [] : Runs,
+        IsAccepted = status.Cleanup == DriveCleanup.Merge,
+        Trust = status.Stage switch
+        {
+            DriveStage.Unchecked => DriveTrust.Unchecked,
+            DriveStage.Trusted => DriveTrust.Trusted,
+            DriveStage.Refused => DriveTrust.Refused,
+            _ => DriveTrust.Outdated,
+        },
+    };
 
     /// <summary>Whether the mark names this drive, but is not part of its history.</summary>
     public bool Lacks(DriveMark mark) =>

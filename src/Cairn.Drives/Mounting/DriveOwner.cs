@@ -52,7 +52,7 @@ public static class DriveOwner
         }
 
         // A file that this user may not open must not be taken for a damaged one.
-        return AccessAdvice.For(drive) ?? (PathStatus.IsFolder(index) ? AccessAdvice.For(index) : null);
+        return AccessAdvice.For(index);
     }
 
     // A node can use the drives of an earlier user through a group, as with fsGroup in Kubernetes. Each start adds files

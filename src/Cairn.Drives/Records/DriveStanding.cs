@@ -6,26 +6,29 @@ using Cairn.Primitives.Ids;
 namespace Cairn.Drives.Records;
 
 /// <summary>
-/// The drive-wide status: its state, its floor, the highest ballot that it has purged, and the bucket gates.
+/// The drive-wide state: its <see cref="DriveStatus"/>, its floor, the highest ballot that it has purged, and the bucket gates.
 /// </summary>
 /// <remarks>
 /// Invariants: Floor and Forgotten never decrease. A poisoned or closed drive stays unusable until it is reopened.
 /// Concurrency: any thread may read the state, Floor and Forgotten. Only the committer changes the ballots and the
-/// gates. It does so before the change is durable, which is safe because a failed batch poisons the drive.
+/// gates. It does so before the change is durable, which is safe because a failed batch poisons the drive. Any thread
+/// may change the status, so that a drive whose device hangs can still be taken out of service.
 /// </remarks>
 internal sealed class DriveStanding
 {
     private readonly Dictionary<BucketId, BucketGate> _gates = [];
+    private readonly Lock _statusGate = new();
+    private volatile DriveStatus _status;
     private volatile Bound _floor = new(Ballot.Zero);
     private volatile Bound _forgotten = new(Ballot.Zero);
     private volatile RebuildCheckpoint? _rebuild;
     private bool _isFloorChanged;
     private bool _isForgottenChanged;
     private bool _isHighestChanged;
-    private volatile bool _isRecovering;
-    private volatile bool _isRetaining;
     private volatile bool _isPoisoned;
     private volatile bool _isClosed;
+
+    private DriveStanding(DriveStatus status) => _status = status;
 
     public required DriveId Id { get; init; }
 
@@ -54,29 +57,17 @@ internal sealed class DriveStanding
     /// <summary>An upper bound of every ballot that was promised or accepted in any register.</summary>
     public Ballot Highest { get; private set; }
 
-    /// <summary>Set this only while the drive is out of service, and store it in the same batch.</summary>
-    public bool IsVoting
-    {
-        get => !_isRecovering;
-        set
-        {
-            _rebuild = value ? null : RebuildCheckpoint.InheritAll();
-            _isRecovering = !value;
-        }
-    }
+    public DriveStatus Status => _status;
 
-    /// <summary>Null while the drive votes. Setting <see cref="IsVoting"/> resets it, so delete its row then.</summary>
+    public bool IsVoting => _status.IsVoting;
+
+    public bool IsRetaining => _status.IsRetaining;
+
+    /// <summary>Null while the drive votes.</summary>
     public RebuildCheckpoint? Rebuild
     {
         get => _rebuild;
         set => _rebuild = value;
-    }
-
-    /// <summary>True if a shard without an entry must be kept, because the drive may have lost the entry.</summary>
-    public bool IsRetaining
-    {
-        get => _isRetaining;
-        set => _isRetaining = value;
     }
 
     /// <summary>How often the drive has begun to retain further shards since it was opened.</summary>
@@ -93,8 +84,8 @@ internal sealed class DriveStanding
     public DriveState State =>
         _isClosed ? DriveState.Offline
         : _isPoisoned ? DriveState.Poisoned
-        : _isRecovering ? DriveState.Recovering
-        : DriveState.Online;
+        : IsVoting ? DriveState.Online
+        : DriveState.Recovering;
 
     /// <exception cref="DriveIoException">The index is not this drive's, is corrupt, or cannot be read.</exception>
     public static async ValueTask<DriveStanding> LoadAsync(IDriveIndex index, DriveId id)
@@ -115,7 +106,7 @@ internal sealed class DriveStanding
         byte[]? forgotten = await index.GetAsync(IndexFamily.System, SystemRow.ForgottenKey);
         byte[]? highest = await index.GetAsync(IndexFamily.System, SystemRow.HighestKey);
         bool wasClean = await index.GetAsync(IndexFamily.System, SystemRow.CleanKey) is not null;
-        DriveStanding standing = new()
+        DriveStanding standing = new(await StatusRows.ReadAsync(key => index.GetAsync(IndexFamily.System, key), isRecovering))
         {
             Id = id,
             Floor = DecodeBallot(SystemRow.FloorKey, floor),
@@ -127,10 +118,8 @@ internal sealed class DriveStanding
             Highest = DecodeBallot(SystemRow.HighestKey, highest),
             WasUnclean = !wasClean,
             MayHavePending = !wasClean || await index.GetAsync(IndexFamily.System, SystemRow.PendingKey) is not null,
-            _isRecovering = isRecovering,
-            IsRetaining = await index.GetAsync(IndexFamily.System, SystemRow.RetainingKey) is not null,
         };
-        if (isRecovering)
+        if (!standing.IsVoting)
         {
             byte[]? row = index.AreRecoveryRowsValid ? await RecoveryKeys.FindAsync(index, RecoveryKeys.Rebuild) : null;
             standing.Rebuild = RebuildRow.TryDecode(row) ?? RebuildCheckpoint.InheritAll();
@@ -181,18 +170,48 @@ internal sealed class DriveStanding
         Write(batch, SystemRow.HighestKey, Highest, ref _isHighestChanged);
     }
 
-    /// <summary>Marks the drive as recovering. Call this before its first response, so that it never votes.</summary>
-    public void BeginRecovery(IndexBatch batch)
+    /// <summary>Changes the status in memory, and returns false if the event does not apply to it.</summary>
+    public bool TryApply(DriveEvent change, DriveId witness = default)
     {
-        IsVoting = false;
-        _isRetaining = true;
-        batch.Delete(IndexFamily.System, RecoveryKeys.Rebuild);
-        batch.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
-        batch.Put(IndexFamily.System, SystemRow.IdentityKey, SystemRow.EncodeIdentity(Id, isRecovering: true));
+        lock (_statusGate)
+        {
+            DriveStatus? next = _status.After(change, witness);
+            _status = next ?? _status;
+            return next is not null;
+        }
     }
 
-    /// <summary>Call this once the end of recovery is durable.</summary>
-    public void EndRecovery() => IsVoting = true;
+    /// <summary>Returns the rows of System to write after an event, and null for those to delete. Only the committer calls this.</summary>
+    /// <remarks>An event that concerns the drive's entries also ends the progress of its rebuild.</remarks>
+    public List<(byte[] Key, byte[]? Row)> TakeRows(DriveEvent applied)
+    {
+        DriveStatus status = _status;
+        List<(byte[] Key, byte[]? Row)> rows = [.. StatusRows.Encode(Id, status)];
+        if (applied is not (DriveEvent.Merged or DriveEvent.ShardsReleased))
+        {
+            _rebuild = status.IsVoting ? null : RebuildCheckpoint.InheritAll();
+            rows.Add((RecoveryKeys.Rebuild, null));
+        }
+
+        return rows;
+    }
+
+    /// <summary>Records that the log has lost writes. Call this before the drive's first response, so that it never votes.</summary>
+    public void BeginRecovery(IndexBatch batch)
+    {
+        TryApply(DriveEvent.LostWrites);
+        foreach ((byte[] key, byte[]? row) in TakeRows(DriveEvent.LostWrites))
+        {
+            if (row is null)
+            {
+                batch.Delete(IndexFamily.System, key);
+            }
+            else
+            {
+                batch.Put(IndexFamily.System, key, row);
+            }
+        }
+    }
 
     public void Poison() => _isPoisoned = true;
 

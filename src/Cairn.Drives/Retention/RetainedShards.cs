@@ -100,8 +100,7 @@ internal sealed class RetainedShards(
         {
             if (standing.Retentions == retentions)
             {
-                scope.Delete(IndexFamily.System, SystemRow.RetainingKey);
-                standing.IsRetaining = false;
+                scope.TryApply(DriveEvent.ShardsReleased);
             }
 
             return ValueTask.CompletedTask;

@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Local;
+using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
@@ -43,9 +44,12 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
 
     private LayoutDrive Member => engine.Layout.Drives[_target.Index];
 
+    private string Subject => $"The drive at {bay.Name}";
+
+    private Remedy Acceptance => CreateRemedy(Member.Node, marks.Bays);
+
     private bool IsNeeded => Member.Duty != LayoutDuty.Left
-        && (bay.Drive is { Marks.IsRestored: true } or { Marks.IsAccepted: true } or { IsRetaining: true }
-            || healer.IsStuck(_target));
+        && (bay.Drive?.Status is { HasFinding: true } or { Cleanup: not DriveCleanup.None } || healer.IsStuck(_target));
 
     /// <summary>Returns the command that accepts the drives of a node as they are.</summary>
     public static Remedy CreateRemedy(string node, IEnumerable<DriveBay> bays) =>
@@ -128,7 +132,7 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
         }
 
         // A merge that can finish is urgent, because reads may miss objects until then.
-        bool isUrgent = drive.Marks.IsAccepted && hearing.IsComplete;
+        bool isUrgent = drive.Status.Cleanup == DriveCleanup.Merge && hearing.IsComplete;
         return isUrgent ? TimeSpan.Zero : engine.Environment.Time.GetElapsedTime(began) * RestFactor;
     }
 
@@ -136,7 +140,7 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
     {
         NoteWait(null);
         HashSet<DriveHandle> sound = [.. engine.Drives.Where(other => IsVoter(other, hearing))];
-        if (drive.Marks.IsRestored) // (1)
+        if (drive.Status.HasFinding) // (1)
         {
             // A rebuild that began before the finding would let the drive vote too early.
             if (!CanPrune(drive, hearing) || healer.IsBusy(_target))
@@ -158,7 +162,7 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
         bool areAllPresent = present.Length == peers.Length;
         NoteWait(areAllPresent ? null : "the drives that are offline");
         PeerWalk walk = new(engine, _target, present, _job!);
-        if (drive.Marks.IsAccepted) // (2)
+        if (drive.Status.Cleanup == DriveCleanup.Merge) // (2)
         {
             if (!await new DriveMerge(engine).TryRunAsync(walk, stopping)
                 || !areAllPresent
@@ -172,7 +176,7 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
         }
 
         // (3) A full drive cannot wait for absent drives, because its rebuild needs the space.
-        return drive.IsRetaining
+        return drive.Status.Cleanup == DriveCleanup.Release
             && !hearing.HasAcceptedDrive
             && (areAllPresent || drive.IsFull)
             && GetPartitions().All(partition => CanRead(partition, sound.Contains))
@@ -180,38 +184,33 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
     }
 
     private bool CanPrune(LocalDrive drive, Hearing hearing) =>
-        !drive.Marks.IsRefused
+        drive.Status.Stage != DriveStage.Refused
         && !hearing.HasAcceptedDrive
         && !hearing.MayHoldOwnWrites(bay.Id)
         && HasQuorums(other => IsVoter(other, hearing));
 
-    private DriveObstacle? FindObstacle(LocalDrive drive, Hearing hearing)
+    private DriveObstacle? FindObstacle(LocalDrive drive, Hearing hearing) => drive.Status.Stage switch
     {
-        string subject = $"The drive at {bay.Name}";
-        Remedy accept = CreateRemedy(Member.Node, marks.Bays);
-        bool canOthersSuffice = HasQuorums(other => other.State != DriveState.Recovering && !hearing.IsSuspected(other.Id));
-        if (!drive.Marks.IsRestored)
-        {
-            return drive.State != DriveState.Recovering || (canOthersSuffice && !healer.IsStuck(_target)) ? null : new DriveObstacle(
-                $"{subject} may have lost writes, and too few other drives are complete to rebuild it.", accept);
-        }
+        DriveStage.Unchecked or DriveStage.Trusted => FindRebuildObstacle(drive, hearing),
 
         // Accepting a clone would let the writes of a rehearsal replace real ones.
-        if (hearing.HasRival(bay.Id) || (drive.Marks.IsRefused && !hearing.IsComplete))
-        {
-            return new DriveObstacle(
-                $"{subject} and other drives have run in different copies of this store, so it is not used. Stop the "
-                + "machines of the copy, and start the original ones. If an original is gone, use an empty drive instead.");
-        }
+        var stage when hearing.HasRival(bay.Id) || (stage == DriveStage.Refused && !hearing.IsComplete) => new DriveObstacle(
+            $"{Subject} and other drives have run in different copies of this store, so it is not used. Stop the "
+            + "machines of the copy, and start the original ones. If an original is gone, use an empty drive instead."),
+        DriveStage.Refused => new DriveObstacle(
+            $"{Subject} remembers a history that most of the store has left, so it is not used. If it is a clone, "
+            + "put the original back. If the other drives were restored from snapshots, accept it to keep its data.",
+            Acceptance),
+        _ => FindPruningObstacle(drive, hearing),
+    };
 
-        if (drive.Marks.IsRefused)
-        {
-            return new DriveObstacle(
-                $"{subject} remembers a history that most of the store has left, so it is not used. If it is a clone, "
-                + "put the original back. If the other drives were restored from snapshots, accept it to keep its data.",
-                accept);
-        }
+    private DriveObstacle? FindRebuildObstacle(LocalDrive drive, Hearing hearing) =>
+        drive.State != DriveState.Recovering || (CanOthersSuffice(hearing) && !healer.IsStuck(_target))
+            ? null
+            : new DriveObstacle($"{Subject} may have lost writes, and too few other drives are complete to rebuild it.", Acceptance);
 
+    private DriveObstacle? FindPruningObstacle(LocalDrive drive, Hearing hearing)
+    {
         if (CanPrune(drive, hearing) && _failedPrunings < MaxFailedPrunings)
         {
             return null;
@@ -220,18 +219,21 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
         bool areAllChecked = engine.Layout.Drives.All(other => other.Duty == LayoutDuty.Left
             || hearing.IsSuspected(other.Id)
             || engine.HandleOf(other.Id).State != DriveState.Offline);
-        if (canOthersSuffice && !hearing.HasAcceptedDrive && !(hearing.IsComplete && areAllChecked))
+        if (CanOthersSuffice(hearing) && !hearing.HasAcceptedDrive && !(hearing.IsComplete && areAllChecked))
         {
             return new DriveObstacle(
-                $"{subject} {WentBack}. It keeps its data, and waits for the drives that are offline. Bring them back, "
+                $"{Subject} {WentBack}. It keeps its data, and waits for the drives that are offline. Bring them back, "
                 + "or replace them if they are lost.");
         }
 
         return new DriveObstacle(
-            $"{subject} {WentBack}, and too few drives are up to date to show what was deleted since. Put the current "
+            $"{Subject} {WentBack}, and too few drives are up to date to show what was deleted since. Put the current "
             + "drives back, or accept the restored ones on each node, in any order.",
-            accept);
+            Acceptance);
     }
+
+    private bool CanOthersSuffice(Hearing hearing) =>
+        HasQuorums(other => other.State != DriveState.Recovering && !hearing.IsSuspected(other.Id));
 
     private static bool IsVoter(DriveHandle drive, Hearing hearing) =>
         drive.State == DriveState.Online && hearing.IsSound(drive.Id);

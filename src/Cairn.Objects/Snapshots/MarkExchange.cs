@@ -241,7 +241,7 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
                     bay.Wake();
                 }
             }
-            else if (drive.Marks.Witness is { } witness && hearing.Clears(drive.Id, witness))
+            else if (drive.Status.Witness is { } witness && hearing.Clears(drive.Id, witness))
             {
                 Log.Lifted(logger, bay.Name);
                 lifts.Add(drive.Marks.LiftAsync().AsTask());

@@ -120,7 +120,12 @@ public sealed class DriveRebuildTests
             }
             else
             {
-                DriveResult<DriveMark> pruned = await ((LocalDrive)target.Inner).Marks.EndPruningAsync();
+                DriveMarks marks = ((LocalDrive)target.Inner).Marks;
+                await marks.TrustAsync(run: 1, []);
+                DriveMark own = marks.Testify().Runs[^1];
+                Assert.True(marks.TrySuspect(store.Drives[1].Id, own with { Run = 2, Count = own.Count + 1 }, isRefused: false));
+                Assert.True(await marks.TryBeginPruningAsync());
+                DriveResult<DriveMark> pruned = await marks.EndPruningAsync();
                 Assert.True(pruned.IsOk);
             }
 
