@@ -13,7 +13,8 @@ namespace Cairn.Drives.Mounting;
 /// <remarks>
 /// Rule: a drive has lost a register if another drive holds a committed version that is newer than all of its own. The
 /// exception is a write that a journal says it missed: the drive never acknowledged that write, and normal healing
-/// repairs it.
+/// repairs it. An old snapshot or a clone proves nothing against a drive that votes, because its values may have been
+/// deleted since.
 /// Not covered: writes that all of the drives have lost.
 /// </remarks>
 public sealed class DriveComparison
@@ -25,21 +26,25 @@ public sealed class DriveComparison
     private readonly Side[] _sides;
     private readonly Func<RegisterKey, DriveId, bool> _holds;
 
-    private DriveComparison(IReadOnlyList<OfflineDrive> drives, Func<RegisterKey, DriveId, bool> holds)
+    private DriveComparison(IReadOnlyList<OfflineDrive> drives, IReadOnlySet<DriveId> suspected, Func<RegisterKey, DriveId, bool> holds)
     {
-        _sides = [.. drives.Select(drive => new Side(drive))];
+        _sides = [.. drives.Select(drive => new Side(drive, suspected.Contains(drive.Format.Drive)))];
         _holds = holds;
     }
 
     /// <param name="drives">All readable drives of a node.</param>
+    /// <param name="suspected">The drives that went back in time or are clones.</param>
     /// <param name="holds">Whether a register belongs on a drive.</param>
     /// <param name="cancellationToken">Ends the comparison.</param>
     /// <returns>The losses of each drive, in the order of the drives.</returns>
     /// <exception cref="DriveIoException">An index cannot be read.</exception>
     public static async Task<IReadOnlyList<DriveLosses>> RunAsync(
-        IReadOnlyList<OfflineDrive> drives, Func<RegisterKey, DriveId, bool> holds, CancellationToken cancellationToken)
+        IReadOnlyList<OfflineDrive> drives,
+        IReadOnlySet<DriveId> suspected,
+        Func<RegisterKey, DriveId, bool> holds,
+        CancellationToken cancellationToken)
     {
-        DriveComparison comparison = new(drives, holds);
+        DriveComparison comparison = new(drives, suspected, holds);
         while (await comparison.TryStepAsync())
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -67,9 +72,15 @@ public sealed class DriveComparison
 
         RegisterKey register = RegisterKey.FromEncoded(least);
         IReadOnlyList<StoredEntry>[] held = [.. _sides.Select(side => side.Take(least))];
-        StoredEntry? newest = held.SelectMany(entries => entries).Where(entry => entry.IsCommitted).MaxBy(entry => entry.Birth);
-        for (int i = 0; newest is not null && i < _sides.Length; i++)
+        StoredEntry? newestOfAll = FindNewest(held);
+        StoredEntry? newestCurrent = FindNewest(held.Where((_, i) => !_sides[i].IsSuspected));
+        for (int i = 0; i < _sides.Length; i++)
         {
+            if ((_sides[i].IsSound ? newestCurrent : newestOfAll) is not { } newest)
+            {
+                continue;
+            }
+
             // This drive may already have purged a tombstone that others still hold.
             bool isMissing = held[i].Count == 0 ? !newest.Value.IsRemoved : held[i].Max(entry => entry.Birth) < newest.Birth;
             if (isMissing && _holds(register, _sides[i].Id) && !await IsNotedAsync(_sides[i].Id, register, newest.Slot))
@@ -80,6 +91,9 @@ public sealed class DriveComparison
 
         return true;
     }
+
+    private static StoredEntry? FindNewest(IEnumerable<IReadOnlyList<StoredEntry>> held) =>
+        held.SelectMany(entries => entries).Where(entry => entry.IsCommitted).MaxBy(entry => entry.Birth);
 
     private async ValueTask<bool> IsNotedAsync(DriveId drive, RegisterKey register, VersionId slot)
     {
@@ -96,7 +110,7 @@ public sealed class DriveComparison
     }
 
     /// <summary>One drive and its position in the scan.</summary>
-    private sealed class Side(OfflineDrive drive)
+    private sealed class Side(OfflineDrive drive, bool isSuspected)
     {
         private readonly Queue<(byte[] Key, byte[] Row)> _page = new();
         private byte[] _after = [];
@@ -105,6 +119,10 @@ public sealed class DriveComparison
         public DriveId Id => drive.Format.Drive;
 
         public IDriveIndex Index => drive.Index;
+
+        public bool IsSuspected => isSuspected;
+
+        public bool IsSound => !isSuspected && !drive.IsDoubted;
 
         public long Losses { get; private set; }
 

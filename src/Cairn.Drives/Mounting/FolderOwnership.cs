@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Cairn.Drives.Format;
 using Cairn.Drives.Os;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Mounting;
 
@@ -65,6 +66,18 @@ public static partial class FolderOwnership
         }
     });
 
+    /// <summary>Makes root give a new file to the owner of the file that it will replace, if there is one.</summary>
+    /// <exception cref="DriveIoException">The owner could not be changed.</exception>
+    public static void KeepOwner(SafeFileHandle file, string replaced)
+    {
+        if (ProcessUser.IsRoot
+            && PathStatus.FindEntry(replaced) is { Owner: not 0 } old
+            && ChangeOwner(file, old.Owner, old.Group) != 0)
+        {
+            throw OsFault.FromErrno(Marshal.GetLastPInvokeError(), $"Keeping the owner of {replaced}");
+        }
+    }
+
     private static void Give(string folder, IEnumerable<string> names, UnixUser user)
     {
         foreach (string name in names.Append("."))
@@ -106,4 +119,7 @@ public static partial class FolderOwnership
 
     [LibraryImport("libc", EntryPoint = "lchown", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int ChangeOwner(string path, uint user, uint group);
+
+    [LibraryImport("libc", EntryPoint = "fchown", SetLastError = true)]
+    private static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
 }

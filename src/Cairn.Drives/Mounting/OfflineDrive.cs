@@ -2,6 +2,7 @@ using Cairn.Drives.Format;
 using Cairn.Drives.Index;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Inspection;
+using Cairn.Drives.Marks;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 
@@ -38,7 +39,10 @@ public sealed class OfflineDrive : IAsyncDisposable
     /// <summary>
     /// True if the drive does not vote, or will not once it is opened, because acknowledged writes may be missing.
     /// </summary>
-    public bool IsDoubted { get; private set; }
+    public bool IsDoubted => !Status.IsVoting;
+
+    /// <summary>The status that the drive will have once a node has opened it, before any hearing.</summary>
+    public DriveStatus Status { get; private set; } = null!;
 
     /// <summary>True if the write-ahead log is at the location that the drive has recorded.</summary>
     public bool HasLog { get; private set; }
@@ -76,6 +80,10 @@ public sealed class OfflineDrive : IAsyncDisposable
     public Task<DriveReport> InspectAsync(bool readsShards, CancellationToken cancellationToken) =>
         new DriveInspector(Index, _files, Format.Drive, readsShards).RunAsync(cancellationToken);
 
+    /// <summary>Returns what the drive would say in a hearing.</summary>
+    /// <exception cref="DriveIoException">A mark is corrupt, or the device failed.</exception>
+    public async Task<Testimony> TestifyAsync() => (await MarkRow.LoadAsync(Index)).Testify(Format.Drive).With(Status);
+
     /// <summary>Reads a document as LocalDrive does. Returns null if there is none.</summary>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public ValueTask<byte[]?> ReadDocumentAsync(string name, CancellationToken cancellationToken) =>
@@ -110,6 +118,7 @@ public sealed class OfflineDrive : IAsyncDisposable
                 Mode = RocksDbMode.ReadOnly,
             },
             _threads);
-        IsDoubted = _index.WasLossy || !(await DriveStanding.LoadAsync(_index, Format.Drive)).IsVoting;
+        DriveStatus stored = (await DriveStanding.LoadAsync(_index, Format.Drive)).Status;
+        Status = _index.WasLossy ? stored.After(DriveEvent.LostWrites)! : stored;
     }
 }

@@ -1,4 +1,5 @@
 using Cairn.Drives.Inspection;
+using Cairn.Drives.Marks;
 
 namespace Cairn.Objects.Formation;
 
@@ -12,6 +13,15 @@ public sealed record ReviewedDrive(string Path)
     /// <summary>It does not vote, because writes that it has confirmed may be missing.</summary>
     public bool IsDoubted { get; init; }
 
+    /// <summary>Outdated or Refused if its own record or the marks on the other drives say so; otherwise null.</summary>
+    public DriveTrust? Finding { get; init; }
+
+    /// <summary>It is in doubt, and the drives that could show its losses are on other nodes or do not exist.</summary>
+    public bool HasUnknownLosses { get; init; }
+
+    /// <summary>It was accepted earlier, and has not been merged with the other drives yet.</summary>
+    public bool IsMerging { get; init; }
+
     /// <summary>Its write-ahead log is where it should be.</summary>
     public bool HasLog { get; init; }
 
@@ -24,5 +34,8 @@ public sealed record ReviewedDrive(string Path)
     public bool IsAccepted { get; init; }
 
     /// <summary>Nothing speaks against letting it vote.</summary>
-    public bool IsWhole => Problem is null && HasLog && Report is { IsWhole: true } && Losses is { Count: 0 };
+    public bool IsWhole => !HasKnownLosses && Finding is null && !HasUnknownLosses;
+
+    /// <summary>The check has found that something is damaged or missing.</summary>
+    public bool HasKnownLosses => !(Problem is null && HasLog && Report is { IsWhole: true } && Losses is { Count: 0 });
 }

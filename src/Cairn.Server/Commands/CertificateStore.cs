@@ -1,5 +1,6 @@
 using Cairn.Cli.Credentials;
 using Cairn.Cluster.Security;
+using Cairn.Drives.Mounting;
 using Cairn.Hosting;
 
 namespace Cairn.Server.Commands;
@@ -78,6 +79,12 @@ internal sealed class CertificateStore : IDisposable
         FileStream file = isSecret ? PrivateFile.Open(unfinished, FileMode.CreateNew) : CreatePublic(unfinished);
         using (var writer = new StreamWriter(file))
         {
+            // After a renewal by root, the node must still be able to read its key.
+            if (OperatingSystem.IsLinux())
+            {
+                FolderOwnership.KeepOwner(file.SafeFileHandle, path);
+            }
+
             writer.Write(text);
         }
 

@@ -14,7 +14,8 @@ namespace Cairn.Server.Commands;
 /// <summary><c>cairn drive</c>: finds out whether drives that do not vote have lost anything, and lets them vote again.</summary>
 internal static class DriveCommand
 {
-    private const string Codes = "The exit code is 0 if no data is lost, 4 if data would be lost, and 3 if a drive cannot be read.";
+    private const string Codes =
+        "The exit code is 0 if no data is lost, 4 if data is or may be lost, and 3 if a drive cannot be read.";
 
     private enum Consent
     {
@@ -59,14 +60,17 @@ internal static class DriveCommand
         {
             Notes = $"""
                 Use this if the store cannot open because too many drives are in doubt (may have lost writes). If enough drives are
-                healthy, start the node instead: it rebuilds the others. Run the command as the user that runs the node. {Codes}
+                healthy, start the node instead: it rebuilds the others. Run the command as the user that runs the node, or as
+                root, in which case it becomes the owner of the drives.
+                {Codes}
                 """,
         };
         (Argument<string[]> drives, Option<bool> json) = AddCommon(command);
         var yes = new Option<bool>("--yes") { Description = "Accept the drives that have lost nothing. By default, nothing changes." };
         var losses = new Option<bool>("--accept-losses")
         {
-            Description = "Also accept drives that have lost data. Data that was stored only on those drives is lost permanently.",
+            Description = "Also accept drives that have or may have lost data, such as old snapshots. "
+                + "Data that was stored only on those drives is lost permanently, and deleted objects may reappear.",
         };
         command.Add(yes);
         command.Add(losses);
@@ -128,11 +132,11 @@ internal static class DriveCommand
         }
         else
         {
-            ReviewText.Write(drives, review.Unseen, Console.Out);
+            ReviewText.Write(drives, review, Console.Out);
         }
 
         return drives.Any(drive => drive.Problem is not null) ? ExitCodes.Unavailable
-            : drives.All(drive => drive.IsWhole) && review.Unseen == 0 ? ExitCodes.Success
+            : drives.All(drive => drive.IsAccepted ? !drive.HasKnownLosses : drive.IsWhole) && review.Unseen == 0 ? ExitCodes.Success
             : ExitCodes.Findings;
     }
 

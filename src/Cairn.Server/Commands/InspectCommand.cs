@@ -79,6 +79,7 @@ internal static class InspectCommand
             {
                 Drive = drive.Format.Drive.ToString(),
                 Deployment = drive.Format.Deployment.ToString(),
+                Status = drive.Status,
                 Place = drive.Format.Position + 1,
                 Places = drive.Format.Drives.Count,
                 Report = await drive.InspectAsync(readsShards, cancellationToken),

@@ -1,4 +1,7 @@
+using System.Text.Json.Serialization;
 using Cairn.Drives.Inspection;
+using Cairn.Drives.Marks;
+using Cairn.Drives.Records;
 
 namespace Cairn.Server.Inspection;
 
@@ -17,6 +20,17 @@ internal sealed record DriveInspection(string Path)
     public int? Place { get; init; }
 
     public int? Places { get; init; }
+
+    [JsonIgnore]
+    public DriveStatus? Status { get; init; }
+
+    /// <summary>Outdated or Refused if the drive has recorded such a finding; otherwise null.</summary>
+    public DriveTrust? Finding => Status switch
+    {
+        { Stage: DriveStage.Refused } => DriveTrust.Refused,
+        { HasFinding: true } => DriveTrust.Outdated,
+        _ => null,
+    };
 
     public DriveReport? Report { get; init; }
 

@@ -1,11 +1,17 @@
 using System.Globalization;
 using Cairn.Drives.Inspection;
+using Cairn.Drives.Records;
 
 namespace Cairn.Server.Inspection;
 
 /// <summary>The findings for people.</summary>
 internal static class InspectionText
 {
+    /// <summary>Describes the finding against a drive, as a clause.</summary>
+    public static string Describe(bool isRefused) => isRefused
+        ? "it belongs to another copy of this store"
+        : "it went back in time, as after a restore from a snapshot, and lacks the writes and deletes since then";
+
     public static void Write(DriveInspection drive, TextWriter output)
     {
         if (drive.Report is not { } report)
@@ -17,7 +23,13 @@ internal static class InspectionText
 
         output.WriteLine($"{drive.Path}  {(report.IsWhole ? "intact" : "DAMAGED")}");
         string end = report.WasClosed ? "closed cleanly" : "not closed cleanly: the next start cleans it up";
-        string standing = report.IsRecovering ? "; being rebuilt, does not count toward quorums" : "";
+        string standing = drive.Status switch
+        {
+            { HasFinding: true } found => $"; NOT USED, because {Describe(found.Stage == DriveStage.Refused)}",
+            { IsVoting: false } => "; needs a rebuild, does not count toward quorums",
+            { Cleanup: DriveCleanup.Merge } => "; accepted, and not merged with the other drives yet",
+            _ => "",
+        };
         output.WriteLine($"  drive {drive.Drive}, number {drive.Place} of {drive.Places}; {end}{standing}");
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,

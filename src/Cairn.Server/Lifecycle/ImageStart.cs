@@ -48,6 +48,19 @@ internal static class ImageStart
         void Warn(string sentence) => Log.Ignored(logger, sentence);
     }
 
+    /// <summary>Warns if the node runs as root on the drives of an ordinary user, which it does only without --run-as.</summary>
+    public static void WarnOfRoot(Node node, ILogger logger)
+    {
+        foreach (string drive in node.Drives.Bays.Where(bay => bay.Drive is not null).Select(bay => bay.Name))
+        {
+            if (ProcessUser.IsRoot && FolderOwnership.FindOwner(drive) is { IsRoot: false } owner)
+            {
+                Log.Ignored(logger, $"The node runs as root, but {drive} belongs to the user {owner}, who cannot open the files "
+                    + $"that it creates. Before that user runs the node again, run 'chown -R {owner}' on the drives and the state folder.");
+            }
+        }
+    }
+
     /// <summary>Creates buckets for folders that appear later, as when another container shares the volume.</summary>
     public static void FollowFolders(ServerModel model, Node node)
     {

@@ -47,6 +47,7 @@ internal static class NodeProcess
             await DriveErasure.RunAsync(model, logs.CreateLogger("Cairn.Server"), signals.Token);
             (RootCredential Credential, bool IsNew) root = ReadRoot(model, logs.CreateLogger("Cairn.Server")); // (2)
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
+            ImageStart.WarnOfRoot(node, logs.CreateLogger("Cairn.Server"));
             if (model.Container is { } mounts)
             {
                 VolumeCheck volumes = new(mounts, logs.CreateLogger("Cairn.Server"));

@@ -127,7 +127,6 @@ public sealed class BadMomentTests
 
         ProgramResult accept = await node.RunOnDrivesAsync("drive", "accept", "--yes");
         Assert.Contains("accepted; nothing is lost", accept.EnsureSuccess().Output, StringComparison.Ordinal);
-        await OwnAsync(node.HomeFolder, Nobody);
         await node.StartAsync();
         await objects.VerifyAsync();
         await objects.WriteAsync("after", 1);

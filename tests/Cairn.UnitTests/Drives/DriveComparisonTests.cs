@@ -38,7 +38,8 @@ public sealed class DriveComparisonTests
         await using OfflineDrive first = await OfflineDrive.OpenAsync(scratch.Paths[0]);
         await using OfflineDrive second = await OfflineDrive.OpenAsync(scratch.Paths[1]);
         await using OfflineDrive third = await OfflineDrive.OpenAsync(scratch.Paths[2]);
-        return await DriveComparison.RunAsync([first, second, third], holds, TestContext.Current.CancellationToken);
+        return await DriveComparison.RunAsync(
+            [first, second, third], new HashSet<DriveId>(), holds, TestContext.Current.CancellationToken);
     }
 
     private static async Task PutAsync(IReadOnlyList<DriveBay> drives, string name, ulong clock, params DriveId[] missed)

@@ -43,6 +43,10 @@ internal sealed class ClusterLayout(SimCluster cluster)
         }
     }
 
+    /// <summary>Begins one change, and returns whether the store has confirmed that.</summary>
+    public Task<bool> TryChangeAsync() =>
+        TryAsync(administration => administration.ApplyAsync(DrawWish(), null, CancellationToken.None));
+
     /// <summary>What was begun comes to its end, and every node knows.</summary>
     public async Task SettleAsync()
     {
@@ -76,7 +80,7 @@ internal sealed class ClusterLayout(SimCluster cluster)
             + $"{layout.Progress.Leftovers.Count} left over, {(layout.Progress.Target.IsEmpty ? "no target" : "a target")}, "
             + $"code change: {layout.CodeChange?.Stage}";
 
-    private bool IsAtRest() =>
+    public bool IsAtRest() =>
         cluster.Nodes.All(node => node.Layout is { IsChanging: false })
         && cluster.Nodes.Select(node => node.Layout!.Epoch).Distinct().Count() == 1;
 

@@ -27,6 +27,8 @@ internal sealed class ClusterShape
         (new(nodes: 4, drives: 1, new ErasureCode(3, 1)), 3),
         (new(nodes: 4, drives: 2, new ErasureCode(4, 4)), 2),
         (new(nodes: 4, drives: 4, new ErasureCode(12, 4)), 2),
+        (new(nodes: 5, drives: 1, new ErasureCode(2, 2)), 4),
+        (new(nodes: 4, drives: 2, new ErasureCode(2, 2)), 3),
     ];
 
     private readonly int _nodes;
@@ -46,6 +48,9 @@ internal sealed class ClusterShape
     public TimeSpan Age => _formed.Value.World.Now;
 
     public int DataShards => _code.DataShards;
+
+    /// <summary>Whether the code is narrower than the cluster, so that partitions can move.</summary>
+    public bool HasSpareDrives => _nodes * _drives > _code.Total;
 
     public static ClusterShape Pick(SimRandom random) =>
         All[random.PickWeighted([.. All.Select(choice => choice.Weight)])].Shape;
@@ -68,7 +73,9 @@ internal sealed class ClusterShape
     private SimCluster Form()
     {
         World world = new(ulong.MaxValue);
-        SimCluster cluster = new(world, _nodes, _drives, StoreMutation.None) { Parity = _code.ParityShards };
+
+        // A store with a chosen parity takes the widest code.
+        SimCluster cluster = new(world, _nodes, _drives, StoreMutation.None) { Parity = HasSpareDrives ? null : _code.ParityShards };
         world.Run(async () =>
         {
             await cluster.StartAllAsync(Timeout);

@@ -6,7 +6,7 @@ using Cairn.TestSupport.Simulation.Disks;
 namespace Cairn.TestSupport.Simulation.Recovery;
 
 /// <summary>The faults of the workload "recovery". Each one begins with a healthy cluster that holds data.</summary>
-internal sealed class Disasters(SimCluster cluster, LedgerClient client, RecoveryOracle oracle)
+internal sealed class Disasters(SimCluster cluster, LedgerClient client, RecoveryOracle oracle, Complications complications)
 {
     /// <summary>After this time, marks cover a write. The store may not detect a younger snapshot.</summary>
     public static readonly TimeSpan MarkDelay = TimeSpan.FromSeconds(2.5);
@@ -37,6 +37,7 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
     public async Task<string> StrikeAsync()
     {
         await WriteAsync(share: 0.9);
+        await complications.ChangeLayoutAsync(chance: 0.6, mayWait: true);
         ReadOnlySpan<int> weights = cluster.Count == 1 ? [2, 2, 5, 2, 0] : [4, 3, 6, 2, 1];
         (string Name, Func<Task> RunAsync) disaster = _random.PickWeighted(weights) switch
         {
@@ -49,6 +50,7 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
         _world.Record("disaster", disaster.Name);
         await disaster.RunAsync();
         oracle.TakeStock(cluster.Disks.Max(disk => _outdated.GetValueOrDefault(disk, _world.Now)));
+        complications.FillDisks(chance: 0.7);
         return disaster.Name;
     }
 
@@ -92,6 +94,7 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
 
     private async Task LoseNodesAsync()
     {
+        complications.FillDisks(chance: 0.5);
         await MissWritesAsync(chance: 0.3);
         Task writes = await BeginWritesAsync();
         SimDisk[][] units = PickUnits();
@@ -117,6 +120,9 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
             if (unit == count - 1 || _random.Chance(2.5 / units.Length))
             {
                 Excuse.SnapshotTooRecent.Use();
+                await complications.ChangeLayoutAsync(chance: 0.6, mayWait: true);
+                await complications.ChangeLayoutAsync(chance: 0.3, mayWait: true);
+                complications.FillDisks(chance: 0.2);
                 await WriteAsync(share: 0.4);
             }
         }
@@ -150,6 +156,8 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
     private async Task DamageAsync()
     {
         SimDisk[] copies = [.. cluster.Disks.Select(disk => disk.Copy())];
+        await complications.ChangeLayoutAsync(chance: 0.6, mayWait: true);
+        complications.FillDisks(chance: 0.5);
         await WriteAsync(share: 0.6);
         await MissWritesAsync(chance: 0.3);
         Task writes = await BeginWritesAsync();

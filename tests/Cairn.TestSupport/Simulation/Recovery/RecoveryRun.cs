@@ -11,7 +11,7 @@ namespace Cairn.TestSupport.Simulation.Recovery;
 /// What must hold: (1) neither the store nor its advice loses a version that had k intact shards; (2) an older state
 /// returns only after a warning; (3) the run ends with a healthy store, or with a list of what is lost; (4) a write
 /// that was acknowledged is readable at once after any loss that writes were claimed to survive.
-/// Not checked: the log and the files of RocksDB, which the simulation lacks, and disasters during a layout change.
+/// Not checked: the log and the files of RocksDB, which the simulation lacks, and nodes that join or leave.
 /// </remarks>
 internal sealed class RecoveryRun
 {
@@ -30,6 +30,7 @@ internal sealed class RecoveryRun
     private readonly LedgerClient _client;
     private readonly RecoveryOracle _oracle;
     private readonly SimOperator _operator;
+    private readonly Complications _complications;
     private readonly OutcomeCounts _outcomes = new();
     private TimeSpan _lastStart;
 
@@ -43,6 +44,7 @@ internal sealed class RecoveryRun
         _client = new LedgerClient(_cluster);
         _oracle = new RecoveryOracle(_cluster, _client);
         _operator = new SimOperator(_cluster, _client, _outcomes);
+        _complications = new Complications(_cluster, _shape);
     }
 
     /// <exception cref="SimulationFailure">A rule was broken.</exception>
@@ -57,7 +59,7 @@ internal sealed class RecoveryRun
     {
         _world.Record("disaster", "awaits", _shape.ToString());
         await _world.DelayAsync(_shape.Age);
-        Disasters disasters = new(_cluster, _client, _oracle);
+        Disasters disasters = new(_cluster, _client, _oracle, _complications);
         await disasters.StartAllAsync();
         _world.NeedsOperator = true;
         _world.ExpectsFailure = failure => Excuse.JobRetries.UseIf(failure is HealInterruptedException
@@ -77,6 +79,7 @@ internal sealed class RecoveryRun
         _lastStart = _world.Now;
         string outcome = await RecoverAsync(disaster, disasters.HasRot);
         _outcomes.Count(disaster, outcome);
+        _outcomes.Count(_complications.Describe(), outcome);
         _outcomes.Count("code", _shape.ToString());
         _oracle.CheckShards();
         await _world.DelayAsync(_lastStart + SilenceEnd - _world.Now);
@@ -120,7 +123,14 @@ internal sealed class RecoveryRun
                 await _oracle.WriteAsync();
             }
 
+            await _complications.ChangeLayoutAsync(chance: 0.05, mayWait: false);
+            _complications.FreeDisks();
             bool hasActed = await _operator.TryActAsync();
+            if (_complications.HasFullDisks)
+            {
+                continue;
+            }
+
             if (_operator.IsSentToSalvage && _cluster.Disks.Count(_originals.Contains) < _shape.DataShards)
             {
                 return Salvage;

@@ -11,7 +11,7 @@ using Cairn.TestSupport.Simulation.Stores;
 namespace Cairn.TestSupport.Simulation.Recovery;
 
 /// <summary>Counts the intact shards of each version directly on the disks, without asking any node.</summary>
-/// <remarks>No partition moves in this workload, so different disks hold different shards of a piece.</remarks>
+/// <remarks>After a move, two disks can hold the same shard. Equal bytes therefore count once.</remarks>
 internal sealed class ShardCensus
 {
     private readonly SimDisk[] _disks;
@@ -33,7 +33,7 @@ internal sealed class ShardCensus
 
     /// <summary>Whether k intact shards exist, including files that no index knows.</summary>
     public bool CanDecode(Content content) =>
-        FindPieces(content).Any(piece => _disks.Count(disk => Holds(disk, piece.Id)) >= piece.Code.DataShards);
+        FindPieces(content).Any(piece => CountDistinct(_disks, piece) >= piece.Code.DataShards);
 
     /// <summary>Whether k drives have accepted a shard that is still intact.</summary>
     public bool IsStored(Content content) =>
@@ -42,7 +42,8 @@ internal sealed class ShardCensus
     /// <summary>Whether most drives have accepted an encoding that only rot has left with too few shards.</summary>
     public bool IsRotten(Content content) => FindPieces(content).Any(piece =>
     {
-        int holders = _disks.Count(disk => ReadValues(disk).Any(value => value.Data.Contains(piece.Id)));
+        int holders = _disks.SelectMany(ReadValues).Where(value => value.Data.Contains(piece.Id))
+            .DistinctBy(value => value.ShardIndex).Count();
         int needed = piece.Code.DataShards;
         return 2 * holders > piece.Code.Total && holders >= needed && CountStored(piece) < needed;
     });
@@ -55,14 +56,31 @@ internal sealed class ShardCensus
     }
 
     public bool HasAllShards(Content content) =>
-        FindPieces(content).Any(piece => CountStored(piece) == piece.Code.Total);
+        FindPieces(content).Any(piece => CountStored(piece) >= piece.Code.Total);
 
     public string Describe(Content content) => $"content {content.Id}: " + string.Join("; ", FindPieces(content).Select(
         piece => $"{piece.Id} needs {piece.Code.DataShards} and is on "
             + string.Join(", ", _disks.Where(disk => Holds(disk, piece.Id)).Select(disk => disk.Name))));
 
-    private int CountStored(DataPiece piece) =>
-        _disks.Count(disk => FindRow(disk, piece.Id) is not null && Holds(disk, piece.Id));
+    private int CountStored(DataPiece piece) => CountDistinct(_disks.Where(disk => FindRow(disk, piece.Id) is not null), piece);
+
+    // With one data shard, different positions can have the same bytes.
+    private static int CountDistinct(IEnumerable<SimDisk> disks, DataPiece piece) => disks
+        .Where(disk => Holds(disk, piece.Id))
+        .DistinctBy(disk => piece.Code.DataShards == 1 ? disk.Name : Convert.ToBase64String(ReadShard(disk, piece.Id)))
+        .Count();
+
+    private static byte[] ReadShard(SimDisk disk, DataId data)
+    {
+        if (disk.Names.Find(ShardFiles.PathOf(data)) is not { Length: > ShardLayout.HeaderSize } file)
+        {
+            return FindRow(disk, data)!.Inline.ToArray();
+        }
+
+        byte[] bytes = new byte[file.Length - ShardLayout.HeaderSize];
+        file.Read(ShardLayout.HeaderSize, bytes);
+        return bytes;
+    }
 
     // The shards of this workload fit into one chunk.
     private static bool Holds(SimDisk disk, DataId data)

@@ -1,8 +1,10 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
+using Cairn.Drives.Os;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Safety;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Remedies;
@@ -100,10 +102,10 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
             () => cluster.Nodes.All(each => each.Store?.Healing.GetCheck() is { IsRunning: false }), CheckTimeout);
     }
 
-    private bool IsCalm() => cluster.Nodes.All(node => node.IsUp && node.Bays.All(bay => bay is
-    {
-        State: DriveState.Online, IsIndexDamaged: false, Drive.Marks.IsAccepted: false,
-    }));
+    // A drive that has left the layout is of no concern to the store.
+    private bool IsCalm() => cluster.Nodes.All(node => node.Layout is { IsChanging: false } layout && node.Bays.All(bay =>
+        bay is { State: DriveState.Online, IsIndexDamaged: false, Drive.Marks.IsAccepted: false }
+        || layout.Drives.Any(drive => drive.Id == bay.Id && drive.Duty == LayoutDuty.Left)));
 
     private async Task<List<Offer>> ReadOffersAsync()
     {
@@ -185,10 +187,20 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
 
         SimProcess command = new(_world, $"command {++_commands}");
         IEnumerable<SimDisk> disks = node.Disks.Where(disk => remedy.Arguments.Contains(disk.Name));
-        await command.RunAsync(() => SimDriveSet.AcceptAsync(disks, command));
-        command.Kill();
-        node.Start();
-        return "done";
+        try
+        {
+            await command.RunAsync(() => SimDriveSet.AcceptAsync(disks, command));
+            return "done";
+        }
+        catch (DriveIoException failure) when (failure.Fault == DriveFault.Full)
+        {
+            return "disk is full";
+        }
+        finally
+        {
+            command.Kill();
+            node.Start();
+        }
     }
 
     private async Task<string> ReformAsync(SimNode node)
