@@ -31,8 +31,8 @@ internal sealed class Complications
         _fillsDisks = _random.Chance(0.25);
         if (shape.HasSpareDrives)
         {
-            int half = cluster.Disks.Count() / 2;
-            ErasureCode wide = new(cluster.Disks.Count() - half, half);
+            int drives = cluster.Disks.Count();
+            ErasureCode wide = new((byte)(drives - (drives / 2)), (byte)(drives / 2));
             _layout = new ClusterLayout(cluster) { Code = _random.Chance(0.2) ? wide : null };
         }
     }

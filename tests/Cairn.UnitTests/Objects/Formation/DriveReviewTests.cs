@@ -1,8 +1,8 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Drives.Bays;
-using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Marks;
 using Cairn.Drives.Mounting;
+using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Formation;
