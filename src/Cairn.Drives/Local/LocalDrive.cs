@@ -58,9 +58,13 @@ public sealed class LocalDrive : IDrive
 
     public DriveMarks Marks { get; }
 
+<<<<<<< HEAD
     public IndexDamage Damage { get; }
 
     internal DocumentStore Documents { get; }
+=======
+    public DriveStatus Status => _standing.Status;
+>>>>>>> standing
 
     /// <summary>True while the drive keeps shards that none of its entries refers to.</summary>
     public bool IsRetaining => _standing.IsRetaining;
@@ -120,9 +124,6 @@ public sealed class LocalDrive : IDrive
             if (parts.LostWrites)
             {
                 standing.BeginRecovery(batch);
-
-                // Lifting an earlier finding must not make the drive vote again.
-                batch.Delete(IndexFamily.System, MarkRow.SuspicionKey);
             }
 
             if (!batch.IsEmpty)
@@ -256,7 +257,7 @@ public sealed class LocalDrive : IDrive
         SubmitAsync(new ClearNotesOperation(changes), cancellationToken);
 
     public ValueTask<DriveFault> EndRecoveryAsync(CancellationToken cancellationToken) =>
-        SubmitAsync(new EndRecoveryOperation(_standing), cancellationToken);
+        SubmitAsync(new EndRecoveryOperation(), cancellationToken);
 
     public ValueTask<DriveResult<DriveUsage>> StatAsync(CancellationToken cancellationToken) =>
         UseAsync(() => _space.StatAsync(cancellationToken), cancellationToken);

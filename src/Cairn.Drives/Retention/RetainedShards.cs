@@ -98,8 +98,7 @@ internal sealed class RetainedShards(
         {
             if (standing.Retentions == retentions)
             {
-                scope.Delete(IndexFamily.System, SystemRow.RetainingKey);
-                standing.IsRetaining = false;
+                scope.TryApply(DriveEvent.ShardsReleased);
             }
 
             return ValueTask.CompletedTask;
