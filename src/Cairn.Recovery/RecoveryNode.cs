@@ -3,6 +3,7 @@ using Cairn.Backup;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Store;
+using Cairn.Primitives.Clocks;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
 using Cairn.Tables.Storage;
@@ -33,6 +34,9 @@ public sealed record RecoveryNode(ObjectStore Store, string Deployment, string N
     public Action<string, string, BackupOutcome> Audit { get; init; } = static (_, _, _) => { };
 
     internal DateTimeOffset Now => Environment.Time.GetUtcNow();
+
+    /// <summary>The times in a backup's catalog never go back, so a clock that awaits confirmation must not enter it.</summary>
+    internal DateTimeOffset CatalogTime => Environment.Time.FindExpiryHold() is null ? Now : Environment.Time.GetExpiryTime();
 
     /// <summary>How many workers fit into the backup's share of the memory budget.</summary>
     internal int Workers => (int)Math.Clamp(

@@ -39,15 +39,30 @@ public sealed class SiteScenarioTests
     });
 
     [Fact]
-    public void Writes_after_a_clock_was_set_back_arrive_once_its_lead_has_passed() => Run(2, async (all, a, b) =>
+    public void Writes_after_a_clock_was_set_back_arrive_at_once_with_true_dates() => Run(2, async (all, a, b) =>
     {
-        a.Skew = TimeSpan.FromMinutes(1);
+        a.Skew = TimeSpan.FromDays(365);
         await PutAsync(all, a, "early");
+        (await a.CallAsync(store => store.CreateBucketAsync("meanwhile", default))).Demand();
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
+        Assert.Empty(await KeysAsync(b));
         a.Skew = TimeSpan.Zero;
         await PutAsync(all, a, "later");
         TimeSpan corrected = all.World.Now;
         await all.AwaitAsync(async () => (await KeysAsync(b)).Length == 2, () => "They never arrive.");
-        Assert.InRange((all.World.Now - corrected).TotalSeconds, 45, 65);
+        Assert.InRange((all.World.Now - corrected).TotalSeconds, 0, 40);
+
+        await SetRulesAsync(all, """{"mode": "quorum"}""", isOfBucket: true);
+        await PutAsync(all, a, "voted");
+        await PutAsync(all, b, "early");
+        await all.SettleAsync();
+        Assert.True((await b.CallAsync(store => store.GetBucketAsync("meanwhile", default))).IsOk);
+        foreach (SimSite site in all.Sites)
+        {
+            var versions = await site.CallAsync(store => SimFederation.ListAsync(store, Bucket));
+            Assert.Equal(["early", "later", "voted"], versions.Select(version => version.Key));
+            Assert.All(versions, version => Assert.True(version.LastModified <= all.World.Root.Time.GetUtcNow()));
+        }
     });
 
     [Fact]
@@ -58,7 +73,6 @@ public sealed class SiteScenarioTests
         await PutAsync(all, a, "merged");
         a.Skew = TimeSpan.FromMinutes(5);
         await PutAsync(all, a, "stuck");
-        a.Skew = TimeSpan.Zero;
         all.Network.Faults.Clear();
         await all.World.DelayAsync(TimeSpan.FromSeconds(30));
 

@@ -41,6 +41,7 @@ public static class AdminTable
         new("GetQuota", "GET", AdminPaths.Quota, "admin:GetBucketQuota", QuotaOperations.GetAsync),
         new("SetQuota", "PUT", AdminPaths.Quota, "admin:SetBucketQuota", QuotaOperations.PutAsync),
         new("CloseTablesBucket", "POST", AdminPaths.TablesBucketClose, "admin:ConfigUpdate", CloseTablesBucket.HandleAsync),
+        new("ConfirmClock", "POST", AdminPaths.ClockConfirm, "admin:ConfigUpdate", ConfirmClock.HandleAsync),
         new("ListEventTargets", "GET", AdminPaths.EventTargets, "admin:ServerInfo", ListEventTargets.HandleAsync),
         .. TargetOperations.Rows,
         new("GetLayout", "GET", AdminPaths.Layout, "admin:PoolInfo", LayoutOperations.GetAsync),

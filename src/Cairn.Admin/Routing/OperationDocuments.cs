@@ -79,6 +79,7 @@ internal static class OperationDocuments
             ["GetBuckets"] = (null, Cluster.BucketsReport, ["prefix", "after"]),
             ["GetUsage"] = (null, Cluster.PrefixReport, ["bucket", "prefix", "outline"]),
             ["CloseTablesBucket"] = (null, null, []),
+            ["ConfirmClock"] = (null, null, []),
             ["KeepUsage"] = (null, null, []),
             ["GetQuota"] = (null, Cluster.QuotaSetting, ["bucket"]),
             ["SetQuota"] = (Cluster.QuotaSetting, null, ["bucket"]),

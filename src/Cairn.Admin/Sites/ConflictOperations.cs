@@ -62,7 +62,7 @@ internal static class ConflictOperations
 
         WriteReport? Describe(SharedWrite? write) => write is null
             ? null
-            : new(write.Id.Birth.ToString(), site.NameOf(write.Id.Site), write.Id.Birth.Time, write.Size, write.ETag);
+            : new(write.Id.Birth.ToString(), site.NameOf(write.Id.Site), write.Created, write.Size, write.ETag);
     }
 
     public static async Task<S3Error?> ReadAsync(AdminCall call, Site _)

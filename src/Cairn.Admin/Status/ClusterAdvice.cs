@@ -2,6 +2,7 @@ using System.Globalization;
 using Cairn.Client.Admin;
 using Cairn.Federation.Reporting;
 using Cairn.Primitives.Clocks;
+using Cairn.Primitives.Remedies;
 
 namespace Cairn.Admin.Status;
 
@@ -28,7 +29,7 @@ internal static class ClusterAdvice
     public static IEnumerable<Advice> FindOwn(MetricReading reading, DateTimeOffset now) =>
     [
         .. reading.Own is { } own ? FindInDrives(own) : [],
-        .. FindClock(reading),
+        .. FindClock(reading, now),
         .. Describe("The certificate for clients", reading.CertificateEnd, reading, now),
         .. Describe("The certificate for other nodes", reading.ClusterCertificateEnd, reading, now),
         .. FindKeys(reading),
@@ -47,7 +48,7 @@ internal static class ClusterAdvice
 
     public static IEnumerable<Advice> FindInDrives(NodeStatus node) => node.Drives.SelectMany(drive => Describe(node, drive));
 
-    private static IEnumerable<Advice> FindClock(MetricReading reading)
+    private static IEnumerable<Advice> FindClock(MetricReading reading, DateTimeOffset now)
     {
         TimeSpan deviation = TimeSpan.FromSeconds(reading.Own?.ClockDeviationSeconds ?? 0);
         if (deviation.Duration() > ClockReasons.NamedSkew)
@@ -56,7 +57,14 @@ internal static class ClusterAdvice
             yield return new Advice("clock", "Clocks", ClockReasons.Describe(reading.Node, deviation), isBlocking ? Bad : Warn);
         }
 
-        if (reading.ExpiryDelay > NodeClock.Tolerance)
+        if (reading.ExpiryHeldAt is { } recorded)
+        {
+            Remedy confirm = new("admin clock confirm", []);
+            string message = $"The clock shows {now:yyyy-MM-dd}, but the store last recorded the time on {recorded:yyyy-MM-dd}. "
+                + "Expiry of locks and lifecycle rules is held back. If the clock is wrong, correct it. Otherwise, confirm the time. ";
+            yield return new Advice("timeUnconfirmed", "Clocks", message + confirm.Describe(), Bad) { Remedy = confirm };
+        }
+        else if (reading.ExpiryDelay > NodeClock.Tolerance)
         {
             yield return new Advice(
                 "expiryDelayed",

@@ -69,6 +69,9 @@ public sealed record MetricReading(
     /// <summary>How far the time by which locks end and data expires lags behind, after a step of the clock.</summary>
     public TimeSpan ExpiryDelay { get; init; }
 
+    /// <summary>The store's recorded time, if the clock is so far ahead of it that expiry waits for an operator.</summary>
+    public DateTimeOffset? ExpiryHeldAt { get; init; }
+
     /// <summary>It takes a question to every node, so it is filled in only for the monitors that show it.</summary>
     public VerdictReport? Verdict { get; init; }
 

@@ -88,6 +88,7 @@ public sealed class MetricSource(
             Space = space,
             Keys = store.GetKeyCoverage(),
             ExpiryDelay = time.GetUtcNow() - time.GetExpiryTime(),
+            ExpiryHeldAt = time.FindExpiryHold(),
             Shortages = readiness.Resources.FindShortages(),
             Backup = backup,
             Memory = MemoryExposition.Read(Memory),

@@ -93,7 +93,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
         }
 
         next.AddRange(live.Values.Select(gone => gone with { Until = start, IsUntilEstimated = true }));
-        return (Sort(next.Select(version => DateRemoval(version, next, times)), pair.Saved), isStale, problem);
+        return (Sort(next.Select(version => DateRemoval(version, next, times)), pair), isStale, problem);
     }
 
     /// <summary>Older releases list a version from another store without its milliseconds.</summary>
@@ -122,13 +122,23 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     }
 
     /// <summary>By date. Versions with the same date stay in the order that they had, and new ones follow.</summary>
-    private static SavedVersion[] Sort(IEnumerable<SavedVersion> versions, SavedVersion[] before)
+    /// <remarks>After a wrong clock, a version can be dated later than its successor. It then sorts by the successor's date.</remarks>
+    private static SavedVersion[] Sort(IEnumerable<SavedVersion> versions, KeyPair pair)
     {
+        SavedVersion[] before = pair.Saved;
+        Dictionary<(string Id, DateTimeOffset Modified), DateTimeOffset> dates = [];
+        DateTimeOffset limit = DateTimeOffset.MaxValue;
+        foreach (S3ListedVersion listed in Enumerable.Reverse(pair.Listed))
+        {
+            limit = listed.ModifiedAt < limit ? listed.ModifiedAt : limit;
+            dates[(listed.Id, listed.ModifiedAt)] = limit;
+        }
+
         ILookup<(string Id, DateTimeOffset Modified), int> places =
             before.Index().ToLookup(saved => (saved.Item.Id, saved.Item.Modified), saved => saved.Index);
         return
         [
-            .. versions.OrderBy(version => version.Modified)
+            .. versions.OrderBy(version => dates.GetValueOrDefault((version.Id, version.Modified), version.Modified))
                 .ThenBy(version => places[(version.Id, version.Modified)].FirstOrDefault(before.Length)),
         ];
     }

@@ -39,6 +39,7 @@ internal static class AdminCommand
         command.Add(LayoutCommand.Build());
         command.Add(EncryptionCommand.Build());
         command.Add(LifecycleCommand.Build());
+        command.Add(ClockCommand.Build());
         command.Add(ShareCommand.Build());
         command.Add(UserCommand.Build());
         command.Add(GroupCommand.Build());

@@ -82,6 +82,9 @@ public static class AdminPaths
     /// <summary>POST: closes the tables bucket to policies that do not name it.</summary>
     public const string TablesBucketClose = "tables-bucket/close";
 
+    /// <summary>POST: confirms that the store's clock is right, so that locks and lifecycle rules expire by it.</summary>
+    public const string ClockConfirm = "clock/confirm";
+
     /// <summary>GET: a list of <see cref="EventTargetReport"/>.</summary>
     public const string EventTargets = "events/targets";
 

@@ -39,7 +39,7 @@ public sealed record ReplicaMark(string Place, string Source, string Stamp, stri
     public static string SourceOf(RemoteTarget target, string key) => Digest($"{target.BucketId}/{key}");
 
     public static string StampOf(ObjectDescription version) =>
-        $"{version.LastModified.ToUnixTimeMilliseconds():x12}{(version.Version.IsNull ? "" : version.Version)}";
+        $"{version.Birth.Time.ToUnixTimeMilliseconds():x12}{(version.Version.IsNull ? "" : version.Version)}";
 
     /// <summary>Whether rules have brought a version here, also by way of a store that hands over versions as they are.</summary>
     public static bool IsReplica(string bucket, ObjectDescription version)

@@ -81,6 +81,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         }
 
         ReplicationRule[] rules = _rules = await targets.FindRulesAsync(target, stopping);
+        DropFutureTimes();
         bool isPlanned = Plan(target, rules, follower);
         if (_cursor is null || target != _target || follower.Position > _delivered)
         {
@@ -186,6 +187,22 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     /// <returns>False if another worker has saved the checkpoint in the meantime.</returns>
     private async ValueTask<bool> TrySaveAsync(string document, CancellationToken stopping) => (await _policy.TrySaveAsync(
         document, static stored => ReplicationCheckpoint.Of(stored).Encode(), _saved!.Encode(), _state.Encode(), stopping)).Demand();
+
+    /// <summary>Times from a clock that was ahead would report new versions as complete, and keep them out of listings.</summary>
+    private void DropFutureTimes()
+    {
+        DateTimeOffset now = time.GetUtcNow();
+        _activeAt = _activeAt.LimitTo(now);
+        if (_state.CompleteUntil.IsAheadOf(now) || _state.RulesSince.IsAheadOf(now) || _state.ListedFrom.IsAheadOf(now))
+        {
+            _state = _state with
+            {
+                CompleteUntil = _state.CompleteUntil.IsAheadOf(now) ? default : _state.CompleteUntil,
+                RulesSince = _state.RulesSince.LimitTo(now),
+                ListedFrom = _state.ListedFrom.LimitTo(now),
+            };
+        }
+    }
 
     /// <summary>Updates the checkpoint and plans listings after a rule change, a loss in the log or a resync request.</summary>
     /// <returns>True if one of these has happened.</returns>

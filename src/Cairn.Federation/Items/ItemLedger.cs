@@ -284,7 +284,8 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             return ItemOutcome.Postponed;
         }
 
-        if (change.Stamp.Ticks > (site.Time.GetUtcNow() + ReplicaCatalog.MostLead).UtcTicks)
+        if (change.Stamp.Ticks > DateTimeOffset.MaxValue.UtcTicks
+            || !site.Replicas.Stamps.Admits(new DateTimeOffset(Math.Max(change.Stamp.Ticks, 0), TimeSpan.Zero)))
         {
             return ItemOutcome.Postponed;
         }

@@ -139,7 +139,9 @@ internal sealed class Membership(SiteContext site) : ISharedItems
                 : $"A federation can have at most {MostMembers} sites.";
         }
 
-        _heard[from.Id] = (greeting, site.Time.GetTimestamp(), greeting.Now - site.Time.GetUtcNow());
+        TimeSpan lead = greeting.Now - site.Time.GetUtcNow();
+        _heard[from.Id] = (greeting, site.Time.GetTimestamp(), lead);
+        site.Replicas.Stamps.NoteClock(lead);
         Standing own = await FindStandingAsync(cancellationToken);
         own = own.Learn(greeting.Standing) is null
             ? own

@@ -34,7 +34,7 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
         ComparisonCheckpoint? before = await FindAsync(from.Id, cancellationToken);
         if (before?.Cursor is null)
         {
-            bool isDue = site.Time.GetUtcNow() - before?.Ended > site.Options.ComparePeriod;
+            bool isDue = (site.Time.GetUtcNow() - before?.Ended)?.Duration() > site.Options.ComparePeriod;
             await (isDue ? WantAsync(from.Id, cancellationToken) : ValueTask.CompletedTask);
             return isDue;
         }

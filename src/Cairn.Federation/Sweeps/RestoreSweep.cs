@@ -71,8 +71,8 @@ internal sealed class RestoreSweep(
         {
             // What the rules keep from the other sites, they cannot know.
             ReplicationRules ofBucket = await rules.FindAsync(state.Name.Bucket, token);
-            WriteId[] doubted = [.. state.Writes.Select(write => write.Id)
-                .Where(write => write.Birth.Time < forgotten && !answers.Exists(known => known[index].Knows(write)))];
+            WriteId[] doubted = [.. state.Writes.Where(write => write.Created < forgotten).Select(write => write.Id)
+                .Where(write => !answers.Exists(known => known[index].Knows(write)))];
             if (doubted.Length > 0 && witnesses.Any(witness => RuleBook.Offers(ofBucket, state, witness)))
             {
                 MergeRequest request = await rules.RequestAsync(new SlotState(state.Name), token);

@@ -200,13 +200,8 @@ public sealed class ExactCopies
 
     private ValueTask<ObjectResult<RegisterValue?>> CreateAsync(RegisterKey register, RegisterDraft draft, CancellationToken token)
     {
-        Ballot birth = draft.OwnBirth!.Value;
-        if (_engine.Clock.LeadOf(birth) > ReplicaCatalog.MostLead)
-        {
-            throw new IOException($"The backup has a record dated {birth.Time:u}, which is in the future. Check this node's clock.");
-        }
-
-        _engine.Clock.Observe(birth);
+        // The birth may be far in the future if the store ever had a wrong clock. That must not prevent its restore.
+        _engine.Clock.Observe(draft.OwnBirth!.Value);
         return _engine.Quorum.MutateAsync(
             register, draft.Slot, state => state.Slot is null ? MutationDecision.Accept(draft) : MutationDecision.Nothing, token);
     }

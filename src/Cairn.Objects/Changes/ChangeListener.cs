@@ -62,6 +62,6 @@ internal sealed class ChangeListener(ChangeLog log, TimeProvider time)
     }
 
     private async ValueTask<bool> KeepAsync(long position, CancellationToken cancellationToken) =>
-        time.GetUtcNow() - (await log.FindStateAsync(cancellationToken)).Value?.Find(Follower)?.Seen < Lag
+        (time.GetUtcNow() - (await log.FindStateAsync(cancellationToken)).Value?.Find(Follower)?.Seen)?.Duration() < Lag
         || await log.ConfirmAsync(Follower, position, cancellationToken) == ObjectError.None;
 }

@@ -366,12 +366,13 @@ public sealed class ChangeLog
     private static ChangeLogState StateOf(Document? document) =>
         document?.Decode(ChangeLogState.Decode) ?? ChangeLogState.Empty;
 
-    private static ObjectChange Describe(ChangeNote change) => new()
+    private ObjectChange Describe(ChangeNote change) => new()
     {
         Bucket = change.Key.Bucket,
         Key = Encoding.UTF8.GetString(change.Key.Name.Span),
         Version = change.Slot,
         Ballot = change.Ballot,
+        Time = _engine.Clock.DateOf(change.Ballot),
         IsRemoval = change.Kind == ChangeKind.Removal,
         IsDeleteMarker = change.Kind == ChangeKind.DeleteMarker,
         IsAmendment = change.Kind == ChangeKind.Amendment,
@@ -401,7 +402,7 @@ public sealed class ChangeLog
         DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
 
         // The store's own followers do not depend on this hourly write, which would only wake idle drives.
-        if (follower is not null && follower.Since == default && now - follower.Seen > SeenPrecision)
+        if (follower is not null && follower.Since == default && (now - follower.Seen).Duration() > SeenPrecision)
         {
             await ChangeAsync(
                 state => state.Find(follower.Name) is { } found ? state.With(found with { Seen = now }) : null,

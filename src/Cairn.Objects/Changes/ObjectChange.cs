@@ -24,6 +24,10 @@ public sealed record ObjectChange
     /// <summary>Only tags, a lock or the like have changed. False where that is not certain.</summary>
     public bool IsAmendment { get; init; }
 
-    /// <summary>By the clock of the node that made the change.</summary>
-    public DateTimeOffset Time => Ballot.Time;
+    /// <summary>The time of the ballot. If that is in the future, the time at which the change was read from the log.</summary>
+    public DateTimeOffset Time
+    {
+        get => field == default ? Ballot.Time : field;
+        init;
+    }
 }

@@ -258,7 +258,7 @@ public sealed class DocumentCatalog
             throw new ArgumentException($"A document must not exceed {MostContentBytes} bytes.", nameof(content));
         }
 
-        DocumentRecord record = new(new VersionId(_engine.Clock.Next()), content);
+        DocumentRecord record = new(new VersionId(_engine.Clock.NextStamp(Ballot.Zero)), content);
         return MutationDecision.Accept(
             new RegisterDraft { Slot = VersionId.Null, KeepsBirth = true, Body = DocumentRecordCodec.Encode(record) });
     }

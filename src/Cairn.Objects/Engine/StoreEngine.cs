@@ -23,6 +23,8 @@ namespace Cairn.Objects.Engine;
 /// </remarks>
 internal sealed class StoreEngine : IAsyncDisposable
 {
+    private static readonly Ballot MaxFollowed = Ballot.At(DateTimeOffset.MaxValue.AddYears(-100));
+
     private readonly Lock _gate = new();
     private readonly RoundWatch[] _watches;
     private volatile StorePlacement _placement;
@@ -304,17 +306,15 @@ internal sealed class StoreEngine : IAsyncDisposable
         return named;
     }
 
-    /// <summary>
-    /// Advances this node's clock past a ballot that a drive reported, unless the ballot is implausibly far ahead.
-    /// </summary>
+    /// <summary>Advances this node's clock past a ballot that a drive reported, however far ahead it is.</summary>
     /// <remarks>
-    /// If all drives belong to this node, every ballot is followed. The node issued the ballot itself, while its clock
-    /// was ahead. If it did not follow, it would refuse writes until the corrected clock reached that time.
+    /// The drive refuses lower ballots, so a node that did not follow could not write until its clock reached that time.
+    /// Dates do not follow: see RecordDates.
     /// </remarks>
-    /// <returns>False if the ballot is too far ahead to be followed.</returns>
+    /// <returns>False if the ballot is so high that the clock would run out of dates.</returns>
     public bool Follow(Ballot seen)
     {
-        if (Clock.LeadOf(seen) > Options.MaxClockLead && Drives.Any(drive => !drive.IsOwn))
+        if (seen > MaxFollowed)
         {
             return false;
         }

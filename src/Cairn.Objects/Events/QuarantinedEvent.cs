@@ -1,4 +1,5 @@
 using Cairn.Objects.Changes;
+using System.Text.Json.Serialization;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Events;
@@ -14,12 +15,19 @@ public sealed record QuarantinedEvent(ulong Bucket, string Key, string Version, 
     /// <summary>The bucket and the key, and why the target refused the event.</summary>
     public string Problem { get; init; } = "";
 
+    /// <summary>The time of the change, if it differs from the time of the ballot.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Time { get; init; }
+
     internal static QuarantinedEvent Of(ObjectChange change) => new(
         change.Bucket.Value,
         change.Key,
         change.Version.ToString(),
         new VersionId(change.Ballot).ToString(),
-        ObjectEvent.KindsOf(change));
+        ObjectEvent.KindsOf(change))
+    {
+        Time = change.Time == change.Ballot.Time ? null : change.Time,
+    };
 
     internal ObjectChange ToChange() => new()
     {
@@ -27,6 +35,7 @@ public sealed record QuarantinedEvent(ulong Bucket, string Key, string Version, 
         Key = Key,
         Version = Parse(Version),
         Ballot = Parse(Ballot).Birth,
+        Time = Time ?? default,
         IsRemoval = Kind == EventKinds.Removal,
         IsDeleteMarker = Kind == EventKinds.DeleteMarker,
     };

@@ -51,7 +51,8 @@ internal static class ChangeNoteCopy
         foreach (DriveHandle source in sources)
         {
             Ballot after = Ballot.Zero;
-            while (after < end)
+            bool hasMore = true;
+            while (hasMore)
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 DriveResult<IReadOnlyList<ChangeNote>> page = await source.ListNotesAsync(after, PageSize);
@@ -76,7 +77,9 @@ internal static class ChangeNoteCopy
                     return false;
                 }
 
+                // Notes from a wrong clock can be far above the end, however old they are.
                 after = page.Value[^1].Ballot;
+                hasMore = after < end || (page.Value.Count == PageSize && engine.Clock.IsAhead(after));
             }
         }
 

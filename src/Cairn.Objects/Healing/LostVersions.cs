@@ -217,8 +217,8 @@ public sealed class LostVersions
                 ? Encoding.UTF8.GetString(key.Name.Span)
                 : await _names.FindAsync(key.Bucket),
             Key = key.Space == RegisterSpace.Objects ? Encoding.UTF8.GetString(key.Name.Span) : null,
-            Written = found.Value?.Birth.Time,
-            LastReadable = earlier.Kind is null ? earlier.Value?.Birth.Time : null,
+            Written = found.Value is null ? null : RecordDates.GetCreated(found.Value),
+            LastReadable = earlier is { Kind: null, Value: { } readable } ? RecordDates.GetCreated(readable) : null,
             IsLocked = found.Value is { } value && await IsLockedAsync(key, value, cancellationToken),
             AbsentDrives =
             [

@@ -62,14 +62,14 @@ internal sealed class LifecycleCalendar
 
     private async ValueTask<TimeSpan?> StepAsync(CancellationToken stopping)
     {
-        DateTimeOffset now = _engine.Environment.Time.GetExpiryTime();
-        DateTimeOffset midnight = _day.BeginOf(now);
-        _obstacle = _clock.FindProblem();
+        _obstacle = _clock.FindExpiryProblem();
         if (_obstacle is not null) // (1)
         {
             return ClockPause < LookPause ? ClockPause : LookPause;
         }
 
+        DateTimeOffset now = _engine.Environment.Time.GetExpiryTime();
+        DateTimeOffset midnight = _day.BeginOf(now);
         if (_done != midnight && await TryBeginAsync(midnight, now, stopping))
         {
             _done = midnight;

@@ -1,7 +1,6 @@
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
-using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Lifecycle;
 
@@ -23,14 +22,14 @@ internal static class LifecycleJudge
         {
             RegisterValue version = passed.Versions[index];
             VersionHead head = VersionRecordCodec.DecodeHead(version.Body.Span);
-            Ballot? successor = index > 0 ? passed.Versions[index - 1].Birth : passed.Successor;
-            LifecycleSubject subject = new(passed.Key, version.Birth.Time)
+            DateTimeOffset? replaced = index > 0 ? RecordDates.GetCreated(passed.Versions[index - 1]) : passed.Successor?.Time;
+            LifecycleSubject subject = new(passed.Key, RecordDates.GetCreated(version))
             {
                 IsDeleteMarker = head.IsDeleteMarker,
                 Size = head.Size,
                 StorageClass = head.ShownClass,
                 Tags = rules.NeedTags && !head.IsDeleteMarker ? VersionRecordCodec.DecodeMetadata(version.Body.Span).Tags : [],
-                NoncurrentSince = successor?.Time,
+                NoncurrentSince = replaced,
                 Newer = passed.Newer + index,
                 HasOlder = index < passed.Versions.Count - 1 || passed.IsCut,
             };

@@ -20,7 +20,7 @@ internal sealed class LifecycleVisitor(
 
     public string Name => "lifecycle";
 
-    public string? Obstacle => clock.FindProblem();
+    public string? Obstacle => clock.FindExpiryProblem();
 
     /// <summary>A pass is called by its midnight.</summary>
     public static string RunOf(DateTimeOffset midnight) => midnight.ToString("O", CultureInfo.InvariantCulture);
@@ -72,7 +72,7 @@ internal sealed class LifecycleVisitor(
     {
         DateTimeOffset midnight = MidnightOf(run);
         ObjectResult<DatedRules?> found = await rules.FindAsync(bucket, midnight, cancellationToken);
-        if (found.Value?.Rules.FindUploadEnd(upload.Key, upload.Value.Birth.Time, day)?.At is not { } end
+        if (found.Value?.Rules.FindUploadEnd(upload.Key, RecordDates.GetCreated(upload.Value), day)?.At is not { } end
             || end > midnight
             || !HasCome(midnight))
         {

@@ -32,7 +32,7 @@ internal sealed class LifecycleWork
         _parts = parts;
         _catalog = catalog;
         _settings = settings;
-        RulesCatalog rules = new(parts, settings);
+        RulesCatalog rules = new(parts, settings, engine.Environment.Time);
         ClockGuard clock = new(engine.Environment.Time);
         _pass = addPass(new LifecycleVisitor(parts.Day, rules, expiry, uploads, clock, engine.Environment.Time));
         if (parts.IsScheduled)

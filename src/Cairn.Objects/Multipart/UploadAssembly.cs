@@ -74,7 +74,7 @@ internal static class UploadAssembly
 
     private static RecordFields FieldsOf(HeldUpload upload, HeldPart[] parts)
     {
-        RecordFields fields = upload.Record.Fields.WithInitiator(null);
+        RecordFields fields = upload.Record.Fields.WithInitiator(null).With(RecordFields.CreatedNumber, null);
         if (fields.Encryption is not { } key || Array.TrueForAll(parts, part => part.Record.SealedId is null))
         {
             return fields;

@@ -30,7 +30,7 @@ internal sealed class UploadCatalog(
     private readonly UploadRegisters _states = new(registers);
 
     public static UploadDescription Describe(string key, string uploadId, RegisterValue value, UploadRecord record) =>
-        new(key, uploadId, value.Birth.Time, record.ShownClass, record.Checksum, record.ChecksumType)
+        new(key, uploadId, RecordDates.GetCreated(value), record.ShownClass, record.Checksum, record.ChecksumType)
         {
             Owner = record.Fields.Owner,
             Initiator = record.Fields.Initiator,

@@ -172,6 +172,8 @@ internal sealed class UploadCompletion(
         CompleteRequest request,
         CancellationToken cancellationToken)
     {
+        // A repeated completion looks only among the versions that are younger than the upload.
+        clock.Observe(upload.Value.Birth);
         Ballot version = clock.Next();
         bool isVersioned = origin is null ? bucket.Versioning == BucketVersioning.Enabled : !origin.IsNullVersion;
         UploadRecord begun = upload.Record.Begin(version, isVersioned, plan.Pieces, origin?.Birth);
@@ -191,7 +193,7 @@ internal sealed class UploadCompletion(
         }
 
         plan = attempt.Value.Plan;
-        plan = plan with { Fields = plan.Fields.WithDefault(origin is null ? bucket.Lock : null, version.Time) };
+        plan = plan with { Fields = plan.Fields.WithDefault(origin is null ? bucket.Lock : null, clock.DateOf(version)) };
         return await WriteObjectAsync(bucket, attempt.Value.Upload, plan, request);
     }
 
@@ -260,7 +262,7 @@ internal sealed class UploadCompletion(
     // Whoever does not say when the other store made the version gets one of today.
     private VersionOrigin? OriginOf(HeldUpload upload, CompleteRequest request) => upload.Record.Fields.Origin is not { } id ? null
         : request.Origin is { } named ? named with { Id = id }
-        : new VersionOrigin(id, clock.Next().Time);
+        : new VersionOrigin(id, clock.DateOf(clock.Next()));
 
     private async ValueTask<bool> IsUnchangedAsync(HeldUpload upload, CancellationToken cancellationToken)
     {

@@ -4,8 +4,7 @@ namespace Cairn.Objects.Passes;
 
 /// <summary>Keeps this node out of a pass until its time has been confirmed by the other nodes.</summary>
 /// <remarks>
-/// A write carries the time of its node, and nobody can overwrite one from far in the future. A share of a pass is too much to write
-/// with a time that may be wrong.
+/// A write carries the time of its node. A share of a pass is too much to write with a time that may be wrong.
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class ClockGuard(TimeProvider time)
@@ -27,4 +26,12 @@ internal sealed class ClockGuard(TimeProvider time)
 
         return lead > MaxLead ? "waiting until the clocks of most nodes agree" : null;
     }
+
+    /// <summary>Like FindProblem, for a pass that deletes by age. Such a pass also needs a time that the store's record allows.</summary>
+    public string? FindExpiryProblem() => time switch
+    {
+        NodeClock { AwaitsRecord: true } => "waiting until the store's recorded time has been read",
+        NodeClock { HeldAt: not null } => "waiting until the clock is corrected, or confirmed with 'cairn admin clock confirm'",
+        _ => FindProblem(),
+    };
 }

@@ -80,6 +80,9 @@ internal sealed class ShareWalk
     /// <summary>Younger versions are left out. By default none is.</summary>
     public Ballot Before { get; init; } = new(ulong.MaxValue, 0);
 
+    /// <summary>The time at which Before was drawn.</summary>
+    public DateTimeOffset Begun { get; init; }
+
     /// <summary>Goes through this bucket alone, whether or not the visitor wants it.</summary>
     public BucketDescription Only
     {
@@ -176,9 +179,21 @@ internal sealed class ShareWalk
     // The last version of a row that is cut says where to go on, so it stays in any case.
     private RegisterRow LeaveOutYounger(RegisterRow row)
     {
-        int younger = row.Values.TakeWhile(version => version.Birth >= Before).Count();
+        int younger = row.Values.TakeWhile(IsYounger).Count();
         return younger == 0 ? row
             : row with { Values = [.. row.Values.Skip(row.IsCut ? Math.Min(younger, row.Values.Count - 1) : younger)] };
+    }
+
+    // After a wrong clock, an old version can have a birth far above Before. Only its recorded date shows its age.
+    private bool IsYounger(RegisterValue version)
+    {
+        if (version.Birth < Before)
+        {
+            return false;
+        }
+
+        DateTimeOffset created = RecordDates.GetCreated(version);
+        return created == version.Birth.Time || created >= Begun;
     }
 
     private PassPosition Behind(PassPosition position, RegisterPage page)

@@ -151,6 +151,7 @@ internal sealed class VersionPass
         ShareWalk walk = new(_engine, _catalog, _visitor, ComputeShare, _job, partitions: null, run, new PassShare())
         {
             Before = _engine.Clock.Next(),
+            Begun = _engine.Environment.Time.GetUtcNow(),
         };
         while (!walk.Share.IsDone)
         {
@@ -288,6 +289,7 @@ internal sealed class VersionPass
             pass.Shares[number])
         {
             Before = _visitor.SeesYounger ? new Ballot(ulong.MaxValue, 0) : before,
+            Begun = pass.Begun,
             IsConcurrent = true,
         };
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);

@@ -196,7 +196,9 @@ internal sealed class Recoder(StoreEngine engine)
     // that is only slow notices the withdrawal and starts again.
     private async ValueTask WithdrawIfAbandonedAsync(HeldUpload upload)
     {
-        if (engine.Clock.LeadOf(upload.Record.Attempt) < -engine.Options.OperationDeadline)
+        // The age is measured in ballots, because they can be ahead of the wall clock.
+        if (engine.Follow(upload.Record.Attempt)
+            && engine.Clock.Next().Time - upload.Record.Attempt.Time > engine.Options.OperationDeadline)
         {
             await new UploadWithdrawal(engine.Quorum).WithdrawAsync(upload);
         }

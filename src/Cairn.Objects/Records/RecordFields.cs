@@ -17,6 +17,9 @@ namespace Cairn.Objects.Records;
 /// </remarks>
 internal sealed class RecordFields
 {
+    /// <summary>The fields that hold dates. See RecordDates.</summary>
+    public const int CreatedNumber = 14, ChangedNumber = 16;
+
     private const int OriginNumber = 2;
     private const int BirthNumber = 4;
     private const int LineageNumber = 6;
@@ -66,6 +69,9 @@ internal sealed class RecordFields
 
     /// <summary>The storage class that clients see, or null if they see the class of the data.</summary>
     public string? ClassLabel => FindClassLabel(_encoded);
+
+    /// <summary>The date of creation, if the birth was too far ahead to serve as one.</summary>
+    public DateTimeOffset? Created => FindDate(_encoded, CreatedNumber);
 
     /// <summary>As UploadDescription.Initiator.</summary>
     public string? Initiator => FindText(_encoded, InitiatorNumber);
@@ -146,9 +152,25 @@ internal sealed class RecordFields
 
     /// <summary>
     /// Marks a record as the result of re-encoding, and keeps the ballot of the write before that. Null removes the
-    /// mark, which every other change of the record must do.
+    /// mark and the date of the last change, which every other change of the record must do.
     /// </summary>
-    public RecordFields WithWritten(Ballot? written) => WithBallot(WrittenNumber, written);
+    public RecordFields WithWritten(Ballot? written) =>
+        (written is null ? With(ChangedNumber, null) : this).WithBallot(WrittenNumber, written);
+
+    /// <summary>Returns the date in a field, or null if the field is missing or holds no date.</summary>
+    public static DateTimeOffset? FindDate(ReadOnlySpan<byte> encoded, int number) =>
+        TryFind(encoded, number, out ReadOnlySpan<byte> date)
+        && RecordFormat.Reader(date).Number() is var ms
+        && ms <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? DateTimeOffset.FromUnixTimeMilliseconds(ms)
+            : null;
+
+    public RecordFields WithDate(int number, DateTimeOffset date)
+    {
+        ByteWriter writer = new(stackalloc byte[16], canGrow: true);
+        writer.Number(date.ToUnixTimeMilliseconds());
+        return With(number, writer.Detach());
+    }
 
     public RecordFields WithOrigin(Guid id) => With(OriginNumber, id.ToByteArray(bigEndian: true));
 

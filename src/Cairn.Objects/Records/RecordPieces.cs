@@ -38,6 +38,9 @@ internal sealed class RecordPieces : IRecordPieces
     public bool IsDeleteMarker(RegisterSpace space, ReadOnlyMemory<byte> body) =>
         space == RegisterSpace.Objects && VersionRecordCodec.IsDeleteMarker(body.Span);
 
+    public RegisterDraft AddDates(RegisterSpace space, RegisterDraft draft, DateTimeOffset now) =>
+        RecordDates.Add(space, draft, now);
+
     public IReadOnlyList<int> GetPartNumbers(RegisterValue version) =>
         VersionRecordCodec.DecodeHead(version.Body.Span).ETag.PartCount == 0
             ? []

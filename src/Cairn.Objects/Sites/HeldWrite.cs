@@ -27,7 +27,7 @@ internal sealed class HeldWrite
     public RegisterValue Value { get; }
 
     /// <summary>The time at which this site last wrote the record.</summary>
-    public DateTimeOffset Written => VersionRecordCodec.GetWritten(Value).Time;
+    public DateTimeOffset Written => RecordDates.GetChanged(Value);
 
     public VersionRecord Record { get; }
 

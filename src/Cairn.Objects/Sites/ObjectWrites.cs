@@ -251,8 +251,9 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
         Lineage after = new() { Vector = VectorOf(own, present, before) }; // (1)
         if (draft.KeepsBirth)
         {
-            engine.Clock.Observe(before.Amended.Latest);
-            Amendments times = before.Amended.Note(VersionRecordCodec.Decode(present, withParts: false), record, engine.Clock.Next());
+            // Merges compare this stamp with the end of a retention, so it must show the true time.
+            Ballot now = engine.Clock.NextStamp(before.Amended.Latest);
+            Amendments times = before.Amended.Note(VersionRecordCodec.Decode(present, withParts: false), record, now);
             after = times == before.Amended ? before : before with { Amended = times, From = 0 }; // (2)
         }
 

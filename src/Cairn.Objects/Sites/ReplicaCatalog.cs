@@ -78,6 +78,8 @@ public sealed class ReplicaCatalog
 
     public IntentCatalog Intents { get; }
 
+    public StampAdmission Stamps => _records.Stamps;
+
     /// <summary>Rises when a shared item may have changed, on whichever node. News of another node can get lost.</summary>
     public long ItemChanges => Interlocked.Read(ref _itemChanges);
 
@@ -319,7 +321,7 @@ public sealed class ReplicaCatalog
             slot,
             state =>
             {
-                isGone = state.Slot is null || VersionRecordCodec.GetWritten(state.Slot).Time == entry.Logged;
+                isGone = state.Slot is null || RecordDates.GetChanged(state.Slot) == entry.Logged;
                 return isGone && state.Slot is not null
                     ? MutationDecision.Accept(new RegisterDraft { Slot = slot, IsRemoval = true })
                     : MutationDecision.Nothing;

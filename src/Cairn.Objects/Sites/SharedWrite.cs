@@ -10,6 +10,9 @@ public sealed record SharedWrite
 
     public WriteId Id { get; }
 
+    /// <summary>The time at which the version was created.</summary>
+    public DateTimeOffset Created => RecordDates.GetCreated(Id.Birth, Record.Fields.Created);
+
     /// <summary>Bytes.</summary>
     public long Size => Record.Size;
 

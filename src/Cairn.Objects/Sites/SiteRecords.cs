@@ -24,6 +24,8 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
 
     public DocumentCatalog Documents => documents;
 
+    public StampAdmission Stamps { get; } = new(engine.Environment.Time, engine.Clock);
+
     /// <summary>All nodes know sites. Without that the store is none, which costs a write nothing to find out.</summary>
     public bool IsPossible => requirement.IsMet(ProtocolRange.WithSites);
 

@@ -47,7 +47,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         bool isPromised = request.IsFenced || _incoming.Writes.Any(write => write.Body is not null);
         for (int attempt = 0; attempt < MostAttempts; attempt++)
         {
-            if (engine.Clock.LeadOf(_incoming.LatestStamp) > ReplicaCatalog.MostLead)
+            if (!records.Stamps.Admits(_incoming.LatestStamp.Time))
             {
                 return MergeOutcome.DateAhead;
             }

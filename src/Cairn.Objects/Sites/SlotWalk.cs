@@ -54,7 +54,8 @@ internal sealed class SlotWalk(StoreEngine engine, BucketCatalog buckets, SiteRe
             await records.FindBucketAsync(cancellationToken), SiteRecords.RemovalPrefix, cursor, limit, cancellationToken);
         return (
             [.. rows.Select(
-                row => (SiteRecords.DescribeRemoval(SiteRecords.Parse(row.Key, row.Value.Slot), row.Value), row.Value.Ballot.Time))],
+                row => (SiteRecords.DescribeRemoval(SiteRecords.Parse(row.Key, row.Value.Slot), row.Value),
+                    RecordDates.GetChanged(row.Value)))],
             next);
     }
 

@@ -4,6 +4,7 @@ using Cairn.Objects.Backups;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Changes;
+using Cairn.Objects.Clocks;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
@@ -78,6 +79,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _requirement = new VersionRequirement(engine, parts.Register);
         engine.TryAllowFallbacksAsync = token => _requirement.TryImposeAsync(ProtocolRange.WithRecovery, token);
         Documents = new DocumentCatalog(engine, parts.Peers, _requirement);
+        Clock = new ClockRecord(engine, Documents, _requirement);
         Changes = new ChangeLog(engine, Documents, _requirement, parts.Peers);
         engine.Commits.KindOf = Changes.KindOf;
         engine.Commits.IsFollowed = Changes.IsFollowedAsync;
@@ -173,6 +175,9 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>System state, such as users and policies.</summary>
     public DocumentCatalog Documents { get; }
+
+    /// <summary>The time at which the store is known to have run.</summary>
+    public ClockRecord Clock { get; }
 
     /// <summary>The log of written and deleted versions.</summary>
     public ChangeLog Changes { get; }

@@ -95,7 +95,7 @@ internal sealed class QuotaLedger
 
     private void Settle(RangeTable table, DateTimeOffset now)
     {
-        if (table.Generation > _table.Generation || now - _settled > SettlePeriod)
+        if (table.Generation > _table.Generation || (now - _settled).Duration() > SettlePeriod)
         {
             (_table, _settled) = (table.Generation > _table.Generation ? table : _table, now);
             _written.RemoveAll(write => IsCounted(write.Key, write.Stamp));

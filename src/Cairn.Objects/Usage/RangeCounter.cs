@@ -24,7 +24,7 @@ internal sealed class RangeCounter(StoreEngine engine, BucketId bucket, byte[] p
         byte[] from, byte[]? end, long enough, CancellationToken cancellationToken)
     {
         Ballot counted = engine.Clock.Next();
-        int firstDay = DayBytes.DayOf(counted.Time) - DayBytes.Kept;
+        int today = DayBytes.DayOf(engine.Clock.DateOf(counted));
         UsageTotals totals = default;
         Dictionary<int, long> written = [];
         ReadOnlyMemory<byte> last = default;
@@ -72,7 +72,7 @@ internal sealed class RangeCounter(StoreEngine engine, BucketId bucket, byte[] p
             totals = totals.Plus(head.IsDeleteMarker ? new UsageTotals { DeleteMarkers = 1 }
                 : isCurrent ? new UsageTotals { Bytes = head.Size, Versions = 1, CurrentBytes = head.Size, Objects = 1 }
                 : new UsageTotals { Bytes = head.Size, Versions = 1 });
-            if (DayBytes.DayOf(version.Birth.Time) is var day && day > firstDay)
+            if (DayBytes.DayOf(RecordDates.GetCreated(version)) is var day && day > today - DayBytes.Kept && day <= today + 1)
             {
                 written[day] = written.GetValueOrDefault(day) + head.Size;
             }

@@ -17,7 +17,9 @@ internal sealed record UsageSummary(long Generation, long Epoch, UsageTotals Tot
     public static UsageSummary Of(RangeTable table, UsageSummary? former, int today)
     {
         // The first count also stands for the day before, so that growth shows on the first day.
-        DayBytes[] before = former is { History.Length: > 0 } ? former.History : [new(today - 1, table.Totals.Bytes)];
+        DayBytes[] before = former is { History: [var first, ..] } && first.Day < today
+            ? former.History
+            : [new(today - 1, table.Totals.Bytes)];
         return new UsageSummary(
             table.Generation,
             table.Epoch,

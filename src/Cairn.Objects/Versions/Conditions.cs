@@ -27,7 +27,7 @@ internal static class Conditions
             && (condition.IfMatch is null || IsAnyMatch(condition.IfMatch, head.ETag))
             && (condition.IfSize is null || condition.IfSize == head.Size)
             && (condition.IfLastModified is null
-                || condition.IfLastModified.Value.ToUnixTimeSeconds() == current.Birth.Time.ToUnixTimeSeconds());
+                || condition.IfLastModified.Value.ToUnixTimeSeconds() == RecordDates.GetCreated(current).ToUnixTimeSeconds());
         return holds ? ObjectError.None : ObjectError.PreconditionFailed;
     }
 

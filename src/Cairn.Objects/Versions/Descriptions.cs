@@ -42,8 +42,9 @@ internal static class Descriptions
             Owner = head.Owner,
             IsVersioned = isVersioned,
             IsDeleteMarker = head.IsDeleteMarker,
-            LastModified = value.Birth.Time,
-            Written = VersionRecordCodec.GetWritten(value).Time,
+            LastModified = RecordDates.GetCreated(value),
+            Birth = value.Birth,
+            Written = RecordDates.GetChanged(value),
             Size = head.Size,
             ETag = head.IsDeleteMarker ? "" : head.ETag.ToString(),
             StorageClass = head.ShownClass,
@@ -67,8 +68,9 @@ internal static class Descriptions
         Origin = record.Fields.Origin,
         IsVersioned = isVersioned,
         IsDeleteMarker = record.IsDeleteMarker,
-        LastModified = value.Birth.Time,
-        Written = VersionRecordCodec.GetWritten(value).Time,
+        LastModified = RecordDates.GetCreated(value),
+        Birth = value.Birth,
+        Written = RecordDates.GetChanged(value),
         Size = record.Size,
         ETag = record.IsDeleteMarker ? "" : record.ETag.ToString(),
         StorageClass = record.ShownClass,
@@ -90,7 +92,7 @@ internal static class Descriptions
     }
 
     public static PutReceipt Receipt(RegisterValue value, VersionRecord record, bool isVersioned) => new(
-        value.Slot, isVersioned, record.ETag.ToString(), value.Birth.Time, record.Size, record.Checksum)
+        value.Slot, isVersioned, record.ETag.ToString(), RecordDates.GetCreated(value), record.Size, record.Checksum)
     {
         Origin = record.Fields.Origin,
         Encryption = record.Fields.Encryption is { } key ? ObjectEncryption.Describe(key) : null,

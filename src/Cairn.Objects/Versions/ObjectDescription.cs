@@ -29,6 +29,9 @@ public sealed record ObjectDescription
     /// <summary>When the write began, from the version's birth ballot.</summary>
     public required DateTimeOffset LastModified { get; init; }
 
+    /// <summary>Orders the versions of a key. LastModified does not, because a clock may have been wrong.</summary>
+    public Ballot Birth { get; init; }
+
     /// <summary>When its record was last written: with the version, or for other tags or locks.</summary>
     public DateTimeOffset Written { get; init; }
 

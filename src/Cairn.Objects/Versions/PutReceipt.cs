@@ -7,7 +7,7 @@ namespace Cairn.Objects.Versions;
 /// <param name="Version">Null for the null version.</param>
 /// <param name="IsVersioned">The version id is worth showing (versioning is or was on).</param>
 /// <param name="ETag">Without quotes.</param>
-/// <param name="LastModified">The version's birth.</param>
+/// <param name="LastModified">The time at which the version was created.</param>
 /// <param name="Size">Bytes.</param>
 /// <param name="Checksum">Kept with the version.</param>
 public sealed record PutReceipt(

@@ -146,7 +146,9 @@ internal sealed class VersionWriter(
             Pieces = [bytes.Piece],
             Metadata = request.Metadata,
             Tags = request.Tags,
-            Fields = bucket.Lock is null || request.Origin is not null ? fields : fields.WithDefault(bucket.Lock, clock.Next().Time),
+            Fields = bucket.Lock is null || request.Origin is not null
+                ? fields
+                : fields.WithDefault(bucket.Lock, clock.DateOf(clock.Next())),
         };
         RegisterDraft draft = new()
         {

@@ -23,4 +23,11 @@ internal static partial class ClockLog
         "The time has stepped forward by {Seconds:0} s. For {Hours} hours, this step ends no lock and deletes nothing. If the clock is "
             + "wrong, correct it before you restart this node. If it is right, wait or restart the node.")]
     public static partial void ExpiryDelayed(ILogger logger, double seconds, double hours);
+
+    [LoggerMessage(
+        3204,
+        LogLevel.Warning,
+        "The clock shows {Now:u}, but this store last recorded the time {Recorded:u}. Locks and lifecycle rules do not expire by this "
+            + "clock. If it is wrong, correct it. If it is right, run: cairn admin clock confirm")]
+    public static partial void ExpiryHeld(ILogger logger, DateTimeOffset now, DateTimeOffset recorded);
 }

@@ -9,10 +9,10 @@ namespace Cairn.Primitives.Clocks;
 /// (1) In a cluster, a step of the system clock has no effect by itself: the time continues on the monotonic clock. (2) When most
 /// clocks agree, the node takes their time, whether or not its own clock is among them. (3) A single node takes every step, because
 /// it cannot distinguish a wrong clock from a machine that was suspended. (4) The expiry time follows a forward step of the time only after
-/// the step has lasted for <see cref="StepDelay"/>.
+/// the step has lasted for <see cref="StepDelay"/>. (5) If the node starts long after the store's recorded time, the expiry time
+/// continues from that record until an operator confirms the time or corrects the clock.
 /// Invariants: the expiry time is never later than the time. Timers and the monotonic clock are those of the system.
 /// Concurrency: any caller. Reading the time takes no lock unless the system clock has stepped.
-/// Failure: nothing is stored, so a single node trusts the clock that it starts with.
 /// See: docs/design/clocks.md.
 /// </remarks>
 public sealed class NodeClock : TimeProvider
@@ -38,6 +38,10 @@ public sealed class NodeClock : TimeProvider
     private DateTimeOffset? _earliestOrigin;
     private volatile bool _isConfirmed;
 
+    // The record is kept only as long as it may still contradict the clock.
+    private RecordedTime? _record;
+    private bool _isRecordRead;
+
     /// <param name="system">The clocks and timers of the machine.</param>
     /// <param name="hasOthers">Whether the node belongs to a cluster. If so, nothing expires before <see cref="Compare"/>.</param>
     /// <param name="logger">Receives a line for each step and each correction.</param>
@@ -55,6 +59,25 @@ public sealed class NodeClock : TimeProvider
 
     /// <summary>The machine's own clock, without any correction.</summary>
     public TimeProvider Machine { get; }
+
+    /// <summary>If true, nothing expires before the first call of <see cref="CompareWithRecord"/>.</summary>
+    public bool NeedsRecord { get; init; }
+
+    /// <summary>Whether the node has yet to read the store's recorded time.</summary>
+    public bool AwaitsRecord => NeedsRecord && !Volatile.Read(ref _isRecordRead);
+
+    /// <summary>The recorded time at which expiry is held back, or null if the record does not contradict the clock.</summary>
+    public DateTimeOffset? HeldAt
+    {
+        get
+        {
+            DateTimeOffset now = GetUtcNow();
+            lock (_gate)
+            {
+                return FindHold(now);
+            }
+        }
+    }
 
     /// <summary>Whether most clocks have agreed at least once. A single node needs no confirmation.</summary>
     public bool IsConfirmed => _isConfirmed;
@@ -121,6 +144,23 @@ public sealed class NodeClock : TimeProvider
         }
     }
 
+    /// <summary>Compares the clock with the store's recorded time. Later calls can end a hold, but never begin one.</summary>
+    /// <param name="record">Null if the store has recorded no time.</param>
+    public void CompareWithRecord(RecordedTime? record)
+    {
+        DateTimeOffset now = GetUtcNow();
+        lock (_gate)
+        {
+            bool isFirst = !_isRecordRead;
+            _isRecordRead = true;
+            _record = isFirst || _record is not null ? record : null;
+            if (FindHold(now) is { } last && isFirst)
+            {
+                ClockLog.ExpiryHeld(_logger, now, last);
+            }
+        }
+    }
+
     internal DateTimeOffset GetExpiryTime()
     {
         DateTimeOffset now = GetUtcNow();
@@ -128,12 +168,25 @@ public sealed class NodeClock : TimeProvider
         {
             EndPendingStepIfDue();
             DateTimeOffset origin = _isConfirmed ? _expiryOrigin : _earliestOrigin ?? DateTimeOffset.UnixEpoch;
-            DateTimeOffset certain = origin + Elapsed;
+            DateTimeOffset? held = AwaitsRecord ? DateTimeOffset.UnixEpoch : FindHold(now);
+            DateTimeOffset certain = (held < origin ? held.Value : origin) + Elapsed;
             return now - certain > Tolerance ? certain : now;
         }
     }
 
     private static bool AreClose(DateTimeOffset one, DateTimeOffset other) => (one - other).Duration() <= Tolerance;
+
+    // (5) Until the clocks have agreed, the node may still adopt a time that the record contradicts.
+    private DateTimeOffset? FindHold(DateTimeOffset now)
+    {
+        if (_record?.Doubts(now) == true)
+        {
+            return _record.Last;
+        }
+
+        _record = _isConfirmed && AreClose(now - Elapsed, _setting.Origin) ? null : _record;
+        return null;
+    }
 
     private DateTimeOffset ReadSystemOrigin()
     {

@@ -11,6 +11,9 @@ public static class NodeTime
         return time is NodeClock clock ? clock.GetExpiryTime() : time.GetUtcNow();
     }
 
+    /// <summary>Returns the recorded time at which expiry waits for an operator, or null if it does not wait.</summary>
+    public static DateTimeOffset? FindExpiryHold(this TimeProvider time) => (time as NodeClock)?.HeldAt;
+
     /// <summary>Returns the machine's own clock, which other programs on the machine read too.</summary>
     public static TimeProvider GetMachineClock(this TimeProvider time) => time is NodeClock clock ? clock.Machine : time;
 }

@@ -21,7 +21,7 @@ public readonly record struct Ballot(ulong Clock, ulong Incarnation) : IComparab
     /// <summary>Not above any ballot that is issued at that time or later.</summary>
     public static Ballot At(DateTimeOffset time) => new((ulong)time.ToUnixTimeMilliseconds() << 16, 0);
 
-    /// <summary>Wall-clock part, for display (Last-Modified) and staleness checks.</summary>
+    /// <summary>The time part. After a wrong clock, it can be far ahead of the time at which the ballot was issued.</summary>
     public DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds((long)(Clock >> 16));
 
     /// <summary>The lowest one above.</summary>

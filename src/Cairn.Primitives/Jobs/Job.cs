@@ -118,7 +118,7 @@ public sealed class Job(JobList jobs, string name, string? drive, JobPolicy poli
         lock (_gate)
         {
             DateTimeOffset now = jobs.Time.GetUtcNow();
-            isNews = _failedAt is null || now - _failedAt > LogInterval;
+            isNews = _failedAt is null || (now - _failedAt.Value).Duration() > LogInterval;
             _failedAt = isNews ? now : _failedAt;
             _error = ReasonOf(failure);
         }

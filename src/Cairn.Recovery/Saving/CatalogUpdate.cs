@@ -27,7 +27,7 @@ internal sealed class CatalogUpdate
     public CatalogUpdate(RecoveryNode node, BucketArchive archive, BackupRun previous, BackupProgress progress)
     {
         (_node, _archive, _progress) = (node, archive, progress);
-        DateTimeOffset now = node.Now;
+        DateTimeOffset now = node.CatalogTime;
         Time = previous.LatestChange >= now ? previous.LatestChange.Value.AddTicks(1) : now;
         _run = previous with { Store = node.Deployment, LatestChange = Time };
         _draft = new RunDraft(archive, previous.Number + 1);
@@ -83,7 +83,7 @@ internal sealed class CatalogUpdate
     /// <summary>Adds the restore point and commits the run.</summary>
     public async Task<BackupRun> CommitAsync(CancellationToken cancellationToken)
     {
-        RestorePoint point = new(Time, new[] { Time, _node.Now }.Max(), _progress.FailureCount);
+        RestorePoint point = new(Time, new[] { Time, _node.CatalogTime }.Max(), _progress.FailureCount);
         LiveKey[] points = [new(point.Key, (_, _) => Task.FromResult<SavedVersion[]>([point.ToEntry()]))];
         await SyncAsync(RestorePoint.Prefix, CatalogKeys.EndOf(RestorePoint.Prefix), points.ToAsyncEnumerable(), cancellationToken);
         return await _draft.CommitAsync(

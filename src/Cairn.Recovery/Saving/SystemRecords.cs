@@ -20,7 +20,7 @@ internal sealed class SystemRecords(RecoveryNode node, BackupProgress progress)
 
     /// <summary>These documents and prefixes describe the work of one deployment. All others are saved, including future kinds.</summary>
     private static readonly string[] LocalDocuments =
-        ["backup/", "changes/", "events/", "passes/", "replication/state/", "site/", "sites/", "usage/"];
+        ["backup/", "changes/", "clock/", "events/", "passes/", "replication/state/", "site/", "sites/", "usage/"];
 
     // A rotation may retire a master key after the run has saved versions that need it.
     private readonly string[] _keysAtStart = node.MasterKeys.Export();

@@ -127,6 +127,7 @@ internal sealed class Node : IAsyncDisposable
             driveLog.Follow(store);
             await formation.SetUpNewStoreAsync(isRestored: model.Backup.RestoreFrom is not null, stop);
             var recovery = await NodeRecovery.OpenAsync(model, root, formation, (own.Name, environment, masterKeys, audit), logger, stop);
+            await store.Clock.StartAsync(stop);
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
             MasterKeyWatch watch = WatchOf(model, masterKeys, formation, environment, logger);
             await StartAsync(watch, new(store, masterKeys, environment, logger), store, stop);
@@ -259,7 +260,7 @@ internal sealed class Node : IAsyncDisposable
         int maxTransfers = descriptors.CountTransfers(model.Topology.AsGiven.Count);
         MemoryBudget memory = SystemMemory.Apply(model.Memory, hasTables: model.Tables is not null, maxTransfers);
         ProcessLimits limits = new(descriptors, memory, TimeProvider.System, logger);
-        NodeClock clock = new(TimeProvider.System, model.Topology.IsDistributed, logger);
+        NodeClock clock = new(TimeProvider.System, model.Topology.IsDistributed, logger) { NeedsRecord = true };
         StoreEnvironment environment = new(clock, new SystemEntropy(), new ThreadPoolScheduler())
         {
             BackgroundShare = new ShareSetting(model.BackgroundShare),

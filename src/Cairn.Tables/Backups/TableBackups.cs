@@ -237,6 +237,9 @@ public sealed class TableBackups
            let name = item.Key[StoreKeys.Backups.Length..]
            let time = BackupName.FindTime(name)
            where time is not null
+
+           // A backup that a wrong clock has dated in the future must not pass for the newest one.
+           orderby time.Value.IsAheadOf(_core.Time.GetUtcNow())
            select new BackupDescription(name, "", time.Value, item.SizeBytes),
     ];
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.Primitives.Clocks;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Iceberg;
@@ -14,12 +15,21 @@ internal sealed class MetadataEdit
     // Readers that have just read the root still find the file that it named.
     private const int EarlierFilesKept = 20;
 
+    /// <summary>Separate processes and other engines commit too, and their clocks are not compared with the store's.</summary>
+    private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
+
     private readonly JsonObject _root;
     private readonly long _nowMs;
 
     public MetadataEdit(TableMetadata from, DateTimeOffset now)
     {
         _root = JsonNode.Parse(from.Json)!.AsObject();
+        long updatedMs = Math.Clamp((long)_root["last-updated-ms"]!, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
+        if (DateTimeOffset.FromUnixTimeMilliseconds(updatedMs).IsAheadOf(now, MaxSkew))
+        {
+            LimitHistory(now.ToUnixTimeMilliseconds() - 1);
+        }
+
         // Readers refuse a history that goes back in time, and clocks of nodes differ.
         _nowMs = Math.Max(now.ToUnixTimeMilliseconds(), (long)_root["last-updated-ms"]! + 1);
     }
@@ -248,5 +258,16 @@ internal sealed class MetadataEdit
         }
 
         return (int)(equal ?? entry)[idName]!;
+    }
+
+    // Otherwise, every later commit would be dated after the wrong time. Snapshots keep their own dates, so that none of
+    // them expires early if it is the present clock that is wrong.
+    private void LimitHistory(long maxMs)
+    {
+        _root["last-updated-ms"] = maxMs;
+        foreach (JsonNode? entry in GetList("snapshot-log").Concat(GetList("metadata-log")))
+        {
+            entry!["timestamp-ms"] = Math.Min((long)entry["timestamp-ms"]!, maxMs);
+        }
     }
 }

@@ -81,6 +81,12 @@ public sealed class InventoryWriter
             _flush.IsIdle && _compaction.IsIdle && (_swept is not { } swept || _parts.Time.GetElapsedTime(swept) > SweepPeriod);
         string[] orphans = isSweepDue ? [.. (await _files.ListAsync(_id, cancellationToken)).Except(batch.Next.Keys)] : [];
         InventoryRoot? root = orphans.Length > 0 ? batch.Next with { Epoch = batch.Next.Epoch + 1 } : batch.Next;
+        if (root.Expired > TimeText.ToMicroseconds(_parts.Time.GetUtcNow()))
+        {
+            // A cutoff from a clock that was ahead would hide every new record.
+            root = root with { Expired = 0 };
+        }
+
         if (root != batch.Stored || batch.Versions.Count + batch.Records.Count > 0)
         {
             root = await _files.TryPutRootAsync(_id, await AppendAsync(root, batch, cancellationToken), cancellationToken);

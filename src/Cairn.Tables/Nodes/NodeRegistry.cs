@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
+using Cairn.Primitives.Clocks;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Nodes;
@@ -115,10 +116,14 @@ internal sealed class NodeRegistry(TableEnvironment parts)
     /// <summary>The time since the node last wrote its object or responded.</summary>
     private TimeSpan AgeOf(ListedObject node)
     {
-        TimeSpan written = StoreTime - node.Modified;
+        TimeSpan written = AgeOfObject(node);
         TimeSpan responded = _respondedAt.TryGetValue(node.Key, out long at) ? parts.Time.GetElapsedTime(at) : TimeSpan.MaxValue;
         return responded < written ? responded : written;
     }
+
+    /// <summary>An object that a wrong clock has dated in the future is no sign of life.</summary>
+    private TimeSpan AgeOfObject(ListedObject node) =>
+        node.Modified.IsAheadOf(StoreTime) ? node.Modified - StoreTime : StoreTime - node.Modified;
 
     /// <returns>The objects of all nodes, or null if this node must write its own first.</returns>
     private async Task<List<ListedObject>?> TryListWithoutWritingAsync(CancellationToken cancellationToken)
@@ -141,7 +146,7 @@ internal sealed class NodeRegistry(TableEnvironment parts)
         }
 
         List<ListedObject> listed = await parts.Store.ListAllAsync(StoreKeys.Nodes, cancellationToken);
-        bool hasReader = listed.Exists(node => !responding.Contains(node.Key) && StoreTime - node.Modified < Silence);
+        bool hasReader = listed.Exists(node => !responding.Contains(node.Key) && AgeOfObject(node) < Silence);
         return hasReader || !listed.Exists(node => node.Key == _key) ? null : listed;
     }
 }

@@ -61,7 +61,8 @@ internal sealed class ResultCache(TableEnvironment parts)
         new(HMACSHA256.HashData(parts.GetCacheSecret(), Convert.FromHexString(key)));
 
     /// <summary>A page with a cursor has to leave its reader time for the rest.</summary>
-    private ResultPiece? IsFresh(ResultPiece? page, TimeSpan maxAge) => page is not null && parts.Time.GetUtcNow() - page.Made is var age
+    private ResultPiece? IsFresh(ResultPiece? page, TimeSpan maxAge) => page is not null
+        && (parts.Time.GetUtcNow() - page.Made).Duration() is var age
         && age < maxAge && age < parts.Options.ResultCacheLife && (page.Next is null || age < ResultPages.Life / 4)
             ? page
             : null;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Cairn.Http.Tables;
+using Cairn.Primitives.Clocks;
 using Cairn.TablesApi.Contracts;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
@@ -143,7 +144,9 @@ internal sealed class Tokens(ApiKeyring keys, TokenMarks marks, TimeProvider tim
     private async Task<long> DemandLiveAsync(JsonWebToken token, CancellationToken cancellationToken)
     {
         long now = time.GetTimestamp();
-        if (token.ValidTo <= time.GetUtcNow().UtcDateTime)
+        DateTimeOffset date = time.GetUtcNow();
+        DateTimeOffset issued = new(token.IssuedAt.Ticks, TimeSpan.Zero);
+        if (token.ValidTo <= date.UtcDateTime || issued.IsAheadOf(date, StoredTime.WideSkew))
         {
             throw new NotSignedInException("The token has expired. Get a new one.");
         }

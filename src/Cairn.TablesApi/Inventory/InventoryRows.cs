@@ -17,7 +17,7 @@ internal static class InventoryRows
     public static InventoryRow OfVersion(ObservedVersion observed)
     {
         ObjectDescription version = observed.Description;
-        InventoryRow row = Begin(version.Key, version.Version, observed.Ballot) with
+        InventoryRow row = Begin(version.Key, version.Version, observed.Ballot, version.Written) with
         {
             Birth = observed.Birth.ToString(),
             VersionId = version.VersionName is var name and not "null" ? name : null,
@@ -49,7 +49,7 @@ internal static class InventoryRows
     /// <summary>Adds a change to the journal, and the present state of its version to the inventory.</summary>
     public static void Add(InventoryBatch batch, ObjectChange change, ObservedVersion? present)
     {
-        InventoryRow bare = Begin(change.Key, change.Version, change.Ballot) with { RecordType = InventoryRow.Delete };
+        InventoryRow bare = Begin(change.Key, change.Version, change.Ballot, change.Time) with { RecordType = InventoryRow.Delete };
         InventoryRow version = present is null ? bare : OfVersion(present);
         batch.SetVersion(version);
         if (change.IsRemoval)
@@ -83,10 +83,10 @@ internal static class InventoryRows
         });
     }
 
-    private static InventoryRow Begin(string key, VersionId version, Ballot ballot)
+    private static InventoryRow Begin(string key, VersionId version, Ballot ballot, DateTimeOffset date)
     {
         string? id = version.IsNull ? null : version.ToString();
-        long time = TimeText.ToMicroseconds(ballot.Time);
+        long time = TimeText.ToMicroseconds(date);
         return new() { Timestamp = time, Key = key, Slot = id ?? "", VersionId = id, SequenceNumber = ballot.ToString() };
     }
 

@@ -44,10 +44,10 @@ internal sealed class OpenIdDiscovery(string address, IDocumentRetriever documen
         lock (_gate)
         {
             DateTimeOffset now = time.GetUtcNow();
-            bool isUsable = _known is not null && now - _read < MostAge;
-            if (!isUsable || now - _read >= FreshTime || ReferenceEquals(than, _known))
+            bool isUsable = _known is not null && (now - _read).Duration() < MostAge;
+            if (!isUsable || (now - _read).Duration() >= FreshTime || ReferenceEquals(than, _known))
             {
-                if (_reading.IsCompleted && now - _tried >= Pause)
+                if (_reading.IsCompleted && (now - _tried).Duration() >= Pause)
                 {
                     _tried = now;
                     _reading = ReadAsync();
@@ -65,7 +65,7 @@ internal sealed class OpenIdDiscovery(string address, IDocumentRetriever documen
 
         lock (_gate)
         {
-            return time.GetUtcNow() - _read < MostAge ? _known : null;
+            return (time.GetUtcNow() - _read).Duration() < MostAge ? _known : null;
         }
     }
 

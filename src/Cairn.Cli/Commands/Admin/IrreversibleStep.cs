@@ -13,6 +13,7 @@ internal sealed record IrreversibleStep(string Command, string Consequence, stri
     [
         new("admin account remove", "The account will be deleted with its users, keys and policies."),
         new("admin changes", "The changes that this follower has not read will be discarded.", "--end"),
+        new("admin clock confirm", "Locks will end and data will expire by the store's clock, even if that clock is wrong."),
         new("admin group remove", "The group will be deleted, and its members will lose its permissions."),
         new("admin inventory disable", "The bucket's inventory and journal will be deleted."),
         new("admin key remove", "The access key will be deleted."),

@@ -86,7 +86,8 @@ internal sealed class RegisterQuorum
 
             using StorePlacement.Use use = _engine.Enter();
             Partition partition = use.Placement.PartitionOf(key);
-            Proposal proposal = AdaptToCode(Proposal.Of(key, draft, _engine.Clock.Next()), draft, partition);
+            Ballot ballot = _engine.Clock.Next();
+            Proposal proposal = AdaptToCode(Proposal.Of(key, AddDates(key, draft, ballot), ballot), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
                 return ObjectError.WriteQuorumLost;
@@ -167,7 +168,7 @@ internal sealed class RegisterQuorum
 
             // Use the partition that gave the promises. A later layout may assign other drives, which promised nothing.
             Partition partition = prepared.Views!.Partition;
-            Proposal proposal = AdaptToCode(ProposalOf(key, draft, prepared), draft, partition);
+            Proposal proposal = AdaptToCode(ProposalOf(key, AddDates(key, draft, prepared.Ballot), prepared), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
                 return ObjectError.WriteQuorumLost;
@@ -251,6 +252,12 @@ internal sealed class RegisterQuorum
             }
         }
     }
+
+    // The dates are part of the value, so every coordinator that settles the proposal keeps them.
+    private RegisterDraft AddDates(RegisterKey key, RegisterDraft draft, Ballot ballot) =>
+        draft is { IsRemoval: false, IsSwap: false } && _engine.Clock.IsAhead(ballot)
+            ? _engine.Records.AddDates(key.Space, draft, _engine.Clock.DateOf(ballot))
+            : draft;
 
     private static Proposal ProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)
     {

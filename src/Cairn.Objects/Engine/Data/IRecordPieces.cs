@@ -24,6 +24,9 @@ internal interface IRecordPieces
     /// <summary>Whether the value hides its key from a listing of current versions.</summary>
     bool IsDeleteMarker(RegisterSpace space, ReadOnlyMemory<byte> body) => false;
 
+    /// <summary>Makes a draft record the true time, because its ballot is too far ahead to serve as its date.</summary>
+    RegisterDraft AddDates(RegisterSpace space, RegisterDraft draft, DateTimeOffset now) => draft;
+
     /// <summary>The part number of each piece of a version; empty if the version was not uploaded in parts.</summary>
     IReadOnlyList<int> GetPartNumbers(RegisterValue version);
 

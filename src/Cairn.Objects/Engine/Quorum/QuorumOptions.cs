@@ -22,7 +22,7 @@ public sealed record QuorumOptions
     public int MaxAttempts { get; init; } = 16;
 
     /// <summary>
-    /// A ballot that is further ahead of this node's wall clock than this does not advance the node's logical clock.
+    /// A starting node waits while no majority agrees on the time, and its clock leads another one by more than this.
     /// </summary>
     public TimeSpan MaxClockLead { get; init; } = TimeSpan.FromHours(24);
 

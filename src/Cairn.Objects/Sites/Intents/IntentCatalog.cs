@@ -44,7 +44,7 @@ public sealed class IntentCatalog
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(intent);
-        if (_engine.Clock.LeadOf(intent.Id) > ReplicaCatalog.MostLead)
+        if (!_records.Stamps.Admits(intent.Id.Time))
         {
             return IntentVote.No;
         }

@@ -146,8 +146,7 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
                 && await intents.MayCommitAsync(intent, deadline, state, token))
             {
                 (_isCommitted, _hasRemoved) = (true, draft.IsRemoval);
-                return MutationDecision.Accept(
-                    draft.IsRemoval ? draft : draft with { Slot = intent.State.Name.Slot, OwnBirth = intent.State.Writes[0].Id.Birth });
+                return MutationDecision.Accept(draft.IsRemoval ? draft : AsVoted(draft, intent.State));
             }
 
             _wanted = (await DescribeAsync(state, draft, known, token), draft);
@@ -168,6 +167,9 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
         return draft.Slot is { IsNull: true } ? known.Merge(await records.ReadRemovalAsync(known.Name, token)) : known;
     }
 
+    private static RegisterDraft AsVoted(RegisterDraft draft, SlotState voted) => RecordDates.AddCreated(
+        draft with { Slot = voted.Name.Slot, OwnBirth = voted.Writes[0].Id.Birth }, voted.Writes[0].Record.Fields.Created);
+
     private static bool Fits(WriteIntent intent, RegisterDraft voted, RegisterDraft draft, SlotState known) =>
         (draft.IsRemoval, draft.Slot) == (voted.IsRemoval, voted.Slot)
         && (draft.IsRemoval
@@ -187,6 +189,11 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
         }
 
         Ballot birth = draft.OwnBirth ?? (draft.Slot is { IsNull: false } drawn ? drawn.Birth : engine.Clock.Next());
+        if (draft.OwnBirth is null && engine.Clock.IsAhead(birth))
+        {
+            draft = RecordDates.AddCreated(draft, engine.Clock.DateOf(birth));
+        }
+
         VersionId slot = draft.Slot ?? new VersionId(birth);
         RegisterValue value = Proposal.Of(_register, draft with { Slot = slot }, birth).ToValue() with
         {

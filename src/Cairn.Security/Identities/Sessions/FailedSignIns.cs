@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Scheduling;
 using Cairn.Security.Ldap;
 
@@ -43,7 +44,7 @@ public sealed class FailedSignIns(TimeProvider time)
         DateTimeOffset now = time.GetUtcNow();
         lock (_gate)
         {
-            if (_entries.TryGetValue(key, out Entry? entry) && now >= entry.Last + Memory)
+            if (_entries.TryGetValue(key, out Entry? entry) && (now >= entry.Last + Memory || entry.Last.IsAheadOf(now)))
             {
                 _entries.Remove(key);
                 entry = null;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Cairn.Primitives.Clocks;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Limits;
@@ -59,6 +60,12 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
         if (now >= session.Until)
         {
             return now >= session.Identity.Session!.Expires ? KeyLookup.Expired : KeyLookup.Unknown;
+        }
+
+        // A session from a clock that was far ahead would otherwise outlive its duration by that much.
+        if (session.Identity.Session?.Started is { } started && started.IsAheadOf(now, StoredTime.WideSkew))
+        {
+            return KeyLookup.Expired;
         }
 
         signer = session;

@@ -30,11 +30,14 @@ public sealed class ClockCorrectedTests
     });
 
     [Fact]
-    public void A_node_of_many_does_not_follow_a_clock_that_is_absurd() => QuorumFixture.Run(4, async store =>
+    public void A_node_of_many_follows_any_ballot_that_leaves_it_dates() => QuorumFixture.Run(4, async store =>
     {
         store.Engine.Drives[3].Distance = 1;
-        Assert.False(store.Engine.Follow(new Ballot(store.Engine.Clock.Next().Clock + Year, 1)));
+        Assert.False(store.Engine.Follow(new Ballot(ulong.MaxValue, 1)));
         Assert.True(store.Engine.Clock.LeadOf(store.Engine.Clock.Next()) < TimeSpan.FromSeconds(1));
+        Ballot ahead = new(store.Engine.Clock.Next().Clock + Year, 1);
+        Assert.True(store.Engine.Follow(ahead));
+        Assert.True(store.Engine.Clock.Next() > ahead);
         await store.SettleAsync();
     });
 }

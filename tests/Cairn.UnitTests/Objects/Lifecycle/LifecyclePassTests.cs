@@ -100,6 +100,66 @@ public sealed class LifecyclePassTests
     });
 
     [Fact]
+    public void Rules_and_objects_expire_on_time_after_a_clock_that_was_ahead() => StoreFixture.Run(
+        async store =>
+        {
+            store.SkipTime(TimeSpan.FromDays(365));
+            await SetRuleAsync(store, days: 1);
+            await store.PutAsync("again");
+            await store.ReopenAsync();
+            await store.PutAsync("again");
+            await store.PutAsync("new");
+
+            // The next process has not yet met the ballots of these objects.
+            await store.ReopenAsync();
+            await StartAsync(store);
+            await store.DelayAsync(0.9 * Day);
+            Assert.True(await IsThereAsync(store, "new"));
+            await store.DelayAsync(1.3 * Day);
+            Assert.False(await IsThereAsync(store, "new"));
+            Assert.False(await IsThereAsync(store, "again"));
+        },
+        seeds: 1);
+
+    [Fact]
+    public void A_start_long_after_the_recorded_time_expires_nothing_until_it_is_confirmed() => StoreFixture.Run(
+        async store =>
+        {
+            await RestartAsync(TimeSpan.Zero);
+            await store.PutAsync("old");
+            await SetRuleAsync(store, days: 1);
+
+            // A second start must not make the wrong time look right.
+            await RestartAsync(TimeSpan.FromDays(200));
+            await RestartAsync(TimeSpan.FromDays(200));
+            await StartAsync(store);
+            await store.DelayAsync(2.2 * Day);
+            Assert.True(await IsThereAsync(store, "old"));
+            Assert.Contains("clock confirm", GetJobs(store)[0].Detail, StringComparison.Ordinal);
+
+            Assert.Equal(ObjectError.None, await store.OtherStore.Clock.ConfirmAsync(default));
+            await store.DelayAsync(2.2 * Day);
+            Assert.False(await IsThereAsync(store, "old"));
+
+            async Task RestartAsync(TimeSpan skew)
+            {
+                store.WrapTime = time =>
+                {
+                    ((SimTime)time).Skew = skew;
+                    return new NodeClock(time, hasOthers: false, NullLogger.Instance) { NeedsRecord = true };
+                };
+                await store.ReopenAsync();
+                await store.CallAsync(async own =>
+                {
+                    await own.Clock.StartAsync(default);
+                    return true;
+                });
+                await store.SettleAsync();
+            }
+        },
+        seeds: 1);
+
+    [Fact]
     public void A_machine_that_was_off_for_days_and_is_off_at_night_follows_its_rules() => StoreFixture.Run(async store =>
     {
         await store.PutAsync("old");

@@ -1,0 +1,122 @@
+using System.Text.Json;
+using Cairn.Cluster.Transport;
+using Cairn.Objects.Documents;
+using Cairn.Objects.Engine;
+using Cairn.Primitives.Clocks;
+using Cairn.Primitives.Jobs;
+
+namespace Cairn.Objects.Clocks;
+
+/// <summary>Records the time in a document, so that a node can recognize a start with a clock that is far ahead.</summary>
+/// <remarks>
+/// Invariant: only a time that the node trusts, or that an operator has confirmed, is recorded.
+/// Failure: until the record has been read, nothing expires on this node.
+/// See: docs/design/clocks.md.
+/// </remarks>
+public sealed class ClockRecord
+{
+    internal const string Name = "clock";
+
+    /// <summary>A confirmation through another node takes effect here within this time.</summary>
+    private static readonly TimeSpan WaitingPause = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromHours(1);
+
+    private readonly StoreEngine _engine;
+    private readonly DocumentCatalog _documents;
+    private readonly VersionRequirement _requirement;
+    private RecordedTime? _known;
+
+    internal ClockRecord(StoreEngine engine, DocumentCatalog documents, VersionRequirement requirement)
+    {
+        _engine = engine;
+        _documents = documents;
+        _requirement = requirement;
+    }
+
+    /// <summary>Compares the node's clock with the record, and keeps the record current until the store is closed.</summary>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (_engine.Environment.Time is not NodeClock clock)
+        {
+            return;
+        }
+
+        try
+        {
+            await ReadAsync(clock, cancellationToken);
+        }
+        catch (Exception failure) when (failure is IOException or InvalidDataException or RecordFormatException)
+        {
+            // The job tries again, and reports the failure.
+        }
+
+        Job job = _engine.Jobs.Add(Name);
+        _engine.Background.Start(stopping => job.RunAsync(token => StepAsync(clock, token), stopping));
+    }
+
+    /// <summary>Records the present time as correct, which lets expiry resume on all nodes.</summary>
+    /// <returns>None, or the error from writing the document.</returns>
+    public async ValueTask<ObjectError> ConfirmAsync(CancellationToken cancellationToken)
+    {
+        DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
+        RecordedTime confirmed = new(now, now);
+        DocumentResult written = await _documents.UpdateAsync(Name, _ => Encode(confirmed), cancellationToken);
+        if (written.IsOk && _engine.Environment.Time is NodeClock clock)
+        {
+            clock.CompareWithRecord(confirmed);
+        }
+
+        return written.Error;
+    }
+
+    private static byte[] Encode(RecordedTime record) =>
+        JsonSerializer.SerializeToUtf8Bytes(record, RecordedTimeJson.Default.RecordedTime);
+
+    private static RecordedTime? Decode(Document? document)
+    {
+        try
+        {
+            return document is null ? null : JsonSerializer.Deserialize(document.Content.Span, RecordedTimeJson.Default.RecordedTime);
+        }
+        catch (JsonException malformed)
+        {
+            throw new InvalidDataException(
+                "The store's recorded time is malformed. If the clock is right, run: cairn admin clock confirm", malformed);
+        }
+    }
+
+    private async ValueTask ReadAsync(NodeClock clock, CancellationToken cancellationToken)
+    {
+        _known = Decode((await _documents.FindAsync(Name, cancellationToken)).OrNone().Demand());
+        clock.CompareWithRecord(_known);
+    }
+
+    private async ValueTask<TimeSpan?> StepAsync(NodeClock clock, CancellationToken stopping)
+    {
+        if (clock.AwaitsRecord || clock.HeldAt is not null)
+        {
+            await ReadAsync(clock, stopping);
+        }
+
+        // The first document would prevent a rollback of a store that has none. Such a store has no locks or rules either.
+        if (!clock.IsConfirmed || clock.HeldAt is not null || !_requirement.IsMet(ProtocolRange.WithDocuments))
+        {
+            return WaitingPause;
+        }
+
+        DateTimeOffset now = clock.GetExpiryTime();
+        if (_known is null || _known.Advance(now) is not null)
+        {
+            _known = Decode((await _documents.UpdateAsync(Name, Advance, stopping)).OrNone().Demand());
+        }
+
+        return Pause;
+
+        byte[]? Advance(Document? present)
+        {
+            RecordedTime? next = Decode(present) is { } stored ? stored.Advance(now) : new RecordedTime(now, now);
+            return next is null ? null : Encode(next);
+        }
+    }
+}

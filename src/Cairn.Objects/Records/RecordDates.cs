@@ -1,0 +1,95 @@
+using Cairn.Drives.Registers;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Primitives.Clocks;
+using Cairn.Primitives.Codecs;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Records;
+
+/// <summary>The dates of versions, uploads and buckets.</summary>
+/// <remarks>
+/// Purpose: a date is normally the time of a ballot. After a clock was ahead, ballots stay ahead, so the records that are
+/// written under them carry their dates in fields. Never order versions by these dates: only births do that.
+/// Failure: a record that cannot be parsed has the dates of its ballots.
+/// See: docs/design/clocks.md.
+/// </remarks>
+internal static class RecordDates
+{
+    /// <summary>Versions and uploads both begin with their format and one more byte. In this format, the fields follow.</summary>
+    private const byte FormatWithFields = 2;
+
+    /// <summary>Returns the time at which a version or an upload was created.</summary>
+    public static DateTimeOffset GetCreated(RegisterValue value) =>
+        GetCreated(value.Birth, Find(value.Body.Span, RecordFields.CreatedNumber));
+
+    /// <summary>Returns the recorded date if the birth is too far ahead of it, and otherwise the time of the birth.</summary>
+    public static DateTimeOffset GetCreated(Ballot birth, DateTimeOffset? recorded) =>
+        recorded is { } date && birth.Time - date > NodeClock.Tolerance ? date : birth.Time;
+
+    /// <summary>Returns the time at which a version got its present properties.</summary>
+    public static DateTimeOffset GetChanged(RegisterValue version) =>
+        Find(version.Body.Span, RecordFields.ChangedNumber) ?? VersionRecordCodec.GetWritten(version).Time;
+
+    /// <summary>Returns a draft that records the present time.</summary>
+    public static RegisterDraft Add(RegisterSpace space, RegisterDraft draft, DateTimeOffset now)
+    {
+        bool isNew = draft is { KeepsBirth: false, OwnBirth: null };
+        return space switch
+        {
+            RegisterSpace.Objects => With(isNew ? AddCreated(draft, now) : draft, RecordFields.ChangedNumber, now),
+            RegisterSpace.Uploads when isNew => AddCreated(draft, now),
+
+            // A bucket's record has no fields. Its register has one slot, so the birth orders nothing.
+            RegisterSpace.Buckets when isNew => draft with { OwnBirth = Ballot.At(now) },
+            _ => draft,
+        };
+    }
+
+    /// <summary>Returns a draft with a date of creation, unless it already has one or the date is null.</summary>
+    public static RegisterDraft AddCreated(RegisterDraft draft, DateTimeOffset? date) =>
+        date is { } created && Find(draft.Body.Span, RecordFields.CreatedNumber) is null
+            ? With(draft, RecordFields.CreatedNumber, created)
+            : draft;
+
+    private static DateTimeOffset? Find(ReadOnlySpan<byte> record, int number)
+    {
+        if (record is not [FormatWithFields, _, .. var rest])
+        {
+            return null;
+        }
+
+        try
+        {
+            ByteReader reader = RecordFormat.Reader(rest);
+            return RecordFields.FindDate(reader.Bytes(), number);
+        }
+        catch (RecordFormatException)
+        {
+            return null;
+        }
+    }
+
+    private static RegisterDraft With(RegisterDraft draft, int number, DateTimeOffset date)
+    {
+        if (draft.Body.Span is not [> 0 and <= FormatWithFields and var format, var second, .. var rest])
+        {
+            return draft;
+        }
+
+        try
+        {
+            ByteReader reader = RecordFormat.Reader(rest);
+            RecordFields fields = format == FormatWithFields ? RecordFields.Read(reader.Bytes()) : RecordFields.None;
+            ByteWriter writer = new(stackalloc byte[512], canGrow: true);
+            writer.Byte(FormatWithFields);
+            writer.Byte(second);
+            writer.Bytes(fields.WithDate(number, date).Encoded);
+            writer.Raw(reader.Raw(reader.Remaining));
+            return draft with { Body = writer.Detach() };
+        }
+        catch (RecordFormatException)
+        {
+            return draft;
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using Cairn.Primitives.Clocks;
+using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation;
+using Microsoft.Extensions.Logging.Abstractions;
+using Xunit;
+
+namespace Cairn.UnitTests.Primitives;
+
+/// <summary>What a node concludes from times that were stored before it started.</summary>
+public sealed class RecordedTimeTests
+{
+    private static readonly RecordedTime Record = new(SimTime.Epoch, SimTime.Epoch);
+    private static readonly TimeSpan Year = TimeSpan.FromDays(365);
+
+    [Theory]
+    [InlineData(-400, false)]
+    [InlineData(179, false)]
+    [InlineData(181, true)]
+    public void Only_a_start_long_after_the_record_holds_back_expiry(int days, bool isHeld) => Run(time =>
+    {
+        time.Skew = TimeSpan.FromDays(days);
+        NodeClock clock = new(time, hasOthers: false, NullLogger.Instance) { NeedsRecord = true };
+        Assert.Equal(DateTimeOffset.UnixEpoch, clock.GetExpiryTime());
+        clock.CompareWithRecord(Record);
+        Assert.Equal(isHeld, clock.HeldAt is not null);
+        Assert.Equal(isHeld ? Record.Last : clock.GetUtcNow(), clock.GetExpiryTime());
+
+        time.Skew = TimeSpan.Zero;
+        Assert.Null(clock.HeldAt);
+    });
+
+    [Fact]
+    public void A_node_that_adopts_the_wrong_time_of_the_majority_holds_back_expiry() => Run(time =>
+    {
+        NodeClock clock = new(time, hasOthers: true, NullLogger.Instance);
+        clock.CompareWithRecord(Record);
+        clock.Compare([time.GetUtcNow() + Year, time.GetUtcNow() + Year], time.GetTimestamp());
+        Assert.Equal(Record.Last, clock.GetExpiryTime());
+    });
+
+    [Fact]
+    public void A_clock_that_returns_from_the_past_needs_no_confirmation()
+    {
+        RecordedTime behind = Record.Advance(SimTime.Epoch - Year)!;
+        Assert.False(behind.Doubts(SimTime.Epoch.AddDays(1)));
+        Assert.True(behind.Doubts(SimTime.Epoch + Year));
+    }
+
+    [Fact]
+    public void A_clock_that_was_reset_does_not_make_stored_times_look_wrong()
+    {
+        Assert.True((SimTime.Epoch + Year).IsAheadOf(SimTime.Epoch));
+        Assert.False(SimTime.Epoch.IsAheadOf(DateTimeOffset.UnixEpoch));
+    }
+
+    [Fact]
+    public void Ballots_that_are_ahead_keep_running_at_half_speed()
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            HybridClock clock = new(world.Root.Time, world.Root.Entropy);
+            clock.Observe(Ballot.At(SimTime.Epoch + Year));
+            Ballot first = clock.Next();
+            await world.DelayAsync(TimeSpan.FromSeconds(10));
+            Assert.Equal(TimeSpan.FromSeconds(5), clock.Next().Time - first.Time);
+            Assert.Equal(world.Root.Time.GetUtcNow(), clock.NextStamp(Ballot.Zero).Time);
+            Assert.True(clock.NextStamp(first) > first);
+        });
+    }
+
+    private static void Run(Action<SimTime> scenario)
+    {
+        World world = new(1);
+        world.Run(() =>
+        {
+            scenario(world.Root.Time);
+            return Task.CompletedTask;
+        });
+    }
+}
