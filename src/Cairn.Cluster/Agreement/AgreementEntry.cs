@@ -95,7 +95,10 @@ public sealed class AgreementEntry
 
     private Ballot FarAhead()
     {
-        _clock.Observe(Ballot.At(_time.GetUtcNow() + MaxLead));
+        // After a wrong clock, the predecessor's promises were near the ballots of the others, not near the wall clock.
+        DateTimeOffset now = _time.GetUtcNow();
+        DateTimeOffset reached = _clock.Next().Time;
+        _clock.Observe(Ballot.At((reached.IsAheadOf(now, 2 * MaxLead) ? reached : now) + MaxLead));
         return _clock.Next();
     }
 }

@@ -156,6 +156,14 @@ public sealed class ClusterVerdictTests
         Assert.Equal(urgency is null ? null : Now.AddDays(days), verdict.Advice.SingleOrDefault()?.Deadline);
     }
 
+    [Fact]
+    public void A_time_that_awaits_confirmation_degrades_the_verdict_and_names_the_command()
+    {
+        VerdictReport verdict = Judge(Read(Drive) with { ExpiryHeldAt = Now.AddDays(-200), ExpiryDelay = TimeSpan.FromDays(200) });
+        Assert.Equal("degraded", verdict.Code);
+        Assert.Equal("cairn admin clock confirm", Assert.Single(verdict.Advice).Remedy?.CommandLine);
+    }
+
     private static VerdictReport Judge(MetricReading reading, StoreSafety? safety = null)
     {
         NodeAdvice own = new([.. ClusterAdvice.FindOwn(reading, Now)], new Dictionary<string, string>());

@@ -34,6 +34,19 @@ public sealed class BackupHistoryTests
     }
 
     [Fact]
+    public async Task A_version_from_a_clock_that_was_ahead_does_not_hide_its_successor()
+    {
+        BackupBench bench = new(isVersioned: true);
+        bench.Bucket.Step = TimeSpan.FromDays(365);
+        bench.Bucket.Write("a", "ahead");
+        bench.Bucket.Step = TimeSpan.FromDays(-364);
+        bench.Bucket.Write("a", "current");
+        bench.Bucket.Step = TimeSpan.FromSeconds(1);
+        await bench.RunAsync();
+        Assert.Equal(bench.Bucket.Describe(withVersions: false), await bench.ReadAtAsync(null, withVersions: false));
+    }
+
+    [Fact]
     public async Task Change_to_a_version_from_another_store_is_saved()
     {
         BackupBench bench = new(isVersioned: true);

@@ -135,7 +135,7 @@ public sealed class LifecyclePassTests
             await StartAsync(store);
             await store.DelayAsync(2.2 * Day);
             Assert.True(await IsThereAsync(store, "old"));
-            Assert.Contains("clock confirm", GetJobs(store)[0].Detail, StringComparison.Ordinal);
+            Assert.Contains("clock confirm", GetJobs(store)[0].Progress.Text, StringComparison.Ordinal);
 
             Assert.Equal(ObjectError.None, await store.OtherStore.Clock.ConfirmAsync(default));
             await store.DelayAsync(2.2 * Day);

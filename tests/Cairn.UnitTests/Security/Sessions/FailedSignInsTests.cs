@@ -35,6 +35,19 @@ public sealed class FailedSignInsTests
     }
 
     [Fact]
+    public void Failures_from_a_clock_that_was_ahead_keep_nobody_out()
+    {
+        _time.Now = new DateTimeOffset(2031, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        for (int index = 0; index < FailedSignIns.MostFailures; index++)
+        {
+            Fail("alice", Here);
+        }
+
+        _time.Now = _time.Now.AddYears(-1);
+        Assert.True(_failures.Try("alice", Here, () => true, out _));
+    }
+
+    [Fact]
     public void Nobody_is_kept_out_by_failures_from_elsewhere_or_with_other_names()
     {
         for (int index = 0; index < 20; index++)
