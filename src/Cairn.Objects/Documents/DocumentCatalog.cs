@@ -285,7 +285,10 @@ public sealed class DocumentCatalog
                 state =>
                 {
                     present = state.Slot is { } value ? Describe(name, value) : null;
-                    return decide(present);
+                    MutationDecision decision = decide(present);
+                    return present is null && decision.Draft is { } first
+                        ? MutationDecision.Accept(first with { KeepsBirth = false })
+                        : decision;
                 },
                 cancellationToken);
             return new DocumentResult(written.Error, written.Value is { } value ? Describe(name, value) : present);

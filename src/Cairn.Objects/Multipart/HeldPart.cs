@@ -22,6 +22,5 @@ internal sealed record HeldPart(int Number, Ballot Birth, PartRecord Record, lon
     public static HeldPart Of(int number, Ballot birth, PartRecord record, bool isSealed) => new(
         number, birth, record, isSealed ? SealedSizes.ContentOf(record.Piece.Size) : record.Piece.Size);
 
-    public ObjectPart Describe() => new(
-        Number, Size, Record.ETag.ToString(), Record.Checksum, Birth.Time);
+    public ObjectPart Describe(DateTimeOffset date) => new(Number, Size, Record.ETag.ToString(), Record.Checksum, date);
 }

@@ -81,7 +81,7 @@ internal sealed class PartWriter(
             return ObjectError.NoSuchUpload;
         }
 
-        return written.Value.Describe();
+        return uploads.DescribePart(written.Value);
     }
 
     private async ValueTask<ObjectResult<HeldPart>> CommitAsync(

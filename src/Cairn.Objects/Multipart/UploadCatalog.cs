@@ -101,6 +101,9 @@ internal sealed class UploadCatalog(
             : Describe(request.Key, uploadId, written.Value!, record) with { Encryption = encryption };
     }
 
+    /// <summary>A part records no date, so one whose birth is in the future shows the present time.</summary>
+    public ObjectPart DescribePart(HeldPart part) => part.Describe(clock.DateOf(part.Birth));
+
     /// <inheritdoc cref="UploadRegisters.ReadAsync"/>
     public ValueTask<ObjectResult<HeldUpload>> ReadAsync(
         BucketId bucket, string key, string uploadId, CancellationToken cancellationToken) =>

@@ -41,7 +41,7 @@ internal sealed class UploadReader(BucketCatalog buckets, UploadCatalog uploads,
         List<HeldPart> parts = isTruncated ? held.Value.GetRange(0, limit) : held.Value;
         return new PartPage(
             Describe(upload.Value),
-            parts.ConvertAll(part => part.Describe()),
+            parts.ConvertAll(uploads.DescribePart),
             isTruncated ? parts[^1].Number : null);
     }
 

@@ -6,7 +6,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
 
-/// <summary>The dates of versions, uploads and buckets.</summary>
+/// <summary>The dates of versions, uploads, buckets and documents.</summary>
 /// <remarks>
 /// Purpose: a date is normally the time of a ballot. After a clock was ahead, ballots stay ahead, so the records that are
 /// written under them carry their dates in fields. Never order versions by these dates: only births do that.
@@ -39,8 +39,8 @@ internal static class RecordDates
             RegisterSpace.Objects => With(isNew ? AddCreated(draft, now) : draft, RecordFields.ChangedNumber, now),
             RegisterSpace.Uploads when isNew => AddCreated(draft, now),
 
-            // A bucket's record has no fields. Its register has one slot, so the birth orders nothing.
-            RegisterSpace.Buckets when isNew => draft with { OwnBirth = Ballot.At(now) },
+            // These records have no fields. Their registers have one slot, so the birth orders nothing.
+            RegisterSpace.Buckets or RegisterSpace.Documents when isNew => draft with { OwnBirth = Ballot.At(now) },
             _ => draft,
         };
     }

@@ -5,7 +5,6 @@ using Cairn.Http.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Versions;
-using Cairn.Primitives.Clocks;
 using Cairn.S3.Listings;
 using Cairn.S3.Requests;
 
@@ -74,7 +73,7 @@ internal static class ListParts
     {
         xml.Open("Part"u8);
         xml.Element("PartNumber"u8, part.Number);
-        xml.Element("LastModified"u8, part.LastModified.LimitTo(call.Time.GetUtcNow()));
+        xml.Element("LastModified"u8, part.LastModified);
         xml.ETag(part.ETag);
         xml.Element("Size"u8, part.Size);
         ChecksumText.Render(xml, part.Checksum, partCount: 0);

@@ -6,7 +6,6 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Checksums;
-using Cairn.Primitives.Clocks;
 using Cairn.S3.Encryption;
 using Cairn.S3.Multipart;
 using Cairn.S3.Objects;
@@ -111,7 +110,7 @@ internal static class UploadPartCopy
     private static void Render(XmlOutput xml, ObjectPart part)
     {
         xml.OpenResult("CopyPartResult"u8);
-        xml.Element("LastModified"u8, part.LastModified.LimitTo(call.Time.GetUtcNow()));
+        xml.Element("LastModified"u8, part.LastModified);
         xml.ETag(part.ETag);
         ChecksumText.Render(xml, part.Checksum, partCount: 0);
         xml.Close("CopyPartResult"u8);

@@ -1,4 +1,5 @@
 using Cairn.Objects;
+using Cairn.Objects.Documents;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
@@ -37,7 +38,9 @@ public sealed class TrueDateTests
         store.SkipTime(TimeSpan.FromHours(1));
         AssertIsNow(store, (await store.CompleteAsync("parts", upload, part)).Demand().LastModified);
         AssertIsNow(store, (await store.Store.CreateBucketAsync("other", default)).Demand().Created);
-        AssertIsNow(store, (await store.Store.Documents.CreateAsync("note", new byte[1], default)).Document!.Changed);
+        Document note = (await store.Store.Documents.CreateAsync("note", new byte[1], default)).Document!;
+        AssertIsNow(store, note.Created);
+        AssertIsNow(store, note.Changed);
     });
 
     [Fact]
