@@ -50,7 +50,9 @@ internal static class ClusterVerdict
             .. facts.StoreAdvice,
             .. CodeChangeReports.FindAdvice(facts),
         ];
-        Advice[] advice = [.. found.Distinct().OrderBy(one => one.Urgency, StringComparer.Ordinal)];
+
+        // Equal remedies from different nodes do not compare as equal, and the message contains the command anyway.
+        Advice[] advice = [.. found.DistinctBy(one => one with { Remedy = null }).OrderBy(one => one.Urgency, StringComparer.Ordinal)];
         double? silence = away.Max(node => node.SilentSeconds);
         int shared = facts.Nodes.Given.Select(given => given.Answer.DrivesOnOneDevice).DefaultIfEmpty().Max();
         return new VerdictReport

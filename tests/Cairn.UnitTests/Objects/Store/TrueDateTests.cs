@@ -29,7 +29,7 @@ public sealed class TrueDateTests
         ObjectDescription tagged = await store.DescribeAsync("key");
         Assert.Equal(put.LastModified, tagged.LastModified);
         AssertIsNow(store, tagged.Written);
-        WriteCondition unchanged = new() { IfLastModified = put.LastModified };
+        WriteCondition unchanged = new(false, null) { IfLastModified = put.LastModified };
         AssertIsNow(store, (await store.PutAsync("key", "conditional", unchanged)).LastModified);
 
         string upload = await store.CreateUploadAsync("parts");
