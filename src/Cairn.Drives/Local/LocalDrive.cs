@@ -58,13 +58,11 @@ public sealed class LocalDrive : IDrive
 
     public DriveMarks Marks { get; }
 
-<<<<<<< HEAD
     public IndexDamage Damage { get; }
 
     internal DocumentStore Documents { get; }
-=======
+
     public DriveStatus Status => _standing.Status;
->>>>>>> standing
 
     /// <summary>True while the drive keeps shards that none of its entries refers to.</summary>
     public bool IsRetaining => _standing.IsRetaining;

@@ -61,7 +61,7 @@ internal sealed class ChangeListener(ChangeLog log, TimeProvider time)
     }
 
     private async ValueTask<ObjectError> KeepAsync(long position, CancellationToken cancellationToken) =>
-        time.GetUtcNow() - (await log.FindStateAsync(cancellationToken)).Value?.Find(Follower)?.Seen < Lag
+        (time.GetUtcNow() - (await log.FindStateAsync(cancellationToken)).Value?.Find(Follower)?.Seen)?.Duration() < Lag
             ? ObjectError.None
             : await log.ConfirmAsync(Follower, position, cancellationToken);
 }

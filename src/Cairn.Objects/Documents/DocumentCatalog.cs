@@ -258,7 +258,7 @@ public sealed class DocumentCatalog
             throw new ArgumentException($"A document must not exceed {MostContentBytes} bytes.", nameof(content));
         }
 
-        DocumentRecord record = new(new VersionId(_engine.Clock.Next()), content);
+        DocumentRecord record = new(new VersionId(_engine.Clock.NextStamp(Ballot.Zero)), content);
         return MutationDecision.Accept(
             new RegisterDraft { Slot = VersionId.Null, KeepsBirth = true, Body = DocumentRecordCodec.Encode(record) });
     }
@@ -285,7 +285,10 @@ public sealed class DocumentCatalog
                 state =>
                 {
                     present = state.Slot is { } value ? Describe(name, value) : null;
-                    return decide(present);
+                    MutationDecision decision = decide(present);
+                    return present is null && decision.Draft is { } first
+                        ? MutationDecision.Accept(first with { KeepsBirth = false })
+                        : decision;
                 },
                 cancellationToken);
             return new DocumentResult(written.Error, written.Value is { } value ? Describe(name, value) : present);

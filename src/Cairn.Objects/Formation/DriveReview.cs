@@ -43,7 +43,6 @@ public sealed class DriveReview
                 drives[i] = await OpenAsync(paths[i], open, testimonies, cancellationToken);
             }
 
-<<<<<<< HEAD
             (StoreLayout? layout, string? problem) = await FindLayoutAsync(open, cancellationToken);
             if (problem is not null)
             {
@@ -51,10 +50,7 @@ public sealed class DriveReview
                 return new DriveReview { Drives = drives, Unseen = 0 };
             }
 
-=======
-            StoreLayout? layout = await FindLayoutAsync(open, cancellationToken);
             Dictionary<DriveId, DriveTrust> findings = Judge(layout, testimonies);
->>>>>>> standing
             IReadOnlyList<DriveLosses> losses = await DriveComparison.RunAsync(
                 open, findings.Keys.ToHashSet(), (register, drive) => layout is null || Holds(layout, register, drive), cancellationToken);
             (int own, int others) = layout is null ? default : CountUnseen(layout, open);

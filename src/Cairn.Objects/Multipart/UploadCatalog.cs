@@ -30,7 +30,7 @@ internal sealed class UploadCatalog(
     private readonly UploadRegisters _states = new(registers);
 
     public static UploadDescription Describe(string key, string uploadId, RegisterValue value, UploadRecord record) =>
-        new(key, uploadId, value.Birth.Time, record.ShownClass, record.Checksum, record.ChecksumType)
+        new(key, uploadId, RecordDates.GetCreated(value), record.ShownClass, record.Checksum, record.ChecksumType)
         {
             Owner = record.Fields.Owner,
             Initiator = record.Fields.Initiator,
@@ -100,6 +100,9 @@ internal sealed class UploadCatalog(
             ? await buckets.ExplainAsync(bucket.Value, written.Error, cancellationToken)
             : Describe(request.Key, uploadId, written.Value!, record) with { Encryption = encryption };
     }
+
+    /// <summary>A part records no date, so one whose birth is in the future shows the present time.</summary>
+    public ObjectPart DescribePart(HeldPart part) => part.Describe(clock.DateOf(part.Birth));
 
     /// <inheritdoc cref="UploadRegisters.ReadAsync"/>
     public ValueTask<ObjectResult<HeldUpload>> ReadAsync(

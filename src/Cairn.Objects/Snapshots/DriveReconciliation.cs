@@ -1,11 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Local;
-<<<<<<< HEAD
-=======
 using Cairn.Drives.Records;
-using Cairn.Drives.Registers;
->>>>>>> standing
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
@@ -50,12 +46,8 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
     private Remedy Acceptance => CreateRemedy(Member.Node, marks.Bays);
 
     private bool IsNeeded => Member.Duty != LayoutDuty.Left
-<<<<<<< HEAD
         && (bay.Drive is { Marks.IsRestored: true } or { Marks.IsAccepted: true } or { IsRetaining: true, Damage.IsEmpty: true }
             || healer.IsStuck(_target));
-=======
-        && (bay.Drive?.Status is { HasFinding: true } or { Cleanup: not DriveCleanup.None } || healer.IsStuck(_target));
->>>>>>> standing
 
     /// <summary>Returns the command that accepts the drives of a node as they are.</summary>
     public static Remedy CreateRemedy(string node, IEnumerable<DriveBay> bays) =>
