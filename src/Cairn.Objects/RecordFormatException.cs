@@ -12,6 +12,10 @@ public sealed class RecordFormatException(string message) : IOException(message)
     public const string Damaged = "A record that this request depends on is damaged: it may have been lost with part of the drive's "
         + "index. You can upload or delete a damaged object. 'cairn admin lost list' shows what is damaged, and how to resolve it.";
 
+    /// <summary>Says why a record could not be read, as a clause for use within a sentence.</summary>
+    internal static string Explain(ObjectError error) =>
+        error == ObjectError.RecordDamaged ? "its record is damaged; see 'cairn admin lost list'" : "too few drives are responding";
+
     internal static RecordFormatException Newer(string record, int found, int known) => new(
         $"A {record} record has format {found}; this release reads formats up to {known}. "
         + "A newer release wrote it: run that release, or a newer one.");

@@ -57,7 +57,8 @@ internal sealed class DamagedRanges(StoreEngine engine)
             {
                 if (listed.Add(line.Key) && await drive.IsUnknownAsync(line.Key, slot: null, isChange: false) is { Value: true })
                 {
-                    entries.Add(await DescribeAsync(string.Create(CultureInfo.InvariantCulture, $"{id}{KeySeparator}{++number}"), line.Key));
+                    string keyId = string.Create(CultureInfo.InvariantCulture, $"{id}{KeySeparator}{++number}");
+                    entries.Add(await DescribeAsync(keyId, line.Key));
                 }
             }
         }
@@ -90,7 +91,8 @@ internal sealed class DamagedRanges(StoreEngine engine)
         return (true, "The drive does not accept writes. Try again when it does.");
     }
 
-    private static bool MayHold(LostRange range, RegisterSpace space) => range.IsOfHeads && range.Overlaps(RegisterKey.Of(space, default, []));
+    private static bool MayHold(LostRange range, RegisterSpace space) =>
+        range.IsOfHeads && range.Overlaps(RegisterKey.Of(space, default, []));
 
     private async Task<bool> TryEndAsync(LocalDrive drive, LostRange range, CancellationToken cancellationToken)
     {

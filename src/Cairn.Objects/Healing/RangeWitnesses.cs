@@ -25,7 +25,8 @@ internal sealed class RangeWitnesses(
     /// <summary>Returns a voting drive that holds every committed value of the stretch, or null if none is known to.</summary>
     public async ValueTask<DriveHandle?> FindCompleteAsync(Partition partition)
     {
-        if (partition.Drives.SelectMany(replica => replica.Members).Any(member => member.Drive != target && !votes.ContainsKey(member.Drive)))
+        IEnumerable<DriveReplica> members = partition.Drives.SelectMany(replica => replica.Members);
+        if (members.Any(member => member.Drive != target && !votes.ContainsKey(member.Drive)))
         {
             return null;
         }

@@ -87,7 +87,7 @@ internal sealed class LifecycleCalendar
         ObjectResult<PassStatus> last = await _pass.ReadStatusAsync(stopping);
         if (last.Error is not (ObjectError.None or ObjectError.NoSuchDocument))
         {
-            throw new IOException("Cannot read when lifecycle rules last ran: too few drives are responding.");
+            throw new IOException($"Cannot read when lifecycle rules last ran: {RecordFormatException.Explain(last.Error)}.");
         }
 
         if (last.Value is { Ended: null })

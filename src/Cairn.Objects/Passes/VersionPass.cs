@@ -195,7 +195,7 @@ internal sealed class VersionPass
         DocumentResult read = await _documents.ReadAsync(Document, stopping);
         if (read.Error is not (ObjectError.None or ObjectError.NoSuchDocument))
         {
-            throw new IOException("Cannot read the progress of the background scan: too few drives are responding.");
+            throw new IOException($"Cannot read the progress of the background scan: {RecordFormatException.Explain(read.Error)}.");
         }
 
         PassCheckpoint? pass = read.IsOk ? PassCheckpoint.Decode(read.Document.Content) : null;

@@ -188,7 +188,9 @@ public sealed class MasterKeyring(StoreEnvironment environment) : IMasterKeys
                     : used.With(new UsedMasterKey(name, fingerprint, entry?.Since ?? environment.Time.GetUtcNow()));
             },
             cancellationToken);
-        return new ObjectResult<bool>(error, !isRefused);
+
+        // A list that may be lost proves nothing about any key, so it is no reason to refuse encrypted writes.
+        return new ObjectResult<bool>(error == ObjectError.RecordDamaged ? ObjectError.None : error, !isRefused);
     }
 
     /// <summary>Changes the document, unless the change returns null for the cached copy.</summary>

@@ -138,6 +138,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     {
         ObjectError.QuotaExceeded => "The tables bucket has reached its quota. Raise the quota, or delete rows.",
         ObjectError.StorageFull => "The drives of the store are full. Free some space, or add drives.",
+        ObjectError.RecordDamaged => RecordFormatException.Damaged,
         _ => $"The store returned {error}. Try again, or run cairn admin status to find the cause.",
     });
 

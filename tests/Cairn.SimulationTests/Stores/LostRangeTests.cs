@@ -175,14 +175,16 @@ public sealed class LostRangeTests
     [Fact]
     public void Only_drive_neither_serves_nor_deletes_older_versions_in_place_of_a_lost_one() => Run(1, async s =>
     {
-        await s.Store.CallAsync(store => store.UpdateBucketAsync(Bucket, bucket => bucket with { Versioning = BucketVersioning.Enabled }, default));
+        await s.Store.CallAsync(store =>
+            store.UpdateBucketAsync(Bucket, bucket => bucket with { Versioning = BucketVersioning.Enabled }, default));
         await PutAllAsync(s);
         VersionId older = (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = Bucket }, default)))
             .Demand().Objects[1].Version;
         await PutAllAsync(s);
         Rot(s.Store.Disks[0], "k1");
         await RepairAsync(s);
-        Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.DeleteAsync(Bucket, "k1", older, null, default))).Error);
+        Assert.Equal(
+            ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.DeleteAsync(Bucket, "k1", older, null, default))).Error);
         Assert.Equal(ObjectError.RecordDamaged, (await s.GetAsync("k1")).Error);
         Assert.Equal(ObjectError.None, await s.DeleteAsync("k1"));
         Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("k1")).Error);
@@ -228,7 +230,7 @@ public sealed class LostRangeTests
         Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.CreateBucketAsync(Bucket, default))).Error);
         Assert.Null(await GiveUpAsync(s, isForced: true));
         string name = Assert.Single(await s.Store.CallAsync(store => store.Exact.ListBucketsAsync(default))).Name;
-        Assert.Equal(Keys, (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = name }, default))).Demand().Objects.Count);
+        Assert.Equal(Keys, (await ListAsync(s, name)).Length);
     });
 
     private static void Run(int drives, Func<StoreScenario, Task> steps) => StoreScenario.Run(drives, steps, seeds: 3);
@@ -261,7 +263,8 @@ public sealed class LostRangeTests
 
     private static async Task RepairAsync(StoreScenario s)
     {
-        await s.Store.CallAsync(_ => Task.WhenAll(s.Store.Bays.Select(bay => bay.Drive!.ScrubAsync(default, long.MaxValue, default).AsTask())));
+        await s.Store.CallAsync(_ =>
+            Task.WhenAll(s.Store.Bays.Select(bay => bay.Drive!.ScrubAsync(default, long.MaxValue, default).AsTask())));
         await s.World.DelayAsync(TimeSpan.FromSeconds(10));
         Assert.All(s.Store.Disks, disk => Assert.DoesNotContain(disk.Tables.Table(IndexFamily.Heads), row => row.IsRotten));
     }
@@ -274,8 +277,11 @@ public sealed class LostRangeTests
         Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
     }
 
-    private static async Task<string[]> ListAsync(StoreScenario s) =>
-        [.. (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = Bucket }, default))).Demand().Objects.Select(o => o.Key)];
+    private static async Task<string[]> ListAsync(StoreScenario s, string bucket = Bucket)
+    {
+        ObjectPage page = (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = bucket }, default))).Demand();
+        return [.. page.Objects.Select(listed => listed.Key)];
+    }
 
     private static async Task<IReadOnlyList<LostVersion>> ListLostAsync(StoreScenario s) =>
         (await s.Store.CallAsync(store => store.Lost.ListAsync(null, 50, default))).Versions;

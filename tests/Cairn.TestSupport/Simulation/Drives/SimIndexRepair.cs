@@ -125,6 +125,7 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
             tables.Apply([new IndexChange(IndexFamily.Heads, row.Key, head.Encode(row.Key), false)]);
         }
 
-        tables.Apply([new IndexChange(IndexFamily.System, SystemRow.HighestKey, SystemRow.EncodeBallot(SystemRow.HighestKey, highest), false)]);
+        byte[] raised = SystemRow.EncodeBallot(SystemRow.HighestKey, highest);
+        tables.Apply([new IndexChange(IndexFamily.System, SystemRow.HighestKey, raised, false)]);
     }
 }

@@ -1,0 +1,84 @@
+using System.Net;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Recovery;
+
+/// <summary>Method: the only drive of a real node loses a block that held a bucket, a user and an object.</summary>
+public sealed class DamagedRecordTests : IDisposable
+{
+    private const int OffsetInFirstBlock = 30;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("cairn-damaged-").FullName;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task Root_uses_the_rest_and_the_verdict_names_the_range_until_it_is_given_up()
+    {
+        KeyReceipt user = await WriteAndDamageAsync();
+        await using SmallStore store = await SmallStore.StartAsync(_folder);
+        using AdminClient admin = new(store.Options);
+        while ((await store.Parts.Store.Lost.DescribeRangesAsync()).Count == 0 || !store.Parts.Store.Healing.GetStatus().IsWhole)
+        {
+            // Any read of the block starts the repair.
+            await store.Parts.Store.GetBucketAsync("early", Token);
+            await Task.Delay(20, Token);
+        }
+
+        Assert.Equal("dataLost", (await admin.GetVerdictAsync(Token)).Code);
+        await store.Client.HeadObjectAsync("files", "kept", Token);
+        await AssertRefusedAsync(() => store.Client.HeadObjectAsync("files", "lost", Token));
+        using S3Client alice = new(store.Options with { AccessKey = user.AccessKey!, SecretKey = user.SecretKey! });
+        await AssertRefusedAsync(() => alice.HeadObjectAsync("files", "kept", Token));
+        IReadOnlyList<LostEntry> listed = (await admin.ListLostAsync("", Token)).Versions;
+        Assert.Contains(listed, entry => entry is { Name: "files/lost", State: "damaged" });
+
+        await store.Client.PutObjectAsync("files", "lost", "again"u8.ToArray(), Token);
+        await store.Client.HeadObjectAsync("files", "lost", Token);
+        foreach (LostEntry range in listed.Where(entry => entry.Remedy is not null))
+        {
+            await admin.GiveUpLostAsync(range.Id, true, Token);
+        }
+
+        Assert.Empty((await admin.ListLostAsync("", Token)).Versions);
+    }
+
+    private static async Task AssertRefusedAsync(Func<Task> request) =>
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await Assert.ThrowsAsync<S3Exception>(request)).Status);
+
+    private string[] ListTables() => Directory.GetFiles($"{_folder}/drive/index", "*.sst");
+
+    private async Task<KeyReceipt> WriteAndDamageAsync()
+    {
+        await using (SmallStore first = await SmallStore.StartAsync(_folder))
+        {
+            await first.PutAsync("files", "kept");
+        }
+
+        string[] intact = ListTables();
+        KeyReceipt user;
+        await using (SmallStore second = await SmallStore.StartAsync(_folder))
+        {
+            using AdminClient admin = new(second.Options);
+            user = await admin.AddUserAsync(new UserRequest { Name = "alice", Policies = ["readwrite"] }, Token);
+            await second.Parts.Store.CreateBucketAsync("early", Token);
+            await second.PutAsync("files", "lost");
+        }
+
+        foreach (string table in ListTables().Except(intact))
+        {
+            byte[] bytes = await File.ReadAllBytesAsync(table, Token);
+            if (bytes.AsSpan().IndexOf("heads"u8) >= 0)
+            {
+                bytes[OffsetInFirstBlock] ^= 1;
+                await File.WriteAllBytesAsync(table, bytes, Token);
+            }
+        }
+
+        return user;
+    }
+}
