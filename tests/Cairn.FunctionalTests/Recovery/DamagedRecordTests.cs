@@ -30,21 +30,26 @@ public sealed class DamagedRecordTests : IDisposable
         }
 
         Assert.Equal("dataLost", (await admin.GetVerdictAsync(Token)).Code);
-        await store.Client.HeadObjectAsync("files", "kept", Token);
-        await AssertRefusedAsync(() => store.Client.HeadObjectAsync("files", "lost", Token));
+        await ReadAsync(store.Client, "kept");
+        await AssertRefusedAsync(() => ReadAsync(store.Client, "lost"));
         using S3Client alice = new(store.Options with { AccessKey = user.AccessKey!, SecretKey = user.SecretKey! });
-        await AssertRefusedAsync(() => alice.HeadObjectAsync("files", "kept", Token));
+        await AssertRefusedAsync(() => ReadAsync(alice, "kept"));
         IReadOnlyList<LostEntry> listed = (await admin.ListLostAsync("", Token)).Versions;
         Assert.Contains(listed, entry => entry is { Name: "files/lost", State: "damaged" });
 
         await store.Client.PutObjectAsync("files", "lost", "again"u8.ToArray(), Token);
-        await store.Client.HeadObjectAsync("files", "lost", Token);
+        await ReadAsync(store.Client, "lost");
         foreach (LostEntry range in listed.Where(entry => entry.Remedy is not null))
         {
             await admin.GiveUpLostAsync(range.Id, true, Token);
         }
 
         Assert.Empty((await admin.ListLostAsync("", Token)).Versions);
+    }
+
+    private static async Task ReadAsync(S3Client client, string key)
+    {
+        using S3Object found = await client.GetObjectAsync("files", key, range: null, Token);
     }
 
     private static async Task AssertRefusedAsync(Func<Task> request) =>

@@ -44,5 +44,6 @@ public sealed class RegisterListingTests
         });
     }
 
-    private static ListReply Run(SimIndex index, ListRequest request) => new RegisterListing(index, request, isVoting: true).Run();
+    private static ListReply Run(SimIndex index, ListRequest request) =>
+        new RegisterListing(index, request, isVoting: true, new LossState()).Run();
 }
