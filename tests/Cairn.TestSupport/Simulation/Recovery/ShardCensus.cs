@@ -1,4 +1,5 @@
 using Cairn.Drives.Index;
+using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;
@@ -79,7 +80,7 @@ internal sealed class ShardCensus
             ShardLayout.CheckHeader(data, bytes);
             return ShardLayout.IsIntact(data, 0, bytes.AsSpan(ShardLayout.HeaderSize));
         }
-        catch (Cairn.Drives.Os.DriveIoException)
+        catch (DriveIoException)
         {
             return false;
         }

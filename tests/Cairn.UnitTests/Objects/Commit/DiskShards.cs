@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Cairn.Drives.Index;
 using Cairn.Drives.Records;
 using Cairn.Drives.Shards;
@@ -83,7 +84,7 @@ internal static class DiskShards
            let data = DataId.Read(row.Key)
            let shard = ShardRow.Decode(row.Key, row.Value)
            let bytes = shard.IsInline ? shard.Inline.ToArray() : ReadAll(files[data])[ShardLayout.HeaderSize..]
-           select $"{disk.Name} {data} {Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(bytes))}",
+           select $"{disk.Name} {data} {Convert.ToHexString(SHA256.HashData(bytes))}",
     ];
 
     public static Dictionary<DataId, SimInode> FindFiles(SimDisk disk)

@@ -1,6 +1,6 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using Cairn.Drives.Shards;
-using Cairn.Objects;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Healing;
@@ -48,7 +48,7 @@ public sealed class MixedUpShardTests
         Pipe pipe = new();
         await reader.CopyToAsync(pipe.Writer, Start, 20, default);
         Assert.True(pipe.Reader.TryRead(out ReadResult read));
-        Assert.Equal(bytes[Start..(Start + 20)], System.Buffers.BuffersExtensions.ToArray(read.Buffer));
+        Assert.Equal(bytes[Start..(Start + 20)], read.Buffer.ToArray());
     });
 
     [Theory]
@@ -155,7 +155,7 @@ public sealed class MixedUpShardTests
         Pipe pipe = new(new PipeOptions(pauseWriterThreshold: 0));
         await reader.CopyToAsync(pipe.Writer, 0, Size, default);
         Assert.True(pipe.Reader.TryRead(out ReadResult read));
-        Assert.Equal(bytes, System.Buffers.BuffersExtensions.ToArray(read.Buffer));
+        Assert.Equal(bytes, read.Buffer.ToArray());
     });
 
     private static void Age(StoreFixture fixture, bool isOld = true) =>
