@@ -25,7 +25,7 @@ public sealed class DriveReview
     public required int Unseen { get; init; }
 
     /// <summary>Whether the store has other nodes whose drives were not named.</summary>
-    public required bool HasOtherNodes { get; init; }
+    public bool HasOtherNodes { get; init; }
 
     /// <summary>Reads the drives and changes nothing.</summary>
     /// <param name="paths">All drives of the node.</param>
