@@ -96,7 +96,7 @@ internal sealed class LossRecorder(DriveId drive)
         if (isRecovering)
         {
             // Lifting an earlier finding must not make the drive vote again.
-            batch.Delete(IndexFamily.System, MarkRow.SuspicionKey);
+            batch.Delete(IndexFamily.System, StatusRows.SuspicionKey);
         }
 
         byte[] identity = SystemRow.EncodeIdentity(drive, isRecovering, hasLostRanges: ranges.Length > 0);
