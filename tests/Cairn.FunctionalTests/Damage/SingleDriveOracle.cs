@@ -13,7 +13,7 @@ namespace Cairn.FunctionalTests.Damage;
 /// ones as damaged. (2) If anything was not served, the operator runs <c>cairn drive repair</c>. (3) The node then serves all intact
 /// records, and a loss has not been silent. (4) The operator gives up what the node lists as lost. That costs nothing further, and
 /// the intact objects of a lost bucket are in some other bucket.
-/// Not checked: a user is excused if its policy is lost, and the noncurrent versions of a lost bucket are not looked for.
+/// Not checked: the noncurrent versions of a lost bucket, and whether the repair names exactly the records that are lost.
 /// </remarks>
 internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
 {
