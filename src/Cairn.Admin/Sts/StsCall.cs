@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Cairn.Http.Calls;
 using Cairn.Http.Errors;
 using Cairn.Http.Targets;
@@ -59,7 +60,10 @@ public sealed class StsCall(S3Call request, S3Query parameters, StsServices serv
                 : throw new S3Exception(StsErrors.ValidationError.Because($"DurationSeconds must be a number, not '{text}'."));
         }
 
-        return new SessionRequest(Find("RoleSessionName") ?? UsualName, duration, Find("Policy"));
+        string? policy = Find("Policy") is { } json
+            ? Encoding.UTF8.GetString(MinioRestrictions.Keep(request, Encoding.UTF8.GetBytes(json)).Span)
+            : null;
+        return new SessionRequest(Find("RoleSessionName") ?? UsualName, duration, policy);
     }
 
     /// <summary>Issues keys to somebody for whom a provider vouches, who signs nothing himself.</summary>

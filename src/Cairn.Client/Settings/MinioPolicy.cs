@@ -46,7 +46,39 @@ public sealed class MinioPolicy
     /// <summary>Translates a policy. A malformed one is returned as it is.</summary>
     /// <param name="json">The policy in UTF-8.</param>
     /// <param name="isOfBucket">True for a bucket policy, and false for that of a user, group or access key.</param>
-    public static PolicyTranslation Rewrite(byte[] json, bool isOfBucket = false)
+    public static PolicyTranslation Rewrite(byte[] json, bool isOfBucket = false) => Translate(json, (policy, statement) =>
+    {
+        if (!isOfBucket)
+        {
+            policy.RemovePrincipals(statement);
+        }
+
+        policy.RewriteActions(statement);
+        policy.RewriteResources(statement);
+    });
+
+    /// <summary>Translates only what a policy denies or excludes from a grant. A malformed one is returned as it is.</summary>
+    /// <remarks>
+    /// Grants stay as they are, because MinIO's clients edit a bucket policy by the actions that they know. They would leave an added
+    /// action behind when they make the bucket private.
+    /// </remarks>
+    public static byte[] RewriteRestrictions(byte[] json) => Translate(json, static (policy, statement) =>
+    {
+        bool isDenial = PolicyStatements.IsDeny(statement);
+        string element = isDenial ? "Action" : "NotAction";
+        List<string> actions = Read(statement, element);
+        policy.AddImplied(actions);
+        Write(statement, element, actions);
+        if (statement.ContainsKey(isDenial ? "Resource" : "NotResource"))
+        {
+            policy.RewriteResources(statement);
+        }
+    }).Policy;
+
+    /// <summary>Returns the action on versions that a translation adds beside an action, or null.</summary>
+    public static string? FindVersionAction(string action) => Array.Find(Pairs, pair => pair.Plain == action).OnVersion;
+
+    private static PolicyTranslation Translate(byte[] json, Action<MinioPolicy, JsonObject> rewrite)
     {
         try
         {
@@ -55,13 +87,7 @@ public sealed class MinioPolicy
             JsonNode? statements = root?["Statement"];
             foreach (JsonObject statement in (statements is JsonArray list ? [.. list] : new[] { statements }).OfType<JsonObject>())
             {
-                if (!isOfBucket)
-                {
-                    policy.RemovePrincipals(statement);
-                }
-
-                policy.RewriteActions(statement);
-                policy.RewriteResources(statement);
+                rewrite(policy, statement);
             }
 
             RemoveEmptyStatements(root, statements);
@@ -81,9 +107,6 @@ public sealed class MinioPolicy
             return new PolicyTranslation(json, []);
         }
     }
-
-    /// <summary>Returns the action on versions that a translation adds beside an action, or null.</summary>
-    public static string? FindVersionAction(string action) => Array.Find(Pairs, pair => pair.Plain == action).OnVersion;
 
     /// <summary>A statement whose actions have all been removed had no effect. Users may still be attached to its policy.</summary>
     private static void RemoveEmptyStatements(JsonNode? root, JsonNode? statements)

@@ -15,6 +15,9 @@ public record ApiOptions
     /// <summary>Whether signatures of version 2 are accepted; boto3 still presigns with them by default.</summary>
     public bool AllowSignatureV2 { get; init; } = true;
 
+    /// <summary>Whether the node stands in for MinIO, so that its clients expect MinIO's behavior.</summary>
+    public bool ReplacesMinio { get; init; }
+
     /// <summary>How long an upload may be idle before it fails with RequestTimeout.</summary>
     public TimeSpan UploadPatience { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using System.Text.Json;
+using Cairn.Http.Calls;
 using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.S3.Buckets;
@@ -23,8 +24,10 @@ internal static class BucketPolicyReach
     ];
 
     /// <summary>Parses a policy that a client wants to store.</summary>
+    /// <remarks>Cairn's own client sends no User-Agent. It restores and compares policies, so they must stay as it sends them.</remarks>
     /// <exception cref="S3Exception">MalformedPolicy, with the reason.</exception>
-    public static string Parse(S3Call call, ReadOnlyMemory<byte> document) => Parse(call.Bucket, document);
+    public static string Parse(S3Call call, ReadOnlyMemory<byte> document) =>
+        Parse(call.Bucket, call.Request.Headers.UserAgent.Count == 0 ? document : MinioRestrictions.Keep(call, document));
 
     public static string Parse(string bucket, ReadOnlyMemory<byte> document)
     {

@@ -65,7 +65,7 @@ internal static class NodeProcess
             TextWriter output = model.HasStartSummary || root.IsNew ? Console.Out : TextWriter.Null;
             QuorumStatus quorum = await node.ReadQuorumStatusAsync(signals.Token);
             StartSummary.Write(node, model, root, quorum, elapsed, output); // (4)
-            if (model.HasMinioBanner)
+            if (model.S3.ReplacesMinio)
             {
                 MinioBanner.Write(node.Addresses, quorum, model.IsJsonLog);
             }

@@ -11,8 +11,9 @@ internal static class MinioMode
     public static readonly Setting Enable = new(
         "MINIO_MODE",
         "on|off",
-        "Whether the node prints the lines that tools expect from MinIO, and starts with a warning if the certificate "
-            + "directory is empty, a domain is invalid or the cluster secret is missing. The -minio image sets this.",
+        "Whether the node prints the lines that tools expect from MinIO, reads the restrictions in policies as MinIO does, "
+            + "and starts with a warning if the certificate directory is empty, a domain is invalid or the cluster secret is missing. "
+            + "The -minio image sets this.",
         "on, off")
     {
         Default = "off",

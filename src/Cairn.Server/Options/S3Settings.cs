@@ -86,6 +86,7 @@ internal static class S3Settings
             CorsOrigins = Split(Check(CorsOrigins, text => Split(text).All(origin => origin.AsSpan().Count('*') <= 1))),
             ConsoleRoot = ConsoleRoot.Parse(Check(ConsolePath, text => ConsoleRoot.Parse(text) is not null) ?? "")!,
             AllowSignatureV2 = validator.IsOn(ServerSettings.SignatureV2),
+            ReplacesMinio = validator.IsOn(MinioMode.Enable),
             AcceptsPlainCustomerKeys = validator.IsOn(ServerSettings.PlainCustomerKeys),
             DefaultEncryption = validator.IsOn(AutoEncryption) ? new EncryptionRequest(EncryptionKind.SseKms) : null,
             AwsLabels = validator.IsOn(Labels) ? AwsLabels.Instant : AwsLabels.Off,

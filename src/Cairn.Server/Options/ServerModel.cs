@@ -150,8 +150,6 @@ internal sealed record ServerModel
 
     public required bool HasStartSummary { get; init; }
 
-    public bool HasMinioBanner { get; init; }
-
     /// <summary>The sentences that <see cref="MinioMode"/> adds to the log.</summary>
     public IReadOnlyList<string> MinioWarnings { get; init; } = [];
 

@@ -94,7 +94,6 @@ internal sealed class ServerOptionsValidator
             Init = InitSettings.Read(_options, _problems),
             IsRootAllowed = IsOn(ServerSettings.RootAccess),
             HasStartSummary = IsOn(ServerSettings.StartSummary),
-            HasMinioBanner = IsOn(MinioMode.Enable),
             AutoDrainAfter = TimeSpan.FromSeconds(ReadNumber(ServerSettings.AutoDrainSeconds, 0, ServerLimits.MaxScrubSeconds)),
             LeaveTime = ReadLeaveTime(topology),
             DrainTimeout = TimeSpan.FromSeconds(ReadNumber(ServerSettings.DrainSeconds, 0, ServerLimits.MaxDrainSeconds)),

@@ -35,6 +35,22 @@ public sealed class MinioPolicyTests
         Assert.NotEmpty(notes);
     }
 
+    [Theory]
+    [InlineData(
+        "'Effect':'Deny','Action':'s3:ListBucket','Resource':'~b/*'",
+        "'Effect':'Deny','Action':['s3:ListBucket','s3:ListBucketVersions'],'Resource':['~b/*','~b']")]
+    [InlineData(
+        "'Effect':'Allow','NotAction':'s3:DeleteObject','NotResource':'~b/*'",
+        "'Effect':'Allow','NotAction':['s3:DeleteObject','s3:DeleteObjectVersion'],'NotResource':['~b/*','~b']")]
+    [InlineData("'Effect':'Allow','Principal':'*','Action':['s3:GetObject','s3:ListBucket'],'Resource':'~b/*'", null)]
+    [InlineData("'Effect':'Deny','NotAction':'s3:GetObject','NotResource':'~b/*'", null)]
+    [InlineData("'Effect':'Deny','Action':'s3:GetObjectVersionTagging','Resource':'~b/*'", null)]
+    public void Translating_the_restrictions_adds_no_permission(string statement, string? expected)
+    {
+        byte[] policy = MinioPolicy.RewriteRestrictions(Encode(statement));
+        Assert.Equal(Encoding.UTF8.GetString(Encode(expected ?? statement)), Encoding.UTF8.GetString(policy));
+    }
+
     [Fact]
     public void A_translated_policy_is_not_changed_again()
     {
