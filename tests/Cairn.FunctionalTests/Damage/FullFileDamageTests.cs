@@ -18,7 +18,7 @@ public sealed class FullFileDamageTests(ITestOutputHelper output)
         };
 
         // A pattern that begins with a literal scope and ending needs only one store.
-        Match store = Regex.Match(wanted, @"^(single|one-of-four|all-drives)/(stop|kill)/([^|]*|\(.*\)[^|]*)$");
+        Match store = Regex.Match(wanted, @"^(single|one-of-four|all-drives)/(stop|kill)/([^|()]|\([^()]*\))*$");
         await matrix.RunAsync(store.Success
             ? [(store.Groups[1].Value == "single" ? 1 : 4, store.Groups[2].Value == "kill")]
             : [(1, false), (1, true), (4, false), (4, true)]);

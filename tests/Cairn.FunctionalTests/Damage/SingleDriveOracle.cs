@@ -11,9 +11,9 @@ namespace Cairn.FunctionalTests.Damage;
 /// Steps: (1) the node starts on the damaged drive, or refuses to. It may fail requests, but must not call an intact record missing
 /// or return an earlier state of it. With one damaged block, it must serve all other records and accept writes, and report the lost
 /// ones as damaged. (2) If anything was not served, the operator runs <c>cairn drive repair</c>. (3) The node then serves all intact
-/// records, and a loss has not been silent. (4) The operator gives up what the node lists as lost. That costs nothing further, and
-/// the intact objects of a lost bucket are in some other bucket.
-/// Not checked: a user is excused if its policy is lost, and the noncurrent versions of a lost bucket are not looked for.
+/// records, and the command has reported any loss. (4) The operator gives up what the node lists as lost. That costs nothing
+/// further, and the intact objects of a lost bucket are in some other bucket.
+/// Not checked: the noncurrent versions of a lost bucket, and whether the repair names exactly the records that are lost.
 /// </remarks>
 internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
 {
@@ -34,13 +34,11 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
 
     public async Task CheckAsync()
     {
-        bool isReported = true;
         await using (RunningNode? node = NeedsNoCommand ? await trial.StartAsync() : await trial.TryStartAsync()) // (1)
         {
             if (node is not null)
             {
                 Dictionary<Probe, Outcome> lacking = await trial.ReadAsync(node, "After the start", GetWorstBeforeRepair);
-                isReported = lacking.ContainsValue(Outcome.Failed) || await node.FindAilmentAsync() is not null;
                 if (NeedsNoCommand)
                 {
                     await WriteWithoutRepairAsync(node, lacking.Keys);
@@ -56,10 +54,13 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
             }
         }
 
-        isReported |= await RepairAsync() == FindingsExitCode; // (2)
+        bool isReported = await RepairAsync() == FindingsExitCode; // (2)
         await using RunningNode repaired = await trial.StartAsync();
         Dictionary<Probe, Outcome> lost = await trial.ReadAsync(repaired, "After the repair", GetWorstAfterRepair); // (3)
-        Assert.True(lost.Count == 0 || isReported || MayLookLikeCrash, $"{lost.Count} reads have changed, but nothing reported a loss.");
+
+        // The command repairs the index, and does not read shard files.
+        bool mayBeUnnoticed = MayLookLikeCrash || damage?.File.Kind.Role == FileRole.Shard;
+        Assert.True(lost.Count == 0 || isReported || mayBeUnnoticed, $"{lost.Count} reads are not right, but the repair reports no loss.");
 
         await GiveUpAsync(repaired); // (4)
         await trial.WriteNewBucketAsync(repaired, "after-repair");

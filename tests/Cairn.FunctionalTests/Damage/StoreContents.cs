@@ -141,6 +141,7 @@ internal sealed class StoreContents(string folder, Random random)
     private async Task WriteIdentitiesAsync(int round)
     {
         StoredRecord policy = GetRecord($"policy{round}");
+        policy.AddIdentitiesDocument();
         byte[] document = """
             {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"s3:ListAllMyBuckets","Resource":"*"}]}
             """u8.ToArray();
@@ -148,8 +149,9 @@ internal sealed class StoreContents(string folder, Random random)
         Add(new Probe("document", policy, client => StoreClient.CatchAsync(
             async () => Reply.Of((await client.Admin.GetPolicyAsync(policy.Name, default)).Document?.GetRawText()))));
         await RecordAsync(policy);
-        foreach (StoredRecord user in (StoredRecord[])[GetRecord($"user{round}", policy), GetRecord($"guest{round}", policy)])
+        foreach (StoredRecord user in (StoredRecord[])[GetRecord($"user{round}"), GetRecord($"guest{round}")])
         {
+            user.AddIdentitiesDocument();
             KeyReceipt key = await _client.Admin.AddUserAsync(new UserRequest { Name = user.Name, Policies = [policy.Name] }, default);
             Add(new Probe("sign-in", user, client => client.SignInAsync(key.AccessKey!, key.SecretKey!)));
             Assert.Equal(200, (await RecordAsync(user)).Status);

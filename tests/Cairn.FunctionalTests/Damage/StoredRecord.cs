@@ -17,10 +17,13 @@ internal sealed class StoredRecord(string name, StoredRecord? owner = null)
 
     public string Name => name;
 
-    /// <summary>The bucket of an object, or the policy of a user.</summary>
+    /// <summary>The bucket of an object.</summary>
     public StoredRecord? Owner => owner;
 
     public void AddDataId(byte[] id) => _signatures.Add(id[^RandomBytesOfDataId..]);
+
+    /// <summary>Users and policies share the compressed document "identities", so only the end of its key reveals them.</summary>
+    public void AddIdentitiesDocument() => _signatures.Add("dentities"u8.ToArray());
 
     public bool IsIn(byte[] bytes) => _signatures.Exists(signature => bytes.AsSpan().IndexOf(signature) >= 0);
 }
