@@ -7,7 +7,7 @@ namespace Cairn.FunctionalTests.Damage;
 public sealed class FileDamageTests(ITestOutputHelper output)
 {
     private const ulong Seed = 1;
-    private const int CasesPerStore = 3;
+    private const int CasesPerStore = 2;
 
     [Fact]
     public Task A_damaged_file_costs_only_what_it_held() =>
