@@ -26,6 +26,11 @@ internal static class ReviewText
                 CultureInfo.InvariantCulture, $"{unseen} more drives of this node were not compared. Specify all of the node's drives."));
         }
 
+        if (drives.Any(drive => drive is { HasLog: false, IsDoubted: false, Problem: null }))
+        {
+            output.WriteLine("If a missing log still exists, mount its device. Otherwise start the node once to record the loss.");
+        }
+
         if (drives.Any(drive => drive is { Finding: DriveTrust.Outdated, IsAccepted: false }))
         {
             output.WriteLine("An outdated drive may hold objects that were deleted since. If you have the current drive, put it back. "
@@ -65,7 +70,7 @@ internal static class ReviewText
             { IsAccepted: true } => "accepted",
             { Finding: DriveTrust.Refused } => "refused",
             { Finding: DriveTrust.Outdated } => "outdated",
-            { IsDoubted: true } => "in doubt",
+            { IsDoubted: true } or { HasLog: false } => "in doubt",
             { IsMerging: true } => "accepted",
             _ => "good",
         };
