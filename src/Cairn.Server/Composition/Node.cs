@@ -127,7 +127,6 @@ internal sealed class Node : IAsyncDisposable
             driveLog.Follow(store);
             await formation.SetUpNewStoreAsync(isRestored: model.Backup.RestoreFrom is not null, stop);
             var recovery = await NodeRecovery.OpenAsync(model, root, formation, (own.Name, environment, masterKeys, audit), logger, stop);
-            await store.Clock.StartAsync(stop);
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
             MasterKeyWatch watch = WatchOf(model, masterKeys, formation, environment, logger);
             await StartAsync(watch, new(store, masterKeys, environment, logger), store, stop);
@@ -283,9 +282,10 @@ internal sealed class Node : IAsyncDisposable
         return new MasterKeyWatch(new MasterKeyFile(model), keys, rotation, formation.Jobs, environment, logger);
     }
 
-    /// <summary>The first look comes before the first request, which may be for an encrypted object.</summary>
+    /// <summary>Reads the recorded time and the master keys before the first request, which may need either.</summary>
     private static async Task StartAsync(MasterKeyWatch watch, MasterKeySurvey survey, ObjectStore store, CancellationToken stop)
     {
+        await store.Clock.StartAsync(stop);
         try
         {
             await watch.LookAsync(stop);
