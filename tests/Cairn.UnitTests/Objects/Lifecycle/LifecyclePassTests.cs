@@ -122,7 +122,7 @@ public sealed class LifecyclePassTests
         seeds: 1);
 
     [Fact]
-    public void A_start_long_after_the_recorded_time_expires_nothing_until_it_is_confirmed() => StoreFixture.Run(
+    public void A_start_long_after_the_recorded_time_expires_nothing_until_it_is_confirmed() => StoreFixture.RunSeed(
         async store =>
         {
             await RestartAsync(TimeSpan.Zero);
@@ -157,7 +157,8 @@ public sealed class LifecyclePassTests
                 await store.SettleAsync();
             }
         },
-        seeds: 1);
+        seed: 1,
+        arePeers: true);
 
     [Fact]
     public void A_machine_that_was_off_for_days_and_is_off_at_night_follows_its_rules() => StoreFixture.Run(async store =>
