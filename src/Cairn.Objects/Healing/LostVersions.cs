@@ -143,7 +143,9 @@ public sealed class LostVersions
             cancellationToken);
         if (!written.IsOk)
         {
-            return written.Error == ObjectError.Conflict ? "The version has just changed. Try again." : StoreFailures.Describe(written.Error);
+            return written.Error == ObjectError.Conflict
+                ? "The version has just changed. Try again."
+                : StoreFailures.Describe(written.Error);
         }
 
         await LossWatch.ReleaseAsync(_engine, line, written.Value, cancellationToken);

@@ -1,5 +1,4 @@
 using Cairn.Drives;
-using Cairn.Objects;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Locks;
