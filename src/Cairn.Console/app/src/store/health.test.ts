@@ -99,6 +99,13 @@ describe('the verdict', () => {
     );
   });
 
+  it('names full drives as the cause of rejected writes', () => {
+    const advice = [{ code: 'driveFull', subject: 'node1 /data', message: 'The drive is full.', urgency: 'bad' } as const];
+    expect(verdictSentence(verdict({ code: 'writesFail', partitionsWithoutWrites: 212, advice })).detail).toBe(
+      '212 of 1,024 partitions have too few drives with free space. Drives are full: see below. No data is lost.',
+    );
+  });
+
   it('turns shares into words', () => {
     expect([1, 0.7, 0.5, 0.33, 0.2, 0.001].map(s => shareInWords(s, 'write'))).toEqual([
       'All writes are',

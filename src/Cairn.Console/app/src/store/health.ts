@@ -92,9 +92,11 @@ export interface Sentence {
 export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new Date()): Sentence {
   const since = verdict.since == null ? '' : ` since ${time(verdict.since, now)}`;
   const away = verdict.missing;
-  const back = away.length === 0 ? 'The cause is a drive problem: see below.' : `Bring ${names(away)} back online.`;
-  const few = (n: number) =>
-    `${count(n)} of ${counted(verdict.partitions, 'partition')} ${n === 1 ? 'has' : 'have'} too few drives online${since}.`;
+  const isFull = verdict.code === 'writesFail' && verdict.advice.some(one => one.code === 'driveFull' && one.urgency === 'bad');
+  const cause = isFull ? 'Drives are full: see below.' : 'The cause is a drive problem: see below.';
+  const back = away.length === 0 ? cause : `Bring ${names(away)} back online.`;
+  const lack = isFull ? 'too few drives with free space' : 'too few drives online';
+  const few = (n: number) => `${count(n)} of ${counted(verdict.partitions, 'partition')} ${n === 1 ? 'has' : 'have'} ${lack}${since}.`;
   const areReadsSure = verdict.safety === undefined || verdict.safety.reducedReads !== undefined;
   const spare = spareDisks(verdict);
   switch (verdict.code) {
