@@ -61,6 +61,7 @@ public sealed class IndexPackTests
             }
         }
 
+        Assert.Empty(Directory.GetFiles(fixture.Folder, "unused-*"));
         Assert.Equal(
             expected.Keys.Order(StringComparer.Ordinal), Keys(fixture, expected));
         foreach ((string key, byte[] value) in expected)
