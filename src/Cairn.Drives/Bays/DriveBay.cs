@@ -114,7 +114,7 @@ public sealed class DriveBay : IDrive
     public bool IsRepairing => _isRepairing;
 
     /// <summary>Why the last repair of the index failed, in complete sentences; null if it did not.</summary>
-    public string? RepairFailure => Volatile.Read(ref _repairFailure);
+    public string? RepairFailure => _isIndexDamaged ? Volatile.Read(ref _repairFailure) : null;
 
     /// <summary>True if the drive has too little free space to accept data.</summary>
     public bool IsFull => _mounted?.Drive.IsFull ?? false;

@@ -75,6 +75,10 @@ public sealed class SalvageIndex
             loaded._standing = await DriveStanding.LoadAsync(index, SystemRow.DecodeIdentity(identity).Drive);
             loaded.IsRestored = await index.GetAsync(IndexFamily.System, MarkRow.RestoredKey) is not null;
             loaded.Testimony = (await MarkRow.LoadAsync(index)).Testify(loaded._standing.Id);
+            if (await LossRow.ReadAsync(index) is [_, ..])
+            {
+                loaded.NoteGap("An earlier repair has lost records that are not restored yet.");
+            }
         }
         catch (DriveIoException failure)
         {

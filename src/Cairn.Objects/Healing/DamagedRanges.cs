@@ -22,6 +22,7 @@ internal sealed class DamagedRanges(StoreEngine engine)
     private const int MaxKeys = 1000;
 
     private const int MaxConcurrentChanges = 256;
+    private const int IdDigits = 16;
     private const char KeySeparator = '-';
 
     private readonly RecordNames _names = new(new BucketWalk(engine));
@@ -76,7 +77,7 @@ internal sealed class DamagedRanges(StoreEngine engine)
         if (Find().Where(found => IdOf(found.Drive, found.Range) == rangeId).ToArray() is not [var (drive, range), ..])
         {
             // The keys of a range end with it.
-            return (isOfKey, null);
+            return (isOfKey && rangeId.Length == IdDigits && !reverts, null);
         }
 
         string? refusal = reverts ? "A lost record has no earlier state."
