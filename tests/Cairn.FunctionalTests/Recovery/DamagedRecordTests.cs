@@ -64,7 +64,6 @@ public sealed class DamagedRecordTests : IDisposable
             await first.PutAsync("files", "kept");
         }
 
-        string[] intact = ListTables();
         KeyReceipt user;
         await using (SmallStore second = await SmallStore.StartAsync(_folder))
         {
@@ -74,16 +73,10 @@ public sealed class DamagedRecordTests : IDisposable
             await second.PutAsync("files", "lost");
         }
 
-        foreach (string table in ListTables().Except(intact))
-        {
-            byte[] bytes = await File.ReadAllBytesAsync(table, Token);
-            if (bytes.AsSpan().IndexOf("heads"u8) >= 0)
-            {
-                bytes[OffsetInFirstBlock] ^= 1;
-                await File.WriteAllBytesAsync(table, bytes, Token);
-            }
-        }
-
+        string table = ListTables().Order(StringComparer.Ordinal).Last(path => File.ReadAllBytes(path).AsSpan().IndexOf("heads"u8) >= 0);
+        byte[] bytes = await File.ReadAllBytesAsync(table, Token);
+        bytes[OffsetInFirstBlock] ^= 1;
+        await File.WriteAllBytesAsync(table, bytes, Token);
         return user;
     }
 }

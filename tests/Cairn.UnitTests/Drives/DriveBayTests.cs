@@ -260,17 +260,19 @@ public sealed class DriveBayTests
     public void Failed_repair_of_an_index_is_explained_and_retried_ever_more_rarely() => RunAlone(async (world, drive) =>
     {
         bool isFull = true;
+        bool isRepaired = false;
         int repairs = 0;
         DriveBayParts parts = drive.BayParts();
         await using DriveBay bay = await DriveBay.OpenAsync(parts with
         {
-            MountAsync = onFault => isFull
+            MountAsync = onFault => !isRepaired
                 ? throw new DriveIoException(DriveFault.Corrupt, "damaged") { IsOfIndex = true }
                 : parts.MountAsync(onFault),
             IsOtherRepairing = static () => true,
             RepairIndexAsync = (_, _) =>
             {
                 repairs++;
+                isRepaired = !isFull;
                 return isFull ? throw new DriveIoException(DriveFault.Full, "No space is left.") : ValueTask.CompletedTask;
             },
         });

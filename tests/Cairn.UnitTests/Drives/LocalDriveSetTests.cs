@@ -484,13 +484,18 @@ public sealed class LocalDriveSetTests
         DriveId id = await IdOfFirstAsync(scratch);
         Directory.Delete(Path.Combine(scratch.WalDirectory, id.ToString()), recursive: true);
         string manifest = Assert.Single(Directory.GetFiles(Path.Combine(scratch.Paths[0], "index"), "MANIFEST-*"));
-        File.Move(manifest, scratch.Root + "/manifest");
+        File.Delete(manifest);
         await using (LocalDriveSet drives = await scratch.OpenAsync())
         {
-            Assert.Equal(DriveState.Offline, drives.Bays[0].State);
+            while (drives.Bays[0].State == DriveState.Offline)
+            {
+                // The index is being repaired.
+                await Task.Delay(20, Token);
+            }
+
+            Assert.Equal(DriveState.Recovering, drives.Bays[0].State);
         }
 
-        File.Move(scratch.Root + "/manifest", manifest);
         await using (LocalDriveSet drives = await scratch.OpenAsync())
         {
             Assert.Equal(DriveState.Recovering, drives.Bays[0].State);
