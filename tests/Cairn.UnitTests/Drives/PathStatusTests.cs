@@ -90,6 +90,7 @@ public sealed class PathStatusTests : IDisposable
             new RememberedDriveFile(At("state")).Read().ByPath);
 
         File.WriteAllText(file.FilePath, "{ \"/mnt/1\": ");
+        File.Delete(file.FilePath + ".new");
         Assert.Contains(file.FilePath, file.Read().Problem, StringComparison.Ordinal);
         file.Put(one, ["/mnt/1"], new Dictionary<string, RememberedDrive> { ["/mnt/1"] = drive });
         Assert.Equal(drive, file.Read().ByPath["/mnt/1"]);
