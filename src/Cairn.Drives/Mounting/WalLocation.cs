@@ -138,11 +138,6 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         await CreateAsync(wal);
     }
 
-    private static ValueTask<DocumentCopies> ReadCopiesAsync(OsDriveFiles folder, string name, DriveId? owner) =>
-        CheckedDocuments.ReadAsync(folder, name, owner, CancellationToken.None);
-
-    private static byte[] EncodeMark(string token) => Encoding.UTF8.GetBytes($"The log of a Cairn drive. Do not remove.\n{token}\n");
-
     private static void DemandDevice(WalPlace old)
     {
         string itsLog = $"its write-ahead log is in {old.Folder}, and ";
@@ -169,6 +164,11 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
                 + $"{Path.GetDirectoryName(old.Folder)} once more");
         }
     }
+
+    private static ValueTask<DocumentCopies> ReadCopiesAsync(OsDriveFiles folder, string name, DriveId? owner) =>
+        CheckedDocuments.ReadAsync(folder, name, owner, CancellationToken.None);
+
+    private static byte[] EncodeMark(string token) => Encoding.UTF8.GetBytes($"The log of a Cairn drive. Do not remove.\n{token}\n");
 
     // A checked copy may be an older one. It gives way if only the document itself leads to a log at the requested place.
     private async ValueTask<WalPlace?> ChooseAsync(string? wal)

@@ -32,13 +32,7 @@ public sealed class DriveReview
                 drives[i] = await OpenAsync(paths[i], open, cancellationToken);
             }
 
-            (StoreLayout? layout, string? problem) = await FindLayoutAsync(open, cancellationToken);
-            if (problem is not null)
-            {
-                drives = [.. drives.Select(drive => drive with { Problem = drive.Problem ?? problem })];
-                return new DriveReview { Drives = drives, Unseen = 0 };
-            }
-
+            StoreLayout? layout = await FindLayoutAsync(open, cancellationToken);
             IReadOnlyList<DriveLosses> losses = await DriveComparison.RunAsync(
                 open, (register, drive) => layout is null || Holds(layout, register, drive), cancellationToken);
             for (int i = 0; i < open.Count; i++)
@@ -79,30 +73,20 @@ public sealed class DriveReview
     }
 
     // The newest of several: a drive may have been away.
-    private static async Task<(StoreLayout? Layout, string? Problem)> FindLayoutAsync(
-        List<OfflineDrive> drives, CancellationToken cancellationToken)
+    private static async Task<StoreLayout?> FindLayoutAsync(List<OfflineDrive> drives, CancellationToken cancellationToken)
     {
         AgreedDocument? newest = null;
-        string? unreadable = null;
         foreach (OfflineDrive drive in drives)
         {
-            byte[]? document = await drive.ReadDocumentAsync(DriveAcceptorStore.Document, cancellationToken);
-            if (StoredVotes.DecodeUnchecked(document)?.Document is not { } agreed)
-            {
-                unreadable = document is null ? unreadable : drive.Path;
-            }
-            else if (agreed.Version > (newest?.Version ?? 0))
+            if (await drive.ReadDocumentAsync(DriveAcceptorStore.Document, cancellationToken) is { } document
+                && StoredVotes.DecodeUnchecked(document)?.Document is { } agreed
+                && agreed.Version > (newest?.Version ?? 0))
             {
                 newest = agreed;
             }
         }
 
-        if (newest is null && unreadable is not null)
-        {
-            return (null, $"The layout on {unreadable} is damaged or too new. Name all drives of the node, or update Cairn.");
-        }
-
-        return (newest is null ? null : LayoutFormation.Decode(newest), null);
+        return newest is null ? null : LayoutFormation.Decode(newest);
     }
 
     private static bool Holds(StoreLayout layout, RegisterKey register, DriveId drive)
