@@ -53,8 +53,6 @@ public sealed class LocalDrive : IDrive
 
     public DriveMarks Marks { get; }
 
-    internal DocumentStore Documents { get; }
-
     /// <summary>True while the drive keeps shards that none of its entries refers to.</summary>
     public bool IsRetaining => _standing.IsRetaining;
 
@@ -85,6 +83,8 @@ public sealed class LocalDrive : IDrive
 
     /// <summary>True once all values that were pending when the drive was opened have been found.</summary>
     public bool IsPendingKnown => _isPendingKnown;
+
+    internal DocumentStore Documents { get; }
 
     /// <summary>Opens a formatted drive.</summary>
     /// <exception cref="DriveIoException">The index belongs to another drive or is corrupt, or the device failed.

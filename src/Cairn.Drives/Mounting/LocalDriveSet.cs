@@ -11,8 +11,8 @@ namespace Cairn.Drives.Mounting;
 /// <remarks>
 /// Purpose: this is the entry point for the composition root.
 /// Steps: (1) probe every path, and restore lost formats; (2) decide on a plan; (3) format empty folders; (4) write the
-/// new epoch to the other drives;
-/// (5) open all drives; (6) settle the formats (<see cref="SettleAsync"/>); (7) record the drives outside them.
+/// new epoch to the other drives; (5) open all drives; (6) settle the formats (<see cref="SettleAsync"/>); (7) record the
+/// drives outside them.
 /// Until step (6), new drives that may turn out to replace others stay unfinished, because no store has accepted them.
 /// Drives that are left out keep their positions until the store is known not to need them. Either can take any number
 /// of starts.

@@ -12,7 +12,6 @@ namespace Cairn.Objects.Scrub;
 /// <remarks>
 /// Steps: (1) wait until the last complete check is old enough; (2) go on where the check stopped; (3) hand what is bad to
 /// healing; (4) note on the drive how far it is.
-/// Every turn also checks the documents of the drive, which are few and small.
 /// Failure: a drive that goes ends its turn; the next one goes on from the last note when the drive is back, and reads
 /// twice what lies between.
 /// </remarks>
@@ -70,6 +69,7 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
     /// <returns>How long to wait.</returns>
     private async Task<TimeSpan> RunAsync(LocalDrive drive, CancellationToken stopping)
     {
+        // Every turn checks the documents, because they are few and small.
         if (await drive.ScrubDocumentsAsync(stopping) is { IsOk: true, Value: [_, ..] repaired })
         {
             Log.DocumentsRepaired(engine.Jobs.Logger, name, repaired);
