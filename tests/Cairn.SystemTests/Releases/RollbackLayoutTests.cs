@@ -28,7 +28,7 @@ public sealed class RollbackLayoutTests
         await objects.WriteAsync("rolled-back", 1);
         Assert.All(layouts, layout => Assert.False(File.Exists(layout + ".new")));
         string changed = await File.ReadAllTextAsync(layouts[0], TestContext.Current.CancellationToken);
-        Assert.Contains("\"isStopped\":true", changed, StringComparison.Ordinal);
+        Assert.Contains("\"isStopped\": true", changed, StringComparison.Ordinal);
 
         await SwitchToAsync(CairnExecutable.FilePath);
         Assert.All(layouts, layout => Assert.Equal(changed, File.ReadAllText(layout)));
