@@ -60,8 +60,6 @@ public sealed class LocalDrive : IDrive
 
     public IndexDamage Damage { get; }
 
-    internal DocumentStore Documents { get; }
-
     public DriveStatus Status => _standing.Status;
 
     /// <summary>True while the drive keeps shards that none of its entries refers to.</summary>
@@ -96,6 +94,8 @@ public sealed class LocalDrive : IDrive
 
     /// <summary>True once all values that were pending when the drive was opened have been found.</summary>
     public bool IsPendingKnown => _isPendingKnown;
+
+    internal DocumentStore Documents { get; }
 
     /// <summary>Opens a formatted drive.</summary>
     /// <exception cref="DriveIoException">The index belongs to another drive or is corrupt, or the device failed.

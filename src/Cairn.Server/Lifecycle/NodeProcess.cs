@@ -94,7 +94,7 @@ internal static class NodeProcess
         }
     }
 
-    private static (RootCredential Credential, bool IsNew) ReadRoot(ServerModel model, ILogger logger)
+    internal static (RootCredential Credential, bool IsNew) ReadRoot(ServerModel model, ILogger logger)
     {
         SecretCheck.CheckMasterKeys(model.MasterKeyFile, logger);
         if (model.RootCredential is { } given)

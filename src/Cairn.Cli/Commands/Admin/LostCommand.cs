@@ -34,7 +34,7 @@ internal static class LostCommand
     {
         var command = new CommandWithExamples(
             "list",
-            "Lists the versions that are lost, undecided, unreachable, unparsable or damaged.",
+            "Lists the versions that are lost, corrupt, undecided, unreachable, unparsable or damaged.",
             [new("See what is lost", "cairn admin lost list"), new("For a script", "cairn admin lost list --json")])
         {
             Notes = """
@@ -82,7 +82,7 @@ internal static class LostCommand
         var all = new Option<bool>("--all") { Description = "Change every version on the list." };
         var force = new Option<bool>("--force")
         {
-            Description = "Proceed despite absent drives, an unparsable record, or settings and locks in a lost range.",
+            Description = "Proceed despite absent drives, a corrupt or unparsable version, or settings and locks in a lost range.",
         };
         command.Add(ids);
         command.Add(all);
