@@ -1,4 +1,3 @@
-using System.Reflection;
 using Cairn.Client.Admin;
 using Cairn.Drives;
 using Cairn.Drives.Os;
@@ -53,7 +52,7 @@ internal sealed class RunningNode : IAsyncDisposable
         int earlier = transcript.Count;
         try
         {
-            RootCredential root = ReadRoot(model!, transcript);
+            RootCredential root = NodeProcess.ReadRoot(model!, transcript).Credential;
             Task<Node> start = Node.StartAsync(model! with { Tables = null }, root, transcript, stop.Token);
             while (!mayWait && await Task.WhenAny(start, Task.Delay(100)) != start)
             {
@@ -103,9 +102,4 @@ internal sealed class RunningNode : IAsyncDisposable
         await Node.DisposeAsync();
         _stop.Dispose();
     }
-
-    /// <summary>The process reads its secrets before it starts the node. A copy of that step would not test the product.</summary>
-    private static RootCredential ReadRoot(ServerModel model, ILogger logger) => typeof(NodeProcess)
-        .GetMethod(nameof(ReadRoot), BindingFlags.Static | BindingFlags.NonPublic | BindingFlags.Public)!
-        .CreateDelegate<Func<ServerModel, ILogger, (RootCredential Credential, bool IsNew)>>()(model, logger).Credential;
 }

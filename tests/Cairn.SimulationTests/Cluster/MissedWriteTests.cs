@@ -102,8 +102,8 @@ public sealed class MissedWriteTests
     private sealed class MissingDrive(IDrive inner, MissedWriteTests test) : PassingDrive(inner)
     {
         public override ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
-            DataId data, long sizeHint, CancellationToken cancellationToken) =>
-            test._missing == Id ? new(DriveFault.Io) : Inner.CreateShardAsync(data, sizeHint, cancellationToken);
+            ShardId shard, long sizeHint, CancellationToken cancellationToken) =>
+            test._missing == Id ? new(DriveFault.Io) : Inner.CreateShardAsync(shard, sizeHint, cancellationToken);
 
         public override ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken) =>
             test._areCommitsLost ? new(DriveFault.Io) : Inner.CommitAsync(request, cancellationToken);
