@@ -48,6 +48,13 @@ public sealed class MinioModeTests : IDisposable
     }
 
     [Fact]
+    public void Only_the_mode_reads_the_restrictions_of_policies_as_MinIO_does()
+    {
+        Assert.True(Read(On + Root).Model!.S3.ReplacesMinio);
+        Assert.False(Read(Root).Model!.S3.ReplacesMinio);
+    }
+
+    [Fact]
     public void Valid_domains_remain() =>
         Assert.Equal(["my_store"], Read(On + "MINIO_DOMAIN=127.0.0.1,my_store").Model!.S3.Domains);
 
