@@ -15,19 +15,17 @@ internal sealed class RestoreInlineOperation(RegisterKey key, ShardId id, byte[]
     {
         byte[] rowKey = ShardRow.Key(id.Data);
         List<ShardReferrer> referrers = await FindReferrersAsync(scope);
-        if (referrers.Count == 0)
+        ShardRow? former = await scope.GetIntactAsync(IndexFamily.Shards, rowKey) is { } found ? ShardRow.Decode(rowKey, found) : null;
+
+        // A retained shard has no entry, but a wrong one would contradict the others for as long as it stayed.
+        if (referrers.Count == 0 && former is not { IsInline: true, Referrers.Count: 0 })
         {
             _outcome = DriveFault.NotFound;
             return;
         }
 
         // Other registers and versions may refer to a shard that is intact, but wrong.
-        if (await scope.GetIntactAsync(IndexFamily.Shards, rowKey) is { } former)
-        {
-            referrers = [.. referrers.Union(ShardRow.Decode(rowKey, former).Referrers)];
-        }
-
-        ShardRow row = new() { Referrers = referrers, IsInline = true, Inline = shard };
+        ShardRow row = new() { Referrers = [.. referrers.Union(former?.Referrers ?? [])], IsInline = true, Inline = shard };
         scope.Put(IndexFamily.Shards, rowKey, row.Encode(rowKey));
         await InlineProofOperation.RecordAsync(scope, id.Data, row, id.Label?.Position);
     }

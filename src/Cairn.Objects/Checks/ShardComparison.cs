@@ -11,7 +11,8 @@ namespace Cairn.Objects.Checks;
 /// <summary>Reads all shards of one piece side by side, and tests whether they belong to the same bytes.</summary>
 /// <remarks>
 /// Purpose: an ordinary read stops at k shards, so it never notices that one of the others is wrong.
-/// A shard that is misplaced or cannot be read is left out: the check of its drive reports or replaces it.
+/// A shard that is misplaced or cannot be read is left out: the check of its drive reports or replaces it. A shard whose
+/// position is unknown takes part only if the others are too few, because reads then use it too.
 /// A piece that is older than some positions of its partition may have further parity shards there, which count too.
 /// </remarks>
 internal sealed class ShardComparison(Partition partition, DataPiece piece) : IAsyncDisposable
@@ -25,6 +26,7 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
     private readonly ShardBytes?[] _read = new ShardBytes?[partition.Width];
     private readonly byte[]?[] _computed = new byte[]?[partition.Width];
     private readonly Crc64Nvme[] _checksums = new Crc64Nvme[partition.Width];
+    private bool _admitsGuesses;
 
     /// <summary>The sources are the first k readable shards, and these come first.</summary>
     public PositionSet Preferred { get; init; }
@@ -52,6 +54,7 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
     {
         int[] positions = [.. Enumerable.Range(0, partition.Width)];
         await Task.WhenAll(positions.Select(OpenAsync));
+        _admitsGuesses = positions.Count(position => _readers[position] is { } reader && !IsMisplaced(position, reader)) < _code.DataShards;
         for (long offset = 0; offset < _geometry.ShardLength; offset += StepBytes)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -88,11 +91,13 @@ internal sealed class ShardComparison(Partition partition, DataPiece piece) : IA
         _readers[position] = opened.IsOk ? opened.Value : null;
     }
 
+    private bool IsMisplaced(int position, IShardReader reader) => partition.Drives[position].IsMisplaced(reader);
+
     private async Task<bool> TryReadAsync(int position, long offset, int length)
     {
         if (_readers[position] is not { } reader
             || reader.Length != _geometry.ShardLength
-            || partition.Drives[position].IsMisplaced(reader))
+            || (IsMisplaced(position, reader) && !(_admitsGuesses && reader.Label == ShardLabel.Unknown)))
         {
             return false;
         }

@@ -64,7 +64,7 @@ internal sealed class PieceShards : IAsyncDisposable
     /// <summary>More shards are damaged than the parity can replace, so waiting does not help.</summary>
     public bool IsLost => ((Damaged - _misplaced) | _duplicates).Count > Code.ParityShards;
 
-    /// <summary>Shards without a proof disagree, so one of them is wrong. Only a checked read can notice this.</summary>
+    /// <summary>Shards without a proof disagree, so one of them is wrong. An ordinary read compares no shards.</summary>
     public bool HasContradiction { get; private set; }
 
     /// <summary>Whether shards at wrong positions may serve under their recorded index if the others are too few.</summary>
@@ -161,11 +161,12 @@ internal sealed class PieceShards : IAsyncDisposable
             }
         }
 
-        if (read.Count <= Code.DataShards)
-        {
-            return true;
-        }
+        return read.Count <= Code.DataShards || Agree(run, present, further, read);
+    }
 
+    // Whether the last of the shards that were read is what the others imply. Those that are not present are in the further run.
+    private bool Agree(StripeRun run, PositionSet present, StripeRun further, PositionSet read)
+    {
         Memory<byte>[] shards = new Memory<byte>[Code.Total];
         int last = 0;
         foreach (int position in read)
@@ -186,45 +187,72 @@ internal sealed class PieceShards : IAsyncDisposable
     private async ValueTask<StripeRun?> ReadMisplacedAsync(
         long offset, int length, PositionSet wanted, CancellationToken cancellationToken)
     {
-        List<(int Position, int Index, bool IsGuess)> sources = [];
-        foreach (int position in _partition.All - (_failed - _misplaced) - Excluded)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            ShardLabel? label = (await OpenAsync(position)).Value?.Label;
-            bool isKnown = label?.Position < Code.Total;
-            sources.Add((position, isKnown ? label!.Value.Position : position, !isKnown));
-        }
-
+        List<Source> sources = await ListSourcesAsync(cancellationToken);
         StripeRun run = new(offset, length, Code.Total) { IsChecked = IsChecked };
+        using StripeRun further = new(offset, length, Code.Total);
         PositionSet present = default;
+        PositionSet read = default;
+        Evidence weakest = Evidence.Proof;
+        bool isServed = false;
         try
         {
-            foreach ((int position, int index, _) in sources.OrderBy(source => source.IsGuess))
+            foreach ((int position, int index, Evidence evidence) in sources.OrderBy(source => source.Evidence))
             {
-                if (present.Contains(index))
+                // Shards without a proof are compared with one more. A guess must not overrule recorded positions.
+                bool isWitness = read.Count == Code.DataShards && Code.DataShards > 1 && length > 0
+                    && weakest != Evidence.Proof && evidence <= weakest;
+                if (read.Contains(index))
                 {
                     _duplicates = _duplicates.With(position);
                 }
                 else if (present.Count < Code.DataShards && (await ReadAsync(position, index, run)).IsOk)
                 {
                     present = present.With(index);
+                    read = present;
+                    weakest = evidence;
+                }
+                else if (isWitness && (await ReadAsync(position, index, further)).IsOk)
+                {
+                    read = read.With(index);
                 }
             }
 
-            if (present.Count == Code.DataShards && length > 0 && !(wanted - present).IsEmpty)
+            HasContradiction = read != present && !Agree(run, present, further, read);
+            if (HasContradiction || present.Count < Code.DataShards)
+            {
+                return null;
+            }
+
+            if (length > 0 && !(wanted - present).IsEmpty)
             {
                 Compute(run, present, wanted);
             }
 
-            return present.Count == Code.DataShards ? run : null;
+            isServed = true;
+            return run;
         }
         finally
         {
-            if (present.Count < Code.DataShards)
+            if (!isServed)
             {
                 run.Dispose();
             }
         }
+    }
+
+    private async ValueTask<List<Source>> ListSourcesAsync(CancellationToken cancellationToken)
+    {
+        List<Source> sources = [];
+        foreach (int position in _partition.All - (_failed - _misplaced) - Excluded)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            IShardReader? shard = (await OpenAsync(position)).Value;
+            sources.Add(shard?.Label is { } label && label.Position < Code.Total
+                ? new Source(position, label.Position, shard.IsProven ? Evidence.Proof : Evidence.Record)
+                : new Source(position, position, Evidence.Guess));
+        }
+
+        return sources;
     }
 
     /// <summary>
@@ -430,4 +458,15 @@ internal sealed class PieceShards : IAsyncDisposable
             }
         }
     }
+
+    /// <summary>What shows the index of a shard. The strongest evidence comes first.</summary>
+    private enum Evidence
+    {
+        Proof,
+        Record,
+        Guess,
+    }
+
+    /// <summary>The shard at a position, and the index under which it serves.</summary>
+    private readonly record struct Source(int Position, int Index, Evidence Evidence);
 }

@@ -12,6 +12,9 @@ internal readonly record struct RestoredShards(PositionSet Positions, IReadOnlyL
     /// <summary>A drive refused a shard file, perhaps because another node is writing the same one.</summary>
     public bool WasRefused { get; init; }
 
+    /// <summary>One of the positions has the shard of another one. Only a repair replaces that, once its entry is there.</summary>
+    public bool HasMisplaced { get; init; }
+
     /// <inheritdoc cref="PieceShards.HasContradiction"/>
     public bool HasContradiction { get; init; }
 }

@@ -34,7 +34,12 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
         RestoredShards restored = await RestoreOnceAsync(partition, value, targets, cancellationToken);
         if (restored.HasContradiction && await TryRepairAsync(value.Key, value.ToValue(), cancellationToken))
         {
-            return await RestoreOnceAsync(partition, value, targets, cancellationToken);
+            restored = await RestoreOnceAsync(partition, value, targets, cancellationToken);
+        }
+
+        if (restored.HasMisplaced)
+        {
+            engine.Repairs.Add(new RepairTicket(value.Key, value.Slot));
         }
 
         return restored;
@@ -62,6 +67,7 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
             restored = files with
             {
                 WasRefused = files.WasRefused || restored.WasRefused,
+                HasMisplaced = files.HasMisplaced || restored.HasMisplaced,
                 HasContradiction = files.HasContradiction || restored.HasContradiction,
             };
         }
@@ -184,10 +190,17 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
         {
             // A drive also responds with Busy when it finds that it has retained the shard.
             long length = new StripeGeometry(piece.Size, piece.Code.DataShards).ShardLength;
-            missing = (await FindLackingAsync(partition, piece, missing, length)).Positions;
+            Lacking again = await FindLackingAsync(partition, piece, missing, length);
+            missing = again.Positions;
+            lacking.HasMisplaced |= again.HasMisplaced;
         }
 
-        return new RestoredShards(targets - missing, null) { WasRefused = wasRefused, HasContradiction = lacking.HasContradiction };
+        return new RestoredShards(targets - missing, null)
+        {
+            WasRefused = wasRefused,
+            HasMisplaced = lacking.HasMisplaced,
+            HasContradiction = lacking.HasContradiction,
+        };
 
         async ValueTask<DriveResult<IShardWriter>> BeginAsync(Replica drive, long size)
         {
@@ -354,6 +367,7 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
 
                 if (opened.IsOk)
                 {
+                    lacking.HasMisplaced |= member.IsMisplaced(opened.Value) && opened.Value.Label != ShardLabel.Unknown;
                     await opened.Value.DisposeAsync();
                 }
             }
@@ -384,6 +398,9 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
         /// shards.
         /// </summary>
         public bool IsLost { get; set; }
+
+        /// <inheritdoc cref="RestoredShards.HasMisplaced"/>
+        public bool HasMisplaced { get; set; }
 
         /// <inheritdoc cref="PieceShards.HasContradiction"/>
         public bool HasContradiction { get; set; }
