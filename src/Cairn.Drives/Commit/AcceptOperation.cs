@@ -21,6 +21,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
     private readonly byte[]? _inlineKey;
     private readonly byte[]? _inlineRow;
     private InlineProofs _proofs;
+    private Dictionary<ShardReferrer, StoredEntry[]>? _slots;
 
     public AcceptOperation(AcceptRequest request)
     {
@@ -96,8 +97,9 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
     // A ballot belongs to one value of one version. Only a bug can produce a second value under it.
     private bool IsTaken(RegisterEdit register)
     {
-        foreach (StoredEntry entry in register.Entries)
+        for (int i = 0; i < register.Entries.Count; i++)
         {
+            StoredEntry entry = register.Entries[i];
             if (entry.Ballot == _ballot && !entry.Value.IsSameAs(_value))
             {
                 return true;
@@ -107,15 +109,29 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         return false;
     }
 
+    // Looks for a repetition, or for a pending value whose ballot is being raised. A committed value keeps its ballot
+    // beside the new entry, because the same bytes may be a new write that is not chosen yet (tags that were changed and
+    // then changed back).
+    private StoredEntry? FindSame(RegisterEdit register)
+    {
+        for (int i = 0; i < register.Entries.Count; i++)
+        {
+            StoredEntry entry = register.Entries[i];
+            if ((!entry.IsCommitted || entry.Ballot == _ballot) && entry.Value.IsSameAs(_value))
+            {
+                return entry;
+            }
+        }
+
+        return null;
+    }
+
     private async ValueTask<bool> HoldAsync(BatchScope scope, RegisterEdit register)
     {
-        // Look for a repetition, or for a pending value whose ballot is being raised. A committed value keeps its
-        // ballot beside the new entry, because the same bytes may be a new write that is not chosen yet (tags that were
-        // changed and then changed back).
-        StoredEntry? same = register.Entries.FirstOrDefault(
-            entry => entry.Value.IsSameAs(_value) && (!entry.IsCommitted || entry.Ballot == _ballot));
+        StoredEntry? same = FindSame(register);
         bool hasInline = false;
         _proofs = default;
+        _slots = null;
         for (int i = 0; i < _value.Data.Count; i++)
         {
             ShardKind kind = await ReferAsync(scope, i);
@@ -195,8 +211,21 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         return shard.IsInline ? ShardKind.Inline : ShardKind.File;
     }
 
-    private static ValueTask<ShardOrigin> ReadOriginAsync(BatchScope scope, DataId data, ShardRow shard) =>
-        ShardOrigin.ReadAsync(data, shard, scope.ReadHeadAsync, key => scope.GetAsync(IndexFamily.Versions, key));
+    private ValueTask<ShardOrigin> ReadOriginAsync(BatchScope scope, DataId data, ShardRow shard) =>
+        ShardOrigin.ReadAsync(data, shard, referrer => ReadSlotAsync(scope, referrer));
+
+    // All parts of an object have the same referrer, whose entry lists them all. It is therefore read only once.
+    private async ValueTask<StoredEntry[]> ReadSlotAsync(BatchScope scope, ShardReferrer referrer)
+    {
+        _slots ??= [];
+        if (!_slots.TryGetValue(referrer, out StoredEntry[]? entries))
+        {
+            entries = await ShardOrigin.ReadSlotAsync(referrer, scope.ReadHeadAsync, key => scope.GetAsync(IndexFamily.Versions, key));
+            _slots[referrer] = entries;
+        }
+
+        return entries;
+    }
 
     // A new entry must not vouch for a shard that it has not brought. It only repeats what the older entries know.
     private void InheritProof(int piece, byte[] key, ShardRow shard, ShardOrigin origin)

@@ -31,6 +31,7 @@ public sealed class LocalDrive : IDrive
     private readonly ShardOpening _opening;
     private readonly SpaceGuard _space;
     private readonly HeadCache _heads;
+    private readonly SlotCache _slots;
     private readonly Committer _committer;
     private readonly RetainedShards _retained;
     private readonly TaskCompletionSource _sweepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -46,9 +47,10 @@ public sealed class LocalDrive : IDrive
         _parts = parts;
         _standing = standing;
         _files = new ShardFiles(parts.Files, parts.Scheduler) { OnFault = Report };
-        _opening = new ShardOpening(parts.Index, _files, Report);
         _space = new SpaceGuard(parts.Files, parts.Time, parts.Options);
         _heads = new HeadCache(parts.Options.CachedHeads);
+        _slots = new SlotCache(parts.Index, _heads);
+        _opening = new ShardOpening(_slots, _files, Report);
         _committer = new Committer(parts, _heads, standing, _files, _space, bundles) { OnFault = Report };
         Marks = new DriveMarks(standing, _committer, marks);
         Damage = new IndexDamage(standing, _committer);
@@ -280,7 +282,7 @@ public sealed class LocalDrive : IDrive
     public ValueTask<DriveResult<ScrubStep>> ScrubAsync(
         ScrubCheckpoint from, long maxBytes, Func<RegisterKey, int> positionOf, CancellationToken cancellationToken) =>
         UseAsync(
-            () => new DriveScrubber(_parts.Index, _files, SubmitAsync) { PositionOf = positionOf }
+            () => new DriveScrubber(_parts.Index, _slots, _files, SubmitAsync) { PositionOf = positionOf }
                 .RunAsync(from, maxBytes, cancellationToken),
             cancellationToken);
 
@@ -540,7 +542,7 @@ public sealed class LocalDrive : IDrive
             return false;
         }
 
-        _files.Holds.Keep(data, ShardRow.Shorten(ShardRow.Key(data), row));
+        await _opening.KeepAsync(data, row);
         return true;
     }
 

@@ -88,13 +88,15 @@ internal sealed record RegisterHead
         {
             int size = 2 + Ballot.Size + (NullBirth != Ballot.Zero ? Ballot.Size : 0) + ByteWriter.SizeOfNumber(VersionCount)
                 + ByteWriter.SizeOfNumber(Entries.Length) + RowSeal.Size;
-            bool hasProofs = HasProofs;
+            int proofsSize = 0;
             foreach (StoredEntry entry in Entries)
             {
-                size += entry.EncodedSize + (hasProofs ? entry.ProofsSize : 0);
+                size += entry.EncodedSize;
+                proofsSize += entry.ProofsSize;
             }
 
-            return size;
+            // An entry without proofs takes one byte, unless no entry has any.
+            return proofsSize > Entries.Length ? size + proofsSize : size;
         }
     }
 
@@ -114,8 +116,6 @@ internal sealed record RegisterHead
             return null;
         }
     }
-
-    private bool HasProofs => Entries.Any(static entry => !entry.Proofs.Encoded.IsEmpty);
 
     /// <exception cref="Os.DriveIoException">Corrupt, or written by a newer release.</exception>
     public static RegisterHead Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
@@ -179,12 +179,14 @@ internal sealed record RegisterHead
 
         writer.Number(VersionCount);
         writer.Number(Entries.Length);
+        bool hasProofs = false;
         foreach (StoredEntry entry in Entries)
         {
             entry.Write(ref writer);
+            hasProofs |= !entry.Proofs.Encoded.IsEmpty;
         }
 
-        foreach (StoredEntry entry in HasProofs ? Entries : [])
+        foreach (StoredEntry entry in hasProofs ? Entries : [])
         {
             writer.Bytes(entry.Proofs.Encoded.Span);
         }

@@ -12,28 +12,18 @@ namespace Cairn.Drives.Records;
 internal readonly record struct ShardOrigin(byte? Position, bool IsProven = false, bool IsForeign = false)
 {
     /// <exception cref="DriveIoException">The device failed.</exception>
-    public static ValueTask<ShardOrigin> ReadAsync(IDriveIndex index, DataId data, ShardRow shard)
-    {
-        return ReadAsync(data, shard, ReadHeadAsync, key => index.GetAsync(IndexFamily.Versions, key));
-
-        async ValueTask<RegisterHead?> ReadHeadAsync(RegisterKey key) =>
-            await index.GetAsync(IndexFamily.Heads, key.Encoded) is { } row
-                ? RegisterHead.Decode(key.Encoded.Span, row)
-                : null;
-    }
+    public static ValueTask<ShardOrigin> ReadAsync(IDriveIndex index, DataId data, ShardRow shard) =>
+        ReadAsync(data, shard, referrer => ReadSlotAsync(index, referrer, known: null));
 
     /// <exception cref="DriveIoException">The device failed.</exception>
     public static async ValueTask<ShardOrigin> ReadAsync(
-        DataId data,
-        ShardRow shard,
-        Func<RegisterKey, ValueTask<RegisterHead?>> readHead,
-        Func<byte[], ValueTask<byte[]?>> readVersion)
+        DataId data, ShardRow shard, Func<ShardReferrer, ValueTask<StoredEntry[]>> readSlot)
     {
         ShardOrigin origin = default;
         foreach (ShardReferrer referrer in shard.Referrers)
         {
             // The oldest entry comes first, because it has brought the shard. Later ones only refer to it.
-            foreach (StoredEntry entry in (await ReadSlotAsync(referrer, readHead, readVersion)).Reverse())
+            foreach (StoredEntry entry in await readSlot(referrer))
             {
                 int piece = entry.Value.IndexOf(data);
                 if (piece < 0)
@@ -54,7 +44,21 @@ internal readonly record struct ShardOrigin(byte? Position, bool IsProven = fals
         return origin;
     }
 
-    private static async ValueTask<IEnumerable<StoredEntry>> ReadSlotAsync(
+    /// <summary>Reads the entries of a slot from the index, oldest first. The head is read unless it is known.</summary>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public static ValueTask<StoredEntry[]> ReadSlotAsync(IDriveIndex index, ShardReferrer referrer, RegisterHead? known)
+    {
+        return ReadSlotAsync(referrer, ReadHeadAsync, key => index.GetAsync(IndexFamily.Versions, key));
+
+        async ValueTask<RegisterHead?> ReadHeadAsync(RegisterKey key) =>
+            known is null && await index.GetAsync(IndexFamily.Heads, key.Encoded) is { } row
+                ? RegisterHead.Decode(key.Encoded.Span, row)
+                : known;
+    }
+
+    /// <summary>Reads the entries of a slot, oldest first.</summary>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public static async ValueTask<StoredEntry[]> ReadSlotAsync(
         ShardReferrer referrer,
         Func<RegisterKey, ValueTask<RegisterHead?>> readHead,
         Func<byte[], ValueTask<byte[]?>> readVersion)
@@ -62,9 +66,9 @@ internal readonly record struct ShardOrigin(byte? Position, bool IsProven = fals
         try
         {
             RegisterHead head = await readHead(referrer.Key) ?? RegisterHead.Empty;
-            List<StoredEntry> entries = [.. head.Entries.Where(entry => entry.Slot == referrer.Slot)];
+            StoredEntry[] entries = [.. head.Entries.Where(entry => entry.Slot == referrer.Slot).Reverse()];
             byte[] key = VersionRow.Key(referrer.Key, referrer.Slot.IsNull ? head.NullBirth : referrer.Slot.Birth);
-            return entries.Count == 0 && await readVersion(key) is { } row ? [VersionRow.Decode(key, row)] : entries;
+            return entries.Length == 0 && await readVersion(key) is { } row ? [VersionRow.Decode(key, row)] : entries;
         }
         catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt)
         {

@@ -15,13 +15,14 @@ namespace Cairn.Drives.Scrub;
 /// Concurrency: it runs alongside other work. Apparent damage is checked again before it is reported, because the data
 /// may have been dropped or replaced in the meantime.
 /// </remarks>
-internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<ExamineOperation, ValueTask<DriveFault>> submit)
+internal sealed class DriveScrubber(
+    IDriveIndex index, SlotCache slots, ShardFiles files, Func<ExamineOperation, ValueTask<DriveFault>> submit)
 {
     private const int MaxRows = 256;
 
     private readonly List<ScrubFinding> _findings = [];
     private readonly List<UnprovenShard> _unproven = [];
-    private readonly ShardOpening _opening = new(index, files, static _ => { });
+    private readonly ShardOpening _opening = new(slots, files, static _ => { });
     private long _byteCount;
 
     /// <summary>Returns the drive's position in the partition of a register, or -1 if that is unknown.</summary>
@@ -88,12 +89,24 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
             return;
         }
 
-        // A pack does not verify its values, so a damaged shard arrives with its row, which most likely still names its
-        // referrer.
-        ShardReferrer? referrer = shard is null ? ShardRow.GuessReferrer(row)
-            : shard.Referrers.Count == 0 ? null
-            : shard.Referrers[0];
+        // A pack does not verify its values, so a damaged shard arrives with its row, which often still names its referrer.
+        IReadOnlyList<ShardReferrer> named = shard?.Referrers ?? (ShardRow.GuessReferrer(row) is { } guess ? [guess] : []);
+        ShardReferrer? referrer = await FindReferrerAsync(data, named);
         _findings.Add(new ScrubFinding(ScrubFindingKind.Shard, fault, referrer?.Key, referrer?.Slot, data));
+    }
+
+    // A damaged row may name another object, or one that has been deleted since.
+    private async ValueTask<ShardReferrer?> FindReferrerAsync(DataId data, IReadOnlyList<ShardReferrer> named)
+    {
+        foreach (ShardReferrer referrer in named)
+        {
+            if (Array.Exists(await slots.ReadAsync(referrer), entry => entry.Value.IndexOf(data) >= 0))
+            {
+                return referrer;
+            }
+        }
+
+        return null;
     }
 
     private async ValueTask<DriveFault> ReadShardAsync(DataId data, ShardRow shard, CancellationToken cancellationToken)
@@ -101,7 +114,8 @@ internal sealed class DriveScrubber(IDriveIndex index, ShardFiles files, Func<Ex
         try
         {
             await using IShardReader reader = await _opening.OpenAsync(data, shard, cancellationToken);
-            int position = shard.Referrers.Count == 0 ? -1 : PositionOf(shard.Referrers[0].Key);
+            bool hasEntry = shard.Referrers.Count > 0 && reader.Label != ShardLabel.Unknown;
+            int position = hasEntry ? PositionOf(shard.Referrers[0].Key) : -1;
             if (position >= 0 && reader.Label is { } label && label.Position != position)
             {
                 return DriveFault.Corrupt;

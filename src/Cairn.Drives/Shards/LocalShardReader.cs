@@ -84,6 +84,15 @@ internal sealed class LocalShardReader : IShardReader
         return CheckHeader(header.AsSpan(0, read));
     }
 
+    /// <summary>Like <see cref="CheckHeaderAsync"/>, but returns false instead of waiting for the device.</summary>
+    public bool TryCheckCachedHeader(out ShardLabel? label)
+    {
+        Span<byte> header = stackalloc byte[ShardLayout.HeaderSize];
+        bool isCached = _file.TryReadCached(0, header, []);
+        label = isCached ? CheckHeader(header) : null;
+        return isCached;
+    }
+
     public void LimitReadAhead(long offset) => Volatile.Write(ref _limit, offset);
 
     public async ValueTask<DriveResult<int>> ReadAsync(
@@ -158,25 +167,13 @@ internal sealed class LocalShardReader : IShardReader
             return _file.TryReadCached(ShardLayout.HeaderSize + chunk * ShardLayout.FrameSize, destination, checksum)
                 && ShardLayout.IsIntact(_data, chunk, destination, checksum)
                 && HasTag(chunk, checksum)
-                && (chunk > 0 || TryCheckCachedHeader());
+                && (chunk > 0 || TryCheckCachedHeader(out _));
         }
         catch (DriveIoException)
         {
             // The ordinary read that follows reports the fault.
             return false;
         }
-    }
-
-    private bool TryCheckCachedHeader()
-    {
-        Span<byte> header = stackalloc byte[ShardLayout.HeaderSize];
-        if (!_file.TryReadCached(0, header, []))
-        {
-            return false;
-        }
-
-        CheckHeader(header);
-        return true;
     }
 
     private ShardLabel? CheckHeader(ReadOnlySpan<byte> header)

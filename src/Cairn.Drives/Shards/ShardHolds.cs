@@ -1,3 +1,4 @@
+using Cairn.Drives.Records;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Shards;
@@ -33,6 +34,28 @@ internal sealed class ShardHolds
         lock (_gate)
         {
             _held[data] = _held[data] with { Row = row };
+        }
+    }
+
+    /// <summary>Keeps what the entries say about the bytes of a registered inline shard.</summary>
+    public void KeepOrigin(DataId data, ReadOnlyMemory<byte> inline, ShardOrigin origin)
+    {
+        lock (_gate)
+        {
+            if (origin.Position is not null)
+            {
+                _held[data] = _held[data] with { Inline = inline, Origin = origin };
+            }
+        }
+    }
+
+    /// <summary>Returns the kept origin of these bytes, or else one without a position.</summary>
+    public ShardOrigin FindOrigin(DataId data, ReadOnlySpan<byte> inline)
+    {
+        lock (_gate)
+        {
+            HeldShard held = _held.GetValueOrDefault(data);
+            return inline.SequenceEqual(held.Inline.Span) ? held.Origin : default;
         }
     }
 
@@ -110,5 +133,5 @@ internal sealed class ShardHolds
         }
     }
 
-    private readonly record struct HeldShard(int Holders, byte[]? Row, bool IsDropped);
+    private readonly record struct HeldShard(int Holders, byte[]? Row, bool IsDropped, ReadOnlyMemory<byte> Inline, ShardOrigin Origin);
 }
