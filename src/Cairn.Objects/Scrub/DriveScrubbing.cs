@@ -122,13 +122,15 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
         long findings = 0;
         long noted = _time.GetTimestamp();
         ShardProving proving = new(engine, drive);
+        ReferrerSearch search = new(engine, drive);
         while (await TakeStepAsync(() => drive.ScrubAsync(note.Checkpoint, stepBytes, proving.PositionOf, stopping), stopping)
             is { } step)
         {
             bytes += step.ByteCount;
             slowBytes += drive.IsSlow ? step.ByteCount : 0;
             findings += step.Findings.Count;
-            Report(step.Findings);
+            Report(step.Findings, search);
+            await search.RunAsync(step.IsEnd, stopping);
             await ProveAsync(proving, step.Unproven, stopping);
             if (step.IsEnd)
             {
@@ -183,13 +185,17 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
     }
 
     // (3)
-    private void Report(IReadOnlyList<ScrubFinding> findings)
+    private void Report(IReadOnlyList<ScrubFinding> findings, ReferrerSearch search)
     {
         foreach (ScrubFinding finding in findings)
         {
             if (finding is { Kind: ScrubFindingKind.Shard, Key: { } key, Slot: { } slot })
             {
                 engine.Repairs.Add(new RepairTicket(key, slot));
+            }
+            else if (finding.Data is { } shard)
+            {
+                search.Add(shard);
             }
             else
             {

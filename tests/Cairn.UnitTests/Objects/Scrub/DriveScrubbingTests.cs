@@ -1,6 +1,11 @@
 using Cairn.Drives;
 using Cairn.Drives.Index;
 using Cairn.Drives.Local;
+using Cairn.Drives.Records;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Scrub;
 using Cairn.Primitives.Ids;
@@ -102,6 +107,41 @@ public sealed class DriveScrubbingTests
         await ReopenAndScrubAsync(store);
         await store.SettleAsync();
         Assert.Equal(right, DiskShards.Describe([store.DiskOf(0)]));
+    });
+
+    // A zeroed pack yields rows without a name, and a neighbor's pack may yield those of other objects.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_unreadable_row_is_repaired_if_it_is_needed_and_dropped_if_not(bool namesAnother) => Run(async (store, unused) =>
+    {
+        DataId intact = await DriveHealingTests.PutAsync(store, QuorumFixture.Key("intact"), 3_000);
+        DataId needed = await DriveHealingTests.PutAsync(store, QuorumFixture.Key("needed"), 3_001);
+        await store.SettleAsync();
+        SimTables tables = store.DiskOf(0).Tables;
+        List<string> right = DiskShards.Describe([store.DiskOf(0)]);
+        await store.Drives[0].Inner.DisposeAsync();
+        byte[] damaged = namesAnother ? tables.Find(IndexFamily.Shards, ShardRow.Key(intact))!.Value : new byte[1_500];
+        DataId[] shards = [needed, new DataId(1, 1)];
+        tables.Apply(shards.Select(data => new IndexChange(IndexFamily.Shards, ShardRow.Key(data), damaged, false)));
+
+        await ReopenAndScrubAsync(store);
+        await store.SettleAsync();
+        Assert.Equal(right, DiskShards.Describe([store.DiskOf(0)]));
+    });
+
+    [Fact]
+    public void A_restore_of_shards_that_meets_misplaced_ones_queues_their_repair() => Run(async (store, drive) =>
+    {
+        RegisterKey key = QuorumFixture.Key("key");
+        await DriveHealingTests.PutAsync(store, key, 400_000);
+        await store.SettleAsync();
+        RegisterEntry entry = (await drive.ReadAsync(key, null, withInline: false, default)).Value!.Entries[0];
+        DiskShards.Swap(store.DiskOf(1), store.DiskOf(0));
+
+        Partition partition = store.Engine.PartitionOf(key);
+        await new ShardRestorer(store.Engine).RestoreAsync(partition, Proposal.Again(key, entry, 2, entry.Ballot), partition.All, default);
+        Assert.Equal(1, store.Engine.Repairs.Count);
     });
 
     private static DataId FindData(QuorumFixture store) =>
