@@ -153,6 +153,15 @@ internal sealed class LossWatch
     {
         bool hasLines = false;
         IEnumerable<DriveHandle> drives = _engine.Drives.Where(drive => drive.IsOwn || _readsAllDrives);
+        await foreach (MissedWrite line in LossJournal.ReadAsync(LossJournal.Corrupt, drives, null, stopping))
+        {
+            // Release 0.4.0 takes a corrupt value off the list, because it can read it, but leaves the second line.
+            if (!await _engine.Losses.HasAsync(LossJournal.Unreadable, line.Key, line.Slot, stopping))
+            {
+                hasLines |= await _engine.Losses.TryAddAsync(line.Key, line.Slot, isUndecided: false);
+            }
+        }
+
         await foreach (MissedWrite line in LossJournal.ReadAsync(LossJournal.Unreadable, drives, null, stopping))
         {
             hasLines = true;

@@ -1,6 +1,8 @@
+using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
@@ -94,6 +96,25 @@ public sealed class ContentCheckTests
         Assert.Contains("--force", await fixture.Store.Lost.GiveUpAsync(listed.Id, isForced: false, default));
         await fixture.DeleteAsync("a", forged.Version);
         Assert.Empty((await fixture.Store.Lost.ListAsync(null, 10, default)).Versions);
+    });
+
+    [Fact]
+    public void Corrupt_version_is_listed_again_after_an_older_release_has_cleared_it() => Run(async fixture =>
+    {
+        await PutTwiceAsync(fixture, RequestOf(null));
+        fixture.ForgeNewestShards();
+        await CheckAsync(fixture);
+        await fixture.DelayAsync(TimeSpan.FromSeconds(20));
+        foreach (FaultyDrive drive in fixture.Drives)
+        {
+            IReadOnlyList<MissedWrite> lines = (await drive.ListMissedAsync(LossJournal.Unreadable, null, 10, default)).Value!;
+            await drive.ClearMissedAsync(lines, default);
+        }
+
+        Assert.Empty(await fixture.Store.Lost.ReadNamesAsync(10, default));
+        await fixture.ReopenAsync();
+        await fixture.DelayAsync(TimeSpan.FromSeconds(20));
+        Assert.Equal(LossKind.Corrupt, Assert.Single((await fixture.Store.Lost.ListAsync(null, 10, default)).Versions).Kind);
     });
 
     [Fact]
