@@ -44,10 +44,14 @@ public sealed class ExactCopies
     /// <summary>The newest protocol version whose records this release understands.</summary>
     public static byte NewestVersion => ProtocolRange.Current.Newest;
 
-    /// <summary>Enables all features of this release, because restored records may use any of them.</summary>
-    public async Task RequireNewestVersionAsync(CancellationToken cancellationToken)
+    /// <summary>Enables all kinds of records, because a backup may have any of them.</summary>
+    /// <param name="saved">The protocol version that the saved store required.</param>
+    /// <param name="cancellationToken">After cancellation, the version may or may not be required.</param>
+    public async Task RequireRecordsAsync(byte saved, CancellationToken cancellationToken)
     {
-        if (await _requirement.EnsureEverywhereAsync(NewestVersion, cancellationToken) is { } obstacle)
+        // Later versions add no records, so requiring them would prevent a rollback for nothing.
+        byte version = Math.Max(saved, ProtocolRange.WithRecovery);
+        if (await _requirement.EnsureEverywhereAsync(version, cancellationToken) is { } obstacle)
         {
             throw new IOException(obstacle);
         }
@@ -66,8 +70,10 @@ public sealed class ExactCopies
     }
 
     /// <summary>Creates a bucket from its record, with its original id.</summary>
+    /// <exception cref="DataUnavailableException">The date cannot be right.</exception>
     public async Task<BucketId> EnsureBucketAsync(string name, DateTimeOffset created, byte[] record, CancellationToken cancellationToken)
     {
+        Follow(Ballot.At(created));
         RegisterDraft draft = new() { Slot = VersionId.Null, OwnBirth = Ballot.At(created), Body = record };
         (await CreateAsync(RegisterNames.OfBucket(name), draft, cancellationToken)).Demand();
         BucketRef restored = new(name, BucketRecordCodec.Decode(record).Id);
@@ -112,7 +118,8 @@ public sealed class ExactCopies
         RegisterKey register = RegisterNames.OfObject(bucket, key);
         for (int attempt = 0; attempt < MaxOpenAttempts; attempt++)
         {
-            if ((await _engine.Quorum.ReadAsync(register, id, withInline: true, cancellationToken)).Demand().Slot is not { } value)
+            // Shards that arrive with the record would not be compared, even if they have no proof.
+            if ((await _engine.Quorum.ReadAsync(register, id, withInline: false, cancellationToken)).Demand().Slot is not { } value)
             {
                 return null;
             }
@@ -144,9 +151,11 @@ public sealed class ExactCopies
         .Demand().Slot is not null;
 
     /// <summary>Writes a version durably, unless it exists. The function returns the block with a given index.</summary>
+    /// <exception cref="DataUnavailableException">The bytes or the date cannot be right.</exception>
     public async Task EnsureVersionAsync(
         BucketId bucket, string key, ExactVersion version, Func<int, Task<byte[]>> readBlock, CancellationToken cancellationToken)
     {
+        Follow(version.Birth);
         await using StagedWrite staged = new(_engine.Data, RegisterNames.OfObject(bucket, key), version.Birth);
         await StageAsync(staged, version, readBlock, cancellationToken);
 
@@ -203,12 +212,18 @@ public sealed class ExactCopies
         }
     }
 
-    private ValueTask<ObjectResult<RegisterValue?>> CreateAsync(RegisterKey register, RegisterDraft draft, CancellationToken token)
-    {
-        // The birth may be far in the future if the store ever had a wrong clock. That must not prevent its restore.
-        _engine.Clock.Observe(draft.OwnBirth!.Value);
-        return _engine.Quorum.MutateAsync(
+    private ValueTask<ObjectResult<RegisterValue?>> CreateAsync(RegisterKey register, RegisterDraft draft, CancellationToken token) =>
+        _engine.Quorum.MutateAsync(
             register, draft.Slot, state => state.Slot is null ? MutationDecision.Accept(draft) : MutationDecision.Nothing, token);
+
+    // A birth may be years ahead if the store ever had a wrong clock, and that must not prevent its restore. But one that
+    // the other nodes would not follow would keep them from writing every key that this node writes afterward.
+    private void Follow(Ballot birth)
+    {
+        if (!_engine.Follow(birth))
+        {
+            throw new DataUnavailableException("Its date is too far in the future to be restored.");
+        }
     }
 
     private async Task<bool> TryReadDataAsync(

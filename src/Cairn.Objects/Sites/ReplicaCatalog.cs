@@ -223,7 +223,7 @@ public sealed class ReplicaCatalog
         PieceRange all = new(only.Id.Birth, 0, 0, (int)piece.Size);
         try
         {
-            ReadOnlyMemory<byte>? body = await _reader.ReadAsync(shown, all, cancellationToken);
+            ReadOnlyMemory<byte>? body = await _reader.ReadStoredAsync(shown, all, cancellationToken);
             return held.State with { Writes = [only with { Body = body }] };
         }
         catch (DataUnavailableException)

@@ -82,7 +82,7 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         // A write never changes its bytes; where its data has gone meanwhile, it is looked for again.
         // A birth is unique only within its key: versions from another store take theirs from their dates and IDs.
         if (Array.Find(_recent, known => known?.Name == name && known.Held.Value.Birth == range.Birth) is { } recent
-            && await ReadAsync(recent.Held, range, cancellationToken) is { } bytes)
+            && await ReadStoredAsync(recent.Held, range, cancellationToken) is { } bytes)
         {
             return bytes;
         }
@@ -98,7 +98,18 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
             _recent[hash % _recent.Length] = new RecentWrite(name, held);
         }
 
-        return held is null ? null : await ReadAsync(held, range, cancellationToken);
+        return held is null ? null : await ReadStoredAsync(held, range, cancellationToken);
+    }
+
+    /// <summary>Reads a run of a write that is on the drives, for another site.</summary>
+    /// <returns>Null if the data is gone, or there is no such run.</returns>
+    public ValueTask<ReadOnlyMemory<byte>?> ReadStoredAsync(HeldWrite held, PieceRange range, CancellationToken cancellationToken)
+    {
+        // Shards that arrived with the record were not compared, so they serve only if the other site can check the ETag.
+        RegisterValue value = held.Record.Fields is { Encryption: null, Origin: null } ? held.Value : held.Value with { InlineShards = [] };
+        return held.Record.Pieces.ElementAtOrDefault(range.Piece) is { } piece
+            ? ReadAsync(held.Register, value, piece, range, cancellationToken)
+            : default;
     }
 
     /// <returns>Null: the data is gone, or there is no such run.</returns>

@@ -23,14 +23,15 @@ internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupPr
     /// <summary>Restores all buckets and versions. A version whose content is lost is reported and skipped.</summary>
     public async Task RestoreObjectsAsync(CancellationToken cancellationToken)
     {
-        await node.Store.Exact.RequireNewestVersionAsync(cancellationToken);
+        StoreManifest manifest = await saved.ReadManifestAsync(cancellationToken);
+        await node.Store.Exact.RequireRecordsAsync(manifest.LeastVersion, cancellationToken);
         Dictionary<string, BucketId> buckets = [];
         HashSet<string> lostBuckets = [];
         await foreach ((string name, SavedVersion entry) in saved.ListAsync(CatalogKeys.Buckets, cancellationToken))
         {
-            if (await TryReadRecordAsync(CatalogKeys.Buckets + name, entry, cancellationToken) is { } record)
+            if (await TryRestoreBucketAsync(name, entry, cancellationToken) is { } id)
             {
-                buckets[name] = await node.Store.Exact.EnsureBucketAsync(name, entry.Modified, record, cancellationToken);
+                buckets[name] = id;
             }
             else
             {
@@ -101,6 +102,21 @@ internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupPr
         {
             Keys = [.. used.Keys.Select(key => saved.Contains(key.Fingerprint) ? key with { Leaving = null, Unused = null } : key)],
         };
+    }
+
+    private async Task<BucketId?> TryRestoreBucketAsync(string name, SavedVersion entry, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryReadRecordAsync(CatalogKeys.Buckets + name, entry, cancellationToken) is { } record
+                ? await node.Store.Exact.EnsureBucketAsync(name, entry.Modified, record, cancellationToken)
+                : null;
+        }
+        catch (DataUnavailableException refused)
+        {
+            progress.Fail(CatalogKeys.Buckets + name, refused.Message);
+            return null;
+        }
     }
 
     /// <summary>Reads a bucket record or a document. If it has no intact copy, reports that and returns null.</summary>

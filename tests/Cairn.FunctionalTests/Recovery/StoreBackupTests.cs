@@ -5,10 +5,13 @@ using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Cluster.Transport;
 using Cairn.FunctionalTests.Sessions;
 using Cairn.Objects;
 using Cairn.Objects.Backups;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
 using Cairn.Recovery.Format;
 using Cairn.Recovery.Restoring;
 using Cairn.Recovery.Schedule;
@@ -99,6 +102,27 @@ public sealed class StoreBackupTests : IAsyncLifetime
         await _new.RestoreAsync(_archive, isEarlier ? then : null);
         Assert.Equal(isEarlier ? before : await _old.DescribeAsync(), await _new.DescribeAsync());
         await RefusesAsync("different --restore-at", _new.RestoreAsync(_archive, isEarlier ? null : then));
+    }
+
+    [Fact]
+    public async Task A_restored_store_can_be_rolled_back_like_the_saved_one()
+    {
+        await _old.BackUpAsync(_archive);
+        await _new.RestoreAsync(_archive);
+        Assert.Equal(Math.Max(ProtocolRange.WithRecovery, _old.Parts.Store.Layout.LeastVersion), _new.Parts.Store.Layout.LeastVersion);
+    }
+
+    [Fact]
+    public async Task A_birth_that_no_node_would_follow_is_not_restored()
+    {
+        ExactCopies exact = _old.Parts.Store.Exact;
+        BucketId bucket = Assert.Single(await exact.ListBucketsAsync(Token)).Id;
+        ExactVersion saved = (await exact.ListAsync(bucket, "", Token).SingleAsync(Token)).Versions[0];
+        ExactVersion absurd = new(saved.Id, Ballot.At(DateTimeOffset.MaxValue.AddYears(-1)), saved.EncodeRecord());
+
+        DataUnavailableException refused = await Assert.ThrowsAsync<DataUnavailableException>(
+            () => exact.EnsureVersionAsync(bucket, "absurd", absurd, _ => Task.FromResult(new byte[10]), Token));
+        Assert.Contains("future", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

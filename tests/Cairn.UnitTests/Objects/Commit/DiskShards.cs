@@ -35,6 +35,14 @@ internal static class DiskShards
             disk.Tables.Apply([.. disk.Tables.Table(family).Select(row => new IndexChange(family, row.Key, change(row), false))]);
     }
 
+    /// <summary>Makes the rows of all shards forget their entries, like those of retained shards.</summary>
+    public static void DropReferrers(SimDisk disk) => disk.Tables.Apply(
+    [
+        .. from row in disk.Tables.Table(IndexFamily.Shards)
+           let shard = ShardRow.Decode(row.Key, row.Value) with { Referrers = [] }
+           select new IndexChange(IndexFamily.Shards, row.Key, shard.Encode(row.Key), false),
+    ]);
+
     /// <summary>Copies the shard files and the inline shards, as a copy of a neighbor's files and packs does.</summary>
     public static void Copy(SimDisk from, SimDisk to)
     {

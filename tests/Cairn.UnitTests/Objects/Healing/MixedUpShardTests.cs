@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Cairn.Drives.Index;
 using Cairn.Drives.Shards;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Encryption;
@@ -156,6 +157,54 @@ public sealed class MixedUpShardTests
         await reader.CopyToAsync(pipe.Writer, 0, Size, default);
         Assert.True(pipe.Reader.TryRead(out ReadResult read));
         Assert.Equal(bytes, read.Buffer.ToArray());
+    });
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    public void A_backup_compares_old_inline_shards(int wrong, bool arePositionsUnknown) => Run(async fixture =>
+    {
+        byte[] bytes = StoreFixture.Bytes(3_001);
+        VersionId version = (await PutAsync(fixture, RequestOf(null), bytes)).Version;
+        await fixture.ReopenAsync(() =>
+        {
+            MixUpAndLose(fixture, wrong);
+            fixture.Disks.Where(_ => arePositionsUnknown).ToList().ForEach(DiskShards.DropReferrers);
+        });
+
+        List<byte> saved = [];
+        BucketId bucket = (await fixture.Store.GetBucketAsync(StoreFixture.Bucket, default)).Value!.Id;
+        await fixture.Store.Exact.ReadAsync(bucket, "a", version, TakeAsync, default);
+        Assert.Equal(bytes, saved);
+
+        Task TakeAsync(ReadOnlyMemory<byte> block)
+        {
+            saved.AddRange(block.Span);
+            return Task.CompletedTask;
+        }
+    });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_rebuild_does_not_spread_a_wrong_shard_whose_position_is_unknown(int wrong) => Run(async fixture =>
+    {
+        await PutAsync(fixture, RequestOf(null), StoreFixture.Bytes(3_001));
+        List<string> right = DiskShards.Describe(fixture.Disks);
+        await fixture.ReopenAsync(() =>
+        {
+            MixUpAndLose(fixture, wrong);
+            fixture.Disks.ToList().ForEach(DiskShards.DropReferrers);
+            byte[] lost = fixture.Disks[3].Tables.Table(IndexFamily.Shards).Single().Key;
+            fixture.Disks[3].Tables.Apply([new IndexChange(IndexFamily.Shards, lost, default, true)]);
+        });
+        await HealAsync(fixture);
+        await fixture.SettleAsync();
+        Assert.Equal(right, DiskShards.Describe(fixture.Disks));
     });
 
     private static void Age(StoreFixture fixture, bool isOld = true) =>
