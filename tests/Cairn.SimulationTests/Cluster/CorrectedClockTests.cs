@@ -1,3 +1,4 @@
+using Cairn.Cluster.Transport;
 using Cairn.Objects;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
@@ -49,6 +50,43 @@ public sealed class CorrectedClockTests
             Assert.All(
                 await WriteAllAsync(cluster, contents, "new", "before", "meanwhile", "scrap"),
                 age => Assert.InRange(age, -Patience, Patience));
+        });
+    });
+
+    [Fact]
+    public void Future_ballots_spread_only_after_the_layout_excludes_older_releases() => Sweep.Pass(1, seed =>
+    {
+        World world = new(seed) { ExpectsFailure = failure => failure is IOException };
+        world.Run(async () =>
+        {
+            SimCluster cluster = new(world, nodes: 3, drivesPerNode: 1, StoreMutation.None);
+            cluster.Nodes[2].Versions = ProtocolRange.Current with { Newest = ProtocolRange.WithRecovery };
+            await SetClocksAsync(cluster, TimeSpan.Zero, restarts: true);
+            (await cluster.Nodes[0].CallAsync(store => store.CreateBucketAsync(Buckets[0], default).AsTask())).Demand();
+            await SetClocksAsync(cluster, TimeSpan.FromDays(365), restarts: true);
+            (await PutAsync("meanwhile")).Demand();
+
+            await SetClocksAsync(cluster, TimeSpan.Zero, restarts: true);
+            Assert.False((await PutAsync("meanwhile")).IsOk);
+            (await PutAsync("new")).Demand();
+            ObjectDescription written = (await cluster.Nodes[2].CallAsync(
+                store => store.DescribeAsync(Buckets[0], "new", null, default).AsTask())).Demand();
+            Assert.Equal(written.LastModified, written.Birth.Time);
+            Assert.False(IsExcluded());
+
+            cluster.Nodes[2].Versions = ProtocolRange.Current;
+            await SetClocksAsync(cluster, TimeSpan.Zero, restarts: true);
+            (await PutAsync("meanwhile")).Demand();
+            Assert.True(await cluster.TryAwaitAsync(IsExcluded, Patience));
+
+            bool IsExcluded() => cluster.Nodes[1].Layout!.LeastVersion >= ProtocolRange.WithIntegrity;
+
+            async Task<ObjectResult<PutReceipt>> PutAsync(string key)
+            {
+                using SimBody body = new(world, SimRandom.Named(seed, key), new Contents().Create(100), breaks: false);
+                PutRequest request = new() { Bucket = Buckets[0], Key = key };
+                return await cluster.Nodes[0].CallAsync(store => store.PutAsync(request, body, default).AsTask());
+            }
         });
     });
 
