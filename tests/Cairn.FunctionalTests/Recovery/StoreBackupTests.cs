@@ -12,8 +12,10 @@ using Cairn.Objects.Backups;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
+using Cairn.Recovery;
 using Cairn.Recovery.Format;
 using Cairn.Recovery.Restoring;
+using Cairn.Recovery.Saving;
 using Cairn.Recovery.Schedule;
 using Cairn.TestSupport.Simulation;
 using Microsoft.Extensions.Logging;
@@ -123,6 +125,29 @@ public sealed class StoreBackupTests : IAsyncLifetime
         DataUnavailableException refused = await Assert.ThrowsAsync<DataUnavailableException>(
             () => exact.EnsureVersionAsync(bucket, "absurd", absurd, _ => Task.FromResult(new byte[10]), Token));
         Assert.Contains("future", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Restore_points_get_true_names_and_are_pruned_after_a_clock_that_was_ahead()
+    {
+        await _old.PutAsync("abc", "first");
+        RecoveryNode wrong = _old.Parts with { Environment = _old.Parts.Environment with { Time = new NextMonth() } };
+        BackupProgress progress = wrong.CreateProgress();
+        await new StoreBackup(wrong, new CatalogUpdate(wrong, _archive, BackupRun.None, progress), progress).RunAsync(Token);
+        await _old.PutAsync("abc", "second");
+        await _old.BackUpAsync(_archive);
+        (DateTimeOffset then, List<string> before) = (DateTimeOffset.UtcNow, await _old.DescribeAsync());
+        await _old.PutAsync("abc", "second");
+        await _old.BackUpAsync(_archive);
+        Assert.Equal(1, await (await SavedStore.OpenAsync(_archive, then.AddYears(1), Token))
+            .ListAsync(CatalogKeys.ObjectsOf("abc"), Token).CountAsync(Token));
+
+        await new BackupPruning(_archive, progress) { Now = DateTimeOffset.UtcNow }
+            .RunAsync((await _archive.FindNewestRunAsync(Token))!, then, Token);
+
+        Assert.Equal(2, await RestorePoint.ListAsync(_archive, (await _archive.FindNewestRunAsync(Token))!, Token).CountAsync(Token));
+        await _new.RestoreAsync(_archive, then);
+        Assert.Equal(before, await _new.DescribeAsync());
     }
 
     [Fact]
@@ -397,5 +422,10 @@ public sealed class StoreBackupTests : IAsyncLifetime
         public ValueTask HashAsync(ReadOnlyMemory<byte> bytes) => ValueTask.CompletedTask;
 
         public ValueTask<BodyDigest> FinishAsync(CancellationToken cancellationToken) => new(new BodyDigest(new byte[16], null));
+    }
+
+    private sealed class NextMonth : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddMonths(1);
     }
 }
