@@ -92,7 +92,7 @@ public sealed class LocalDrive : IDrive
 
     public void SaveRebuild(RebuildCheckpoint checkpoint) => _committer.Submit(new SaveRebuildOperation(checkpoint));
 
-    /// <summary>True once all values that were pending when the drive was opened have been found.</summary>
+    /// <summary>True once all values that were pending when the drive was opened have been found, unless damage hides them.</summary>
     public bool IsPendingKnown => _isPendingKnown;
 
     internal DocumentStore Documents { get; }
@@ -614,7 +614,7 @@ public sealed class LocalDrive : IDrive
             using BackgroundScope scope = BackgroundScope.Follow(_parts.Options.GetBackgroundShare);
             bool isRecalled = !_standing.MayHavePending || await TryRecallAsync();
             _recalledAt = _parts.Time.GetTimestamp();
-            _isPendingKnown = isRecalled;
+            _isPendingKnown = isRecalled || State is DriveState.Online or DriveState.Recovering;
             if (_standing.WasUnclean)
             {
                 // If the index is from a snapshot, a file without a row may belong to a current object.
@@ -642,7 +642,7 @@ public sealed class LocalDrive : IDrive
         }
     }
 
-    // The store is not healthy until this succeeds. A poisoned drive tries again when it has been reopened.
+    // The store is not healthy until this ends. A drive that has failed tries again when it has been reopened.
     private async ValueTask<bool> TryRecallAsync()
     {
         for (int failures = 1; State is DriveState.Online or DriveState.Recovering; failures++)
@@ -653,6 +653,12 @@ public sealed class LocalDrive : IDrive
                 {
                     return true;
                 }
+            }
+            catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt)
+            {
+                // Every scan would stop at the same block. The verdict shows the damage, and the repair reopens the drive.
+                Report(e);
+                return false;
             }
             catch (DriveIoException e)
             {

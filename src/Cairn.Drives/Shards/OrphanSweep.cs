@@ -5,7 +5,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Shards;
 
-/// <summary>Removes shard files from earlier runs that have no row in the index.</summary>
+/// <summary>Removes shard files from earlier runs that no row of the index names.</summary>
 /// <remarks>
 /// Purpose: a crash leaves a file behind if it happens between a shard's seal and the accept that refers to it, or
 /// between the batch that drops a row and the removal of its file. Only an unclean shutdown can do that, so the sweep
@@ -43,7 +43,7 @@ internal static class OrphanSweep
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 if (kept?.Contains(data) != true
-                    && await shards.TryRemoveOrphanAsync(data, () => HasRowAsync(index, data)))
+                    && await shards.TryRemoveOrphanAsync(data, () => HasFileRowAsync(index, data)))
                 {
                     removed++;
                 }
@@ -63,6 +63,21 @@ internal static class OrphanSweep
         try
         {
             return await index.GetAsync(IndexFamily.Shards, ShardRow.Key(data)) is not null;
+        }
+        catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Whether a row may name the shard's file. An intact inline row does not, so dropping it would leave the file.</summary>
+    /// <remarks>Both exist if a repair has written a file, and the accept has then brought the shard inline.</remarks>
+    public static async ValueTask<bool> HasFileRowAsync(IDriveIndex index, DataId data)
+    {
+        byte[] key = ShardRow.Key(data);
+        try
+        {
+            return await index.GetAsync(IndexFamily.Shards, key) is { } row && !ShardRow.Decode(key, row).IsInline;
         }
         catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt)
         {

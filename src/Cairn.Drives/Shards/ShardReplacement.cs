@@ -85,7 +85,7 @@ internal sealed class ShardReplacement(
         }
 
         // (4)
-        return await files.TryRemoveOrphanAsync(data, () => OrphanSweep.HasRowAsync(index, data))
+        return await files.TryRemoveOrphanAsync(data, () => OrphanSweep.HasFileRowAsync(index, data))
             ? DriveFault.NotFound
             : DriveFault.None;
     }

@@ -9,6 +9,7 @@ using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
+using Cairn.Objects.Swaps;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Backups;
@@ -34,11 +35,13 @@ public sealed class ExactCopies
     private readonly BucketCatalog _buckets;
     private readonly VersionRequirement _requirement;
     private readonly SlotWalk _walk;
+    private readonly ExtraParity _parity;
 
     internal ExactCopies(StoreEngine engine, BucketCatalog buckets, SiteRecords site, VersionRequirement requirement)
     {
         (_engine, _buckets, _requirement) = (engine, buckets, requirement);
         _walk = new SlotWalk(engine, buckets, site, new SlotReader(engine, buckets, site));
+        _parity = new ExtraParity(engine, requirement);
     }
 
     /// <summary>The newest protocol version whose records this release understands.</summary>
@@ -155,7 +158,7 @@ public sealed class ExactCopies
         RegisterDraft draft = staged.DraftOf(version.Id, version.Write, lineage: null);
         ObjectResult<RegisterValue?> written = await CreateAsync(staged.Register, draft, cancellationToken);
         staged.IsKept = written.Error is ObjectError.None or ObjectError.OutcomeUnknown;
-        written.Demand();
+        await staged.EnsureSpareShardsAsync(_parity, written.Demand());
     }
 
     /// <summary>Writes the data of a version like a restore and checks its MD5, but discards it instead of committing it.</summary>

@@ -4,7 +4,6 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Layout;
 using Cairn.Objects.Recoding;
 using Cairn.Objects.Swaps;
 using Cairn.Primitives.Jobs;
@@ -16,15 +15,15 @@ namespace Cairn.Objects.Rebalance;
 /// <remarks>
 /// Invariants: only drives of this node are listed, one for each partition. A version that such a drive lacks is
 /// reported when it is healed.
-/// Concurrency: an instance runs once.
+/// Failure: a version that fails is added to the retries.
+/// Concurrency: one call at a time.
 /// See: docs/design/code-change.md.
 /// </remarks>
-internal sealed class ExtraParityPass(StoreEngine engine, VersionRequirement requirement, Job job)
+internal sealed class ExtraParityPass(StoreEngine engine, VersionRequirement requirement, Job job, ExtraParityRetries retries)
 {
     private readonly Recoder _recoder = new(engine);
-    private readonly ConcurrentDictionary<int, bool> _unfinished = new();
 
-    /// <summary>Why a partition is unfinished, or null.</summary>
+    /// <summary>Why the listing or a version has failed, or null.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>The time that the pass has spent on listings.</summary>
@@ -32,8 +31,8 @@ internal sealed class ExtraParityPass(StoreEngine engine, VersionRequirement req
 
     /// <param name="partitions">Each has a drive of this node, and none of their positions is moving.</param>
     /// <param name="cancellationToken">Cancellation leaves the remaining versions as they are.</param>
-    /// <returns>The numbers of the partitions that need another pass.</returns>
-    public async ValueTask<IEnumerable<int>> RunAsync(IReadOnlyList<Partition> partitions, CancellationToken cancellationToken)
+    /// <returns>False if the listing was interrupted.</returns>
+    public async ValueTask<bool> TryRunAsync(IReadOnlyList<Partition> partitions, CancellationToken cancellationToken)
     {
         PartitionScan scan = new(
             engine,
@@ -43,6 +42,7 @@ internal sealed class ExtraParityPass(StoreEngine engine, VersionRequirement req
         {
             Drives = [.. partitions.Select(FindFirstOwnDrive).Distinct()],
             OnlySpace = RegisterSpace.Objects,
+            SkipsDamage = true,
         };
         using BackgroundScope scope = engine.Pace.Begin(BackgroundKind.Routine);
         TimeProvider time = engine.Environment.Time;
@@ -65,16 +65,34 @@ internal sealed class ExtraParityPass(StoreEngine engine, VersionRequirement req
                 listing = time.GetTimestamp();
             }
 
-            return _unfinished.Keys;
+            return true;
         }
         catch (HealInterruptedException interruption)
         {
             Problem = interruption.Message;
-            return partitions.Select(partition => partition.Index);
+            return false;
         }
         finally
         {
             ListingTime += time.GetElapsedTime(listing);
+        }
+    }
+
+    /// <summary>Makes another attempt for versions that have failed.</summary>
+    /// <returns>The partitions that must be listed again.</returns>
+    public async ValueTask<int[]> RetryAsync(RepairTicket[] versions, CancellationToken cancellationToken)
+    {
+        using BackgroundScope scope = engine.Pace.Begin(BackgroundKind.Routine);
+        ConcurrentQueue<RepairTicket> finished = [];
+        await engine.Pace.RunAsync(BackgroundKind.Routine, versions.Length, RetryOneAsync, cancellationToken);
+        return retries.Remove([.. finished]);
+
+        async ValueTask RetryOneAsync(int index)
+        {
+            if (await TryFinishAsync(versions[index], cancellationToken))
+            {
+                finished.Enqueue(versions[index]);
+            }
         }
     }
 
@@ -86,25 +104,36 @@ internal sealed class ExtraParityPass(StoreEngine engine, VersionRequirement req
     {
         foreach (ScannedSlot slot in register.Slots)
         {
-            await job.TryAsync(register.Key, () => RecodeAsync(register.Key, slot, cancellationToken), cancellationToken);
+            RepairTicket version = new(register.Key, slot.Slot);
+            if (!await TryFinishAsync(version, cancellationToken))
+            {
+                retries.Add(version);
+            }
         }
     }
 
-    private async ValueTask RecodeAsync(RegisterKey key, ScannedSlot slot, CancellationToken cancellationToken)
+    // A version whose record cannot be processed is finished too, because the job lists it for the operator.
+    private async ValueTask<bool> TryFinishAsync(RepairTicket version, CancellationToken cancellationToken)
     {
         // A drive that has failed since would miss the swap, and the version needs its extra parity again.
-        Partition partition = engine.PartitionOf(key);
+        Partition partition = engine.PartitionOf(version.Key);
         if (partition.Drives.Any(replica => replica.IsAside) || partition.WritableAtAll() != partition.All)
         {
-            _unfinished[StoreLayout.PartitionOf(key)] = true;
-            return;
+            return false;
         }
 
-        RecodeOutcome outcome = await _recoder.RecodeAsync(key, slot.Slot, cancellationToken);
-        if (outcome.Verdict == RecodeVerdict.Unavailable)
+        bool isFinished = true;
+        await job.TryAsync(version.Key, RecodeAsync, cancellationToken);
+        return isFinished;
+
+        async ValueTask RecodeAsync()
         {
-            _unfinished[StoreLayout.PartitionOf(key)] = true;
-            Problem ??= $"{await engine.Jobs.DescribeAsync(key)} {outcome.Reason ?? "could not be re-encoded"}";
+            RecodeOutcome outcome = await _recoder.RecodeAsync(version.Key, version.Slot, cancellationToken);
+            if (outcome.Verdict == RecodeVerdict.Unavailable)
+            {
+                isFinished = false;
+                Problem ??= $"{await engine.Jobs.DescribeAsync(version.Key)} {outcome.Reason ?? "could not be re-encoded"}";
+            }
         }
     }
 }

@@ -53,6 +53,9 @@ internal sealed class PartitionScan(
     /// <summary>If set, no other space is listed.</summary>
     public RegisterSpace? OnlySpace { get; init; }
 
+    /// <summary>If set, damaged rows and buckets whose ID is unknown are omitted, and do not interrupt the scan.</summary>
+    public bool SkipsDamage { get; init; }
+
     /// <summary>Returns pages of registers. A page never spans two spaces.</summary>
     /// <exception cref="HealInterruptedException">
     /// A drive or the list of buckets cannot be read, so the scan is incomplete.
@@ -81,7 +84,7 @@ internal sealed class PartitionScan(
             }
         }
 
-        if (buckets.FirstOrDefault(bucket => bucket.Id is null) is { Problem: { } problem, Name: var name })
+        if (!SkipsDamage && buckets.FirstOrDefault(bucket => bucket.Id is null) is { Problem: { } problem, Name: var name })
         {
             throw new HealInterruptedException($"bucket {name} cannot be read: {problem.Message}");
         }
@@ -105,7 +108,8 @@ internal sealed class PartitionScan(
             AllVersions = true,
             Limit = Math.Clamp(MaxBufferedEntries / Drives.Count, MinListLimit, PageSlots),
         };
-        ScanCursor[] cursors = [.. Drives.Select(drive => new ScanCursor(drive, request, engine.EveryEpoch))];
+        ScanCursor[] cursors =
+            [.. Drives.Select(drive => new ScanCursor(drive, request, engine.EveryEpoch) { SkipsDamage = SkipsDamage })];
         List<ScannedRegister> page = [];
         int slots = 0;
         while (await FindFirstAsync(cursors, cancellationToken) is { } first)

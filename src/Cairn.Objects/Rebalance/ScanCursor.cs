@@ -17,6 +17,9 @@ internal sealed class ScanCursor(DriveHandle drive, ListRequest first, long epoc
 
     public DriveHandle Drive => drive;
 
+    /// <summary>If set, a page is accepted although the drive may have omitted a damaged row.</summary>
+    public bool SkipsDamage { get; init; }
+
     public bool HasEntry => _entries.Count > 0;
 
     /// <summary>The page is used up, and the drive may hold more.</summary>
@@ -47,7 +50,7 @@ internal sealed class ScanCursor(DriveHandle drive, ListRequest first, long epoc
                 throw new HealInterruptedException($"drive {drive.Id} cannot be listed: {reply.Fault}");
             }
 
-            if (!reply.Value.IsVoting)
+            if (!reply.Value.IsVoting && !SkipsDamage)
             {
                 throw new HealInterruptedException($"drive {drive.Id} has records that must be repaired first");
             }

@@ -19,7 +19,7 @@ namespace Cairn.Objects.Scanning;
 /// (1) Every second, ask this node's drives for values that have been pending for two seconds.
 /// (2) Settle each value. The nodes take turns: this node waits one more second for each online drive of another node
 /// that comes earlier in the partition, so that the other node goes first.
-/// (3) If the value is chosen but lacks its spare shards, give it more parity.
+/// (3) If the value is chosen but lacks its spare shards, give it more parity in the background.
 /// Failure: a value that cannot be settled because too few drives respond stays as it is, and is retried with a growing
 /// backoff. The job stores nothing, because drives find their pending values again after a crash. Recovering drives are
 /// skipped: the rebuild commits their values after reading them back, and a value that has really lost its coordinator
@@ -36,7 +36,8 @@ internal sealed class PendingWatch(StoreEngine engine, ExtraParity parity)
 
     private readonly Dictionary<PendingSlot, Attempt> _attempts = [];
     private readonly Job _job = engine.Jobs.Add("settle");
-    private readonly HeldCommits _held = new(engine, parity);
+
+    private HeldCommits Held => field ??= new(engine, parity, _job);
 
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -105,6 +106,12 @@ internal sealed class PendingWatch(StoreEngine engine, ExtraParity parity)
             _attempts[pending] = attempt;
         }
 
+        if (Held.IsRunning(pending.Key, pending.Slot))
+        {
+            _attempts[pending] = attempt with { Since = time.GetTimestamp() };
+            return;
+        }
+
         if (time.GetElapsedTime(attempt.Since) < attempt.Pause)
         {
             return;
@@ -130,7 +137,7 @@ internal sealed class PendingWatch(StoreEngine engine, ExtraParity parity)
         // (3)
         if (held is not null)
         {
-            await _held.FinishAsync(held, waited, stopping);
+            await Held.StartAsync(held, waited, stopping);
         }
     }
 

@@ -9,6 +9,7 @@ using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites.Intents;
+using Cairn.Objects.Swaps;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
@@ -45,6 +46,7 @@ public sealed class ReplicaCatalog
     private readonly ObjectKeys _keys;
     private readonly SlotReader _reader;
     private readonly SlotWalk _walk;
+    private readonly ExtraParity _parity;
 
     // Two sites may offer one large object at once; the second merge finds it here.
     private readonly KeyedLock _merging = new();
@@ -66,7 +68,8 @@ public sealed class ReplicaCatalog
         (_bucketWrites, _records, _keys) = (bucketWrites, records, keys);
         _reader = new SlotReader(engine, buckets, _records);
         _walk = new SlotWalk(engine, buckets, _records, _reader);
-        Intents = new IntentCatalog(engine, _records, _reader, _walk);
+        _parity = new ExtraParity(engine, requirement);
+        Intents = new IntentCatalog(engine, _records, _reader, _walk, _parity);
         ClientWrites = new ObjectWrites(engine, _records, _reader, Intents);
         OwnWrites = new ObjectWrites(engine, _records, _reader, Intents);
         buckets.Changed = _ => Interlocked.Increment(ref _itemChanges);
@@ -250,7 +253,7 @@ public sealed class ReplicaCatalog
 
         RegisterKey key = RegisterNames.OfObject(default, $"{name.Bucket}/{name.Key}/{name.Slot}/{request.State.LatestStamp}");
         using KeyedLock.Holder holder = await _merging.AcquireAsync(key, cancellationToken);
-        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys };
+        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys, Parity = _parity };
         return await merge.RunAsync(cancellationToken);
     }
 
@@ -259,7 +262,7 @@ public sealed class ReplicaCatalog
     {
         ArgumentNullException.ThrowIfNull(kept);
         MergeRequest request = new(kept.Intent.State, writes => writes[0]) { Intent = kept };
-        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys };
+        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys, Parity = _parity };
         await merge.LogAsync(ConflictReason.Unfinished, cancellationToken);
         await Intents.DropAsync(kept.Intent, cancellationToken);
     }

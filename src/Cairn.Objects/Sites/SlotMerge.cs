@@ -3,6 +3,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
+using Cairn.Objects.Swaps;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
@@ -40,6 +41,8 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
 
     /// <summary>Records the master key of each write that this site stores.</summary>
     public required ObjectKeys Keys { get; init; }
+
+    public required ExtraParity Parity { get; init; }
 
     public async ValueTask<MergeOutcome> RunAsync(CancellationToken cancellationToken)
     {
@@ -131,6 +134,11 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         // The drives refuse a bucket that is half deleted, and no client may ever come to end that.
         await Buckets.ExplainAsync(bucket, written.Error, cancellationToken);
         written.Demand();
+        if (_used is not null)
+        {
+            await _used.EnsureSpareShardsAsync(Parity, written.Value);
+        }
+
         _outcome = isChanged && _outcome == MergeOutcome.Known ? MergeOutcome.Applied : _outcome;
     }
 
@@ -337,6 +345,11 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             cancellationToken);
         written.Demand();
         await AdoptKeyAsync(staged, write, cancellationToken);
+        if (staged is not null)
+        {
+            await staged.EnsureSpareShardsAsync(Parity, written.Value);
+        }
+
         _logged.Add((write.Id.Birth, write.Amended));
         _outcome = staged?.IsKept == true ? MergeOutcome.Conflict : _outcome;
     }

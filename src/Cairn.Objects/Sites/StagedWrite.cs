@@ -2,6 +2,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Records;
+using Cairn.Objects.Swaps;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 
@@ -11,6 +12,7 @@ namespace Cairn.Objects.Sites;
 internal sealed class StagedWrite(DataStore data, RegisterKey register, Ballot birth) : IAsyncDisposable
 {
     private readonly List<StagedData> _pieces = [];
+    private bool _isEncrypted;
 
     public RegisterKey Register => register;
 
@@ -24,6 +26,7 @@ internal sealed class StagedWrite(DataStore data, RegisterKey register, Ballot b
     public async ValueTask<bool> TryFillAsync(
         SharedWrite write, Func<PieceRange, Task<ReadOnlyMemory<byte>?>> read, CancellationToken cancellationToken)
     {
+        _isEncrypted = write.Record.Fields.Encryption is not null;
         int count = write.Record.Pieces.Count;
         for (int piece = 0; piece < count; piece++)
         {
@@ -56,6 +59,19 @@ internal sealed class StagedWrite(DataStore data, RegisterKey register, Ballot b
             Data = pieces.Length == 1 ? [] : [.. pieces.Select(piece => piece.Id)],
             DataShards = VersionDrafts.MostDataShards(pieces),
         };
+    }
+
+    /// <summary>Call this before the write is acknowledged, because its commit is held back while it lacks its spare shards.</summary>
+    /// <param name="parity">Adds the parity.</param>
+    /// <param name="written">The value that the register has accepted, if any.</param>
+    /// <exception cref="IOException">The value is chosen, but still lacks them.</exception>
+    public async ValueTask EnsureSpareShardsAsync(ExtraParity parity, RegisterValue? written)
+    {
+        // The commit of a value with several pieces is never held back.
+        if (written is not null && _pieces is [var only] && written.Data.Contains(only.Piece.Id))
+        {
+            (await parity.EnsureAsync(register, written, _isEncrypted)).Demand();
+        }
     }
 
     public async ValueTask DisposeAsync()

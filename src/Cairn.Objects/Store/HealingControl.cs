@@ -46,11 +46,7 @@ public sealed class HealingControl
     internal bool HasQueuedWork => _engine.Repairs.Count > 0 || _parity.IsBusy;
 
     /// <summary>Reports that a drive was added, came back or went offline, so that it receives the writes it missed.</summary>
-    public void OnDriveChanged()
-    {
-        _healer.OnDriveChanged();
-        _parity.OnDriveChanged();
-    }
+    public void OnDriveChanged() => _healer.OnDriveChanged();
 
     /// <summary>
     /// Marks the drives whose nodes are silent or about to stop. Until the next call, requests prefer other drives, and a write that

@@ -132,7 +132,7 @@ public sealed class ObjectStore : IAsyncDisposable
         MasterKeys = parts.MasterKeys;
         Transfers = new TransferMemory(engine, hasOtherNodes: parts.Peers is not null);
         _bays = parts.Bays;
-        _extraParity = new ExtraParityWatch(engine, _requirement, parts.Peers);
+        _extraParity = new ExtraParityWatch(engine, _requirement, parts.Peers, parts.Marks?.Bays ?? []);
         Healing = new HealingControl(engine, parts, _keys, _extraParity);
         Jobs = new JobControl(
             engine, new JobParts(Documents, _catalog, _settings, _buckets, Replicas.OwnWrites, _keys, _uploads, _abort));
@@ -157,6 +157,7 @@ public sealed class ObjectStore : IAsyncDisposable
         engine.Background.Start(store._pending.RunAsync);
         engine.Background.Start(new ChangeMerger(engine, store.Changes).RunAsync);
         store.Healing.Follow(parts.Drives);
+        store._extraParity.Start();
         if (parts.Marks is { } marks)
         {
             store.Healing.WatchSnapshots(marks);

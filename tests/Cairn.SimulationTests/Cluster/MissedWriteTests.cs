@@ -1,7 +1,9 @@
 using Cairn.Drives;
+using Cairn.Drives.Local;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Rebalance;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Simulation;
@@ -25,6 +27,7 @@ public sealed class MissedWriteTests
     private readonly Contents _contents = new();
     private DriveId? _missing;
     private bool _areCommitsLost;
+    private int _listings;
 
     [Theory]
     [InlineData(1)]
@@ -70,6 +73,55 @@ public sealed class MissedWriteTests
         Assert.True(await cluster.TryAwaitAsync(() => CountShardBytes(cluster.Disks) < 1.6 * Count * SizeBytes, Timeout));
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_start_lists_the_index_only_if_extra_parity_may_be_left(bool crashes) => Run(3, async cluster =>
+    {
+        DriveId? last = _missing;
+        _missing = null;
+        await PutAsync(cluster, "healthy");
+        await cluster.World.DelayAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(0, await RestartAsync());
+        Assert.Equal(0, await RestartAsync());
+
+        // The drive is healed before the restart, so only the stored state remembers the extra parity.
+        _missing = last;
+        await PutAsync(cluster, "outage");
+        _missing = null;
+        await cluster.World.DelayAsync(TimeSpan.FromSeconds(10));
+        Assert.InRange(CountShardBytes(cluster.Disks) / (double)SizeBytes, 4.5, 4.6);
+        Assert.NotEqual(0, await RestartAsync());
+        Assert.InRange(CountShardBytes(cluster.Disks) / (double)SizeBytes, 3, 3.1);
+
+        // An older release leaves the document of an earlier run.
+        LocalDrive drive = cluster.Nodes[0].Bays[0].Drive!;
+        byte[] stale = (await drive.ReadDocumentAsync(ExtraParityState.FileName, default)).Value!;
+        Assert.Equal(0, await RestartAsync());
+        await cluster.Nodes[0].Bays[0].Drive!.WriteDocumentAsync(ExtraParityState.FileName, stale, default);
+        Assert.NotEqual(0, await RestartAsync());
+
+        async Task<int> RestartAsync()
+        {
+            foreach (SimNode node in cluster.Nodes)
+            {
+                if (crashes)
+                {
+                    node.Kill(losesPower: true);
+                }
+                else
+                {
+                    await node.StopAsync();
+                }
+            }
+
+            _listings = 0;
+            await cluster.StartAllAsync(Timeout);
+            await cluster.World.DelayAsync(TimeSpan.FromMinutes(1));
+            return _listings;
+        }
+    });
+
     private static long CountShardBytes(IEnumerable<SimDisk> disks) => disks.SelectMany(disk => disk.Names.Files())
         .Where(file => file.Path.StartsWith("shards/", StringComparison.Ordinal))
         .Sum(file => (long)file.Inode.Length);
@@ -104,6 +156,12 @@ public sealed class MissedWriteTests
         public override ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
             ShardId shard, long sizeHint, CancellationToken cancellationToken) =>
             test._missing == Id ? new(DriveFault.Io) : Inner.CreateShardAsync(shard, sizeHint, cancellationToken);
+
+        public override ValueTask<DriveResult<ListReply>> ListAsync(ListRequest request, CancellationToken cancellationToken)
+        {
+            test._listings += request is { Space: RegisterSpace.Objects, Partitions: not null } ? 1 : 0;
+            return Inner.ListAsync(request, cancellationToken);
+        }
 
         public override ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken) =>
             test._areCommitsLost ? new(DriveFault.Io) : Inner.CommitAsync(request, cancellationToken);

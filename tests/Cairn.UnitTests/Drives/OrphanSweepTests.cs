@@ -95,6 +95,38 @@ public sealed class OrphanSweepTests
         });
     }
 
+    // Dropping an inline row removes no file, so nothing but the sweep would ever free this one.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_file_whose_shard_has_an_inline_row_is_removed_unless_that_row_is_unreadable(bool isUnreadable)
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            SimDriveFixture drive = await SimDriveFixture.StartAsync(world);
+            byte[] shard = DriveFixture.Bytes(500);
+            DataId data = await drive.SealShardAsync(shard);
+            await drive.PutAsync(DriveFixture.Key("key"), DriveFixture.NullEntry(drive.NextBallot(), "body", data), shard);
+            if (isUnreadable)
+            {
+                IndexRow row = drive.Disk.Tables.Table(IndexFamily.Shards).Single();
+                drive.Disk.Tables.Replace(IndexFamily.Shards, row, row with { IsRotten = true });
+            }
+
+            await drive.CrashAsync();
+            await world.DelayAsync(TimeSpan.FromSeconds(1));
+
+            Assert.Equal(isUnreadable, drive.Disk.Names.Find(ShardFiles.PathOf(data)) is not null);
+            if (!isUnreadable)
+            {
+                Assert.Equal(shard, await drive.ReadShardAsync(data));
+            }
+
+            await drive.DisposeAsync();
+        });
+    }
+
     /// <summary>Writes two pages of rows, mostly inline. Some files lack rows, and some rows lack files.</summary>
     /// <returns>The files that have a row.</returns>
     private static async Task<List<string>> FillAsync(SimFiles files, CountingIndex index, Random random, double faults)

@@ -8,6 +8,8 @@ using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;
@@ -101,6 +103,32 @@ public sealed class PendingRecallTests
 
         Assert.Null(loaded.Position);
         Assert.Equal(RebuildCheckpoint.InheritAll().Inherited, loaded.Inherited);
+    }
+
+    [Fact]
+    public void A_damaged_block_ends_the_recall_until_the_drive_is_reopened()
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            SimDriveFixture drive = await SimDriveFixture.StartAsync(world);
+            await drive.PutAsync(DriveFixture.Key("damaged"), DriveFixture.NullEntry(drive.NextBallot(), "text"));
+            await drive.AcceptAsync(DriveFixture.Key("pending"), DriveFixture.NullEntry(drive.NextBallot(), "text"));
+            IndexRow intact = drive.Disk.Tables.Table(IndexFamily.Heads).First();
+            IndexRow damaged = intact with { IsRotten = true };
+            drive.Disk.Tables.Replace(IndexFamily.Heads, intact, damaged);
+
+            await drive.CrashAsync();
+            await world.DelayAsync(TimeSpan.FromHours(1));
+
+            Assert.Equal([DriveFault.Corrupt], drive.Reported);
+            Assert.NotNull(drive.Drive.RecallAge);
+            drive.Disk.Tables.Replace(IndexFamily.Heads, damaged, intact);
+            await drive.ReopenAsync();
+            await world.DelayAsync(TimeSpan.FromSeconds(1));
+            Assert.Single(drive.Drive.FindPending(TimeSpan.Zero));
+            await drive.DisposeAsync();
+        });
     }
 
     private static async Task ExpectNoScanAsync(CopiedDrive drive, HashSet<RegisterKey> pending)

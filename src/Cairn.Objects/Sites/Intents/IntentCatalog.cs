@@ -5,6 +5,7 @@ using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
+using Cairn.Objects.Swaps;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Sites.Intents;
@@ -21,9 +22,10 @@ public sealed class IntentCatalog
     private readonly SiteRecords _records;
     private readonly SlotReader _reader;
     private readonly SlotWalk _walk;
+    private readonly ExtraParity _parity;
 
-    internal IntentCatalog(StoreEngine engine, SiteRecords records, SlotReader reader, SlotWalk walk) =>
-        (_engine, _records, _reader, _walk) = (engine, records, reader, walk);
+    internal IntentCatalog(StoreEngine engine, SiteRecords records, SlotReader reader, SlotWalk walk, ExtraParity parity) =>
+        (_engine, _records, _reader, _walk, _parity) = (engine, records, reader, walk, parity);
 
     /// <summary>A deadline by the clock of this site's ballots, which may be ahead of its wall clock.</summary>
     public Ballot DeadlineIn(TimeSpan time) => Ballot.At(_engine.Clock.Next().Time + time);
@@ -83,7 +85,7 @@ public sealed class IntentCatalog
             return staged.IsKept ? fresh : vote == IntentVote.Yes ? kept!.DraftWith([.. kept.Claims.Union([claim])]) : null;
         }, cancellationToken);
         staged.IsKept &= written.Error is ObjectError.None or ObjectError.OutcomeUnknown;
-        written.Demand();
+        await staged.EnsureSpareShardsAsync(_parity, written.Demand());
         return vote;
 
         async Task<ReadOnlyMemory<byte>?> ReadAsync(PieceRange run) => write.Body is { } body

@@ -1,5 +1,7 @@
 using Cairn.Drives;
+using Cairn.Drives.Registers;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Multipart;
@@ -7,6 +9,7 @@ using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
+using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 
@@ -118,6 +121,51 @@ public sealed class OutageParityTests
 
         Assert.Equal([rig.Code], await rig.ReadCodesAsync(rig.KeyOf("key")));
     });
+
+    [Fact]
+    public void Version_that_keeps_failing_is_retried_without_listings() => CodeChangeRig.Run("2+2", "2+2", async rig =>
+    {
+        SetOffline(rig, true);
+        await rig.PutAsync("key", Large);
+        await rig.Fixture.DelayAsync(TimeSpan.FromSeconds(20));
+        SetOffline(rig, false);
+        FaultyDrive[] refusing = [rig.Fixture.Drives[1], rig.Fixture.OtherDrives[1]];
+        Array.ForEach(refusing, drive => drive.Refuse = call => call == "CreateShard" ? DriveFault.Io : DriveFault.None);
+        await rig.Fixture.DelayAsync(Patience);
+        int listings = 0;
+        foreach (FaultyDrive drive in rig.Fixture.Drives.Concat(rig.Fixture.OtherDrives))
+        {
+            drive.RefuseList = Count;
+        }
+
+        await rig.Fixture.DelayAsync(5 * Patience);
+        Assert.Equal([new ErasureCode(1, 3)], await rig.ReadCodesAsync(rig.KeyOf("key")));
+        Array.ForEach(refusing, drive => drive.Refuse = null);
+        await rig.Fixture.DelayAsync(8 * Patience);
+
+        Assert.Equal([rig.Code], await rig.ReadCodesAsync(rig.KeyOf("key")));
+        Assert.Equal(0, listings);
+        Assert.False(rig.Store.Healing.HasQueuedWork);
+
+        DriveFault Count(ListRequest request)
+        {
+            listings += request is { Space: RegisterSpace.Objects, Partitions: not null } ? 1 : 0;
+            return DriveFault.None;
+        }
+    });
+
+    [Fact]
+    public void Failed_versions_that_do_not_fit_are_listed_again_only_after_a_success()
+    {
+        RepairTicket kept = new(QuorumFixture.Key("kept"), VersionId.Null);
+        RepairTicket dropped = new(QuorumFixture.Key("dropped"), VersionId.Null);
+        ExtraParityRetries retries = new(maxVersions: 1);
+        Array.ForEach([kept, kept, dropped], retries.Add);
+
+        Assert.Equal([kept], retries.Find(_ => true));
+        Assert.Empty(retries.Remove([]));
+        Assert.Equal([StoreLayout.PartitionOf(dropped.Key)], retries.Remove([kept]));
+    }
 
     [Fact]
     public void Malformed_announcements_are_ignored() => CodeChangeRig.Run("2+2", "2+2", async rig =>

@@ -1,12 +1,15 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
+using Cairn.Objects.Backups;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Swaps;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Drives;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
@@ -109,6 +112,48 @@ public sealed class PredecessorTests
         Assert.Equal([new ErasureCode(1, 2)], await rig.ReadCodesAsync(rig.KeyOf("parts")));
         Assert.Empty((await rig.Store.Changes.ReadAsync(Follower, null, default)).Value!.Changes);
         await rig.AssertContentAsync("parts", [.. New, .. Old]);
+    });
+
+    [Fact]
+    public void Copied_version_is_acknowledged_only_with_its_spare_shards() => Run(async rig =>
+    {
+        ExactVersion version = (await rig.Store.Exact.ReadAsync(rig.BucketId, Key, VersionId.Null, _ => Task.CompletedTask, default))!;
+        Refuse(rig, (drive, operation) => drive == 2 && operation == "Accept");
+
+        await rig.Store.Exact.EnsureVersionAsync(rig.BucketId, "copy", version, _ => Task.FromResult(Old), default);
+
+        SetOffline(rig, 0);
+        await rig.AssertContentAsync("copy", Old);
+    });
+
+    [Fact]
+    public void Abandoned_writes_are_settled_while_a_held_value_is_re_encoded() => Run(async rig =>
+    {
+        Refuse(rig, (drive, operation) => drive == 2 ? operation == "Accept" : operation == "CreateShard" && IsPending(rig));
+        Assert.Equal(ObjectError.OutcomeUnknown, (await rig.Store.PutAsync(StoreFixture.Request(Key), new TestBody(New), default)).Error);
+        Refuse(rig, (drive, operation) => drive == 2 && operation == "Accept");
+        long slow = 0;
+        foreach (FaultyDrive drive in rig.Fixture.Drives.Concat(rig.Fixture.OtherDrives))
+        {
+            drive.Device = operation => operation == "CreateShard" ? DelayAsync() : Task.CompletedTask;
+        }
+
+        while (slow == 0)
+        {
+            await rig.Fixture.SettleAsync();
+        }
+
+        RegisterEntry orphan = DriveFixture.NullEntry(rig.Engine.Clock.Next(), "orphan");
+        await rig.Fixture.Drives[0].Inner.AcceptAsync(new AcceptRequest(rig.KeyOf("orphan"), orphan), default);
+        await rig.Fixture.DelayAsync(TimeSpan.FromSeconds(6));
+
+        Assert.Equal([rig.KeyOf(Key)], rig.Fixture.Drives[0].FindPending(TimeSpan.Zero).Select(pending => pending.Key));
+
+        Task DelayAsync()
+        {
+            slow++;
+            return rig.Fixture.DelayAsync(TimeSpan.FromSeconds(20));
+        }
     });
 
     private static void Run(Func<CodeChangeRig, Task> scenario) => CodeChangeRig.Run("2+1", "2+1", async rig =>
