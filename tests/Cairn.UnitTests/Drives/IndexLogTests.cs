@@ -1,6 +1,7 @@
 using Cairn.Drives.Index;
 using Cairn.Drives.Index.Log;
 using Cairn.Drives.Os;
+using Microsoft.Win32.SafeHandles;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;
@@ -40,14 +41,38 @@ public sealed class IndexLogTests : IDisposable
     }
 
     [Fact]
-    public void Flipped_bit_anywhere_is_told_as_a_loss()
+    public void Any_single_flipped_bit_is_corrected()
+    {
+        NumberedFiles files = new(_folder, IndexLog.FilePrefix);
+        using IndexLog log = new(files, new LogEnd(1, 0, 0, IsLossy: false), 1 << 20)
+        {
+            Opening = Guid.AllBitsSet,
+            Device = new WatchedLogDevice { FreeBytes = 0 },
+        };
+        Append(log, 0, 2, Sevens(8));
+        byte[] whole = File.ReadAllBytes(Files()[0]);
+        using SafeFileHandle file = files.Open(1, FileAccess.ReadWrite);
+        for (int bit = 0; bit < 8 * whole.Length; bit++)
+        {
+            RandomAccess.Write(file, whole, 0);
+            RandomAccess.Write(file, [(byte)(whole[bit / 8] ^ (1 << (bit % 8)))], bit / 8);
+            (List<string> keys, LogEnd end) = Read();
+            Assert.Equal(["k0", "k1"], keys);
+            Assert.False(end.IsLossy);
+            Assert.Equal(new CorrectedByte(1, bit / 8, whole[bit / 8]), Assert.Single(end.Corrected));
+            Assert.Equal(Guid.AllBitsSet, LogStamp.Read(files, 1));
+        }
+    }
+
+    [Fact]
+    public void Two_flipped_bits_in_any_byte_are_reported_as_a_loss()
     {
         Append(0, 3, 1 << 20);
         byte[] whole = File.ReadAllBytes(Files()[0]);
         for (int i = 0; i < whole.Length; i++)
         {
             byte[] damaged = [.. whole];
-            damaged[i] ^= 0x04;
+            damaged[i] ^= 0x14;
             File.WriteAllBytes(Files()[0], damaged);
             Assert.True(Read().End.IsLossy, $"byte {i}");
         }
@@ -107,7 +132,7 @@ public sealed class IndexLogTests : IDisposable
 
     // Each value holds the records of another log, whose sequence numbers overlap those of this one.
     [Fact]
-    public void Flipped_bit_costs_only_its_record_and_no_value_passes_for_a_record()
+    public void Damaged_byte_costs_only_its_record_and_no_value_passes_for_a_record()
     {
         Append(100, 4, 1 << 20);
         byte[] other = File.ReadAllBytes(Files()[0]);
@@ -118,12 +143,51 @@ public sealed class IndexLogTests : IDisposable
         for (int i = size; i < whole.Length; i++)
         {
             byte[] damaged = [.. whole];
-            damaged[i] ^= 0x04;
+            damaged[i] ^= 0x14;
             File.WriteAllBytes(Files()[0], damaged);
             (List<string> keys, LogEnd end) = Read();
             Assert.Equal(Enumerable.Range(0, 5).Where(number => number != i / size).Select(number => "k" + number), keys);
             Assert.Equal(i / size < 4 ? 1 : null, Assert.Single(end.Lost).Count);
         }
+    }
+
+    // The value holds a record with a fitting sequence number, and the header before it is zeroed with the previous record's.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void A_forged_record_in_a_value_is_never_replayed(int laterRecords)
+    {
+        IndexBatch batch = new();
+        batch.Put(IndexFamily.System, Bytes("forged"), Sevens(8));
+        byte[] forged = new byte[LogRecord.SizeOf(batch)];
+        LogRecord.Encode(batch, sequence: 2, forged);
+        NumberedFiles files = new(_folder, IndexLog.FilePrefix);
+        using IndexLog log = new(files, new LogEnd(1, 0, 0, IsLossy: false), 1 << 20) { Device = new WatchedLogDevice { FreeBytes = 0 } };
+        Append(log, 0, 1, Sevens(8));
+        int start = (int)log.OpenBytes;
+        Append(log, 1, 1, Sevens(8));
+        Append(log, 2, 1, [.. forged, .. Sevens(RowSeal.Size)]);
+        int forgedStart = (int)log.OpenBytes - RowSeal.Size - forged.Length;
+        Append(log, 3, laterRecords, Sevens(8));
+        byte[] bytes = File.ReadAllBytes(Files()[0]);
+        bytes.AsSpan(start..forgedStart).Clear();
+        File.WriteAllBytes(Files()[0], bytes);
+
+        (List<string> keys, LogEnd end) = Read();
+
+        Assert.Equal(Enumerable.Range(3, laterRecords).Prepend(0).Select(number => "k" + number), keys);
+        Assert.True(end.IsLossy);
+    }
+
+    [Fact]
+    public void Long_run_of_records_between_two_erased_headers_is_replayed()
+    {
+        Append(0, 8, 1 << 20, valueBytes: 40_000);
+        byte[] bytes = File.ReadAllBytes(Files()[0]);
+        Array.ForEach([1, 6], record => bytes.AsSpan(record * bytes.Length / 8, LogRecord.HeaderSize).Clear());
+        File.WriteAllBytes(Files()[0], bytes);
+
+        Assert.Equal(["k0", "k2", "k3", "k4", "k5", "k7"], Read().Keys);
     }
 
     [Fact]

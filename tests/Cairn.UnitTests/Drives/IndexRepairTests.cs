@@ -134,7 +134,7 @@ public sealed class IndexRepairTests : IAsyncDisposable
         await _drive.SwitchToCopyAsync();
         string log = Assert.Single(_drive.List("log-*"));
         byte[] bytes = await File.ReadAllBytesAsync(log, Token);
-        bytes[bytes.AsSpan().IndexOf(_live[KeyOf(0)].Content)] ^= 1;
+        bytes[bytes.AsSpan().IndexOf(_live[KeyOf(0)].Content)] ^= 3;
         await File.WriteAllBytesAsync(log, bytes, Token);
 
         IndexRepairResult result = await RepairAsync();

@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Index;
+using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Os;
 using Cairn.TestSupport.Drives;
@@ -148,6 +149,23 @@ public sealed class RocksDbIndexTests
         Assert.Null(await fixture.GetAsync(IndexFamily.Heads, "b"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Flipped_bit_in_the_stamp_or_the_last_record_is_no_loss(bool isInStamp)
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        await fixture.PutAsync(IndexFamily.Heads, "a");
+        await fixture.CrashAsync(folder =>
+        {
+            byte[] bytes = File.ReadAllBytes(LogOf(folder));
+            bytes[(isInStamp ? LogStamp.Size : bytes.AsSpan().TrimEnd((byte)0).Length) - 1] ^= 0x10;
+            File.WriteAllBytes(LogOf(folder), bytes);
+        });
+        Assert.False(fixture.WasLossy);
+        Assert.Equal("value of a", await fixture.GetAsync(IndexFamily.Heads, "a"));
+    }
+
     [Fact]
     public async Task Flipped_byte_inside_the_log_is_told_as_a_loss_until_the_drive_has_taken_note()
     {
@@ -161,7 +179,7 @@ public sealed class RocksDbIndexTests
         {
             string log = LogOf(folder);
             byte[] bytes = File.ReadAllBytes(log);
-            bytes[bytes.AsSpan().TrimEnd((byte)0).Length / 2] ^= 0x10;
+            bytes[bytes.AsSpan().TrimEnd((byte)0).Length / 2] ^= 0x11;
             File.WriteAllBytes(log, bytes);
         });
         Assert.True(fixture.WasLossy);

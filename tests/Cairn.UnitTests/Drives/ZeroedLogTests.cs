@@ -79,7 +79,7 @@ public sealed class ZeroedLogTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(7)]
-    public void Flipped_bit_in_any_synced_record_is_a_loss(byte filler)
+    public void Damaged_byte_in_any_synced_record_is_a_loss(byte filler)
     {
         using IndexLog log = Open(new WatchedLogDevice(), fileBytes: 4096);
         Append(log, [1]);
@@ -87,9 +87,9 @@ public sealed class ZeroedLogTests : IDisposable
         byte[] image = ReadFile();
         for (int i = 0; i < log.OpenBytes; i++)
         {
-            image[i] ^= 0x04;
+            image[i] ^= 0x14;
             Assert.True(ReadImage(image).End.IsLossy, $"byte {i}");
-            image[i] ^= 0x04;
+            image[i] ^= 0x14;
         }
     }
 

@@ -1,4 +1,5 @@
 using Cairn.Drives.Os;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Index.Log;
 
@@ -51,6 +52,18 @@ internal sealed class IndexLog : IDisposable
     public long OpenBytes => _file?.Offset ?? 0;
 
     private bool NeedsFile => _file is null || _file.Offset >= _fileBytes;
+
+    /// <summary>Writes the corrected bits to their files, because older releases stop at a flipped one.</summary>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public void Correct(LogEnd end)
+    {
+        foreach (CorrectedByte corrected in end.Corrected)
+        {
+            using SafeFileHandle file = _files.Open(corrected.File, FileAccess.ReadWrite);
+            Device.Write(file, [corrected.Value], corrected.Offset);
+            Device.Sync(file);
+        }
+    }
 
     /// <summary>Continues the newest existing file, because that needs no free inode.</summary>
     /// <param name="end">Where its last intact record is. A torn record after it is cut off.</param>

@@ -10,6 +10,9 @@ internal readonly record struct LogEnd(long OldestFile, long NewestFile, long Ne
     /// <summary>The parts of the files that are lost.</summary>
     public IReadOnlyList<LostRecords> Lost { get; init; } = [];
 
+    /// <summary>The flipped bits, whose records count as intact. The files themselves are still damaged.</summary>
+    public IReadOnlyList<CorrectedByte> Corrected { get; init; } = [];
+
     /// <summary>The size of the intact records that begin the newest file. A torn record may follow them.</summary>
     public long IntactBytes { get; init; }
 

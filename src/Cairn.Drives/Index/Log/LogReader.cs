@@ -9,7 +9,7 @@ namespace Cairn.Drives.Index.Log;
 /// Purpose: distinguishes a torn last record, which a crash interrupted before it was acknowledged, from damage, which
 /// loses acknowledged writes. A record is torn if no record follows it, and either the file ends within it or it has a
 /// sector of zeros that the device never wrote. Zeros after the last record end the log in the same way. Anything else
-/// is damage, and reading continues at the next intact record.
+/// is damage, and reading continues at the next intact record. A single flipped bit is corrected before all that.
 /// Invariants: no mark is replayed after a loss. The drive's own mark then stays behind the one that other drives
 /// remember, which makes the store remove the entries whose deletion was lost.
 /// </remarks>
@@ -18,6 +18,7 @@ namespace Cairn.Drives.Index.Log;
 internal sealed class LogReader(NumberedFiles files, bool skipsBadSectors = false)
 {
     private readonly List<LostRecords> _lost = [];
+    private readonly List<CorrectedByte> _corrected = [];
     private long? _nextSequence;
     private long _intactBytes;
     private long _lastRecordOffset;
@@ -41,20 +42,22 @@ internal sealed class LogReader(NumberedFiles files, bool skipsBadSectors = fals
         for (int i = 0; i < numbers.Length && isContinued; i++)
         {
             using SafeFileHandle file = files.Open(numbers[i], FileAccess.Read);
-            isContinued = OsFault.Guard(() => ReadFile(file, files.NameOf(numbers[i]), i == numbers.Length - 1, apply));
+            isContinued = OsFault.Guard(() => ReadFile(file, numbers[i], i == numbers.Length - 1, apply));
         }
 
         return new LogEnd(numbers[0], numbers[^1], _nextSequence ?? 0, _lost.Count > 0)
         {
             Lost = _lost,
+            Corrected = _corrected,
             IntactBytes = _intactBytes,
             LastRecordOffset = _lastRecordOffset,
         };
     }
 
     /// <returns>False if the file goes back to an earlier sequence number, so that it belongs to another log.</returns>
-    private bool ReadFile(SafeFileHandle file, string name, bool isLast, Action<PooledBuffer<byte>, int> apply)
+    private bool ReadFile(SafeFileHandle file, long number, bool isLast, Action<PooledBuffer<byte>, int> apply)
     {
+        string name = files.NameOf(number);
         long length = RandomAccess.GetLength(file);
         long offset = 0;
         _intactBytes = 0;
@@ -63,6 +66,7 @@ internal sealed class LogReader(NumberedFiles files, bool skipsBadSectors = fals
         while (offset < length)
         {
             int read = Fill(file, offset, header);
+            Note(number, offset, header, BitCorrection.CorrectHeader(header.AsSpan(0, read)));
             bool isHeader = LogRecord.TryReadHeader(header.AsSpan(0, read), out LogRecord record);
             if (isHeader && record.Sequence < _nextSequence)
             {
@@ -77,14 +81,16 @@ internal sealed class LogReader(NumberedFiles files, bool skipsBadSectors = fals
 
             int size = isHeader ? LogRecord.HeaderSize + record.PayloadLength : read;
             PooledBuffer<byte> bytes = BufferPool.Rent(size);
-            int found = Fill(file, offset, bytes.Span[..size]);
-            if (!isHeader || !record.IsIntact(bytes.Span[LogRecord.HeaderSize..found]))
+            header.AsSpan(0, read).CopyTo(bytes.Span);
+            int found = read + Fill(file, offset + read, bytes.Span[read..size]);
+            if (!isHeader || !IsReadable(number, offset, record, bytes.Span[..found]))
             {
                 bool isShort = found < size || read < LogRecord.HeaderSize;
                 bool mayBeTorn = isLast && (isShort || LogSectors.HasEmptySector(bytes.Span[..found], offset));
                 bytes.Dispose();
                 byte[] rest = new byte[length - offset];
-                Fill(file, offset, rest);
+                header.AsSpan(0, read).CopyTo(rest);
+                Fill(file, offset + read, rest.AsSpan(read));
                 if (!mayBeTorn || HasRecordBehind(rest.AsSpan(Math.Min(rest.Length, isHeader ? size : 1)), isHeader))
                 {
                     _nextSequence = isHeader ? record.Sequence : _nextSequence;
@@ -115,6 +121,20 @@ internal sealed class LogReader(NumberedFiles files, bool skipsBadSectors = fals
         }
 
         return true;
+    }
+
+    private bool IsReadable(long file, long offset, LogRecord header, Span<byte> record) =>
+        header.IsIntact(record[LogRecord.HeaderSize..]) || Note(file, offset, record, BitCorrection.CorrectPayload(record));
+
+    /// <returns>Whether a byte was corrected.</returns>
+    private bool Note(long file, long offset, ReadOnlySpan<byte> record, int? corrected)
+    {
+        if (corrected is { } position)
+        {
+            _corrected.Add(new CorrectedByte(file, offset + position, record[position]));
+        }
+
+        return corrected is not null;
     }
 
     private void ReadBehindDamage(byte[] rest, string name, Action<PooledBuffer<byte>, int> apply)

@@ -15,11 +15,11 @@ namespace Cairn.Drives.Index.Log;
 internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulong PayloadChecksum)
 {
     public const int HeaderSize = 32;
+    public const int PayloadChecksumOffset = 24;
 
     private const int SequenceOffset = 8;
     private const int LengthOffset = 16;
     private const int HeaderChecksumOffset = 20;
-    private const int PayloadChecksumOffset = 24;
     private const byte RemovedFlag = 0x80;
 
     public static ReadOnlySpan<byte> Magic => "cairnlog"u8;

@@ -37,12 +37,15 @@ internal static class LogStamp
         return record.SequenceEqual(Encode(opening, header.Sequence)) ? opening : null;
     }
 
-    /// <returns>The opening that wrote the file, or null if the file does not begin with an intact stamp.</returns>
+    /// <returns>The opening that wrote the file, or null if the file does not begin with a readable stamp.</returns>
     /// <exception cref="DriveIoException">The file cannot be opened.</exception>
     public static Guid? Read(NumberedFiles files, long number)
     {
         using SafeFileHandle file = files.Open(number, FileAccess.Read);
         byte[] record = new byte[Size];
-        return Decode(record.AsSpan(0, OsFault.Guard(() => DamagedFile.Fill(file, 0, record))));
+        Span<byte> found = record.AsSpan(0, OsFault.Guard(() => DamagedFile.Fill(file, 0, record)));
+        _ = BitCorrection.CorrectHeader(found);
+        _ = BitCorrection.CorrectPayload(found);
+        return Decode(found);
     }
 }

@@ -196,6 +196,7 @@ internal sealed class RocksDbOpening
             return;
         }
 
+        log.Correct(end);
         if (mode == RocksDbMode.LogOnly)
         {
             log.Resume(end);
