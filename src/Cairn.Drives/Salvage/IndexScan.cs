@@ -26,17 +26,17 @@ internal sealed class IndexScan : IDisposable
     /// <param name="isLogMissing">True if the log is known to be elsewhere, and was not found.</param>
     public IndexScan(RocksDbSettings settings, bool isLogMissing)
     {
-        TableInventory inventory = TableInventory.Read(settings.Path);
+        string logFolder = settings.WalDirectory ?? settings.Path;
+        NumberedFiles? files = PathStatus.IsFolder(logFolder) ? new(logFolder, IndexLog.FilePrefix) : null;
+        TableInventory inventory = TableInventory.Read(settings.Path, files);
         _filters = new TableFilters(settings with { Mode = RocksDbMode.ReadOnly });
         _merge = new RowMerge(inventory, _filters, range => Lose(range.Family, range.Lower, range.Upper));
         Packs = new PackScan(settings.Path);
         HasAllTables = inventory.IsCertain;
-        string logFolder = settings.WalDirectory ?? settings.Path;
         try
         {
-            if (PathStatus.IsFolder(logFolder))
+            if (files is not null)
             {
-                NumberedFiles files = new(logFolder, IndexLog.FilePrefix);
                 LastLogFile = files.List().LastOrDefault();
                 _log = LoggedRows.Read(files, SelectLog(files, isExternal: settings.WalDirectory is not null));
             }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Cairn.Drives;
 using Cairn.Drives.Index;
 using Cairn.Drives.Index.Log;
@@ -132,6 +133,37 @@ public sealed class RocksDbIndexTests
         await fixture.ReopenAsync();
         Assert.True(fixture.WasLossy);
     }
+
+    // The log has moved on to a file without changes, and the MANIFEST has lost all records of that run.
+    [Fact]
+    public async Task Tables_whose_log_was_dropped_are_not_taken_for_the_remains_of_a_crash()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        await fixture.CloseAsync();
+        Dictionary<string, byte[]> before = Directory.GetFiles(fixture.Folder).ToDictionary(path => path, File.ReadAllBytes);
+        await fixture.ReopenAsync();
+        await fixture.PutAsync(IndexFamily.Heads, "a");
+        NumberedFiles logs = new(fixture.Folder, IndexLog.FilePrefix);
+        long dropped = Assert.Single(logs.List());
+        await fixture.CloseAsync();
+        Array.ForEach(Directory.GetFiles(fixture.Folder, "MANIFEST-*"), File.Delete);
+        before[Path.Combine(fixture.Folder, logs.NameOf(dropped + 1))] = LogStamp.Encode(Guid.AllBitsSet, sequence: 2);
+        before.ToList().ForEach(file => File.WriteAllBytes(file.Key, file.Value));
+        string[] tables = Directory.GetFiles(fixture.Folder, "*.sst");
+
+        DriveIoException failure = await Assert.ThrowsAsync<DriveIoException>(async () => await fixture.OpenAsync(RocksDbMode.Open));
+
+        Assert.True(failure.IsOfIndex);
+        Assert.All(tables, table => Assert.True(File.Exists(table)));
+    }
+
+    [Theory]
+    [InlineData("While pread offset 0 len 4096: /d/index/000012.sst", 5, true)]
+    [InlineData("While reading file sequentially: /d/index/MANIFEST-000005", 5, true)]
+    [InlineData("While appending to file: /d/index/000012.sst", 5, false)]
+    [InlineData("While pread offset 0 len 4096: /d/index/000012.sst", 12, false)]
+    public void Only_an_unreadable_sector_asks_for_a_repair(string action, int errno, bool isOfIndex) => Assert.Equal(
+        isOfIndex, RocksDbStatus.ToException($"IO error: {action}: {Marshal.GetPInvokeErrorMessage(errno)}").IsOfIndex);
 
     [Fact]
     public async Task Torn_end_of_the_log_is_no_loss()

@@ -92,6 +92,37 @@ public sealed class IndexScanTests : IDisposable
     }
 
     [Fact]
+    public void The_output_of_an_unfinished_compaction_does_not_explain_a_missing_table()
+    {
+        Write(Enumerable.Range(0, 100));
+        Write(Enumerable.Range(50, 100));
+        Dictionary<string, byte[]> before = Directory.GetFiles(Folder).ToDictionary(path => path, File.ReadAllBytes);
+
+        // Each opening uses up file numbers, so the output becomes later than the table that is deleted.
+        Write([]);
+        Write([], compacts: true);
+        (string Path, byte[] Bytes) output = (Tables()[^1], File.ReadAllBytes(Tables()[^1]));
+        Array.ForEach(Directory.GetFiles(Folder), File.Delete);
+        before.ToList().ForEach(file => File.WriteAllBytes(file.Key, file.Value));
+        Write([60], deleted: [61]);
+        File.Delete(Tables()[^1]);
+        File.WriteAllBytes(output.Path, output.Bytes);
+
+        Check(mayLose: true, "deleted during a compaction");
+    }
+
+    [Fact]
+    public void A_compaction_that_the_manifest_has_lost_costs_nothing()
+    {
+        Write(Enumerable.Range(0, 100));
+        Write(Enumerable.Range(50, 100), deleted: Enumerable.Range(0, 10), compacts: true);
+        string manifest = Assert.Single(Directory.GetFiles(Folder, "MANIFEST-*"));
+        File.WriteAllBytes(manifest, File.ReadAllBytes(manifest)[..^1]);
+
+        Check(mayLose: false, "last record cut");
+    }
+
+    [Fact]
     public void A_filter_clears_the_older_rows_under_a_damaged_block()
     {
         Write(Enumerable.Range(0, 1000));

@@ -69,7 +69,8 @@ internal sealed record IndexVerdict(List<(long Number, long Length, long Live)> 
         return verdict with { UnexplainedFiles = unknown }; // (4)
     }
 
-    // An opening that is interrupted before it stores its checkpoint leaves a log file without changes.
+    // An opening that is interrupted before it stores its checkpoint leaves the checkpoint's first file, without changes.
+    // A later file shows that the first one was dropped after a flush, which the MANIFEST must have recorded.
     private static bool ShowsCrash(LogSelection log, NumberedFiles files)
     {
         if (log.Replayed.Length > 0)
@@ -77,7 +78,7 @@ internal sealed record IndexVerdict(List<(long Number, long Length, long Live)> 
             return !log.IsLossy && !LogReader.Check(files, log.Replayed).IsLossy;
         }
 
-        return !log.IsLossy && log.Unrelated.Length == 0 && log.Ignored.Any(number => number >= log.Checkpoint?.FirstFile);
+        return !log.IsLossy && log.Unrelated.Length == 0 && log.Ignored.Any(number => number == log.Checkpoint?.FirstFile);
     }
 
     private static DriveIoException Damaged(string cause) =>

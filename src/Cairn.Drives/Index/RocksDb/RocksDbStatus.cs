@@ -6,6 +6,8 @@ namespace Cairn.Drives.Index.RocksDb;
 /// <summary>Turns RocksDB's error texts into faults.</summary>
 internal static unsafe class RocksDbStatus
 {
+    private const int Eio = 5;
+
     /// <summary>Copies and frees the error text. Returns null if there was no error.</summary>
     public static string? Take(byte* error)
     {
@@ -38,7 +40,7 @@ internal static unsafe class RocksDbStatus
         }
 
         DriveFault fault = FaultOf(text);
-        return new DriveIoException(fault, "RocksDB: " + text) { IsOfIndex = fault == DriveFault.Corrupt };
+        return new DriveIoException(fault, "RocksDB: " + text) { IsOfIndex = fault == DriveFault.Corrupt || IsBadSector(text) };
     }
 
     /// <summary>
@@ -49,6 +51,11 @@ internal static unsafe class RocksDbStatus
         text.Contains("No such file", StringComparison.Ordinal) || text.Contains("Column family not found", StringComparison.Ordinal)
             ? new DriveIoException(DriveFault.Corrupt, "RocksDB: " + text) { IsOfIndex = true }
             : ToException(text);
+
+    // A repair skips unreadable sectors, but it does not help against failed writes. The words for EIO depend on the C library.
+    private static bool IsBadSector(string text) =>
+        (text.Contains("While pread", StringComparison.Ordinal) || text.Contains("While reading file", StringComparison.Ordinal))
+        && text.Contains(Marshal.GetPInvokeErrorMessage(Eio), StringComparison.Ordinal);
 
     // The C interface gives no code, only the words of Status::ToString, which have not changed in ten years.
     private static DriveFault FaultOf(string text) =>

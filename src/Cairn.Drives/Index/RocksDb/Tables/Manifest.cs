@@ -25,6 +25,7 @@ internal sealed class Manifest
     private readonly Dictionary<IndexFamily, long> _maxSequences = [];
     private long? _firstNewNumber;
     private bool _isStartDamaged;
+    private bool _continuesAfterDamage;
 
     private enum Tag : long
     {
@@ -54,6 +55,9 @@ internal sealed class Manifest
     /// <summary>Whether an intact record follows unreadable bytes, which no crash explains.</summary>
     public bool HasGap { get; private set; }
 
+    /// <summary>Whether at most the last records are lost, so that the others describe a state that the index once had.</summary>
+    public bool IsPrefix => _firstNewNumber is not null && !_continuesAfterDamage;
+
     /// <summary>The names of the folder's MANIFEST files, the oldest first.</summary>
     public static string[] List(string folder) => OsFault.Guard<string[]>(() =>
     [
@@ -75,6 +79,7 @@ internal sealed class Manifest
         foreach (byte[]? record in ManifestRecords.List(DamagedFile.Read(path)))
         {
             manifest.HasGap |= hasSkipped;
+            manifest._continuesAfterDamage |= manifest.IsDamaged;
             hasSkipped = record is null;
             if (record is null || !manifest.TryApply(record))
             {

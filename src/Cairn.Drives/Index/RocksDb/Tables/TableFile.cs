@@ -54,6 +54,9 @@ internal sealed class TableFile
     /// <summary>All keys of the table are below this one.</summary>
     public byte[] Upper => _range.Value.Upper;
 
+    /// <summary>Whether the file is known to contain its last block of rows.</summary>
+    public bool IsComplete => _blocks.Value.IsComplete;
+
     /// <summary>Whether RocksDB can still rule out that a damaged block held a certain key.</summary>
     public bool HasFilter => _hasFilter.Value;
 

@@ -7,8 +7,10 @@ namespace Cairn.Drives.Index.RocksDb.Tables;
 /// Rules: (1) a listed table that is missing, or is another file under its name, is lost.
 /// (2) Unlisted tables are used only if the MANIFEST has lost records: it is damaged, a listed table is missing, or an
 /// unlisted one has newer rows. Even then, a table is left out if the readable records show that it is obsolete.
-/// (3) A missing table is not lost if the lost records may describe its compaction into a later table.
+/// (3) A missing table is not lost if the lost records describe its compaction into later tables.
 /// (4) The tables and the MANIFEST of another database are left out.
+/// (5) If the log is intact since the listed checkpoint, the unlisted tables come from a crash. They are left out, unless
+/// they are complete and may hold the rows of a missing table.
 /// Failure: the methods throw DriveIoException if a file cannot be opened.
 /// See: docs/design/index-repair.md.
 /// </remarks>
@@ -17,7 +19,12 @@ namespace Cairn.Drives.Index.RocksDb.Tables;
 /// <param name="HasUnlistedRows">Whether a table has rows that are newer than the MANIFEST.</param>
 internal sealed record TableInventory(IReadOnlyList<TableFile> Tables, bool IsCertain, bool HasUnlistedRows)
 {
-    public static TableInventory Read(string folder)
+    // This bounds the work for each pair of tables to milliseconds.
+    private const int SampleRows = 512;
+
+    /// <param name="folder">The folder of the index.</param>
+    /// <param name="log">The files of its log, or null to ignore rule (5).</param>
+    public static TableInventory Read(string folder, NumberedFiles? log = null)
     {
         bool exists = PathStatus.IsFolder(folder);
         Dictionary<long, Found> files =
@@ -52,6 +59,12 @@ internal sealed record TableInventory(IReadOnlyList<TableFile> Tables, bool IsCe
                where manifest.MayOmit(file.Number, file.Properties?.Family)
                select file.Open(),
         ];
+        bool mayHaveWholeOutputs = !files.Values.Any(file => file.Properties is null && manifest.MayOmit(file.Number, null));
+        if (log is not null && unlisted.Count > 0 && manifest.IsPrefix && CheckpointSearch.HasWholeLog(tables, log))
+        {
+            unlisted.RemoveAll(table => missing.Count == 0 || !table.IsComplete); // (5)
+        }
+
         bool hasNewer = unlisted.Exists(
             table => table.Family is { } family && table.HasSequence(found => found > manifest.GetMaxSequence(family)));
         if (!hasNewer && !manifest.IsDamaged && missing.Count == 0)
@@ -60,14 +73,34 @@ internal sealed record TableInventory(IReadOnlyList<TableFile> Tables, bool IsCe
         }
 
         tables.AddRange(unlisted);
-        List<TableFile> outputs = manifest.IsDamaged ? tables : unlisted;
-        TableFile[] lost = [.. missing.Where(input => !outputs.Exists(output => MayReplace(output, input))).Select(TableFile.CreateLost)];
+        List<TableFile> outputs = !mayHaveWholeOutputs ? [] : manifest.IsPrefix ? unlisted : tables;
+        TableFile[] lost =
+            [.. missing.Where(input => !outputs.Exists(output => Replaces(output, input, tables))).Select(TableFile.CreateLost)];
         return new TableInventory([.. tables, .. lost], !manifest.IsDamaged && unlisted.Count == 0, hasNewer);
     }
 
-    // (3) The rows of a flush are newer than those of all earlier tables.
-    private static bool MayReplace(TableFile output, ListedTable input) =>
-        output.Family == input.Family && output.Number > input.Number && output.HasSequence(found => found <= input.MaxSequence);
+    // (3) The rows of a flush are newer than those of all earlier tables. A compaction deletes its inputs only after the
+    // MANIFEST has recorded it, so one whose inputs still exist explains no missing table. An output lacks the deleted keys,
+    // so it need not cover its inputs.
+    private static bool Replaces(TableFile output, ListedTable input, List<TableFile> tables)
+    {
+        if (output.Family != input.Family || output.Number <= input.Number)
+        {
+            return false;
+        }
+
+        List<TableFile> earlier = tables.FindAll(table => table.Family == input.Family && table.Number < output.Number);
+        return (earlier.Count == 0 || output.Overlaps(input.Lower, input.Upper))
+            && output.HasSequence(found => found <= input.MaxSequence)
+            && !earlier.Exists(table => table.Listed is not null && SharesChange(table, output));
+    }
+
+    // A compaction into the last level resets the sequence numbers.
+    private static bool SharesChange(TableFile table, TableFile output) => (
+        from entry in output.Read(table.Lower, table.Upper).Where(entry => entry.GapEnd is null).Take(SampleRows)
+        from other in table.Read(entry.Key, KeyOrder.After(entry.Key))
+        where other.GapEnd is null && (entry.Sequence == 0 || entry.Sequence == other.Sequence)
+        select entry.Value.AsSpan().SequenceEqual(other.Value)).Contains(true);
 
     private static Found Find(string folder, long number)
     {
