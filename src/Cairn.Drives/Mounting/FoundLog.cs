@@ -1,3 +1,5 @@
+using Cairn.Drives.Format;
+using Cairn.Drives.Index.RocksDb.Tables;
 using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Mounting;
@@ -11,6 +13,49 @@ internal sealed record FoundLog(WalPlace? Recorded, string? Folder, string? Prob
     /// <param name="files">The drive's files.</param>
     /// <param name="parents">Folders that may hold the log's folder, as given with --wal-dir.</param>
     public static async Task<FoundLog> FindAsync(OsDriveFiles files, IReadOnlyList<string> parents)
+    {
+        FoundLog marked = await FindByMarkerAsync(files, parents);
+        if (marked.Folder is not null || marked.Failure is { Fault: not DriveFault.Corrupt })
+        {
+            return marked;
+        }
+
+        // The stamps of the log's files prove where they belong, even if the location or the marker is lost.
+        string index = Path.Combine(files.Root, DriveFolders.Index);
+        string? stamped = parents
+            .SelectMany(ListFolders)
+            .Concat(marked.Recorded is { } recorded ? [recorded.Folder] : [])
+            .FirstOrDefault(folder => IsContinuedIn(index, folder));
+        return stamped is null ? marked : new FoundLog(marked.Recorded, stamped, null);
+    }
+
+    private static string[] ListFolders(string parent)
+    {
+        try
+        {
+            return [.. Directory.GetDirectories(parent).Order(StringComparer.Ordinal)];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A log that is not found is reported as missing.
+            return [];
+        }
+    }
+
+    private static bool IsContinuedIn(string index, string folder)
+    {
+        try
+        {
+            return CheckpointSearch.IsContinuedIn(index, folder);
+        }
+        catch (DriveIoException)
+        {
+            // The folder may belong to another user, as lost+found does.
+            return false;
+        }
+    }
+
+    private static async Task<FoundLog> FindByMarkerAsync(OsDriveFiles files, IReadOnlyList<string> parents)
     {
         WalPlace? recorded = null;
         try

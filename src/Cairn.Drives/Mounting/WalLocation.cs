@@ -1,5 +1,7 @@
 using System.Text;
 using Cairn.Drives.Format;
+using Cairn.Drives.Index.Log;
+using Cairn.Drives.Index.RocksDb.Tables;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
 
@@ -10,8 +12,8 @@ namespace Cairn.Drives.Mounting;
 /// Purpose: an index that is opened without its log silently loses its latest writes, and one that is opened with a
 /// stale log reverts them. So the drive records the log's location and a token, and the log's folder has a marker file
 /// with the same token.
-/// Invariants: the recorded location is where the index wrote its log when it was last open. A log without the right
-/// token is never read. Such a log is stale: the drive has since run without the log's device.
+/// Invariants: the recorded location is where the index wrote its log when it was last open. A log with neither the
+/// right token nor the index's stamp is never read. Such a log is stale: the drive has since run without the log's device.
 /// </remarks>
 /// <param name="files">The drive's files.</param>
 /// <param name="index">The folder of the drive's index.</param>
@@ -69,7 +71,7 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         }
     }
 
-    /// <summary>Starts an empty log, and deletes whatever is in its folder.</summary>
+    /// <summary>Starts an empty log. A folder with log files is renamed, because they may hold the only copy of writes.</summary>
     /// <param name="wal">The log's folder, or null to store the log with the index.</param>
     public async ValueTask CreateAsync(string? wal)
     {
@@ -81,7 +83,11 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
 
         OsFault.Guard(() =>
         {
-            if (PathStatus.Find(wal) is not null)
+            if (PathStatus.IsFolder(wal) && Directory.EnumerateFiles(wal, $"*{IndexLog.FilePrefix}*").Any())
+            {
+                KeepFormer(wal);
+            }
+            else if (PathStatus.Find(wal) is not null)
             {
                 OwnEntries.Delete(wal);
             }
@@ -122,6 +128,13 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         if (!isThere && wal is not null && old is { Token: not null } && await IsThereAsync(files, old with { Folder = wal }))
         {
             await RecordAsync(new WalPlace(wal, old.Token, MountPoints.Over(wal)));
+            return;
+        }
+
+        // The stamps of the log's files prove where they belong, even if the location or the marker is lost.
+        if ((old is null || !isThere) && wal is not null && CheckpointSearch.IsContinuedIn(index, wal))
+        {
+            await MarkAsync(wal);
             return;
         }
 
