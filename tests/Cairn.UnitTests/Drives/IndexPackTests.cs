@@ -139,6 +139,28 @@ public sealed class IndexPackTests
     }
 
     [Fact]
+    public async Task Packs_that_a_cursor_has_kept_are_dropped_when_the_index_closes()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        await ChangeAsync(fixture, 0, 500, DriveFixture.Bytes(2000));
+        IIndexCursor cursor = fixture.Index.OpenCursor(IndexFamily.Shards, default, "z"u8);
+        await ChangeAsync(fixture, 0, 500, null);
+        IndexBatch batch = new();
+        batch.Put(IndexFamily.Heads, IndexFixture.Key("a"), DriveFixture.Bytes(1 << 20));
+        await fixture.Index.WriteAsync(batch);
+        Task closing = fixture.CloseAsync();
+        while (Directory.GetFiles(fixture.Folder, "log-*").Length > 0)
+        {
+            await Task.Delay(5, TestContext.Current.CancellationToken);
+        }
+
+        cursor.Dispose();
+        await closing;
+        await fixture.ReopenAsync();
+        Assert.Empty(Directory.GetFiles(fixture.Folder, "unused-*"));
+    }
+
+    [Fact]
     public async Task Room_of_values_that_were_rewritten_comes_back_with_their_removal()
     {
         await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();

@@ -34,8 +34,9 @@ internal sealed class PackedCursor(IIndexCursor rows, PackStore packs) : IIndexC
 
     public void Dispose()
     {
-        rows.Dispose();
+        // A closing index waits for the rows' cursor, and then drops the packs that are not pinned.
         packs.Unpin();
+        rows.Dispose();
     }
 
     // The rows that describe packs are internal, so they are skipped.

@@ -281,7 +281,8 @@ internal sealed class RocksDbIndex : IDriveIndex
         using AsyncLock.Holder held = await _writeGate.AcquireAsync(CancellationToken.None);
         await _drain;
         await _checkpoint;
-        if (_failure is null && _unstored is null && !IsLogOnly)
+        bool isFlushing = _failure is null && _unstored is null && !IsLogOnly;
+        if (isFlushing)
         {
             // If this fails, the rows are still in the log, which is replayed when the index is next opened.
             await _writeThread.RunAsync(() => TryInBackground(() =>
@@ -293,6 +294,12 @@ internal sealed class RocksDbIndex : IDriveIndex
 
         _handle.BeginClose();
         await _closed.Task;
+        if (isFlushing && _failure is null)
+        {
+            // A cursor may have kept emptied packs, which the next opening would not recognize.
+            await _writeThread.RunAsync(() => TryInBackground(() => _packs.Drop(_packs.TakeEmptied())));
+        }
+
         _writeThread.Dispose();
         _log.Dispose();
         _packs.Dispose();
