@@ -52,7 +52,8 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
             }
 
             previous = key;
-            if (copy.Scan.Find(IndexFamily.Heads, key.Encoded.Span) is { Value: null } head
+            if (copy.Index.Find(IndexFamily.Heads, key.Encoded.Span) is null
+                && copy.Scan.Find(IndexFamily.Heads, key.Encoded.Span) is { Value: null } head
                 && CheckVersions(key, head.Doubt == RowDoubt.None ? RegisterHead.Empty : null).Count > 0)
             {
                 copy.LoseHead(key);
@@ -95,7 +96,7 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
         long count = 0;
         Ballot nullBirth = Ballot.Zero;
         byte[] register = key.Encoded.ToArray();
-        foreach (ScannedRow row in copy.Scan.Read(IndexFamily.Versions, KeyOrder.After(register), VersionRow.UpperBound(register)))
+        foreach (ScannedRow row in ListVersions(key))
         {
             if (!VersionRow.IsOf(row.Key, register))
             {
@@ -117,6 +118,16 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
         }
 
         return (count, nullBirth);
+    }
+
+    // A lookup in the scan reads several files. Outside the lost ranges, the new index has the same rows, and none is in doubt.
+    private IEnumerable<ScannedRow> ListVersions(RegisterKey key)
+    {
+        byte[] lower = KeyOrder.After(key.Encoded.Span);
+        byte[] upper = VersionRow.UpperBound(key.Encoded.Span);
+        return copy.MayLackVersions(key)
+            ? copy.Scan.Read(IndexFamily.Versions, lower, upper)
+            : copy.Index.List(IndexFamily.Versions, lower, upper).Select(row => new ScannedRow(row.Key, row.Row, RowDoubt.None));
     }
 
     private bool MayKeep(RegisterKey key, IReadOnlyList<StoredEntry> entries, RowDoubt doubt)

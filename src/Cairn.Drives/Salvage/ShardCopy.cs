@@ -19,9 +19,10 @@ internal sealed class ShardCopy(IndexCopy copy)
 
     public void Run()
     {
+        using PackReader packs = copy.Scan.Packs.OpenReader();
         foreach (ScannedRow row in copy.Read(Shards).Where(row => row.Key.Length == DataId.Size))
         {
-            if (copy.Scan.Packs.Resolve(row.Key, row.Value) is not { } value)
+            if (packs.Resolve(row.Key, row.Value) is not { } value)
             {
                 copy.Scan.Lost.Add(Shards, row.Key);
                 continue;
@@ -84,13 +85,21 @@ internal sealed class ShardCopy(IndexCopy copy)
         foreach ((byte[] key, PackPlace place, ReadOnlyMemory<byte> value) in copy.Scan.Packs.ListEntries())
         {
             copy.ThrowIfCanceled();
-            if (!(copy.ChecksAll || copy.Scan.Lost.Contains(Shards, key)) || !RowSeal.IsIntact(Shards, key, value.Span))
+            bool isInLostRange = copy.Scan.Lost.Contains(Shards, key);
+            if (!(copy.ChecksAll || isInLostRange))
+            {
+                continue;
+            }
+
+            // A lookup in the scan reads several files, so the new index answers for the values that are clearly live or dead.
+            byte[]? copied = copy.Index.Find(Shards, key);
+            if (copied.AsSpan().SequenceEqual(place.Encode()) || !RowSeal.IsIntact(Shards, key, value.Span))
             {
                 continue;
             }
 
             // If the value that a certain row points to is damaged, its other copies are older.
-            ScannedRow row = copy.Scan.Find(Shards, key);
+            ScannedRow row = copied is null && !isInLostRange ? new(key, null, RowDoubt.None) : copy.Scan.Find(Shards, key);
             if (row is { Doubt: RowDoubt.None, Value: not null })
             {
                 continue;

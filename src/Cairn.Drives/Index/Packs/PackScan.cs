@@ -26,13 +26,11 @@ internal sealed class PackScan
     /// <returns>Null if the value is missing or fails its checksum.</returns>
     public byte[]? Resolve(ReadOnlySpan<byte> key, byte[]? row)
     {
-        if (PackPlace.TryDecode(row, out PackPlace place))
-        {
-            row = _paths.TryGetValue(place.Pack, out string? path) ? DamagedFile.Read(path, place.Offset, place.Length) : null;
-        }
-
-        return RowSeal.IsIntact(IndexFamily.Shards, key, row) ? row : null;
+        using PackReader reader = OpenReader();
+        return reader.Resolve(key, row);
     }
+
+    public PackReader OpenReader() => new(_paths);
 
     /// <summary>Lists the entries with an intact header, the oldest first. It holds one pack in memory.</summary>
     public IEnumerable<(byte[] Key, PackPlace Place, ReadOnlyMemory<byte> Value)> ListEntries()
