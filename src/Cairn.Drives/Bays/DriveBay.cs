@@ -419,7 +419,9 @@ public sealed class DriveBay : IDrive
         }
         catch (DriveIoException e)
         {
-            string remedy = e.Fault == DriveFault.Full ? " Free some space on the drive." : "";
+            string remedy = e.Fault != DriveFault.Full ? ""
+                : IsDispensable?.Invoke() == true ? " Enlarge the drive, or put an empty one in its place, which the others will rebuild."
+                : " Free some space on the drive, or copy it to a larger one.";
             Volatile.Write(ref _repairFailure, $"The repair of its index failed, and will be retried: {e.Message.TrimEnd('.')}.{remedy}");
         }
         finally

@@ -12,7 +12,7 @@ public static class DriveRepair
     /// <summary>Builds a new index from what is readable, and keeps the old one. Durable on completion.</summary>
     /// <param name="path">The absolute path of the drive.</param>
     /// <param name="logFolders">Folders to search for a write-ahead log that is stored outside the drive.</param>
-    /// <param name="onDamagedKey">Called for each key that the damage is known to concern, possibly more than once.</param>
+    /// <param name="onDamagedKey">Called for each key that this or earlier damage is known to concern, possibly more than once.</param>
     /// <param name="onProgress">Called with the number of rows that have been copied so far.</param>
     /// <param name="cancellationToken">After a cancellation, the old index is still in use.</param>
     /// <exception cref="DriveIoException">The drive is not repaired. The message is meant for the user.</exception>

@@ -2,6 +2,8 @@ using System.Globalization;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.Packs;
+using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Index.RocksDb.Tables;
 using Cairn.Drives.Os;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
@@ -27,6 +29,30 @@ internal sealed class IndexFolders(string root)
     public string New => Path.Combine(Retained, "new");
 
     private string Previous => Path.Combine(Retained, "previous");
+
+    /// <summary>Releases the drive's reserve files if a copy of the tables may not fit beside them.</summary>
+    public void MakeRoom()
+    {
+        if (!PathStatus.IsFolder(Current))
+        {
+            return;
+        }
+
+        long[] tables = TableFile.List(Current);
+        long tableBytes = tables.Sum(number => new FileInfo(Path.Combine(Current, TableFile.NameOf(number))).Length);
+        DriveUsage usage = FileSystemUsage.Read(Current);
+
+        // The copy also holds the rows of the log and RocksDB's own files, so half of the rest must be enough to open it.
+        DriveUsage rest = usage with
+        {
+            FreeBytes = (usage.FreeBytes - tableBytes) / 2,
+            FreeInodes = (usage.FreeInodes - tables.Length) / 2,
+        };
+        if (!RocksDbOpening.HasRoom(rest))
+        {
+            new ReserveFiles(Current).Release();
+        }
+    }
 
     /// <summary>Undoes or completes an interrupted repair, and creates the folder of the new index.</summary>
     public void Prepare()

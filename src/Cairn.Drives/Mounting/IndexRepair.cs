@@ -14,7 +14,7 @@ namespace Cairn.Drives.Mounting;
 /// <remarks>
 /// Steps: (1) copy a scan of the old index into a new one; (2) record the losses in it; (3) swap the two; (4) record that
 /// the log is with the index. A log outside the drive is never changed, because the drive may be a copy.
-/// Failure: before (3), the old index stays in use, and none of its files has changed. After a crash before (4), the
+/// Failure: before (3), the old index stays in use, and none of its rows has changed. After a crash before (4), the
 /// new index ignores the old log by its numbers. The repair can always be repeated.
 /// See: docs/design/index-repair.md.
 /// </remarks>
@@ -37,6 +37,7 @@ internal static class IndexRepair
         }
 
         IndexFolders folders = new(parts.Files.Root);
+        await parts.Threads.RunAsync(() => OsFault.Guard(folders.MakeRoom));
         RocksDbSettings settings = new() { Environment = parts.Environment, Path = folders.New };
         LossRecorder recorder = new(parts.Drive);
         IndexRepairResult result;
@@ -95,7 +96,12 @@ internal static class IndexRepair
             folders.KeepShards(IsUnused);
         }
 
-        return new IndexRepairResult(losses, copy.Rows, OldIndex: "");
+        if (parts.OnDamagedKey is { } report)
+        {
+            EarlierLosses.ReportKeys(index, report, cancellationToken);
+        }
+
+        return new IndexRepairResult(losses, copy.Rows, OldIndex: "", EarlierLosses.Read(index));
 
         bool IsUnused(DataId data)
         {

@@ -26,7 +26,7 @@ internal sealed record IndexRepairParts
     /// </summary>
     public bool IsThorough { get; init; }
 
-    /// <summary>Called for each key that the damage is known to concern. A key may occur more than once.</summary>
+    /// <summary>Called for each key that this or earlier damage is known to concern. A key may occur more than once.</summary>
     public Action<RegisterKey, KeyDamage>? OnDamagedKey { get; init; }
 
     /// <summary>Called with the number of rows that have been copied so far.</summary>

@@ -6,4 +6,5 @@ namespace Cairn.Drives.Mounting;
 /// <param name="Losses">What the new index may lack.</param>
 /// <param name="Rows">The number of rows that were copied.</param>
 /// <param name="OldIndex">The folder that holds the old index, relative to the drive.</param>
-public sealed record IndexRepairResult(IndexLosses Losses, long Rows, string OldIndex);
+/// <param name="Earlier">What the old index already lacked.</param>
+public sealed record IndexRepairResult(IndexLosses Losses, long Rows, string OldIndex, EarlierLosses Earlier);

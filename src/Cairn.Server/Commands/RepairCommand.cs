@@ -111,7 +111,8 @@ internal sealed class RepairCommand(string path, IReadOnlyList<string> logFolder
                     IsOnlyDrive = catalog.HasOneDrive,
                     Keys = [.. _keys.Select(key => new DamagedKey(catalog.Describe(key.Key), key.Value))],
                     HasMoreKeys = _hasMoreKeys,
-                    Ranges = catalog.Describe(result.Losses.Ranges),
+                    Ranges = catalog.Describe([.. result.Earlier.Ranges, .. result.Losses.Ranges]),
+                    WasRecovering = result.Earlier.WasRecovering,
                 };
             }
 

@@ -25,6 +25,11 @@ internal static class RepairText
             output.WriteLine("    " + SafeText.Of(line));
         }
 
+        if (drive.WasRecovering)
+        {
+            output.WriteLine("    writes lost earlier: the drive was recovering; recent writes and deletes of any key may be undone");
+        }
+
         if (drive.HasMoreKeys)
         {
             output.WriteLine("    More keys are damaged than this list can hold.");

@@ -26,5 +26,8 @@ internal sealed record RepairedDrive(string Path)
 
     public IReadOnlyList<LostRecords> LogRecords { get; init; } = [];
 
-    public bool HasLosses => Keys.Count > 0 || Ranges.Count > 0 || LogRecords.Count > 0;
+    /// <summary>Whether the drive already lacked writes before the command, as after a start with a damaged log.</summary>
+    public bool WasRecovering { get; init; }
+
+    public bool HasLosses => WasRecovering || Keys.Count > 0 || Ranges.Count > 0 || LogRecords.Count > 0;
 }

@@ -279,7 +279,8 @@ public sealed class DriveBayTests
         await world.DelayAsync(TimeSpan.FromMinutes(5));
         Assert.Equal((true, DriveState.Offline), (bay.IsIndexDamaged, bay.State));
         Assert.InRange(repairs, 2, 7);
-        Assert.EndsWith("No space is left. Free some space on the drive.", bay.Problem, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "No space is left. Free some space on the drive, or copy it to a larger one.", bay.Problem, StringComparison.Ordinal);
         isFull = false;
         await world.DelayAsync(TimeSpan.FromMinutes(10));
         Assert.Equal((false, DriveState.Online, null), (bay.IsIndexDamaged, bay.State, bay.RepairFailure));

@@ -145,6 +145,97 @@ public sealed class IndexRepairTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_table_that_a_crash_has_left_half_written_is_no_loss()
+    {
+        await _drive.ReopenAsync();
+        await PutAsync(0, size: 100, seed: 1);
+        _drive.Copy();
+        await _drive.StopAsync();
+        TableFile flushed = Assert.Single(TableInventory.Read(Index).Tables, table => table.Family == IndexFamily.Heads);
+        string path = Path.Combine(Index, TableFile.NameOf(flushed.Number));
+        int rowBytes = (int)TableProperties.TryRead(path, flushed.Length)!.Filter!.Value.Offset;
+        byte[] half = (await File.ReadAllBytesAsync(path, Token))[..rowBytes];
+        await _drive.SwitchToCopyAsync();
+        await File.WriteAllBytesAsync(path, half, Token);
+
+        IndexRepairResult result = await RepairAsync();
+
+        Assert.True(result.Losses.IsEmpty);
+        await CheckAsync(result);
+    }
+
+    [Theory]
+    [InlineData("wal-location*", false)]
+    [InlineData("wal-location*", true)]
+    [InlineData("cairn-log*", false)]
+    [InlineData("cairn-log*", true)]
+    public async Task A_log_outside_the_drive_is_recognized_by_its_stamp(string lost, bool isRepaired)
+    {
+        await _drive.DisposeAsync();
+        _drive = new CopiedDrive(hasWalDirectory: true);
+        await WriteAsync(isCrash: true);
+        Array.ForEach(_drive.List(lost), File.Delete);
+        if (isRepaired)
+        {
+            await DriveRepair.RunAsync(_drive.Folder, [_drive.WalDirectory!], static (_, _) => { }, static _ => { }, Token);
+        }
+
+        await _drive.ReopenAsync();
+
+        Assert.Equal(DriveState.Online, _drive.Drive.State);
+        await _drive.StopAsync();
+        await CheckAsync(await RepairAsync());
+        Assert.Empty(_named);
+    }
+
+    [Fact]
+    public async Task A_log_that_a_repair_has_not_found_is_kept()
+    {
+        await _drive.DisposeAsync();
+        _drive = new CopiedDrive(hasWalDirectory: true);
+        await WriteAsync(isCrash: true);
+        Array.ForEach(_drive.List("wal-location*"), File.Delete);
+        byte[] log = await File.ReadAllBytesAsync(_drive.List("log-*")[^1], Token);
+
+        Assert.NotEmpty((await RepairAsync()).Losses.Records);
+        await _drive.ReopenAsync();
+
+        string kept = Assert.Single(Directory.GetDirectories(_drive.WalDirectory!, "*.replaced-*"));
+        Assert.Equal(log, await File.ReadAllBytesAsync(Directory.GetFiles(kept, "log-*").Max(StringComparer.Ordinal)!, Token));
+    }
+
+    [Theory]
+    [InlineData(IndexFamily.Heads)]
+    [InlineData(IndexFamily.Shards)]
+    public async Task A_repair_names_what_an_earlier_one_has_lost(IndexFamily family)
+    {
+        await WriteAsync(isCrash: false);
+        DeleteTables(family);
+        IndexRepairResult first = await RepairAsync();
+        Dictionary<RegisterKey, KeyDamage> named = new(_named);
+
+        IndexRepairResult second = await RepairAsync();
+
+        Assert.True(second.Losses.IsEmpty);
+        Assert.NotEmpty(named);
+        Assert.Equal(named, _named);
+        Assert.Empty(first.Earlier.Ranges);
+        Assert.Equal(family == IndexFamily.Heads, second.Earlier.Ranges.Count > 0);
+        Assert.False(second.Earlier.WasRecovering);
+    }
+
+    [Fact]
+    public async Task A_repair_reports_a_log_that_a_start_has_found_missing()
+    {
+        await WriteAsync(isCrash: true);
+        Array.ForEach(_drive.List("log-*"), File.Delete);
+        await _drive.ReopenAsync();
+        await _drive.StopAsync();
+
+        Assert.True((await RepairAsync()).Earlier.WasRecovering);
+    }
+
+    [Fact]
     public async Task A_repair_that_crashed_between_its_renames_starts_again()
     {
         await WriteAsync(isCrash: true);
