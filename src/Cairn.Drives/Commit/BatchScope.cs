@@ -324,14 +324,17 @@ internal sealed class BatchScope(
         notes.Bundles.BeginWrite(batch);
         foreach ((RegisterKey key, RegisterHead? head) in _changedHeads)
         {
-            if (head is null)
+            byte[]? encoded = head?.Encode(key.Encoded.Span);
+            if (encoded is null)
             {
                 batch.Delete(IndexFamily.Heads, key.Encoded);
             }
             else
             {
-                batch.Put(IndexFamily.Heads, key.Encoded, head.Encode(key.Encoded.Span));
+                batch.Put(IndexFamily.Heads, key.Encoded, encoded);
             }
+
+            CopyRow.Repeat(batch, key, encoded);
         }
 
         foreach ((IndexKey key, byte[]? row) in _rows)

@@ -15,8 +15,11 @@ internal static class RecoveryKeys
     /// <summary>This row exists if <see cref="IDriveIndex.PendingAtOpening"/> misses no pending head.</summary>
     public static byte[] Recalled { get; } = "recalled"u8.ToArray();
 
+    /// <summary>This row exists if the heads of all buckets and documents equal their copies.</summary>
+    public static byte[] Duplicated { get; } = "duplicated"u8.ToArray();
+
     public static IndexChange[] Removals =>
-        [new(IndexFamily.System, Rebuild, default, true), new(IndexFamily.System, Recalled, default, true)];
+        [.. new[] { Rebuild, Recalled, Duplicated }.Select(key => new IndexChange(IndexFamily.System, key, default, true))];
 
     /// <summary>Reads one of these rows. An unreadable row counts as absent, which only costs time.</summary>
     public static async ValueTask<byte[]?> FindAsync(IDriveIndex index, byte[] key)

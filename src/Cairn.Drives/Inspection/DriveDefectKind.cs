@@ -23,4 +23,7 @@ public enum DriveDefectKind
 
     /// <summary>One of the two files of a document is damaged. The next start restores it from the other.</summary>
     BadDocument,
+
+    /// <summary>A repair of the index has lost a range of records, which has been neither restored nor given up.</summary>
+    LostRange,
 }

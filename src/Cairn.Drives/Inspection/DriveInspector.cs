@@ -31,6 +31,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
     public async Task<DriveReport> RunAsync(CancellationToken cancellationToken)
     {
         DriveStanding standing = await DriveStanding.LoadAsync(index, id);
+        await GuardAsync(IndexFamily.System, LossRow.Key, ListLostRangesAsync);
         await WalkAsync(IndexFamily.Heads, CheckHeadAsync, cancellationToken); // (1)
         await WalkAsync(IndexFamily.Versions, CheckVersionAsync, cancellationToken);
         await WalkAsync(IndexFamily.Shards, CheckShardAsync, cancellationToken); // (2)
@@ -44,6 +45,30 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
             DefectCount = _defectCount,
             Defects = _defects,
         };
+    }
+
+    private async Task ListLostRangesAsync()
+    {
+        foreach (LostRange range in await LossRow.ReadAsync(index))
+        {
+            if (range.Keys.Family is IndexFamily.Heads or IndexFamily.Versions)
+            {
+                string bounds = $"from {ShowBound(range.First.Span) ?? "the start"} to {ShowBound(range.Keys.Upper.Span) ?? "the end"}";
+                Add(DriveDefectKind.LostRange, $"{(range.IsOfHeads ? "records" : "older versions")} {bounds} may be lost");
+            }
+        }
+    }
+
+    // A bound need not be a whole key.
+    private static string? ShowBound(ReadOnlySpan<byte> bound)
+    {
+        if (bound is [] or [byte.MaxValue, ..])
+        {
+            return null;
+        }
+
+        RegisterKey key = RegisterKey.FromEncoded([.. bound, .. new byte[RegisterKey.HeaderSize]]);
+        return Show(RegisterKey.Of(key.Space, key.Bucket, key.Name.Span[..key.Name.Span.IndexOf((byte)0)]));
     }
 
     private async Task WalkAsync(
@@ -266,7 +291,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
 
     private Task CheckLineAsync(byte[] key, byte[] row, CancellationToken cancellationToken)
     {
-        _report = _report with { JournalLines = _report.JournalLines + 1 };
+        _report = _report with { JournalLines = _report.JournalLines + (CopyRow.IsKey(key) ? 0 : 1) };
         JournalRow.Decode(key, row);
         return Task.CompletedTask;
     }

@@ -119,6 +119,14 @@ public sealed class LocalDrive : IDrive
                 batch.Put(IndexFamily.System, RecoveryKeys.Recalled, SystemRow.EncodeMark(RecoveryKeys.Recalled));
             }
 
+            await UpdateCopiesAsync(parts, batch);
+            if (!standing.Loss.IsEmpty)
+            {
+                // An older release may have dropped the flag that keeps it from voting in the ranges.
+                byte[] identity = SystemRow.EncodeIdentity(parts.Id, !standing.IsVoting, hasLostRanges: true);
+                batch.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
+            }
+
             if (parts.LostWrites)
             {
                 standing.BeginRecovery(batch);
@@ -222,19 +230,16 @@ public sealed class LocalDrive : IDrive
 
     public ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListMissedAsync(
         DriveId missing, RegisterKey? after, int limit, CancellationToken cancellationToken) =>
-        ListJournalAsync(missing, after, limit, key => missing != Id || Damage.FindBallot(key) is null, cancellationToken);
+        ListJournalAsync(
+            missing, after, limit, key => missing == Id ? JournalListing.SkipInside(_standing.Loss, key) : null, cancellationToken);
 
     /// <summary>Lists the registers in a lost range that are known to be damaged. ListMissedAsync omits them.</summary>
     public ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListDamagedAsync(
         LostRange range, RegisterKey? after, int limit, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(range);
-        return ListJournalAsync(Id, after, limit, range.Covers, cancellationToken);
+        return ListJournalAsync(Id, after, limit, key => JournalListing.SkipOutside(range, key), cancellationToken);
     }
-
-    /// <summary>Lists the buckets in which the drive holds objects, whether or not their records exist.</summary>
-    public ValueTask<DriveResult<IReadOnlyList<BucketId>>> ListUsedBucketsAsync(CancellationToken cancellationToken) =>
-        UseAsync(() => ScanAsync(() => BucketScan.Run(_parts.Index)), cancellationToken);
 
     /// <summary>Whether the current version, or the state of a slot, may have been lost with part of the index.</summary>
     public ValueTask<DriveResult<bool>> IsUnknownAsync(RegisterKey key, VersionId? slot, bool isChange) => UseAsync(
@@ -280,8 +285,17 @@ public sealed class LocalDrive : IDrive
     public ValueTask<DriveResult<ScrubStep>> ScrubAsync(
         ScrubCheckpoint from, long maxBytes, Func<RegisterKey, int> positionOf, CancellationToken cancellationToken) =>
         UseAsync(
-            () => new DriveScrubber(_parts.Index, _files, SubmitAsync) { PositionOf = positionOf }
-                .RunAsync(from, maxBytes, cancellationToken),
+            async () =>
+            {
+                ScrubStep step = await new DriveScrubber(_parts.Index, _files, SubmitAsync) { PositionOf = positionOf }
+                    .RunAsync(from, maxBytes, cancellationToken);
+                if (step.IsEnd)
+                {
+                    await HeadCopies.ScrubAsync(_parts.Index);
+                }
+
+                return step;
+            },
             cancellationToken);
 
     /// <summary>Scrubs without a layout, so the positions of shards are not checked.</summary>
@@ -423,6 +437,20 @@ public sealed class LocalDrive : IDrive
         }
     }
 
+    private static async ValueTask UpdateCopiesAsync(LocalDriveParts parts, IndexBatch opening)
+    {
+        SpaceGuard space = new(parts.Files, parts.Time, parts.Options);
+        try
+        {
+            await new HeadCopies(parts.Index, bytes => space.IsFullAsync(bytes)).UpdateAsync(opening);
+        }
+        catch (DriveIoException e) when (e.IsOfIndex)
+        {
+            // The drive serves what it can until it is repaired.
+            parts.OnFault?.Invoke(e);
+        }
+    }
+
     // Work that takes long must not keep the drive from closing.
     private async ValueTask<DriveResult<T>> SweepUntilClosedAsync<T>(
         Func<CancellationToken, ValueTask<T>> work, CancellationToken stopping)
@@ -545,8 +573,8 @@ public sealed class LocalDrive : IDrive
     }
 
     private ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListJournalAsync(
-        DriveId missing, RegisterKey? after, int limit, Func<RegisterKey, bool> isWanted, CancellationToken cancellationToken) =>
-        UseAsync(() => ScanAsync(() => JournalListing.Run(_parts.Index, missing, after, limit, isWanted)), cancellationToken);
+        DriveId missing, RegisterKey? after, int limit, Func<RegisterKey, byte[]?> skip, CancellationToken cancellationToken) =>
+        UseAsync(() => ScanAsync(() => JournalListing.Run(_parts.Index, missing, after, limit, skip)), cancellationToken);
 
     private async ValueTask<T> ScanAsync<T>(Func<T> scan)
     {
@@ -671,13 +699,6 @@ public sealed class LocalDrive : IDrive
         {
             IndexBatch batch = new();
             _committer.Notes.Bundles.Unbundle(batch);
-            if (!Damage.IsEmpty)
-            {
-                // Other changes of the status drop the flag that keeps an older release from voting in the ranges.
-                byte[] identity = SystemRow.EncodeIdentity(Id, !_standing.IsVoting, hasLostRanges: true);
-                batch.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
-            }
-
             if (_isSwept && !IsRetaining && await _files.TryTidyAsync())
             {
                 batch.Put(IndexFamily.System, SystemRow.CleanKey, SystemRow.EncodeMark(SystemRow.CleanKey));

@@ -81,7 +81,7 @@ public sealed class IndexDamage
             return;
         }
 
-        scope.Put(IndexFamily.System, LossRow.Key, LossRow.Encode(left));
+        Array.ForEach(LossRow.EncodeBoth(left), row => scope.Put(row.Family, row.Key, row.Row));
         byte[] identity = SystemRow.EncodeIdentity(_standing.Id, !_standing.IsVoting, hasLostRanges: left.Length > 0);
         scope.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
 

@@ -10,34 +10,24 @@ namespace Cairn.Drives.Losses;
 
 /// <summary>Records in a repaired index what the repair could not carry over.</summary>
 /// <remarks>
-/// Steps: (1) confirm the heads in the lost ranges that the repair found intact; (2) flag the registers that it names
-/// as damaged, and list them in the drive's journal; (3) store the ranges and the drive's status.
+/// Steps: (1) flag the registers that the repair names as damaged, and list them in the drive's journal; (2) confirm the
+/// other heads in the lost ranges; (3) store the ranges and the drive's status.
+/// Memory: one page of rows. The names wait in the new index, because a lost table can concern millions of keys.
 /// Failure: the index is not in use yet, so an interrupted repair starts again.
 /// See: docs/design/lost-ranges.md.
 /// </remarks>
 internal sealed class LossRecorder(DriveId drive)
 {
-    // The names take about 100 MB then. If there are more, no head in a lost range is confirmed.
-    private const int MaxNames = 500_000;
-    private const int PageRows = 1024;
+    private const int PageRows = 8192;
     private const long PageBytes = 8 << 20;
 
-    // The value is false if only a shard of the register is lost.
-    private readonly Dictionary<RegisterKey, bool> _isRecordDamaged = [];
-    private bool _hasTooManyNames;
+    // In Journal, this prefix is followed by a register key and a KeyDamage. Step (1) deletes these rows.
+    private static readonly byte[] NamePrefix = [.. Enumerable.Repeat((byte)0xff, 15), 0xf1];
 
-    /// <summary>Call this for every key that the repair reports, before <see cref="FinishAsync"/>.</summary>
-    public void Note(RegisterKey key, KeyDamage damage)
-    {
-        if (_isRecordDamaged.TryGetValue(key, out bool isDamaged) || _isRecordDamaged.Count < MaxNames)
-        {
-            _isRecordDamaged[key] = isDamaged || damage != KeyDamage.ShardLost;
-        }
-        else
-        {
-            _hasTooManyNames = true;
-        }
-    }
+    /// <summary>Returns the action to call for every key that the repair reports, before <see cref="FinishAsync"/>.</summary>
+    /// <param name="put">Puts a row into the new index.</param>
+    public static Action<RegisterKey, KeyDamage> NoteWith(Action<IndexFamily, byte[], byte[]> put) =>
+        (key, damage) => put(IndexFamily.Journal, [.. NamePrefix, .. key.Encoded.Span, (byte)damage], []);
 
     /// <param name="index">The new index. Its identity row is that of the old index, or absent if that is lost.</param>
     /// <param name="losses">What the new index may lack.</param>
@@ -47,27 +37,33 @@ internal sealed class LossRecorder(DriveId drive)
         byte[]? identity = await index.GetAsync(IndexFamily.System, SystemRow.IdentityKey);
         byte[]? highest = await index.GetAsync(IndexFamily.System, SystemRow.HighestKey);
         Ballot ballot = (highest is null ? Ballot.Zero : SystemRow.DecodeBallot(SystemRow.HighestKey, highest)).Next;
-        LossState earlier = new() { Ranges = await LossRow.ReadAsync(index) };
+        byte[]? recorded = await FindRecordedAsync(index, losses);
+        LossState earlier = new() { Ranges = LossRow.Decode(recorded) };
         List<LostRange> added = [.. losses.Ranges
             .Where(range => range.Family is IndexFamily.Heads or IndexFamily.Versions)
             .Select(range => new LostRange(range, ballot))];
-        if (!_hasTooManyNames)
+        if (recorded is null && identity is not null && SystemRow.HasLostRanges(identity))
         {
-            await ConfirmAsync(index, added, earlier); // (1)
+            // The earlier ranges are lost with both of their rows, so they can have been anywhere.
+            added = [new LostRange(new IndexRange(IndexFamily.Heads, default, KeyRange.End), ballot)];
         }
 
-        await FlagAsync(index, new LossState { Ranges = [.. added] }, ballot); // (2)
+        await FlagAsync(index, new LossState { Ranges = [.. added] }, ballot); // (1)
+        await ConfirmAsync(index, added, earlier); // (2)
 
         // (3)
-        bool hasLostWrites = losses.Records.Count > 0 || (identity is not null && SystemRow.DecodeIdentity(identity).IsRecovering);
+        bool wasRecovering = identity is not null && SystemRow.DecodeIdentity(identity).IsRecovering;
+        bool hasLostWrites = losses.Records.Count > 0;
         bool hasLostStatus = identity is null || losses.Ranges.Any(range => range.Family == IndexFamily.System);
         LostRange status = new(new IndexRange(IndexFamily.System, default, KeyRange.End), ballot);
-        if (hasLostStatus && !hasLostWrites && !added.Exists(range => range.IsOfEmptyIndex))
+        if (hasLostStatus && !hasLostWrites && !wasRecovering && !added.Exists(range => range.IsOfEmptyIndex))
         {
             added.Add(status);
         }
 
-        IndexBatch batch = CreateStatus([.. earlier.Ranges, .. added], hasLostWrites || hasLostStatus);
+        DriveStatus stored = await StatusRows.ReadAsync(key => index.GetAsync(IndexFamily.System, key), wasRecovering);
+        IndexBatch batch = CreateStatus(
+            [.. earlier.Ranges, .. added], hasLostWrites || hasLostStatus ? stored.After(DriveEvent.LostWrites)! : stored);
         if (hasLostStatus)
         {
             // An outdated mark would make the drive look like a snapshot, which waits for a quorum of the others.
@@ -85,27 +81,40 @@ internal sealed class LossRecorder(DriveId drive)
         await index.WriteAsync(batch);
     }
 
-    private IndexBatch CreateStatus(LostRange[] ranges, bool isRecovering)
+    private static async ValueTask<byte[]?> FindRecordedAsync(IDriveIndex index, IndexLosses losses)
+    {
+        byte[]? row = await index.GetAsync(IndexFamily.System, LossRow.Key);
+        byte[]? stored = await index.GetAsync(IndexFamily.Journal, LossRow.CopyKey);
+        byte[]? copy = CopyRow.TryDecode(LossRow.CopyKey, stored);
+        bool mayBeOutdated = losses.Ranges.Any(range => range.Family == IndexFamily.System
+            && !KeyOrder.IsBelow(LossRow.Key, range.Lower.Span)
+            && KeyOrder.IsBelow(LossRow.Key, range.Upper.Span));
+        return mayBeOutdated ? copy ?? row : row ?? copy;
+    }
+
+    private IndexBatch CreateStatus(LostRange[] ranges, DriveStatus status)
     {
         IndexBatch batch = new();
-        if (ranges.Length > 0)
+        Array.ForEach(LossRow.EncodeBoth(ranges), row => batch.Put(row.Family, row.Key, row.Row));
+        status = status.After(DriveEvent.ShardRetained) ?? status;
+        foreach ((byte[] key, byte[]? row) in StatusRows.Encode(drive, status, hasLostRanges: ranges.Length > 0))
         {
-            batch.Put(IndexFamily.System, LossRow.Key, LossRow.Encode(ranges));
+            if (row is null)
+            {
+                batch.Delete(IndexFamily.System, key);
+            }
+            else
+            {
+                batch.Put(IndexFamily.System, key, row);
+            }
         }
 
-        if (isRecovering)
-        {
-            // Lifting an earlier finding must not make the drive vote again.
-            batch.Delete(IndexFamily.System, StatusRows.SuspicionKey);
-        }
-
-        byte[] identity = SystemRow.EncodeIdentity(drive, isRecovering, hasLostRanges: ranges.Length > 0);
-        batch.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
-        batch.Put(IndexFamily.System, SystemRow.RetainingKey, SystemRow.EncodeMark(SystemRow.RetainingKey));
+        // The repair may have changed heads without their copies, or lost copies.
+        batch.Delete(IndexFamily.System, RecoveryKeys.Duplicated);
         return batch;
     }
 
-    private async ValueTask ConfirmAsync(IDriveIndex index, List<LostRange> ranges, LossState earlier)
+    private static async ValueTask ConfirmAsync(IDriveIndex index, List<LostRange> ranges, LossState earlier)
     {
         foreach (LostRange range in ranges)
         {
@@ -119,8 +128,8 @@ internal sealed class LossRecorder(DriveId drive)
                 {
                     RegisterKey key = RegisterKey.FromEncoded(encoded);
                     if (range.Covers(key)
-                        && !_isRecordDamaged.GetValueOrDefault(key)
                         && RegisterHead.Decode(encoded, row) is var head
+                        && !head.IsExaminedSince(range.Ballot)
                         && earlier.FindDoubt(key, head) is null)
                     {
                         batch.Put(IndexFamily.Heads, encoded, head.Examine(range.Ballot).Encode(encoded));
@@ -135,12 +144,17 @@ internal sealed class LossRecorder(DriveId drive)
 
     private async ValueTask FlagAsync(IDriveIndex index, LossState added, Ballot ballot)
     {
-        foreach (RegisterKey[] keys in _isRecordDamaged.Keys.Order().Chunk(PageRows))
+        ReadOnlyMemory<byte> after = NamePrefix;
+        while (await IndexPage.ReadAsync(index, IndexFamily.Journal, after, PageRows, PageBytes) is [var first, ..] page
+            && first.Key.AsSpan().StartsWith(NamePrefix))
         {
             IndexBatch batch = new();
-            foreach (RegisterKey key in keys)
+            foreach (byte[] name in page.Select(row => row.Key).Where(name => name.AsSpan().StartsWith(NamePrefix)))
             {
-                if (_isRecordDamaged[key] && added.FindBallot(key) is not null)
+                after = name;
+                batch.Delete(IndexFamily.Journal, name);
+                RegisterKey key = RegisterKey.FromEncoded(name[NamePrefix.Length..^1]);
+                if ((KeyDamage)name[^1] != KeyDamage.ShardLost && added.FindBallot(key) is not null)
                 {
                     RegisterHead head = (await ReadHeadAsync(index, key)).Examine(ballot) with { IsDamaged = true };
                     batch.Put(IndexFamily.Heads, key.Encoded, head.Encode(key.Encoded.Span));

@@ -38,14 +38,13 @@ internal static class IndexRepair
 
         IndexFolders folders = new(parts.Files.Root);
         RocksDbSettings settings = new() { Environment = parts.Environment, Path = folders.New };
-        LossRecorder recorder = new(parts.Drive);
         IndexRepairResult result;
         await parts.Threads.RunAsync(() => OsFault.Guard(folders.Prepare));
         try
         {
-            result = await parts.Threads.RunAsync(() => OsFault.Guard(() => Copy(parts, folders, log, recorder, cancellationToken))); // (1)
+            result = await parts.Threads.RunAsync(() => OsFault.Guard(() => Copy(parts, folders, log, cancellationToken))); // (1)
             await using RocksDbIndex index = await RocksDbIndex.OpenAsync(settings, parts.Threads);
-            await recorder.FinishAsync(index, result.Losses); // (2)
+            await new LossRecorder(parts.Drive).FinishAsync(index, result.Losses); // (2)
         }
         catch
         {
@@ -68,7 +67,7 @@ internal static class IndexRepair
     public static void DeleteOldIndexes(string root) => OsFault.Guard(new IndexFolders(root).DeleteOld);
 
     private static IndexRepairResult Copy(
-        IndexRepairParts parts, IndexFolders folders, FoundLog log, LossRecorder recorder, CancellationToken cancellationToken)
+        IndexRepairParts parts, IndexFolders folders, FoundLog log, CancellationToken cancellationToken)
     {
         RocksDbSettings settings = new() { Environment = parts.Environment, Path = folders.New, LogDirectory = folders.New };
         using IndexScan scan = new(
@@ -80,7 +79,7 @@ internal static class IndexRepair
             FindFileSize = data => new FileInfo(Path.Combine(parts.Files.Root, ShardFiles.PathOf(data))) is { Exists: true } file
                 ? file.Length
                 : null,
-            Report = recorder.Note + parts.OnDamagedKey,
+            Report = LossRecorder.NoteWith((family, key, row) => index.Put(family, key, row)) + parts.OnDamagedKey,
             OnProgress = rows => parts.OnProgress?.Invoke(rows),
         };
         IndexLosses losses = copy.Run(parts.Drive);

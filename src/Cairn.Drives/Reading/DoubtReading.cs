@@ -22,6 +22,12 @@ internal static class DoubtReading
     public static async ValueTask<bool> IsUnknownAsync(
         IDriveIndex index, LossState loss, RegisterKey key, VersionId? slot, bool isChange)
     {
+        // The repair confirms a version by its shards, which do not show that a later legal hold or retention is lost.
+        if (isChange && slot is { IsNull: false } version && version.Birth < loss.FindBallot(key))
+        {
+            return true;
+        }
+
         byte[]? row = await index.GetAsync(IndexFamily.Heads, key.Encoded);
         RegisterHead? found = row is null ? null : RegisterHead.Decode(key.Encoded.Span, row);
         if (loss.FindDoubt(key, found) is not { } repair)
@@ -39,13 +45,8 @@ internal static class DoubtReading
         StoredEntry? entry = head.Entries.FirstOrDefault(held => held.Slot == asked);
         if (entry is not null && isHeadIntact)
         {
-            return false;
-        }
-
-        // A bucket's record that has survived stays in use, because none of the bucket's objects can be read without it.
-        if (key.Space == RegisterSpace.Buckets && !isChange && head.Current is not null)
-        {
-            return false;
+            // Without its null version, the key would show an older version in the place of a lost one.
+            return isChange && asked.IsNull;
         }
 
         if (asked.IsNull)
@@ -55,7 +56,8 @@ internal static class DoubtReading
 
         // The content that a version ID names never changes, so any record of it is right for a read.
         return asked.Birth < repair
-            && (isChange || (entry is null && await index.GetAsync(IndexFamily.Versions, VersionRow.Key(key, asked.Birth)) is null));
+            && entry is null
+            && await index.GetAsync(IndexFamily.Versions, VersionRow.Key(key, asked.Birth)) is null;
     }
 
     private static bool HasNewCurrent(RegisterHead head, Ballot repair)

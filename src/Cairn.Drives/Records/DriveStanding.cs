@@ -189,7 +189,7 @@ internal sealed class DriveStanding
     public List<(byte[] Key, byte[]? Row)> TakeRows(DriveEvent applied)
     {
         DriveStatus status = _status;
-        List<(byte[] Key, byte[]? Row)> rows = [.. StatusRows.Encode(Id, status)];
+        List<(byte[] Key, byte[]? Row)> rows = [.. StatusRows.Encode(Id, status, hasLostRanges: !Loss.IsEmpty)];
         if (applied is not (DriveEvent.Merged or DriveEvent.ShardsReleased))
         {
             _rebuild = status.IsVoting ? null : RebuildCheckpoint.InheritAll();

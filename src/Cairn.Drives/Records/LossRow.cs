@@ -1,4 +1,5 @@
 using Cairn.Drives.Index;
+using Cairn.Drives.Registers;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
@@ -10,6 +11,16 @@ internal static class LossRow
     private const byte Layout = 1;
 
     public static byte[] Key { get; } = "lost"u8.ToArray();
+
+    /// <summary>The key of the row's copy in Journal. Older releases expect it to be as long as that of a register.</summary>
+    public static byte[] CopyKey { get; } = CopyRow.Key([.. Key, .. new byte[RegisterKey.HeaderSize]]);
+
+    /// <summary>Lists the row and its copy. A drive that forgot its ranges would report lost keys as missing.</summary>
+    public static (IndexFamily Family, byte[] Key, byte[] Row)[] EncodeBoth(IReadOnlyList<LostRange> ranges)
+    {
+        byte[] row = Encode(ranges);
+        return [(IndexFamily.System, Key, row), (IndexFamily.Journal, CopyKey, CopyRow.Encode(CopyKey, row))];
+    }
 
     public static byte[] Encode(IReadOnlyList<LostRange> ranges)
     {

@@ -48,6 +48,9 @@ internal sealed class LossState
         return highest;
     }
 
+    /// <summary>Returns any range that covers the register, or null if there is none.</summary>
+    public LostRange? FindRange(RegisterKey key) => Array.Find(_ranges, range => range.Covers(key) && Applies(range));
+
     /// <summary>Returns the ballot below which the register's entries are in doubt, or null if it is confirmed.</summary>
     public Ballot? FindDoubt(RegisterKey key, RegisterHead? head) =>
         !IsEmpty && FindBallot(key, onlyOfHeads: head is null) is { } ballot

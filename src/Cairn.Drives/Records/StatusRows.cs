@@ -50,9 +50,9 @@ internal static class StatusRows
 
     /// <summary>Lists the rows of a status. A row that is null must be deleted.</summary>
     /// <remarks>The caller that records a finding adds the row <see cref="RestoredKey"/>, because it has the proof.</remarks>
-    public static IEnumerable<(byte[] Key, byte[]? Row)> Encode(DriveId drive, DriveStatus status)
+    public static IEnumerable<(byte[] Key, byte[]? Row)> Encode(DriveId drive, DriveStatus status, bool hasLostRanges)
     {
-        yield return (SystemRow.IdentityKey, SystemRow.EncodeIdentity(drive, isRecovering: !status.IsVoting));
+        yield return (SystemRow.IdentityKey, SystemRow.EncodeIdentity(drive, isRecovering: !status.IsVoting, hasLostRanges));
         yield return (SuspicionKey, status.Witness is { } witness ? EncodeSuspicion(witness, status) : null);
         yield return (AcceptedKey, status.Cleanup == DriveCleanup.Merge ? SystemRow.EncodeMark(AcceptedKey) : null);
         yield return (SystemRow.RetainingKey, status.IsRetaining ? SystemRow.EncodeMark(SystemRow.RetainingKey) : null);

@@ -92,6 +92,9 @@ internal static class SystemRow
         return (new DriveId(reader.Uuid()), isRecovering);
     }
 
+    /// <summary>Whether an intact identity says that the drive has lost ranges. That of a recovering drive does not.</summary>
+    public static bool HasLostRanges(byte[] identity) => (identity[1] & LostRangesFlag) != 0;
+
     public static byte[] EncodeBallot(ReadOnlySpan<byte> key, Ballot ballot)
     {
         byte[] row = new byte[1 + Ballot.Size + RowSeal.Size];

@@ -50,6 +50,9 @@ public sealed record ListRequest
     /// </summary>
     public bool ShowsUndecided { get; init; }
 
+    /// <summary>The coordinator fails if the only drive of the store may have lost a key. Drives ignore this property.</summary>
+    public bool IsStrict { get; init; }
+
     /// <summary>The maximum number of entries to return, from 1 to 10,000.</summary>
     public required int Limit { get; init; }
 }

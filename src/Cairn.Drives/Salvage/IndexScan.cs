@@ -21,6 +21,7 @@ internal sealed class IndexScan : IDisposable
     private readonly TableFilters _filters;
     private readonly RowMerge _merge;
     private readonly LoggedRows _log = new();
+    private readonly CopiedHeads _copies;
 
     /// <param name="settings">The location of the index and of its log.</param>
     /// <param name="isLogMissing">True if the log is known to be elsewhere, and was not found.</param>
@@ -29,6 +30,7 @@ internal sealed class IndexScan : IDisposable
         TableInventory inventory = TableInventory.Read(settings.Path);
         _filters = new TableFilters(settings with { Mode = RocksDbMode.ReadOnly });
         _merge = new RowMerge(inventory, _filters, range => Lose(range.Family, range.Lower, range.Upper));
+        _copies = new CopiedHeads(ReadStored);
         Packs = new PackScan(settings.Path);
         HasAllTables = inventory.IsCertain;
         string logFolder = settings.WalDirectory ?? settings.Path;
@@ -44,6 +46,12 @@ internal sealed class IndexScan : IDisposable
             bool hasLostEarlier = isLogMissing || LossMark.IsAt(settings.Path);
             LostRecords = hasLostEarlier && _log.Lost.Count == 0 ? [default] : _log.Lost;
             IsEmpty = _log.IsEmpty && inventory.Tables.All(table => table.Length == 0);
+
+            // The copies may make up for what their choice finds lost.
+            LostRanges known = Lost;
+            Lost = new LostRanges();
+            _copies.Choose(Lost);
+            Lost = known;
         }
         catch
         {
@@ -58,7 +66,7 @@ internal sealed class IndexScan : IDisposable
     public PackScan Packs { get; }
 
     /// <summary>The ranges that the reads so far have found lost.</summary>
-    public LostRanges Lost { get; } = new();
+    public LostRanges Lost { get; private set; } = new();
 
     public IReadOnlyList<LostRecords> LostRecords { get; }
 
@@ -82,7 +90,10 @@ internal sealed class IndexScan : IDisposable
 
     public void Dispose() => _filters.Dispose();
 
-    private IEnumerable<ScannedRow> ReadAll(IndexFamily family, byte[] lower, byte[] upper)
+    private IEnumerable<ScannedRow> ReadAll(IndexFamily family, byte[] lower, byte[] upper) =>
+        family == IndexFamily.Heads ? _copies.Read(lower, upper) : ReadStored(family, lower, upper);
+
+    private IEnumerable<ScannedRow> ReadStored(IndexFamily family, byte[] lower, byte[] upper)
     {
         foreach (ScannedRow row in _merge.Read(family, lower, upper, _log.List(family, lower, upper)))
         {
@@ -112,7 +123,10 @@ internal sealed class IndexScan : IDisposable
 
     private void Lose(IndexFamily family, ReadOnlyMemory<byte> lower, ReadOnlyMemory<byte> upper)
     {
-        Lost.Add(family, lower, upper);
-        RangeLost?.Invoke();
+        foreach (IndexRange range in _copies.FindLost(new IndexRange(family, lower, upper)))
+        {
+            Lost.Add(family, range.Lower, range.Upper);
+            RangeLost?.Invoke();
+        }
     }
 }

@@ -95,15 +95,8 @@ internal sealed class DamagedRanges(StoreEngine engine)
     private static bool MayHold(LostRange range, RegisterSpace space) =>
         range.IsOfHeads && range.Overlaps(RegisterKey.Of(space, default, []));
 
-    private async Task<bool> TryEndAsync(LocalDrive drive, LostRange range, CancellationToken cancellationToken)
+    private static async Task<bool> TryEndAsync(LocalDrive drive, LostRange range, CancellationToken cancellationToken)
     {
-        if (MayHold(range, RegisterSpace.Buckets)
-            && drive.Damage.IsOnlyDrive()
-            && !await RecoveredBuckets.TryCreateAsync(engine, drive, cancellationToken))
-        {
-            return false;
-        }
-
         RegisterKey? after = null;
         while (await drive.ListDamagedAsync(range, after, MaxConcurrentChanges, cancellationToken) is { IsOk: true } page)
         {
@@ -144,8 +137,8 @@ internal sealed class DamagedRanges(StoreEngine engine)
         if (MayHold(range, RegisterSpace.Documents) || MayHold(range, RegisterSpace.Buckets))
         {
             return "The range may have held buckets, users, policies or settings. Lost ones will count as never set, and older "
-                + $"states may return. On a single drive, a lost bucket returns as {RecoveredBuckets.Prefix}ID. Add --force, and then "
-                + "check them.";
+                + "states may return. Only 'cairn salvage' can read the objects of a lost bucket, so run it first. Add --force, and "
+                + "then check the settings.";
         }
 
         IReadOnlyList<BucketEntry>? buckets = await new BucketWalk(engine).TryListAsync(cancellationToken);
@@ -163,9 +156,18 @@ internal sealed class DamagedRanges(StoreEngine engine)
             Key = key.Space == RegisterSpace.Objects ? Encoding.UTF8.GetString(key.Name.Span) : null,
         };
 
-    private async Task<string> DescribeAsync(LostRange range) =>
-        $"{(range.IsOfHeads ? "records" : "older versions")} from {await DescribeBoundAsync(range.First) ?? "the start"} "
-        + $"to {await DescribeBoundAsync(range.Keys.Upper) ?? "the end"}";
+    // If buckets and documents were restored from their copies, the rest of the range is cut at the bounds of their spaces.
+    private async Task<string> DescribeAsync(LostRange range)
+    {
+        if (range.First.Span is [(byte)RegisterSpace.Changes] && range.Keys.Upper.Span is [(byte)RegisterSpace.Documents])
+        {
+            return "segments of the change log";
+        }
+
+        string? first = range.First.Span is [(byte)RegisterSpace.Fallbacks] ? null : await DescribeBoundAsync(range.First);
+        return $"{(range.IsOfHeads ? "records" : "older versions")} from {first ?? "the start"} "
+            + $"to {await DescribeBoundAsync(range.Keys.Upper) ?? "the end"}";
+    }
 
     // A bound need not be a whole key, so only the text before its first NUL is shown.
     private async Task<string?> DescribeBoundAsync(ReadOnlyMemory<byte> bound)

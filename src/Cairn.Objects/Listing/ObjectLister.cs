@@ -29,6 +29,7 @@ internal sealed class ObjectLister(RegisterQuorum registers, BucketCatalog bucke
             Prefix = Encoding.UTF8.GetBytes(query.Prefix),
             Delimiter = Encoding.UTF8.GetBytes(query.Delimiter),
             ShowsUndecided = !query.IsStrict,
+            IsStrict = query.IsStrict,
             Limit = 1,
         };
         byte[] after = Encoding.UTF8.GetBytes(query.After);

@@ -26,6 +26,7 @@ internal sealed class VersionLister(RegisterQuorum registers, BucketCatalog buck
             Prefix = Encoding.UTF8.GetBytes(query.Prefix),
             Delimiter = Encoding.UTF8.GetBytes(query.Delimiter),
             ShowsUndecided = !query.IsStrict,
+            IsStrict = query.IsStrict,
             AllVersions = true,
             Limit = Math.Min(query.Limit, ListLimits.MostEntries - 1) + 1,
         };

@@ -24,7 +24,8 @@ public sealed record VersionQuery
     public bool WithMetadata { get; init; }
 
     /// <summary>
-    /// The listing fails at a key whose last write is undecided, instead of showing what it may hold.
+    /// The listing fails at a key whose last write is undecided, instead of showing what it may hold. It also fails
+    /// if the only drive of the store may have lost a key with the prefix.
     /// </summary>
     public bool IsStrict { get; init; }
 }

@@ -99,7 +99,9 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
         bool wasMarker = false;
         RegisterValue? target = null;
         ObjectError error = (await writes.MutateAsync(bucket, key, version, condition, Remove, cancellationToken)).Error;
-        if (error == ObjectError.RecordDamaged && version.IsNull && condition is null)
+
+        // With versioning, the removal could uncover an older version in the place of a lost one.
+        if (error == ObjectError.RecordDamaged && version.IsNull && condition is null && bucket.Versioning == BucketVersioning.Off)
         {
             error = (await writes.WriteAsync(bucket, key, RegisterNames.OfObject(bucket.Id, key), draft, cancellationToken)).Error;
         }

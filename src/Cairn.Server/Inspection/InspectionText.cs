@@ -7,6 +7,9 @@ namespace Cairn.Server.Inspection;
 /// <summary>The findings for people.</summary>
 internal static class InspectionText
 {
+    public const string LostRangeAdvice = "A repair of the index has lost records. Start the node: it restores them from other "
+        + "drives if it can, or else 'cairn admin lost list' names them.";
+
     /// <summary>Describes the finding against a drive, as a clause.</summary>
     public static string Describe(bool isRefused) => isRefused
         ? "it belongs to another copy of this store"
@@ -53,6 +56,11 @@ internal static class InspectionText
             output.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"    and {report.DefectCount - report.Defects.Count:N0} more"));
+        }
+
+        if (report.Defects.Any(defect => defect.Kind == DriveDefectKind.LostRange))
+        {
+            output.WriteLine($"  {LostRangeAdvice}");
         }
     }
 }

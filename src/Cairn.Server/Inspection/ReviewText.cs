@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cairn.Drives.Inspection;
 using Cairn.Drives.Marks;
 using Cairn.Objects.Formation;
 using Cairn.Primitives.Remedies;
@@ -14,10 +15,15 @@ internal static class ReviewText
         foreach (ReviewedDrive drive in drives)
         {
             output.WriteLine($"{drive.Path}  {Describe(drive, review.HasOtherNodes)}");
-            foreach (string example in drive.Losses?.Examples ?? [])
+            foreach (string example in ListLostRanges(drive).Concat(drive.Losses?.Examples ?? []))
             {
                 output.WriteLine($"    {example}");
             }
+        }
+
+        if (drives.Any(drive => ListLostRanges(drive).Any()))
+        {
+            output.WriteLine(InspectionText.LostRangeAdvice);
         }
 
         if (unseen > 0)
@@ -58,6 +64,9 @@ internal static class ReviewText
         }
     }
 
+    private static IEnumerable<string> ListLostRanges(ReviewedDrive drive) =>
+        from defect in drive.Report?.Defects ?? [] where defect.Kind == DriveDefectKind.LostRange select defect.What;
+
     private static string Describe(ReviewedDrive drive, bool hasOtherNodes)
     {
         if (drive.Problem is { } problem)
@@ -72,6 +81,7 @@ internal static class ReviewText
             { Finding: DriveTrust.Outdated } => "outdated",
             { IsDoubted: true } or { HasLog: false } => "in doubt",
             { IsMerging: true } => "accepted",
+            _ when ListLostRanges(drive).Any() => "damaged",
             _ => "good",
         };
         List<string> findings = [];

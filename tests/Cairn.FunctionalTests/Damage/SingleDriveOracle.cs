@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Cairn.Client.Admin;
-using Cairn.Client.S3;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
@@ -12,14 +11,18 @@ namespace Cairn.FunctionalTests.Damage;
 /// or return an earlier state of it. With one damaged block, it must serve all other records and accept writes, and report the lost
 /// ones as damaged. (2) If anything was not served, the operator runs <c>cairn drive repair</c>. (3) The node then serves all intact
 /// records, and the command has reported any loss. (4) The operator gives up what the node lists as lost. That costs nothing
-/// further, and the intact objects of a lost bucket are in some other bucket.
-/// Not checked: the noncurrent versions of a lost bucket, and whether the repair names exactly the records that are lost.
+/// further. A damaged table costs only objects, because buckets, users and settings are stored twice.
+/// Not checked: whether the repair names exactly the records that are lost.
 /// </remarks>
 internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
 {
     private const int FindingsExitCode = 4;
 
-    private readonly HashSet<StoredRecord> _reached = [.. damage?.FindRecords(trial.Store.Contents.Records) ?? []];
+    private readonly HashSet<StoredRecord> _reached =
+    [
+        .. damage?.FindRecords(trial.Store.Contents.Records)
+            .Where(record => record.Owner is not null || damage.File.Kind.Role != FileRole.Table) ?? [],
+    ];
 
     private bool NeedsNoCommand => damage?.File.Kind.Role switch
     {
@@ -64,15 +67,10 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
 
         await GiveUpAsync(repaired); // (4)
         await trial.WriteNewBucketAsync(repaired, "after-repair");
-        lost = await trial.ReadAsync(repaired, "After giving up", probe => IsReached(probe) ? Outcome.Outdated : Outcome.Right);
-        IEnumerable<Probe> intact = lost.Keys.Where(probe => !_reached.Contains(probe.Record));
-        foreach (Probe probe in intact.Where(probe => probe is { Name: "GET", Expected.Status: 200 }))
-        {
-            await FindInAnyBucketAsync(repaired.Client, probe);
-        }
+        await trial.ReadAsync(repaired, "After giving up", probe => IsReached(probe) ? Outcome.Outdated : Outcome.Right);
     }
 
-    private bool IsReached(Probe probe) => _reached.Contains(probe.Record) || (probe.Record.Owner is { } owner && _reached.Contains(owner));
+    private bool IsReached(Probe probe) => _reached.Contains(probe.Record);
 
     private Outcome GetWorstBeforeRepair(Probe probe)
     {
@@ -92,18 +90,15 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
         }
 
         // The drive cannot know that a lost block did not hold a key that it finds nowhere else.
-        bool mayBeInRange = damage?.File.Kind.Role == FileRole.Table && probe is { IsListing: false, Expected.Status: 404 };
+        bool mayBeInRange = damage?.File.Kind.Role == FileRole.Table
+            && probe is { IsListing: false, Expected.Status: 404, Record.Owner: not null };
         return mayBeInRange ? Outcome.Failed : Outcome.Right;
     }
 
     private async Task WriteWithoutRepairAsync(RunningNode node, IEnumerable<Probe> lacking)
     {
         StoredRecord bucket = trial.Store.Contents.Plain;
-        if (_reached.Contains(bucket))
-        {
-            return;
-        }
-
+        await trial.WriteNewBucketAsync(node, "while-damaged");
         await trial.WriteNewObjectsAsync(node, bucket.Name);
         if (lacking.Select(probe => probe.Record).Where(record => record.Owner == bucket).ToArray() is [_, ..] keys)
         {
@@ -128,20 +123,6 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
             return Reply.Of($"{ids.Count} left");
         });
         return reply.Summary == "0 left" ? null : $"What is lost cannot be given up: {reply}";
-    });
-
-    private static Task FindInAnyBucketAsync(StoreClient client, Probe probe) => Waiting.UntilAsync(async () =>
-    {
-        foreach (S3Bucket bucket in await client.S3.ListBucketsAsync(default))
-        {
-            Reply reply = await client.ReadAsync(new S3Request(HttpMethod.Get, bucket.Name, probe.Record.Name));
-            if (reply.Status == 200 && reply.Body.AsSpan().SequenceEqual(probe.Expected.Body))
-            {
-                return null;
-            }
-        }
-
-        return $"Only the record of its bucket was damaged, but {probe.Record.Name} is in no bucket.";
     });
 
     private async Task<int> RepairAsync()

@@ -17,15 +17,13 @@ public sealed class DamagedRecordTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Root_uses_the_rest_and_the_verdict_names_the_range_until_it_is_given_up()
+    public async Task Only_the_object_is_lost_and_the_verdict_names_the_range_until_it_is_given_up()
     {
         KeyReceipt user = await WriteAndDamageAsync();
         await using SmallStore store = await SmallStore.StartAsync(_folder);
         using AdminClient admin = new(store.Options);
         while ((await store.Parts.Store.Lost.DescribeRangesAsync()).Count == 0 || !store.Parts.Store.Healing.GetStatus().IsWhole)
         {
-            // Any read of the block starts the repair.
-            await store.Parts.Store.GetBucketAsync("early", Token);
             await Task.Delay(20, Token);
         }
 
@@ -33,7 +31,9 @@ public sealed class DamagedRecordTests : IDisposable
         await ReadAsync(store.Client, "kept");
         await AssertRefusedAsync(() => ReadAsync(store.Client, "lost"));
         using S3Client alice = new(store.Options with { AccessKey = user.AccessKey!, SecretKey = user.SecretKey! });
-        await AssertRefusedAsync(() => ReadAsync(alice, "kept"));
+        await ReadAsync(alice, "kept");
+        Assert.Equal(["early", "files"], (await alice.ListBucketsAsync(Token)).Select(bucket => bucket.Name));
+        await alice.CreateBucketAsync("fresh", Token);
         IReadOnlyList<LostEntry> listed = (await admin.ListLostAsync("", Token)).Versions;
         Assert.Contains(listed, entry => entry is { Name: "files/lost", State: "damaged" });
 
@@ -41,7 +41,7 @@ public sealed class DamagedRecordTests : IDisposable
         await ReadAsync(store.Client, "lost");
         foreach (LostEntry range in listed.Where(entry => entry.Remedy is not null))
         {
-            await admin.GiveUpLostAsync(range.Id, true, Token);
+            await admin.GiveUpLostAsync(range.Id, isForced: false, Token);
         }
 
         Assert.Empty((await admin.ListLostAsync("", Token)).Versions);

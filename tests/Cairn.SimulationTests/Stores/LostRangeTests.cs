@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Drives.Index;
+using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
@@ -136,6 +137,8 @@ public sealed class LostRangeTests
         Uncover(disk, old);
         await RepairAsync(s);
         Assert.Equal(Keys, (await ListAsync(s)).Length);
+        Assert.Equal(ObjectError.RecordDamaged, await ListStrictlyAsync(s, "k"));
+        Assert.Equal(ObjectError.None, await ListStrictlyAsync(s, "k7"));
         Assert.Equal(ObjectError.RecordDamaged, await s.PutAsync("k1", s.Contents.Create(100), mustNotExist: true));
         contents[1] = s.Contents.Create(100);
         Assert.Equal(ObjectError.None, await s.PutAsync("k1", contents[1]));
@@ -175,19 +178,51 @@ public sealed class LostRangeTests
     [Fact]
     public void Only_drive_neither_serves_nor_deletes_older_versions_in_place_of_a_lost_one() => Run(1, async s =>
     {
-        await s.Store.CallAsync(store =>
-            store.UpdateBucketAsync(Bucket, bucket => bucket with { Versioning = BucketVersioning.Enabled }, default));
+        await SetVersioningAsync(s, BucketVersioning.Enabled);
         await PutAllAsync(s);
-        VersionId older = (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = Bucket }, default)))
-            .Demand().Objects[1].Version;
+        VersionId older = await FindCurrentAsync(s, 1);
         await PutAllAsync(s);
         Rot(s.Store.Disks[0], "k1");
         await RepairAsync(s);
-        Assert.Equal(
-            ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.DeleteAsync(Bucket, "k1", older, null, default))).Error);
+        Assert.Equal(ObjectError.RecordDamaged, await DeleteVersionAsync(s, "k1", older));
         Assert.Equal(ObjectError.RecordDamaged, (await s.GetAsync("k1")).Error);
         Assert.Equal(ObjectError.None, await s.DeleteAsync("k1"));
         Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("k1")).Error);
+    });
+
+    /// <summary>The lost block may have held a legal hold for a version that the repair has confirmed by its shard.</summary>
+    [Fact]
+    public void Only_drive_deletes_no_version_in_a_range_until_it_is_given_up() => Run(1, async s =>
+    {
+        await SetVersioningAsync(s, BucketVersioning.Enabled);
+        Content[] contents = await PutAllAsync(s);
+        VersionId version = await FindCurrentAsync(s, 1);
+        await s.Store.StopAsync();
+        IndexRange range = new(IndexFamily.Heads, FindRow(s.Store.Disks[0], "k1").Key, FindRow(s.Store.Disks[0], "k2").Key);
+        await SimIndexRepair.RunAsync(s.Store.Disks[0], s.Store.Bays[0].Id, range);
+        await s.Store.StartAsync();
+        Assert.Equal((ObjectError.None, contents[1]), await s.GetAsync("k1"));
+        Assert.Equal(ObjectError.RecordDamaged, await DeleteVersionAsync(s, "k1", version));
+        Assert.Equal(ObjectError.None, await DeleteVersionAsync(s, "k2", await FindCurrentAsync(s, 2)));
+        Assert.Null(await GiveUpAsync(s, isForced: false));
+        Assert.Equal(ObjectError.None, await DeleteVersionAsync(s, "k1", version));
+    });
+
+    [Theory]
+    [InlineData(BucketVersioning.Enabled)]
+    [InlineData(BucketVersioning.Suspended)]
+    public void Only_drive_does_not_uncover_the_version_below_a_lost_one(BucketVersioning last) => Run(1, async s =>
+    {
+        await SetVersioningAsync(s, BucketVersioning.Enabled);
+        await PutAllAsync(s);
+        await PutAllAsync(s);
+        await SetVersioningAsync(s, last);
+        Content[] contents = await PutAllAsync(s);
+        IndexRow second = s.Store.Disks[0].Tables.Table(IndexFamily.Versions)[0];
+        s.Store.Disks[0].Tables.Replace(IndexFamily.Versions, second, second with { IsRotten = true });
+        await RepairAsync(s);
+        Assert.Equal(ObjectError.RecordDamaged, await DeleteVersionAsync(s, "k0", await FindCurrentAsync(s, 0)));
+        Assert.Equal((ObjectError.None, contents[0]), await s.GetAsync("k0"));
     });
 
     [Fact]
@@ -206,7 +241,7 @@ public sealed class LostRangeTests
     {
         Assert.True((await s.Store.CallAsync(store => store.Documents.CreateAsync("policy", "deny"u8.ToArray(), default))).IsOk);
         await s.World.DelayAsync(TimeSpan.FromSeconds(10));
-        Rot(s.Store.Disks[0], "policy");
+        RotWithCopy(s.Store.Disks[0], "policy");
         await RepairAsync(s);
         Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.Documents.ReadAsync("policy", default))).Error);
         Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.Documents.ListAsync("p", "", 9, default))).Error);
@@ -220,17 +255,33 @@ public sealed class LostRangeTests
     });
 
     [Fact]
-    public void Objects_of_a_lost_bucket_return_under_another_name() => Run(1, async s =>
+    public void Only_drive_restores_the_record_of_a_bucket_from_its_copy() => Run(1, async s =>
     {
-        await PutAllAsync(s);
+        Content[] contents = await PutAllAsync(s);
         Rot(s.Store.Disks[0], Bucket);
         await RepairAsync(s);
         await s.Store.RestartAsync(losesPower: false);
-        Assert.Equal(ObjectError.RecordDamaged, (await s.GetAsync("k0")).Error);
+        Assert.Equal((ObjectError.None, contents[0]), await s.GetAsync("k0"));
+        Assert.Empty(await ListLostAsync(s));
+    });
+
+    [Fact]
+    public void Record_of_a_bucket_that_may_be_outdated_is_not_used_without_force() => Run(1, async s =>
+    {
+        SimDisk disk = s.Store.Disks[0];
+        await PutAllAsync(s);
+        IndexRow old = FindRow(disk, Bucket);
+        await SetVersioningAsync(s, BucketVersioning.Enabled);
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        RotWithCopy(disk, Bucket);
+        Uncover(disk, old);
+        await RepairAsync(s);
+        await s.Store.RestartAsync(losesPower: false);
+        Assert.Equal(ObjectError.RecordDamaged, await s.DeleteAsync("k0"));
         Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.CreateBucketAsync(Bucket, default))).Error);
+        Assert.Contains("--force", await GiveUpAsync(s, isForced: false), StringComparison.Ordinal);
         Assert.Null(await GiveUpAsync(s, isForced: true));
-        string name = Assert.Single(await s.Store.CallAsync(store => store.Exact.ListBucketsAsync(default))).Name;
-        Assert.Equal(Keys, (await ListAsync(s, name)).Length);
+        Assert.Equal(Keys, (await ListAsync(s)).Length);
     });
 
     private static void Run(int drives, Func<StoreScenario, Task> steps) => StoreScenario.Run(drives, steps, seeds: 3);
@@ -253,6 +304,27 @@ public sealed class LostRangeTests
 
     private static void Rot(SimDisk disk, string name) =>
         disk.Tables.Replace(IndexFamily.Heads, FindRow(disk, name), FindRow(disk, name) with { IsRotten = true });
+
+    private static void RotWithCopy(SimDisk disk, string name)
+    {
+        IndexRow copy = disk.Tables.Find(IndexFamily.Journal, CopyRow.Key(FindRow(disk, name).Key))!;
+        disk.Tables.Replace(IndexFamily.Journal, copy, copy with { IsRotten = true });
+        Rot(disk, name);
+    }
+
+    private static async Task SetVersioningAsync(StoreScenario s, BucketVersioning versioning) =>
+        (await s.Store.CallAsync(store => store.UpdateBucketAsync(Bucket, bucket => bucket with { Versioning = versioning }, default)))
+            .Demand();
+
+    private static async Task<VersionId> FindCurrentAsync(StoreScenario s, int key) =>
+        (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = Bucket }, default))).Demand().Objects[key].Version;
+
+    private static async Task<ObjectError> DeleteVersionAsync(StoreScenario s, string key, VersionId version) =>
+        (await s.Store.CallAsync(store => store.DeleteAsync(Bucket, key, version, null, default))).Error;
+
+    private static async Task<ObjectError> ListStrictlyAsync(StoreScenario s, string prefix) =>
+        (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = Bucket, Prefix = prefix, IsStrict = true }, default)))
+            .Error;
 
     // The block that had replaced or deleted the row is damaged, so an older table shows through.
     private static void Uncover(SimDisk disk, IndexRow old)
@@ -277,9 +349,9 @@ public sealed class LostRangeTests
         Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
     }
 
-    private static async Task<string[]> ListAsync(StoreScenario s, string bucket = Bucket)
+    private static async Task<string[]> ListAsync(StoreScenario s)
     {
-        ObjectPage page = (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = bucket }, default))).Demand();
+        ObjectPage page = (await s.Store.CallAsync(store => store.ListAsync(new ObjectQuery { Bucket = Bucket }, default))).Demand();
         return [.. page.Objects.Select(listed => listed.Key)];
     }
 

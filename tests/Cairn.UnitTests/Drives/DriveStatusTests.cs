@@ -130,6 +130,14 @@ public sealed class DriveStatusTests
         Assert.Equal(status.IsRetaining ? SystemRow.EncodeMark("retaining"u8.ToArray()) : null, rows["retaining"]);
     });
 
+    [Fact]
+    public void No_status_lets_an_older_release_vote_in_lost_ranges() => Assert.All(All, status =>
+    {
+        byte[] identity = StatusRows.Encode(Own, status, hasLostRanges: true).Single(row => row.Key == SystemRow.IdentityKey).Row!;
+        Assert.Equal(1, identity[1] & 1);
+        Assert.Equal(!status.IsVoting, SystemRow.DecodeIdentity(identity).IsRecovering);
+    });
+
     private static string? Spell(DriveStatus? status) =>
         status is null ? null : $"{status.Stage.ToString()[0]}{(status.IsComplete ? 'C' : 'I')}{status.Cleanup.ToString()[0]}";
 
@@ -144,7 +152,7 @@ public sealed class DriveStatusTests
     private static Dictionary<string, byte[]?> Store(DriveStatus status, Dictionary<string, byte[]?> before)
     {
         Dictionary<string, byte[]?> rows = new(before) { ["restored"] = [] };
-        foreach ((byte[] key, byte[]? row) in StatusRows.Encode(Own, status))
+        foreach ((byte[] key, byte[]? row) in StatusRows.Encode(Own, status, hasLostRanges: false))
         {
             rows[Encoding.ASCII.GetString(key)] = row;
         }

@@ -13,6 +13,11 @@ internal readonly record struct LogCheckpoint(Guid Opening, long FirstFile, bool
 
     public static byte[] Key { get; } = "log"u8.ToArray();
 
+    /// <summary>Whether a release that keeps no copies of heads has written the row. Its IDs are UUIDs of version 4.</summary>
+    public bool IsOfOlderRelease => Opening.Version == 4;
+
+    public static Guid NewOpening() => Guid.CreateVersion7();
+
     /// <exception cref="Os.DriveIoException">Corrupt, or written by a newer release.</exception>
     public static LogCheckpoint Decode(byte[] row)
     {

@@ -85,7 +85,7 @@ internal sealed class IndexBuilder : IDisposable
             Put(IndexFamily.Shards, key, PackRow.Encode(key, length, live));
         }
 
-        Put(IndexFamily.System, LogCheckpoint.Key, new LogCheckpoint(Guid.NewGuid(), firstLog, NeedsFile: false).Encode());
+        Put(IndexFamily.System, LogCheckpoint.Key, new LogCheckpoint(LogCheckpoint.NewOpening(), firstLog, NeedsFile: false).Encode());
         Write();
         _handle.Flush();
     }

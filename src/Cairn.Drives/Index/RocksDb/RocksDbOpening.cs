@@ -116,7 +116,7 @@ internal sealed class RocksDbOpening
             {
                 buffer.Drain();
                 handle.Flush(); // (3)
-                Restart(log, files, buffer, end.IsLossy, hadStaleFiles: stale.Length > 0, isTracked);
+                Restart(log, files, buffer, end.IsLossy, hadStaleFiles: stale.Length > 0, ListStaleRows(selection, end, isTracked));
             }
 
             buffer.IsReplay = false;
@@ -186,7 +186,7 @@ internal sealed class RocksDbOpening
 
         long newest = files.List().Append(lastDropped).Max();
         end = end with { OldestFile = newest + 1, NewestFile = newest };
-        return new IndexLog(files, end, settings.Environment.Sizes.LogFileBytes) { Opening = Guid.NewGuid() };
+        return new IndexLog(files, end, settings.Environment.Sizes.LogFileBytes) { Opening = LogCheckpoint.NewOpening() };
     }
 
     private static void CutEnd(IndexLog log, LogSelection selection, LogEnd end, RocksDbMode mode)
@@ -207,7 +207,7 @@ internal sealed class RocksDbOpening
     }
 
     private static void Restart(
-        IndexLog log, NumberedFiles files, RocksDbBuffer buffer, bool isLossy, bool hadStaleFiles, bool isTracked)
+        IndexLog log, NumberedFiles files, RocksDbBuffer buffer, bool isLossy, bool hadStaleFiles, IndexChange[] reset)
     {
         // After a loss, the files may hold the only copy of writes, for example of another copy of this drive.
         if (isLossy)
@@ -217,12 +217,16 @@ internal sealed class RocksDbOpening
 
         // Stale shard files come with stale index files. Without the marker of a clean shutdown, the drive sweeps them.
         IndexChange[] sweep = hadStaleFiles ? [new(IndexFamily.System, UnstampedLog.Stopped.Bytes, default, true)] : [];
-        IndexChange[] reset = isTracked && !isLossy ? [] : RecoveryKeys.Removals;
         long[] replayed = files.List();
         log.BeginFile(); // (4)
         buffer.Store(new LogCheckpoint(log.Opening!.Value, log.Newest, NeedsFile: true), [.. sweep, .. reset]); // (5)
         Delete(files, replayed); // (6)
     }
+
+    private static IndexChange[] ListStaleRows(LogSelection selection, LogEnd end, bool isTracked) =>
+        !isTracked || end.IsLossy ? RecoveryKeys.Removals
+        : selection.Checkpoint is { IsOfOlderRelease: true } ? [new(IndexFamily.System, RecoveryKeys.Duplicated, default, true)]
+        : [];
 
     // Each removal is synced, for the reason given in IndexLog.DropBefore.
     private static void Delete(NumberedFiles files, long[] numbers)

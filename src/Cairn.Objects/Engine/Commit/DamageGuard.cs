@@ -77,10 +77,10 @@ internal sealed class DamageGuard(StoreEngine engine)
         Damaged is { } drive && drive.Damage.Ranges.Any(range => !range.IsOfStatus && range.Overlaps(prefix));
 
     /// <summary>Whether a listing must fail, because its caller acts on what is missing from it.</summary>
-    /// <remarks>Listings of buckets and objects go on, because a store without them is of little use.</remarks>
+    /// <remarks>Other listings of buckets and objects go on, because a store without them is of little use.</remarks>
     public bool Refuses(ListRequest request) =>
-        request is { Space: RegisterSpace.Documents or RegisterSpace.Changes, ShowsUndecided: false }
+        request is { Space: RegisterSpace.Documents or RegisterSpace.Changes, ShowsUndecided: false } or { IsStrict: true }
         && Damaged is { } drive
         && RegisterKey.Of(request.Space, request.Bucket, request.Prefix.Span) is var prefix
-        && drive.Damage.Ranges.Any(range => range is { IsOfStatus: false, IsOfHeads: true } && range.Overlaps(prefix));
+        && drive.Damage.Ranges.Any(range => !range.IsOfStatus && (range.IsOfHeads || request.AllVersions) && range.Overlaps(prefix));
 }

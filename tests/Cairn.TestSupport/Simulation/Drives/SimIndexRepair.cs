@@ -15,21 +15,30 @@ namespace Cairn.TestSupport.Simulation.Drives;
 /// </remarks>
 internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
 {
-    public static async ValueTask RunAsync(SimDisk disk, DriveId drive)
+    /// <param name="disk">Its index is closed.</param>
+    /// <param name="drive">The drive's ID.</param>
+    /// <param name="unnamed">Further lost ranges, in which the repair finds nothing wrong.</param>
+    public static async ValueTask RunAsync(SimDisk disk, DriveId drive, params IndexRange[] unnamed)
     {
-        LossRecorder recorder = new(drive);
-        List<IndexRange> ranges = [];
+        Action<RegisterKey, KeyDamage> note =
+            LossRecorder.NoteWith((family, key, row) => disk.Tables.Apply([new IndexChange(family, key, row, false)]));
+        bool hasCopies = TryRestoreCopies(disk.Tables);
+        List<IndexRange> ranges = [.. unnamed];
         bool isMissing = disk.Tables.Table(IndexFamily.System).IsEmpty;
-        foreach (IndexFamily family in Enum.GetValues<IndexFamily>())
+
+        // The names are rows of Journal without a checksum, so that family is checked before there are any.
+        foreach (IndexFamily family in Enum.GetValues<IndexFamily>().OrderBy(family => family != IndexFamily.Journal))
         {
-            ranges.AddRange(isMissing ? [new IndexRange(family, default, KeyRange.End)] : DropDamaged(disk.Tables, family, recorder));
+            ranges.AddRange(isMissing ? [new IndexRange(family, default, KeyRange.End)] : DropDamaged(disk.Tables, family, note));
         }
+
+        ranges = [.. ranges.Select(range => hasCopies ? CutAtCopies(range) : range).OrderBy(range => range.Family)];
 
         byte[][] dropped = [SystemRow.CleanKey, SystemRow.PendingKey, RecoveryKeys.Recalled, RecoveryKeys.Rebuild];
         disk.Tables.Apply(dropped.Select(key => new IndexChange(IndexFamily.System, key, default, true)));
         CorrectHeads(disk.Tables);
         DropLostReferrers(disk.Tables);
-        await recorder.FinishAsync(new SimIndexRepair(disk), new IndexLosses { Ranges = ranges });
+        await new LossRecorder(drive).FinishAsync(new SimIndexRepair(disk), new IndexLosses { Ranges = ranges });
     }
 
     public ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key) => new(disk.Tables.Find(family, key)?.Value);
@@ -45,18 +54,45 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private static List<IndexRange> DropDamaged(SimTables tables, IndexFamily family, LossRecorder recorder)
+    /// <returns>True if no register below the space of fallbacks is lost.</returns>
+    private static bool TryRestoreCopies(SimTables tables)
+    {
+        IndexRow[] copies = [.. tables.Table(IndexFamily.Journal).Where(row => CopyRow.IsKey(row.Key))];
+        if (tables.Find(IndexFamily.System, RecoveryKeys.Duplicated) is not { IsRotten: false }
+            || copies.Any(row => row.IsRotten || CopyRow.TryDecode(row.Key, row.Value) is null))
+        {
+            return false;
+        }
+
+        tables.Apply(
+        [
+            .. from row in copies
+               let key = CopyRow.OriginalOf(row.Key)
+               where (RegisterSpace)key[0] is RegisterSpace.Buckets or RegisterSpace.Documents
+               select new IndexChange(IndexFamily.Heads, key, CopyRow.TryDecode(row.Key, row.Value), false),
+        ]);
+        return !tables.Table(IndexFamily.Heads).Any(row => row.Key[0] < (byte)RegisterSpace.Fallbacks && IsDamaged(IndexFamily.Heads, row));
+    }
+
+    private static IndexRange CutAtCopies(IndexRange range) =>
+        range.Family == IndexFamily.Heads && KeyOrder.IsBelow(range.Lower.Span, CopyRow.Spaces[^1].Upper.Span)
+            ? range with { Lower = CopyRow.Spaces[^1].Upper }
+            : range;
+
+    private static bool IsDamaged(IndexFamily family, IndexRow row) => row.IsRotten || !RowSeal.IsIntact(family, row.Key, row.Value);
+
+    private static List<IndexRange> DropDamaged(SimTables tables, IndexFamily family, Action<RegisterKey, KeyDamage> note)
     {
         List<IndexRange> ranges = [];
         byte[] lower = [];
         bool isInGap = false;
         foreach (IndexRow row in tables.Table(family))
         {
-            if (row.IsRotten || !RowSeal.IsIntact(family, row.Key, row.Value))
+            if (IsDamaged(family, row))
             {
                 isInGap = true;
                 tables.Apply([new IndexChange(family, row.Key, row.Older, row.Older is null)]);
-                Name(family, row, recorder);
+                Name(family, row, note);
                 continue;
             }
 
@@ -73,20 +109,20 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
     }
 
     // The real repair learns the names of lost heads from their shards, and those of lost shards from their heads.
-    private static void Name(IndexFamily family, IndexRow row, LossRecorder recorder)
+    private static void Name(IndexFamily family, IndexRow row, Action<RegisterKey, KeyDamage> note)
     {
         KeyDamage damage = row.Older is null ? KeyDamage.RecordLost : KeyDamage.MayBeOutdated;
         if (family == IndexFamily.Versions)
         {
-            recorder.Note(RegisterKey.FromEncoded(VersionRow.RegisterOf(row.Key).ToArray()), damage);
+            note(RegisterKey.FromEncoded(VersionRow.RegisterOf(row.Key).ToArray()), damage);
         }
         else if (family == IndexFamily.Heads && (row.Older is not null || row.Key[0] == (byte)RegisterSpace.Objects))
         {
-            recorder.Note(RegisterKey.FromEncoded(row.Key), damage);
+            note(RegisterKey.FromEncoded(row.Key), damage);
         }
         else if (family == IndexFamily.Shards && RowSeal.IsIntact(family, row.Key, row.Value))
         {
-            ShardRow.Decode(row.Key, row.Value).Referrers.ToList().ForEach(referrer => recorder.Note(referrer.Key, KeyDamage.ShardLost));
+            ShardRow.Decode(row.Key, row.Value).Referrers.ToList().ForEach(referrer => note(referrer.Key, KeyDamage.ShardLost));
         }
     }
 
