@@ -21,7 +21,7 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
     private readonly HashSet<StoredRecord> _reached =
     [
         .. damage?.FindRecords(trial.Store.Contents.Records)
-            .Where(record => record.Owner is not null || damage.File.Kind.Role != FileRole.Table) ?? [],
+            .Where(record => record.Owner is not null || damage?.File.Kind.Role != FileRole.Table) ?? [],
     ];
 
     private bool NeedsNoCommand => damage?.File.Kind.Role switch

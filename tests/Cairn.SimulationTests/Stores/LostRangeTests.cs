@@ -1,6 +1,5 @@
 using System.Text;
 using Cairn.Drives.Index;
-using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
@@ -307,7 +306,8 @@ public sealed class LostRangeTests
 
     private static void RotWithCopy(SimDisk disk, string name)
     {
-        IndexRow copy = disk.Tables.Find(IndexFamily.Journal, CopyRow.Key(FindRow(disk, name).Key))!;
+        byte[] key = FindRow(disk, name).Key;
+        IndexRow copy = disk.Tables.Table(IndexFamily.Journal).Single(row => row.Key.AsSpan().IndexOf(key) >= 0);
         disk.Tables.Replace(IndexFamily.Journal, copy, copy with { IsRotten = true });
         Rot(disk, name);
     }
