@@ -1,4 +1,5 @@
 using Cairn.Drives.Local;
+using Cairn.Drives.Losses;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
@@ -203,10 +204,13 @@ public sealed class DriveBay : IDrive
         Served is { } drive ? drive.ListBucketGatesAsync(after, limit, cancellationToken) : Absent<IReadOnlyList<BucketGate>>();
 
     public ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListMissedAsync(
-        DriveId missing, RegisterKey? after, int limit, CancellationToken cancellationToken) =>
-        Served is { } drive
-            ? drive.ListMissedAsync(missing, after, limit, cancellationToken)
-            : Absent<IReadOnlyList<MissedWrite>>();
+        DriveId missing, RegisterKey? after, int limit, CancellationToken cancellationToken) => Served switch
+        {
+            null => Absent<IReadOnlyList<MissedWrite>>(),
+            var drive when missing == LossReport.Mark =>
+                ValueTask.FromResult(new DriveResult<IReadOnlyList<MissedWrite>>(DriveFault.None, drive.Damage.Report())),
+            var drive => drive.ListMissedAsync(missing, after, limit, cancellationToken),
+        };
 
     public ValueTask<DriveFault> ClearMissedAsync(
         IReadOnlyList<MissedWrite> repaired, CancellationToken cancellationToken) =>

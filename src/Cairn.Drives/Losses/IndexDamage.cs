@@ -45,6 +45,9 @@ public sealed class IndexDamage
     /// <summary>Returns the ballot of the latest repair that concerns the register, or null if no range covers it.</summary>
     public Ballot? FindBallot(RegisterKey key) => _standing.Loss.FindBallot(key);
 
+    /// <summary>Returns the lines of the drive's <see cref="LossReport"/>.</summary>
+    public IReadOnlyList<MissedWrite> Report() => LossReport.Encode(Ranges, _standing.IsVoting);
+
     /// <summary>Drops a slot's committed entry from before the repair, because the store has deleted it since.</summary>
     /// <remarks>A pending entry stays, because its write may still be on its way to the other drives.</remarks>
     public ValueTask<DriveFault> PruneAsync(RegisterKey key, VersionId slot) => ChangeAsync(async scope =>
@@ -84,6 +87,12 @@ public sealed class IndexDamage
         scope.Put(IndexFamily.System, LossRow.Key, LossRow.Encode(left));
         byte[] identity = SystemRow.EncodeIdentity(_standing.Id, !_standing.IsVoting, hasLostRanges: left.Length > 0);
         scope.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
+
+        if (_standing.IsVoting)
+        {
+            // A register without a row may have lost a promise. A rebuild instead outlasts the operations that rely on one.
+            _standing.RaiseFloor(range.Ballot);
+        }
 
         // The caller has already made the registers right, so readers need not wait until this is durable.
         _standing.Loss.Ranges = left;

@@ -66,6 +66,15 @@ internal sealed class LossRecorder(DriveId drive)
         {
             added.Add(status);
         }
+        else if (FindLostLog(identity, losses, hasLostStatus) is { } log && !added.Exists(range => range.IsOfEmptyIndex))
+        {
+            // The log also holds the changes of the status.
+            added.Add(status with { Log = log });
+            hasLostStatus = true;
+        }
+
+        bool isJournalLost = losses.Ranges.Any(range => range.Family == IndexFamily.Journal);
+        added = added.ConvertAll(range => range with { IsJournalLost = isJournalLost });
 
         IndexBatch batch = CreateStatus([.. earlier.Ranges, .. added], hasLostWrites || hasLostStatus);
         if (hasLostStatus)
@@ -152,6 +161,18 @@ internal sealed class LossRecorder(DriveId drive)
 
             await WriteAsync(index, batch);
         }
+    }
+
+    // Without a range, only the drive's mark leads to the removal of the entries whose deletion was lost.
+    private static BallotWindow? FindLostLog(byte[]? identity, IndexLosses losses, bool hasLostStatus)
+    {
+        bool wasRecovering = identity is not null && SystemRow.DecodeIdentity(identity).IsRecovering;
+        if (!wasRecovering && losses.LogGap is { } gap)
+        {
+            return gap;
+        }
+
+        return hasLostStatus ? BallotWindow.All : null;
     }
 
     private static async ValueTask<RegisterHead> ReadHeadAsync(IDriveIndex index, RegisterKey key)

@@ -308,6 +308,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         Path = IndexFolder,
         WalDirectory = wal,
         Mode = mode,
+        RefusesDamagedLog = true,
         IsPendingHead = RegisterHead.IsPending,
     };
 

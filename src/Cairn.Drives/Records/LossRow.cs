@@ -22,6 +22,9 @@ internal static class LossRow
             writer.Ballot(range.Ballot);
             writer.Bytes(range.Keys.Lower.Span);
             writer.Bytes(range.Keys.Upper.Span);
+            writer.Ballot(range.Log.After);
+            writer.Ballot(range.Log.UpTo);
+            writer.Flag(range.IsJournalLost);
         }
 
         writer.Raw(stackalloc byte[RowSeal.Size]);
@@ -46,7 +49,11 @@ internal static class LossRow
         {
             IndexFamily family = (IndexFamily)reader.Byte();
             Ballot ballot = reader.Ballot();
-            ranges[i] = new LostRange(new IndexRange(family, reader.BytesMemory(), reader.BytesMemory()), ballot);
+            ranges[i] = new LostRange(new IndexRange(family, reader.BytesMemory(), reader.BytesMemory()), ballot)
+            {
+                Log = new BallotWindow(reader.Ballot(), reader.Ballot()),
+                IsJournalLost = reader.Flag(),
+            };
         }
 
         return ranges;

@@ -6,13 +6,21 @@ namespace Cairn.Drives.Records;
 
 /// <summary>Keys whose rows may be missing or outdated, because part of the index was unreadable when it was repaired.</summary>
 /// <param name="Keys">
-/// A range of Heads or Versions. A range of System means that the drive has lost its own status, which puts every
-/// register in doubt.
+/// A range of Heads or Versions. A range of System means that the drive has lost its own status or records of its
+/// log, which puts every register in doubt.
 /// </param>
 /// <param name="Ballot">A ballot above everything that the drive held at the repair, and below all later writes.</param>
 public sealed record LostRange(IndexRange Keys, Ballot Ballot)
 {
+    /// <summary>The period of the writes that a range of System may have lost with the log. It is empty for any other range.</summary>
+    public BallotWindow Log { get; init; }
+
+    /// <summary>True if the same repair has lost lines of the journal.</summary>
+    public bool IsJournalLost { get; init; }
+
     public bool IsOfStatus => Keys.Family == IndexFamily.System;
+
+    public bool IsOfLog => !Log.IsEmpty;
 
     /// <summary>True if whole registers may be missing, and false if only noncurrent versions may be.</summary>
     public bool IsOfHeads => Keys.Family != IndexFamily.Versions;

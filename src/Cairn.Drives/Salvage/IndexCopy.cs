@@ -57,11 +57,14 @@ internal sealed class IndexCopy(IndexScan scan, IndexBuilder index, Cancellation
             }
         }
 
+        // The ranges that the next steps add follow from the gap, but a damaged table can have held changes of any age.
+        bool hasLostRows = scan.Lost.HasAny(IndexFamily.Heads) || scan.Lost.HasAny(IndexFamily.Versions);
+        BallotWindow? gap = scan.LogGap is not null && hasLostRows ? BallotWindow.All : scan.LogGap;
         ShardCopy shards = new(this);
         shards.Run(); // (2)
         new RegisterCheck(this, shards).Run(); // (3)
         CopyStatus(); // (4)
-        return new IndexLosses { Ranges = scan.Lost.ToArray(), Records = scan.LostRecords };
+        return new IndexLosses { Ranges = scan.Lost.ToArray(), Records = scan.LostRecords, LogGap = gap };
     }
 
     /// <summary>Lists the rows of a family of the scan, until the copy is canceled.</summary>

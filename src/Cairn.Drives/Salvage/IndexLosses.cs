@@ -1,4 +1,5 @@
 using Cairn.Drives.Index;
+using Cairn.Drives.Records;
 
 namespace Cairn.Drives.Salvage;
 
@@ -13,6 +14,9 @@ public sealed record IndexLosses
 
     /// <summary>The parts of the write-ahead log that are lost. Their changes can concern any key.</summary>
     public IReadOnlyList<LostRecords> Records { get; init; } = [];
+
+    /// <summary>The period of the lost changes, if the log is the index's own and only has gaps. Otherwise, it is null.</summary>
+    public BallotWindow? LogGap { get; init; }
 
     public bool IsEmpty => Ranges.Count == 0 && Records.Count == 0;
 }

@@ -43,6 +43,7 @@ internal sealed class IndexScan : IDisposable
 
             bool hasLostEarlier = isLogMissing || LossMark.IsAt(settings.Path);
             LostRecords = hasLostEarlier && _log.Lost.Count == 0 ? [default] : _log.Lost;
+            LogGap = hasLostEarlier ? null : _log.Gap;
             IsEmpty = _log.IsEmpty && inventory.Tables.All(table => table.Length == 0);
         }
         catch
@@ -61,6 +62,9 @@ internal sealed class IndexScan : IDisposable
     public LostRanges Lost { get; } = new();
 
     public IReadOnlyList<LostRecords> LostRecords { get; }
+
+    /// <inheritdoc cref="IndexLosses.LogGap"/>
+    public BallotWindow? LogGap { get; }
 
     /// <summary>False if the MANIFEST is damaged, so that a table may be missing without a lost range.</summary>
     public bool HasAllTables { get; }

@@ -2,6 +2,7 @@ using Cairn.Drives.Index;
 using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.RocksDb.Tables;
 using Cairn.Drives.Os;
+using Cairn.Drives.Records;
 
 namespace Cairn.Drives.Salvage;
 
@@ -12,25 +13,32 @@ internal sealed class LoggedRows
 
     public IReadOnlyList<LostRecords> Lost { get; private set; } = [];
 
+    /// <inheritdoc cref="IndexLosses.LogGap"/>
+    public BallotWindow? Gap { get; private init; }
+
     public bool IsEmpty => _families.Count == 0;
 
     /// <exception cref="DriveIoException">A file cannot be opened.</exception>
     public static LoggedRows Read(NumberedFiles files, LogSelection selection)
     {
         Dictionary<IndexKey, byte[]?> rows = [];
-        LogEnd end = new LogReader(files, skipsBadSectors: true).Run(selection.Replayed, (record, size) =>
+        LogGapBounds bounds = new();
+        LogReader reader = new(files, skipsBadSectors: true);
+        LogEnd end = reader.Run(selection.Replayed, (record, size) =>
         {
             using (record)
             {
                 foreach (IndexChange change in LogRecord.Decode(record.Memory[LogRecord.HeaderSize..size]))
                 {
                     rows[new IndexKey(change.Family, change.Key.ToArray())] = change.IsDelete ? null : change.Value.ToArray();
+                    bounds.Add(change, reader.LossCount);
                 }
             }
         });
         return new LoggedRows
         {
             Lost = (selection.IsLossy || selection.Unrelated.Length > 0) && !end.IsLossy ? [default] : end.Lost,
+            Gap = end.IsLossy && !selection.IsLossy && selection.Unrelated.Length == 0 ? bounds.GetWindow(reader.LossCount) : null,
             _families = rows
                 .GroupBy(row => row.Key.Family, row => new TableEntry(row.Key.Bytes.ToArray(), long.MaxValue, row.Value))
                 .ToDictionary(family => family.Key, family => family.OrderBy(entry => entry.Key, KeyOrder.Comparer).ToArray()),

@@ -104,7 +104,10 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
 
             StoredEntry entry = VersionRow.Decode(row.Key, row.Value);
             bool hasLeft = head is not null && (head.VersionCount == 0 || head.Entries.Any(other => other.Slot == entry.Slot));
-            if (row.Doubt != RowDoubt.None && (hasLeft || !MayKeep(key, [entry], row.Doubt)))
+
+            // Each batch that changes a version also writes its head, so after a gap in the log, the head is the newer row.
+            bool isLeftByGap = hasLeft && copy.Scan.LostRecords.Count > 0 && head!.Entries.Any(other => other.Slot == entry.Slot);
+            if (isLeftByGap || (row.Doubt != RowDoubt.None && (hasLeft || !MayKeep(key, [entry], row.Doubt))))
             {
                 copy.Index.Delete(IndexFamily.Versions, row.Key);
                 Release([entry]);

@@ -120,6 +120,9 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public DamageGuard Damage { get; }
 
+    /// <summary>Holds a hearing, and returns the drives that are out of service because of their history.</summary>
+    public Func<Task<HashSet<DriveHandle>>> FindOutdatedAsync { get; set; } = static () => Task.FromResult<HashSet<DriveHandle>>([]);
+
     public DriveAbsences Absences { get; }
 
     /// <summary>Shuts out releases that lack the space of fallbacks. Returns false if that must wait.</summary>

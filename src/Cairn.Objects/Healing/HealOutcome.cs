@@ -5,4 +5,7 @@ internal readonly record struct HealOutcome(HealVerdict Verdict, long Bytes = 0)
 {
     /// <summary>The drive holds what counts, as far as it can be had, and it was read back.</summary>
     public bool IsWhole => Verdict != HealVerdict.Unavailable;
+
+    /// <summary>Returns the worse verdict, and the bytes of both.</summary>
+    public HealOutcome Plus(HealOutcome other) => new(other.Verdict > Verdict ? other.Verdict : Verdict, Bytes + other.Bytes);
 }

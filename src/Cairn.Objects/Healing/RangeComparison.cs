@@ -15,7 +15,8 @@ namespace Cairn.Objects.Healing;
 /// page where its own lost ranges begin and end, so the step knows exactly which drives vote on these keys.
 /// The drives are listed directly, because a listing by quorum may itself depend on this restore.
 /// </remarks>
-internal sealed class RangeComparison(StoreEngine engine, DriveHandle target, LostRange range, Action onNoWitness)
+internal sealed class RangeComparison(
+    StoreEngine engine, DriveHandle target, LostRange range, IReadOnlySet<DriveHandle> outdated, Action onNoWitness)
 {
     private const int PageSize = 256;
 
@@ -35,13 +36,14 @@ internal sealed class RangeComparison(StoreEngine engine, DriveHandle target, Lo
             RegisterKey? from = range.First.Span.StartsWith(prefix.Encoded.Span) ? RegisterKey.FromEncoded(range.First.ToArray()) : prefix;
             while (from is { } first && range.Covers(first))
             {
+                RangeSources sources = await RangeSources.ReadAsync(engine, outdated);
                 (Dictionary<DriveHandle, ListReply> pages, RegisterKey? end) = await ListAsync(first, stopping);
                 if (!pages.ContainsKey(target))
                 {
                     return false;
                 }
 
-                isRestored &= await HasWitnessesAsync(pages, key => key >= first && range.Covers(key) && !(key >= end));
+                isRestored &= await HasWitnessesAsync(sources, pages, key => key >= first && range.Covers(key) && !(key >= end));
                 isRestored &= await restoreAsync(FindDifferent(pages, prefix, end));
                 from = end;
             }
@@ -67,7 +69,8 @@ internal sealed class RangeComparison(StoreEngine engine, DriveHandle target, Lo
             (Dictionary<DriveHandle, ListReply> pages, from) = await ListAsync(next, stopping);
             areAll &= engine.Partitions.All(partition =>
                 partition.Quorums.CanRead(partition.Find(replica => pages.GetValueOrDefault(replica.Members[0].Drive)?.IsVoting == true))
-                || partition.Drives.All(replica => pages.ContainsKey(replica.Members[0].Drive)));
+                || partition.Drives.Select(replica => replica.Members[0].Drive)
+                    .All(drive => pages.ContainsKey(drive) || outdated.Contains(drive)));
             buckets.UnionWith(pages.Values.SelectMany(page => page.Rows).SelectMany(row => row.Entries)
                 .Where(entry => !entry.IsRemoved)
                 .Select(entry => BucketRecordCodec.FindId(entry.Body.Span)?.Value)
@@ -94,13 +97,13 @@ internal sealed class RangeComparison(StoreEngine engine, DriveHandle target, Lo
         return (pages, end);
     }
 
-    private async ValueTask<bool> HasWitnessesAsync(Dictionary<DriveHandle, ListReply> pages, Func<RegisterKey, bool> isInStretch)
+    private async ValueTask<bool> HasWitnessesAsync(
+        RangeSources sources, Dictionary<DriveHandle, ListReply> pages, Func<RegisterKey, bool> isInStretch)
     {
-        RangeWitnesses witnesses = new(
-            target, pages.Where(page => page.Key != target).ToDictionary(page => page.Key, page => page.Value.IsVoting), isInStretch);
+        RangeWitnesses witnesses = new(target, sources, pages.ToDictionary(page => page.Key, page => page.Value.IsVoting), isInStretch);
         foreach (Partition partition in _partitions)
         {
-            if (!witnesses.HasQuorum(partition) && await witnesses.FindCompleteAsync(partition) is null)
+            if (!witnesses.HasQuorum(partition) && await witnesses.FindEvidenceAsync(partition) is not { IsComplete: true })
             {
                 onNoWitness();
                 return false;

@@ -25,6 +25,9 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
     // These passes take about half a minute. Drives that restore each other need two or three.
     private const int MaxFruitlessPasses = 5;
 
+    private HashSet<DriveHandle> _outdated = [];
+    private LocalDrive? _rested;
+    private bool _isFirstRun = true;
     private int _fruitlessPasses;
     private volatile bool _lacksWitness;
 
@@ -34,47 +37,82 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
     /// <returns>False if a range is left that another attempt may restore.</returns>
     public async ValueTask<bool> RunAsync(CancellationToken stopping)
     {
-        if (engine.Damage.FindBay(target.Id)?.Drive is not { Damage.IsEmpty: false } drive)
+        LocalDrive? drive = engine.Damage.FindBay(target.Id)?.Drive;
+        if (_isFirstRun && engine.Drives.All(other => other.IsOwn))
+        {
+            // Only an earlier run of this node can have received the promises that the drive has lost.
+            _rested = drive;
+        }
+
+        _isFirstRun = false;
+        if (drive is not { Damage.IsEmpty: false })
         {
             return true;
         }
 
         // A drive that has lost only its status abstains through that range, which needs no quorum to end.
-        if (drive.State == DriveState.Recovering
-            && drive.Damage.Ranges.Any(range => range.IsOfStatus)
-            && await target.EndRecoveryAsync() != DriveFault.None)
+        // One that has lost writes stays recovering for now, so that an operator can accept it if all else fails.
+        bool hasLostWrites = drive.Damage.Ranges.Any(range => range.IsOfLog);
+        if (!hasLostWrites && drive.Damage.Ranges.Any(range => range.IsOfStatus) && !await TryEndRecoveryAsync(drive))
         {
             return false;
         }
 
         bool isOnlyDrive = drive.Damage.IsOnlyDrive();
+        if (hasLostWrites && !isOnlyDrive && !drive.Marks.IsAccepted)
+        {
+            await RestAsync(drive, stopping);
+        }
+
+        _outdated = Others.Any(other => other.State == DriveState.Offline) ? await engine.FindOutdatedAsync() : [];
         _lacksWitness = false;
         bool isDone = true;
         foreach (LostRange range in drive.Damage.Ranges.Where(range => !isOnlyDrive || range.IsOfStatus))
         {
             // The rebuild fills an empty index much faster, and there is nothing outdated in it.
-            bool isNeedless = isOnlyDrive || (range.IsOfEmptyIndex && drive.State == DriveState.Recovering);
+            bool isNeedless = isOnlyDrive
+                || (range.IsOfLog ? drive.Marks.IsAccepted : range.IsOfEmptyIndex && drive.State == DriveState.Recovering);
             isDone &= (isNeedless || await TryRestoreAsync(drive, range, stopping))
                 && await drive.Damage.EndAsync(range) == DriveFault.None; // (3)
         }
 
-        bool isFruitless = _lacksWitness && Others.All(other => other.State != DriveState.Offline);
+        bool isFruitless = _lacksWitness && Others.All(other => other.State != DriveState.Offline || _outdated.Contains(other));
         _fruitlessPasses = isFruitless ? _fruitlessPasses + 1 : 0;
         drive.Damage.LacksSources = _fruitlessPasses >= MaxFruitlessPasses;
         return isDone;
+    }
+
+    private async ValueTask<bool> TryEndRecoveryAsync(LocalDrive drive) =>
+        drive.State != DriveState.Recovering || await target.EndRecoveryAsync() == DriveFault.None;
+
+    // The promises in a gap of the log may be above the ballot of the repair, so the operations that rely on them must end first.
+    private async ValueTask RestAsync(LocalDrive drive, CancellationToken stopping)
+    {
+        if (_rested != drive)
+        {
+            BeginProgress(drive);
+            progress.Wait("operations that may have started before its index was repaired", engine.Options.OperationDeadline);
+            await Task.Delay(engine.Options.OperationDeadline, engine.Environment.Time, stopping);
+            progress.GoOn();
+            _rested = drive;
+        }
+    }
+
+    private void BeginProgress(LocalDrive drive)
+    {
+        if (progress.Activity == HealActivity.Idle)
+        {
+            progress.Begin(drive.State == DriveState.Recovering ? HealActivity.Rebuilding : HealActivity.Catching);
+        }
     }
 
     private void NoteNoWitness() => _lacksWitness = true;
 
     private async ValueTask<bool> TryRestoreAsync(LocalDrive drive, LostRange range, CancellationToken stopping)
     {
-        if (progress.Activity == HealActivity.Idle)
-        {
-            progress.Begin(drive.State == DriveState.Recovering ? HealActivity.Rebuilding : HealActivity.Catching);
-        }
-
+        BeginProgress(drive);
         bool isRestored = await TryRestoreDamagedAsync(drive, range, stopping); // (1)
-        isRestored &= await new RangeComparison(engine, target, range, NoteNoWitness)
+        isRestored &= await new RangeComparison(engine, target, range, _outdated, NoteNoWitness)
             .TryRunAsync(keys => TryRestoreAsync(drive, keys, stopping), stopping); // (2)
         if (!isRestored || !range.IsOfStatus)
         {
@@ -83,7 +121,8 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
 
         DriveHandle[] sources = [.. Others.Where(other => other.State != DriveState.Offline)];
         return await BucketGateCopy.TryBringAsync(sources, target)
-            && await ChangeNoteCopy.TryBringAsync(engine, sources, target, stopping);
+            && await ChangeNoteCopy.TryBringAsync(engine, sources, target, stopping)
+            && (!range.IsOfLog || await TryEndRecoveryAsync(drive));
     }
 
     private async ValueTask<bool> TryRestoreDamagedAsync(LocalDrive drive, LostRange range, CancellationToken stopping)
@@ -106,7 +145,12 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
 
     private async ValueTask<bool> TryRestoreAsync(LocalDrive drive, IReadOnlyList<RegisterKey> keys, CancellationToken stopping)
     {
-        RegisterRestore registers = new(engine, target, NoteNoWitness);
+        if (keys.Count == 0)
+        {
+            return true;
+        }
+
+        RegisterRestore registers = new(engine, target, await RangeSources.ReadAsync(engine, _outdated), NoteNoWitness);
         bool[] isRestored = new bool[keys.Count];
         await engine.Pace.RunAsync(
             BackgroundKind.Repair,

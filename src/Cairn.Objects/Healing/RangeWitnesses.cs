@@ -1,63 +1,84 @@
 using Cairn.Drives;
+using Cairn.Drives.Losses;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
 
 namespace Cairn.Objects.Healing;
 
-/// <summary>Decides whether the other drives can tell what one drive should hold in a stretch of keys.</summary>
+/// <summary>Collects the evidence of what one drive should hold in a stretch of keys.</summary>
 /// <remarks>
-/// A read quorum of voting drives always can. If too many drives have lost the same keys for that, a single voting
-/// drive is enough, provided that every drive responds and no journal lists a write there that it has missed.
+/// A read quorum of other voting drives is always enough. Without one, any drive may hold the only trace of a write, so
+/// all must respond. An outdated drive is the exception, because it returns only after the others vote again.
 /// See: docs/design/lost-ranges.md.
 /// </remarks>
 /// <param name="target">The drive that is being restored.</param>
-/// <param name="votes">The other drives that have responded, and whether each of them votes on the keys.</param>
+/// <param name="sources">The reports of the drives.</param>
+/// <param name="votes">The drives that have responded, and whether each of them votes on the keys.</param>
 /// <param name="isInStretch">Whether a key belongs to the stretch.</param>
 internal sealed class RangeWitnesses(
-    DriveHandle target, IReadOnlyDictionary<DriveHandle, bool> votes, Func<RegisterKey, bool> isInStretch)
+    DriveHandle target, RangeSources sources, IReadOnlyDictionary<DriveHandle, bool> votes, Func<RegisterKey, bool> isInStretch)
 {
     private const int PageSize = 1000;
 
-    private readonly Dictionary<DriveHandle, bool> _isComplete = [];
+    private readonly Dictionary<DriveHandle, bool> _isBehind = [];
 
-    public bool HasQuorum(Partition partition) => partition.Quorums.CanRead(FindVoters(partition));
+    /// <summary>Whether the other drives have a read quorum.</summary>
+    public bool HasQuorum(Partition partition) =>
+        partition.Quorums.CanRead(FindVoters(partition) - partition.Find(replica => replica.Members[0].Drive == target));
 
-    /// <summary>Returns a voting drive that holds every committed value of the stretch, or null if none is known to.</summary>
-    public async ValueTask<DriveHandle?> FindCompleteAsync(Partition partition)
+    /// <summary>Whether the commit protocol can also settle an open value.</summary>
+    public bool CanSettle(Partition partition) => HasQuorum(partition) && partition.Quorums.CanWrite(FindVoters(partition));
+
+    /// <returns>Null if a drive that is needed has not responded.</returns>
+    public async ValueTask<LossEvidence?> FindEvidenceAsync(Partition partition)
     {
-        IEnumerable<DriveReplica> members = partition.Drives.SelectMany(replica => replica.Members);
-        if (members.Any(member => member.Drive != target && !votes.ContainsKey(member.Drive)))
+        LossReport[] reports = [.. partition.Drives.Select(replica => GetReport(replica.Members[0].Drive))];
+        if (HasQuorum(partition))
+        {
+            return new LossEvidence(partition.Quorums, reports, behind: default);
+        }
+
+        if (partition.Drives.SelectMany(replica => replica.Members)
+            .Any(member => !votes.ContainsKey(member.Drive) && !sources.Outdated.Contains(member.Drive)))
         {
             return null;
         }
 
-        // A position that a change of the code has added holds only what has been copied to it so far.
-        foreach (int position in FindVoters(partition) & partition.Quorums.Established)
+        PositionSet behind = default;
+        foreach (int position in partition.All)
         {
-            DriveHandle voter = partition.Drives[position].Members[0].Drive;
-            if (!_isComplete.TryGetValue(voter, out bool isComplete))
+            DriveHandle drive = partition.Drives[position].Members[0].Drive;
+            if (!_isBehind.TryGetValue(drive, out bool isBehind))
             {
-                _isComplete[voter] = isComplete = !await MayHaveMissedAsync(voter);
+                isBehind = reports[position].Rows == LossReport.Everything.Rows || await MayHaveMissedAsync(drive);
+                _isBehind[drive] = isBehind;
             }
 
-            if (isComplete)
-            {
-                return voter;
-            }
+            behind = isBehind ? behind.With(position) : behind;
         }
 
-        return null;
+        return new LossEvidence(partition.Quorums, reports, behind);
+    }
+
+    private LossReport GetReport(DriveHandle drive)
+    {
+        if (!votes.TryGetValue(drive, out bool isVoting))
+        {
+            return LossReport.Everything;
+        }
+
+        return isVoting ? default : sources.Reports.GetValueOrDefault(drive, LossReport.Everything);
     }
 
     // A drive that is arriving at a position does not hold all of it yet.
     private PositionSet FindVoters(Partition partition) =>
         partition.Find(replica => votes.GetValueOrDefault(replica.Members[0].Drive));
 
-    private async ValueTask<bool> MayHaveMissedAsync(DriveHandle voter)
+    private async ValueTask<bool> MayHaveMissedAsync(DriveHandle witness)
     {
-        foreach (DriveHandle journal in votes.Keys.Append(target).Where(drive => drive != voter))
+        foreach (DriveHandle journal in votes.Keys.Where(drive => drive != witness))
         {
-            DriveResult<IReadOnlyList<MissedWrite>> lines = await journal.ListMissedAsync(voter.Id, after: null, PageSize);
+            DriveResult<IReadOnlyList<MissedWrite>> lines = await journal.ListMissedAsync(witness.Id, after: null, PageSize);
             if (!lines.IsOk || lines.Value.Count >= PageSize || lines.Value.Any(line => isInStretch(line.Key)))
             {
                 return true;

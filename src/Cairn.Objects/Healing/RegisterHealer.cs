@@ -52,9 +52,7 @@ internal sealed class RegisterHealer(StoreEngine engine)
         HealOutcome whole = new(HealVerdict.Nothing);
         foreach (VersionId slot in slots)
         {
-            HealOutcome outcome = await HealSlotAsync(key, slot, target, cancellationToken);
-            whole = new HealOutcome(
-                outcome.Verdict > whole.Verdict ? outcome.Verdict : whole.Verdict, whole.Bytes + outcome.Bytes);
+            whole = whole.Plus(await HealSlotAsync(key, slot, target, cancellationToken));
         }
 
         return whole;
@@ -166,8 +164,14 @@ internal sealed class RegisterHealer(StoreEngine engine)
 
     /// <summary>Sends a chosen value to one drive, reads it back, and commits it there: steps (4) to (6).</summary>
     /// <returns>Null when the drive has promised a higher ballot.</returns>
+    public ValueTask<HealOutcome?> BringAsync(
+        Partition partition, Proposal chosen, DriveHandle target, CancellationToken cancellationToken) =>
+        BringAsync(partition, chosen, target, isChosen: true, cancellationToken);
+
+    /// <summary>Also sends a value that is not known to be chosen, which then stays pending on the drive.</summary>
+    /// <returns>Null when the drive has promised a higher ballot.</returns>
     public async ValueTask<HealOutcome?> BringAsync(
-        Partition partition, Proposal chosen, DriveHandle target, CancellationToken cancellationToken)
+        Partition partition, Proposal chosen, DriveHandle target, bool isChosen, CancellationToken cancellationToken)
     {
         int position = partition.PositionOf(target);
         IEnumerable<ErasureCode> codes = engine.PiecesOf(chosen.Key, chosen.Body, chosen.Data).Select(piece => piece.Code);
@@ -196,15 +200,16 @@ internal sealed class RegisterHealer(StoreEngine engine)
 
             (DriveResult<long> read, List<DataId> damaged) = await ReadBackAsync(drive, held, cancellationToken);
             bool isAccepted = reply.Value.IsAccepted;
+            bool commits = isAccepted && isChosen;
             if (damaged.Count == 0)
             {
                 if (!read.IsOk
-                    || (isAccepted && !await _lost.MayCommitAsync(partition, chosen, drive, cancellationToken)))
+                    || (commits && !await _lost.MayCommitAsync(partition, chosen, drive, cancellationToken)))
                 {
                     return new HealOutcome(HealVerdict.Unavailable);
                 }
 
-                return isAccepted
+                return commits
                     ? await CommitAsync(partition, chosen, drive, read.Value)
                     : new HealOutcome(HealVerdict.Healed, read.Value);
             }
@@ -221,7 +226,7 @@ internal sealed class RegisterHealer(StoreEngine engine)
                     return null;
                 case DriveFault.Corrupt or DriveFault.Busy
                     when await _lost.TryRecordAsync(partition, chosen, cancellationToken):
-                    return !isAccepted || (await CommitAsync(partition, chosen, drive, 0)).IsWhole
+                    return !commits || (await CommitAsync(partition, chosen, drive, 0)).IsWhole
                         ? new HealOutcome(HealVerdict.Lost)
                         : new HealOutcome(HealVerdict.Unavailable);
                 default:

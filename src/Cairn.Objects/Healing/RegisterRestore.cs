@@ -2,7 +2,6 @@ using Cairn.Drives;
 using Cairn.Drives.Local;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
-using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 
@@ -14,7 +13,7 @@ namespace Cairn.Objects.Healing;
 /// where the slot has no value; (4) confirm the register.
 /// See: docs/design/lost-ranges.md.
 /// </remarks>
-internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Action onNoWitness)
+internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, RangeSources sources, Action onNoWitness)
 {
     private const int PageSize = 1000;
 
@@ -32,79 +31,67 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ac
     private async ValueTask<HealOutcome> RestoreAsync(LocalDrive drive, Partition partition, RegisterKey key, CancellationToken stopping)
     {
         // (1)
-        Dictionary<DriveHandle, bool> votes = [];
-        Dictionary<DriveHandle, ILookup<VersionId, RegisterEntry>> held = [];
+        Dictionary<DriveHandle, RegisterView> views = [];
         foreach (DriveReplica member in partition.Drives.SelectMany(replica => replica.Members))
         {
-            if (await ListAsync(member.Drive, key) is ({ } entries, bool isVoting))
+            if (await ListAsync(member.Drive, key) is { } view)
             {
-                held[member.Drive] = entries.ToLookup(entry => entry.Slot);
-                votes[member.Drive] = isVoting;
+                views[member.Drive] = view;
             }
         }
 
-        votes.Remove(target);
-        RangeWitnesses witnesses = new(target, votes, other => other == key);
-        bool hasQuorum = witnesses.HasQuorum(partition);
-        DriveHandle? witness = hasQuorum ? null : await witnesses.FindCompleteAsync(partition);
-        if (!held.TryGetValue(target, out ILookup<VersionId, RegisterEntry>? own))
+        if (!views.ContainsKey(target))
         {
             return Unavailable;
         }
 
-        if (!hasQuorum && (witness is null || MayLackPending(own, held[witness], drive.Damage.FindBallot(key))))
+        var votes = views.ToDictionary(view => view.Key, view => view.Value.IsVoting);
+        RangeWitnesses witnesses = new(target, sources, votes, other => other == key);
+        LossEvidence? evidence = null;
+        if (!witnesses.CanSettle(partition) && (evidence = await witnesses.FindEvidenceAsync(partition)) is null)
         {
-            onNoWitness();
-            return Unavailable;
+            return NoteNoWitness();
         }
 
         HealOutcome whole = default;
-        IEnumerable<RegisterEntry> all = held.Values.SelectMany(slots => slots).SelectMany(slot => slot);
+        bool isDecided = evidence?.IsComplete != false;
+        var slots = views.ToDictionary(view => view.Key, view => view.Value.Entries.ToLookup(entry => entry.Slot));
+        IEnumerable<RegisterEntry> all = views.Values.SelectMany(view => view.Entries);
         foreach (VersionId slot in all.OrderBy(entry => entry.Ballot).Select(entry => entry.Slot).Distinct())
         {
-            HealOutcome outcome;
-            if (witness is null)
+            // (2) Values are also copied without complete evidence, so that giving up the range loses none of them.
+            HealOutcome? outcome;
+            bool isOutdated;
+            if (evidence is null)
             {
-                outcome = await _healer.HealSlotAsync(key, slot, target, stopping); // (2)
+                outcome = await _healer.HealSlotAsync(key, slot, target, stopping);
+                isOutdated = outcome is { Verdict: HealVerdict.Nothing } && slots[target].Contains(slot);
             }
             else
             {
-                outcome = await CopyAsync(partition, key, held[witness][slot], stopping); // (2)
+                (outcome, isOutdated) = await new SlotRestore(engine, target, key, partition, evidence).RunAsync(
+                    views.ToDictionary(view => view.Key, view => view.Value with { Entries = [.. slots[view.Key][slot]] }), stopping);
             }
 
-            bool isOutdated = outcome.Verdict == HealVerdict.Nothing && own.Contains(slot);
-            if (!outcome.IsWhole || (isOutdated && await drive.Damage.PruneAsync(key, slot) != DriveFault.None)) // (3)
+            isDecided &= outcome is not null;
+            whole = whole.Plus(outcome.GetValueOrDefault());
+            if (!whole.IsWhole || (isOutdated && isDecided && await drive.Damage.PruneAsync(key, slot) != DriveFault.None)) // (3)
             {
-                return Unavailable;
+                return witnesses.HasQuorum(partition) ? Unavailable : NoteNoWitness();
             }
-
-            whole = new HealOutcome(outcome.Verdict > whole.Verdict ? outcome.Verdict : whole.Verdict, whole.Bytes + outcome.Bytes);
         }
 
-        return whole;
+        return isDecided ? whole : NoteNoWitness();
     }
 
-    // The drive may have helped to choose a value from before its repair, and only a quorum can tell.
-    private static bool MayLackPending(ILookup<VersionId, RegisterEntry> own, ILookup<VersionId, RegisterEntry> witness, Ballot? repair) =>
-        witness.SelectMany(slot => slot).Any(entry =>
-            !entry.IsCommitted && entry.Ballot < repair && !own[entry.Slot].Any(kept => kept.Ballot >= entry.Ballot));
-
-    // A committed value was chosen, so copying it needs no quorum. Pending values are settled once there is one again.
-    private async ValueTask<HealOutcome> CopyAsync(
-        Partition partition, RegisterKey key, IEnumerable<RegisterEntry> entries, CancellationToken stopping)
+    private HealOutcome NoteNoWitness()
     {
-        if (entries.Where(entry => entry.IsCommitted).MaxBy(entry => entry.Ballot) is not { } chosen)
-        {
-            return default;
-        }
-
-        int dataShards = new ReplicaViews(key, chosen.Slot, partition, engine.Records).DataShardsOf(chosen);
-        Proposal late = Proposal.Again(key, chosen, dataShards, chosen.Ballot) with { IsNoted = true };
-        return await _healer.BringAsync(partition, late, target, stopping) ?? Unavailable;
+        onNoWitness();
+        return Unavailable;
     }
 
-    /// <returns>All entries of the register, or null if the drive does not respond; and whether the drive votes.</returns>
-    private async ValueTask<(List<RegisterEntry>? Entries, bool IsVoting)> ListAsync(DriveHandle drive, RegisterKey key)
+    /// <returns>A view with all entries of the register, or null if the drive does not respond.</returns>
+    private async ValueTask<RegisterView?> ListAsync(DriveHandle drive, RegisterKey key)
     {
         // A listing also covers the keys that follow, so only a read says whether the drive votes on this one.
         DriveResult<RegisterView> view = await drive.ReadAsync(key, slot: null, withInline: false, engine.EveryEpoch);
@@ -124,12 +111,12 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ac
             entries.AddRange(row?.Entries ?? []);
             if (row is not { IsCut: true })
             {
-                return (entries, view.Value.IsVoting);
+                return view.Value with { Entries = entries };
             }
 
             request = request with { OlderThan = entries[^1].Birth, Limit = PageSize };
         }
 
-        return default;
+        return null;
     }
 }

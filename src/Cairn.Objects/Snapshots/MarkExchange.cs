@@ -59,11 +59,16 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
         await UpdateAsync(layout, () => !HasHeardAll || HasNews, stop);
     }
 
-    /// <summary>Makes the engine collect a tombstone only after the marks cover it.</summary>
+    /// <summary>Makes the engine collect a tombstone only after the marks cover it, and lets it hold hearings.</summary>
     internal void Guard(StoreEngine engine)
     {
         engine.Tombstones.GetPeriod = () => Period;
         engine.Tombstones.ExchangeMarksAsync = async () => (await RunAsync(engine.Layout)).Witnessed;
+        engine.FindOutdatedAsync = async () =>
+        {
+            Hearing hearing = (await RunAsync(engine.Layout, isHearing: true)).Hearing!;
+            return [.. engine.Drives.Where(drive => hearing.IsSuspected(drive.Id))];
+        };
     }
 
     /// <summary>Checks drives that were opened, and announces new marks. Does nothing on an idle store. One call at a time.</summary>

@@ -22,6 +22,9 @@ internal sealed class LogReader(NumberedFiles files, bool skipsBadSectors = fals
     private long _intactBytes;
     private long _lastRecordOffset;
 
+    /// <summary>The number of losses before the record that is being applied.</summary>
+    public int LossCount => _lost.Count;
+
     /// <summary>Reads files only to see how they end.</summary>
     /// <exception cref="DriveIoException">A file cannot be opened.</exception>
     public static LogEnd Check(NumberedFiles files, params long[] numbers) =>

@@ -78,6 +78,7 @@ internal sealed class RocksDbOpening
         NumberedFiles files = new(settings.WalDirectory ?? settings.Path, IndexLog.FilePrefix);
         string[] manifests = ListStaleManifests(settings.Path);
         IndexVerdict? verdict = settings.Mode == RocksDbMode.Open ? IndexVerdict.Read(settings, files) : null;
+        DemandIntactLog(settings, files, verdict?.Log);
         Array.ForEach(verdict?.UnexplainedFiles ?? [], name => NumberedFiles.Quarantine(settings.Path, name));
         RocksDbHandle handle = RocksDbHandle.Open(settings, whenUnused);
         PackStore? packs = null;
@@ -138,6 +139,15 @@ internal sealed class RocksDbOpening
             packs?.Dispose();
             log?.Dispose();
             throw;
+        }
+    }
+
+    // The records behind a gap can refer to rows that were lost in it, and only a repair makes them consistent.
+    private static void DemandIntactLog(RocksDbSettings settings, NumberedFiles files, LogSelection? log)
+    {
+        if (settings.RefusesDamagedLog && log is { Replayed.Length: > 0 } && (log.IsLossy || LogReader.Check(files, log.Replayed).IsLossy))
+        {
+            throw new DriveIoException(DriveFault.Corrupt, "The index is damaged: its log has lost records.") { IsOfIndex = true };
         }
     }
 

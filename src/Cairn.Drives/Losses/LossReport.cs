@@ -1,0 +1,58 @@
+using Cairn.Drives.Records;
+using Cairn.Drives.Registers;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Drives.Losses;
+
+/// <summary>The periods of which a drive may have lost changes. The default is that of an intact drive.</summary>
+/// <remarks>
+/// Purpose: a drive that does not vote may still know most of its history. The report travels as the journal lines of
+/// a reserved ID, so it needs no call of its own. An older release has no such lines, and thus claims nothing.
+/// See: docs/design/lost-ranges.md.
+/// </remarks>
+/// <param name="Rows">The period of the changes that a register in doubt may lack.</param>
+/// <param name="Journal">The period of the missed writes that the drive's journal may lack.</param>
+public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal)
+{
+    /// <summary>The ID whose journal lines are the report.</summary>
+    public static DriveId Mark { get; } = new(new Guid("ffffffff-ffff-ffff-ffff-fffffffffff8"));
+
+    /// <summary>The report of a drive that may have lost anything.</summary>
+    public static LossReport Everything { get; } = new(BallotWindow.All, BallotWindow.All);
+
+    /// <summary>Returns the report in a drive's lines, or the most that can be assumed if there are none.</summary>
+    public static LossReport Decode(IReadOnlyList<MissedWrite> lines, bool isRecovering)
+    {
+        if (lines is [var rows, var journal])
+        {
+            return new LossReport(new(rows.Slot.Birth, rows.Ballot), new(journal.Slot.Birth, journal.Ballot));
+        }
+
+        return isRecovering ? Everything : new LossReport(BallotWindow.All, default);
+    }
+
+    /// <param name="ranges">The drive's lost ranges.</param>
+    /// <param name="isVoting">False if the drive is recovering.</param>
+    internal static MissedWrite[] Encode(IReadOnlyList<LostRange> ranges, bool isVoting)
+    {
+        if (ranges.Count == 0 || !(isVoting || ranges.Any(range => range.IsOfStatus)))
+        {
+            return [];
+        }
+
+        BallotWindow rows = default;
+        BallotWindow journal = default;
+        foreach (LostRange range in ranges)
+        {
+            // The range of a log accounts for the other ranges of the same repair.
+            bool isAccounted = range.IsOfStatus || ranges.Any(other => other.IsOfLog && other.Ballot == range.Ballot);
+            rows = rows.Join(isAccounted ? range.Log : BallotWindow.All);
+            journal = journal.Join(range.IsJournalLost ? BallotWindow.All : range.Log);
+        }
+
+        return [ToLine("rows"u8, rows), ToLine("journal"u8, journal)];
+    }
+
+    private static MissedWrite ToLine(ReadOnlySpan<byte> name, BallotWindow window) =>
+        new(Mark, RegisterKey.Of(RegisterSpace.Documents, default, name), new VersionId(window.After), window.UpTo);
+}
