@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Drives.Index;
+using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
@@ -14,6 +15,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Stores;
 
 /// <summary>Stores whose drives have lost parts of their indexes.</summary>
+[Trait("suite", "gate")]
 public sealed class LostRangeTests
 {
     private const int Keys = 8;
@@ -94,20 +96,133 @@ public sealed class LostRangeTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [InlineData(4)]
     public void Drives_that_lose_their_status_need_no_operator(int damaged) => Run(damaged == 1 ? 1 : 4, async s =>
     {
         Content[] contents = await PutAllAsync(s);
         await s.Store.StopAsync();
-        foreach (SimDisk disk in s.Store.Disks.Take(damaged))
+        s.Store.Disks.Take(damaged).ToList().ForEach(RotStatus);
+        await s.Store.StartAsync();
+        await AwaitRestoredAsync(s);
+        Assert.Equal((ObjectError.None, contents[0]), await s.GetAsync("k0"));
+        Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("other")).Error);
+    });
+
+    /// <summary>No drive votes on k0 and k1, or only the last one does. The outdated drive cannot be pruned before others vote.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Outdated_drive_does_not_hold_up_the_ranges_of_the_others(bool isLastDamaged) => Run(4, async s =>
+    {
+        Content[] contents = await PutAllAsync(s);
+        IReadOnlyList<SimDisk> disks = s.Store.Disks;
+        SimSnapshot snapshot = disks[2].TakeSnapshot();
+        IndexRow deleted = FindRow(disks[0], "k2");
+        Assert.Equal(ObjectError.None, await s.DeleteAsync("k2"));
+        await s.World.DelayAsync(TimeSpan.FromSeconds(20));
+        await s.Store.StopAsync();
+        snapshot.Restore();
+        RotStatus(disks[1]);
+        Uncover(disks[0], deleted);
+        foreach (int drive in isLastDamaged ? (int[])[0, 3] : [0])
         {
-            disk.Tables.Table(IndexFamily.System).ToList()
-                .ForEach(row => disk.Tables.Replace(IndexFamily.System, row, row with { IsRotten = true }));
+            Array.ForEach(["k0", "k1"], key => Rot(disks[drive], key));
+            await SimIndexRepair.RunAsync(disks[drive], s.Store.Bays[drive].Id);
         }
 
         await s.Store.StartAsync();
         await AwaitRestoredAsync(s);
         Assert.Equal((ObjectError.None, contents[0]), await s.GetAsync("k0"));
-        Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("other")).Error);
+        Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("k2")).Error);
+    });
+
+    [Fact]
+    public void Witness_that_was_late_does_not_drop_a_write_without_a_commit() => Run(4, async s =>
+    {
+        await PutAllAsync(s);
+        IReadOnlyList<SimDisk> disks = s.Store.Disks;
+        SimLogGap late = new(disks[3]);
+        Content newer = s.Contents.Create(100);
+        Assert.Equal(ObjectError.None, await s.PutAsync("k1", newer));
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        late.End();
+        await s.Store.StopAsync();
+        late.Undo();
+        Rot(disks[0], "k1");
+        for (int drive = 0; drive < 3; drive++)
+        {
+            if (drive > 0)
+            {
+                IndexRow row = FindRow(disks[drive], "k1");
+                RegisterHead head = RegisterHead.Decode(row.Key, row.Value);
+                head = head with { Entries = [head.Entries[0] with { IsCommitted = false }] };
+                disks[drive].Tables.Replace(IndexFamily.Heads, row, row with { Value = head.Encode(row.Key) });
+                RotStatus(disks[drive]);
+            }
+
+            await SimIndexRepair.RunAsync(disks[drive], s.Store.Bays[drive].Id);
+        }
+
+        await s.Store.StartAsync();
+        await AwaitRestoredAsync(s);
+        disks[1].Remove();
+        disks[2].Remove();
+        Assert.Equal((ObjectError.None, newer), await s.GetAsync("k1"));
+    });
+
+    /// <summary>Each log loses a new key, an overwrite or a delete. Two of the logs lose the same one.</summary>
+    [Fact]
+    public void Gaps_in_all_logs_neither_drop_a_write_nor_revive_a_key() => StoreScenario.Run(
+        4,
+        async s =>
+        {
+            Content?[] contents = await PutAllAsync(s);
+            int first = s.World.Random.Next(4);
+            int shared = s.World.Random.Next(3);
+            List<(int Drive, SimLogGap Gap)> gaps = [];
+            for (int change = 0; change < 3; change++)
+            {
+                int[] drives = [.. Enumerable.Range(first + gaps.Count, change == shared ? 2 : 1).Select(drive => drive % 4)];
+                int kind = (int)((s.World.Seed + (ulong)change) % 3);
+                Assert.Equal(ObjectError.None, kind == 0 ? await s.DeleteAsync($"k{change}") : ObjectError.None);
+                await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+                contents[change] = kind == 1 ? null : s.Contents.Create(100);
+                gaps.AddRange(drives.Zip(await ChangeInGapsAsync(s, drives, $"k{change}", contents[change])));
+            }
+
+            await LoseAsync(s, gaps);
+            await AwaitRestoredAsync(s);
+            s.Store.Disks[first].Remove();
+            s.Store.Disks[(first + s.World.Random.Between(1, 3)) % 4].Remove();
+            for (int key = 0; key < Keys; key++)
+            {
+                ObjectError expected = contents[key] is null ? ObjectError.NoSuchKey : ObjectError.None;
+                Assert.Equal((expected, contents[key]), await s.GetAsync($"k{key}"));
+            }
+        },
+        seeds: 12);
+
+    /// <summary>The logs lose a delete on all drives, or on two of them while the other two share another gap.</summary>
+    [Theory]
+    [InlineData(4)]
+    [InlineData(2)]
+    public void Gaps_that_allow_two_histories_wait_for_an_operator(int sharing) => Run(4, async s =>
+    {
+        Content[] contents = await PutAllAsync(s);
+        int[] drives = [0, 1, 2, 3];
+        SimLogGap[] gaps =
+        [
+            .. await ChangeInGapsAsync(s, drives[sharing..], "k1", contents[1]),
+            .. await ChangeInGapsAsync(s, drives[..sharing], "k0", content: null),
+        ];
+        await LoseAsync(s, drives[sharing..].Concat(drives[..sharing]).Zip(gaps));
+        Assert.True(await s.Store.TryAwaitAsync(() => s.Store.Bays[0].Remedy is { MayReviveData: true }, Timeout), s.Store.Condition());
+        Assert.NotEqual(ObjectError.None, (await s.GetAsync("k0")).Error);
+        await s.Store.StopAsync();
+        await SimDriveSet.AcceptAsync(s.Store.Disks, s.World.Root);
+        await s.Store.StartAsync();
+        await AwaitRestoredAsync(s);
+        Assert.Equal((ObjectError.None, contents[1]), await s.GetAsync("k1"));
     });
 
     [Fact]
@@ -259,6 +374,30 @@ public sealed class LostRangeTests
     {
         disk.Tables.Apply([new IndexChange(IndexFamily.Heads, old.Key, old.Value, false)]);
         disk.Tables.Replace(IndexFamily.Heads, old, old with { IsRotten = true, Older = old.Value });
+    }
+
+    private static void RotStatus(SimDisk disk) => disk.Tables.Table(IndexFamily.System).ToList()
+        .ForEach(row => disk.Tables.Replace(IndexFamily.System, row, row with { IsRotten = true }));
+
+    /// <summary>Writes a key, or deletes it and waits for the purge, while the logs of some drives have a gap.</summary>
+    private static async Task<SimLogGap[]> ChangeInGapsAsync(StoreScenario s, int[] drives, string key, Content? content)
+    {
+        SimLogGap[] gaps = [.. drives.Select(drive => new SimLogGap(s.Store.Disks[drive]))];
+        Assert.Equal(ObjectError.None, content is null ? await s.DeleteAsync(key) : await s.PutAsync(key, content));
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        Array.ForEach(gaps, gap => gap.End());
+        return gaps;
+    }
+
+    private static async Task LoseAsync(StoreScenario s, IEnumerable<(int Drive, SimLogGap Gap)> gaps)
+    {
+        await s.Store.StopAsync();
+        foreach ((int drive, SimLogGap gap) in gaps)
+        {
+            await gap.LoseAsync(s.Store.Bays[drive].Id);
+        }
+
+        await s.Store.StartAsync();
     }
 
     private static async Task RepairAsync(StoreScenario s)

@@ -1,0 +1,48 @@
+using System.Collections.Immutable;
+using Cairn.Drives.Index;
+using Cairn.Drives.Losses;
+using Cairn.Drives.Records;
+using Cairn.Drives.Salvage;
+using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation.Disks;
+
+namespace Cairn.TestSupport.Simulation.Drives;
+
+/// <summary>Models a gap in the log of a disk. The gap begins when this object is created.</summary>
+/// <remarks>Not modeled: later changes of the same rows, and the changes of the status, the journal and shard files in the gap.</remarks>
+internal sealed class SimLogGap(SimDisk disk)
+{
+    private readonly Dictionary<IndexFamily, ImmutableSortedSet<IndexRow>> _before =
+        new[] { IndexFamily.Heads, IndexFamily.Versions, IndexFamily.Shards }.ToDictionary(family => family, disk.Tables.Table);
+
+    private readonly List<IndexChange> _undo = [];
+    private BallotWindow _window = new(ReadHighest(disk), default);
+
+    /// <summary>Ends the gap.</summary>
+    public void End()
+    {
+        foreach ((IndexFamily family, ImmutableSortedSet<IndexRow> before) in _before)
+        {
+            _undo.AddRange(disk.Tables.Table(family).Except(before).Select(row => new IndexChange(family, row.Key, default, true)));
+            _undo.AddRange(before
+                .Where(row => disk.Tables.Find(family, row.Key)?.Value.AsSpan().SequenceEqual(row.Value) != true)
+                .Select(row => new IndexChange(family, row.Key, row.Value, false)));
+        }
+
+        _window = _window with { UpTo = ReadHighest(disk) };
+    }
+
+    /// <summary>Undoes the changes in the gap without any record of it. The node must be down.</summary>
+    public void Undo() => disk.Tables.Apply(_undo);
+
+    /// <summary>Undoes the changes in the gap, and records the loss as the repair does. The node must be down.</summary>
+    public ValueTask LoseAsync(DriveId drive)
+    {
+        Undo();
+        IndexLosses losses = new() { Records = [default], LogGap = _window };
+        return new LossRecorder(drive).FinishAsync(new SimIndexRepair(disk), losses);
+    }
+
+    private static Ballot ReadHighest(SimDisk disk) =>
+        SystemRow.DecodeBallot(SystemRow.HighestKey, disk.Tables.Find(IndexFamily.System, SystemRow.HighestKey)!.Value);
+}
