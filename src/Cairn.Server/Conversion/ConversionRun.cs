@@ -5,6 +5,7 @@ using Cairn.Backup.Files;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
 using Cairn.Cluster.Transport;
+using Cairn.Drives.Format;
 using Cairn.Drives.Os;
 using Cairn.Http.Calls;
 using Cairn.Migration;

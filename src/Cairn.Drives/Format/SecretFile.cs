@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
-using Cairn.Drives.Format;
+using Cairn.Drives.Os;
 
-namespace Cairn.Drives.Os;
+namespace Cairn.Drives.Format;
 
 /// <summary>A file with a secret that the node has generated. Only its owner may read it, and users may edit it.</summary>
 /// <remarks>

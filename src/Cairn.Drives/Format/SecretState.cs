@@ -1,4 +1,4 @@
-namespace Cairn.Drives.Os;
+namespace Cairn.Drives.Format;
 
 /// <summary>How a secret file compares with its checksum.</summary>
 public enum SecretState
