@@ -95,7 +95,20 @@ public sealed class AgreementAcceptor(IAcceptorStore store)
         }
     }
 
-    /// <summary>Stores this node's vote again, so that a drive that was just replaced has it too.</summary>
+    /// <summary>Replaces a damaged document with the one that other nodes have accepted under the same ballot.</summary>
+    /// <exception cref="IOException">The drives failed.</exception>
+    public async ValueTask CorrectAsync(AcceptorState intact, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(intact);
+        using AsyncLock.Holder held = await _gate.AcquireAsync(cancellationToken);
+        _state ??= await store.LoadAsync(cancellationToken);
+        if (_state is { } state && state.Accepted == intact.Accepted)
+        {
+            await SaveAsync(state with { Document = intact.Document }, cancellationToken);
+        }
+    }
+
+    /// <summary>Stores this node's vote again, so that a replaced drive or a damaged file gets it too.</summary>
     /// <exception cref="IOException">The drives failed.</exception>
     public async ValueTask SaveAgainAsync(CancellationToken cancellationToken)
     {

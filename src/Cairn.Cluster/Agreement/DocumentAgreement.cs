@@ -62,7 +62,7 @@ public sealed class DocumentAgreement(
         {
             List<AcceptorState>? states = await AskAsync(
                 electorate, AgreementRequest.Peek(_deployment), AcceptorVote.Refused, cancellationToken);
-            AcceptorState? newest = states?.MaxBy(state => state.Accepted);
+            AcceptorState? newest = VoteComparison.FindNewest(states ?? []);
             if (newest is null)
             {
                 break;
@@ -77,7 +77,7 @@ public sealed class DocumentAgreement(
             }
 
             // If a majority accepted the document under the same ballot, it is agreed, and nothing has to be written.
-            if (states!.All(state => state.Accepted == newest.Accepted))
+            if (states!.All(state => state.Accepted == newest.Accepted && state.Document.Equals(newest.Document)))
             {
                 return Learn(newest.Accepted, newest.Document);
             }
@@ -186,7 +186,7 @@ public sealed class DocumentAgreement(
     {
         List<AcceptorState>? promises = await AskAsync(
             electorate, new AgreementRequest(_deployment, ballot), AcceptorVote.Granted, cancellationToken);
-        return promises?.MaxBy(state => state.Accepted)!.Document;
+        return VoteComparison.FindNewest(promises ?? [])?.Document;
     }
 
     private AgreedDocument Learn(Ballot ballot, AgreedDocument document)
@@ -209,7 +209,7 @@ public sealed class DocumentAgreement(
         HashSet<string> possible = [.. electorate.Voters];
         List<Task<(string Voter, AgreementReply? Reply)>> waiting = [.. electorate.Voters.Select(AskOneAsync)];
         Dictionary<string, AcceptorState> states = [];
-        while (!electorate.IsMajority(states.Keys) && electorate.IsMajority(possible))
+        while (!IsDecided() && waiting.Count > 0 && electorate.IsMajority(possible))
         {
             Task<(string, AgreementReply?)> answered = await Task.WhenAny(waiting);
             waiting.Remove(answered);
@@ -236,7 +236,11 @@ public sealed class DocumentAgreement(
             }
         }
 
-        return electorate.IsMajority(states.Keys) ? [.. states.Values] : null;
+        return IsDecided() ? [.. states.Values] : null;
+
+        // If a damaged vote splits the majority evenly, a further node must decide.
+        bool IsDecided() =>
+            electorate.IsMajority(states.Keys) && (!request.NeedsContent || VoteComparison.FindNewest(states.Values) is not null);
 
         async Task<(string, AgreementReply?)> AskOneAsync(string voter) =>
             (voter, await peers.AskAsync(voter, request, cancellationToken));

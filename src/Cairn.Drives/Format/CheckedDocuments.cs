@@ -50,9 +50,21 @@ internal static class CheckedDocuments
     }
 
     /// <summary>Puts or replaces both files. Durable on completion.</summary>
-    public static ValueTask WriteAsync(
-        IDriveFiles files, string name, DriveId owner, byte[] content, CancellationToken cancellationToken) =>
-        DriveDocuments.WriteAsync(files, name, content, new CheckedCopy(owner, content).Encode(name), cancellationToken);
+    public static async ValueTask WriteAsync(
+        IDriveFiles files, string name, DriveId owner, byte[] content, CancellationToken cancellationToken)
+    {
+        byte[] copy = new CheckedCopy(owner, content).Encode(name);
+        if (await HasOnlyCopyAsync(files, name, owner, cancellationToken))
+        {
+            // The usual steps begin by deleting the copy, so a crash or a full drive would leave no intact file.
+            await DriveDocuments.OverwriteAsync(files, name, content, cancellationToken);
+            await DriveDocuments.OverwriteAsync(files, name + CheckedCopy.Suffix, copy, CancellationToken.None);
+        }
+        else
+        {
+            await DriveDocuments.WriteAsync(files, name, content, copy, cancellationToken);
+        }
+    }
 
     /// <summary>Rewrites the files that do not hold the content, which the caller has validated.</summary>
     /// <returns>Whether a file was damaged. A missing checked copy is no damage, because older releases write none.</returns>
@@ -82,6 +94,19 @@ internal static class CheckedDocuments
         }
 
         return copies.IsCopyDamaged || copies.Checked is not null || (copies.Plain is not null && !isPlainRight);
+    }
+
+    private static async ValueTask<bool> HasOnlyCopyAsync(
+        IDriveFiles files, string name, DriveId owner, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await ReadAsync(files, name, owner, cancellationToken)).IsPlainDamaged;
+        }
+        catch (DriveIoException failure) when (IsOfFile(failure))
+        {
+            return false;
+        }
     }
 
     private static bool IsOfFile(DriveIoException failure) =>

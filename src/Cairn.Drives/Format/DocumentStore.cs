@@ -34,11 +34,11 @@ internal sealed class DocumentStore(IDriveFiles files, DriveId owner)
         return await RepairLockedAsync(path, content, cancellationToken);
     }
 
-    /// <summary>Restores each damaged file from the other file of its document.</summary>
+    /// <summary>Restores each damaged file from the other file of its document. It leaves out the vote.</summary>
     /// <returns>The documents that were repaired since the last scrub, including those of this one.</returns>
     public async ValueTask<IReadOnlyList<string>> ScrubAsync(CancellationToken cancellationToken)
     {
-        foreach (string path in await ListAsync(cancellationToken))
+        foreach (string path in (await ListAsync(cancellationToken)).Except([DriveFolders.DocumentPath(DriveDocuments.VoteName)]))
         {
             using AsyncLock.Holder held = await LockAsync(path, cancellationToken);
             DocumentCopies copies = await CheckedDocuments.ReadAsync(files, path, owner, cancellationToken);

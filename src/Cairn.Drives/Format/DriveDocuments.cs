@@ -11,6 +11,9 @@ namespace Cairn.Drives.Format;
 /// </remarks>
 public static class DriveDocuments
 {
+    /// <summary>The document with the node's vote on the layout. A drive cannot decide alone which of its files is right.</summary>
+    public const string VoteName = "agreement";
+
     internal const string TemporarySuffix = CheckedCopy.Suffix;
 
     private const int MaxBytes = 16 << 20;

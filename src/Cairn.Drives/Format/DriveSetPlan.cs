@@ -57,7 +57,7 @@ public sealed record DriveSetPlan
             throw new DriveIoException(DriveFault.Offline, "The node has to wait for " + wait);
         }
 
-        DriveFormat? known = FindKnown(probes);
+        DriveFormat? known = new FormatSupport(probes, remembered).FindKnown();
         probes =
         [
             .. probes.Select(probe => LacksMount(probe, probes) ? AsUnmounted(probe) : remembered.Judge(probe, known?.Deployment)),
@@ -86,17 +86,6 @@ public sealed record DriveSetPlan
         Finding = DriveFinding.Unusable,
         Problem = "no file system is mounted there, although the other drives are mount points; mount the drive",
     };
-
-    // Formats of one epoch are equal unless one is damaged. A checksum decides then, or else the drives that are present.
-    internal static DriveFormat? FindKnown(IReadOnlyList<DriveProbe> probes) => probes
-        .Where(probe => probe.Format is not null)
-        .GroupBy(probe => probe.Format!.Deployment)
-        .MaxBy(group => (group.Count(), group.Max(probe => probe.Format!.Epoch), group.Any(probe => probe.IsFormatChecked)))?
-        .MaxBy(probe => (probe.Format!.Epoch, probe.IsFormatChecked, CountPresent(probe.Format, probes)))!
-        .Format;
-
-    private static int CountPresent(DriveFormat format, IReadOnlyList<DriveProbe> probes) =>
-        probes.Count(probe => probe.Format is { } found && format.Drives.Contains(found.Drive));
 
     private static DriveSetPlan DecideNew(IReadOnlyList<DriveProbe> probes, IEntropy entropy)
     {

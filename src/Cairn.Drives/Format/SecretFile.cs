@@ -6,6 +6,8 @@ namespace Cairn.Drives.Format;
 /// <summary>A file with a secret that the node has generated. Only its owner may read it, and users may edit it.</summary>
 /// <remarks>
 /// Purpose: its <see cref="CheckedCopy"/> holds the SHA-256 of the secret, so that no further copy of the secret exists.
+/// Invariants: a file is corrected only if the node itself wrote that content. Any other content may have been damaged
+/// before it got its checksum, or be a user's choice that the user may change by one bit.
 /// Failure: the methods throw IOException or UnauthorizedAccessException. A checksum that cannot be changed is no failure,
 /// because users may provide the secret in a read-only folder.
 /// </remarks>
@@ -14,11 +16,14 @@ public static class SecretFile
     /// <summary>The search for a flipped bit takes quadratic time. A generated secret has a few hundred bytes.</summary>
     private const int MaxRepairBytes = 1024;
 
+    /// <summary>Follows the hash if the node has only found the content.</summary>
+    private const byte FoundMark = (byte)'?';
+
     /// <summary>Writes or replaces the file and its checksum, and creates the folder if necessary.</summary>
     public static void Put(string path, ReadOnlySpan<byte> content)
     {
         StateFile.Put(path, content, StateFile.OwnerOnly);
-        TryPutChecksum(path);
+        TryPutChecksum(path, isKnownRight: true);
     }
 
     /// <summary>Creates the file unless it exists. A lock serializes processes that share the folder.</summary>
@@ -52,7 +57,8 @@ public static class SecretFile
             return SecretState.Intact;
         }
 
-        for (int bit = 0; content.Length <= MaxRepairBytes && bit < 8 * content.Length; bit++)
+        bool mayRepair = checksum.Length == SHA256.HashSizeInBytes && content.Length <= MaxRepairBytes;
+        for (int bit = 0; mayRepair && bit < 8 * content.Length; bit++)
         {
             byte mask = (byte)(1 << (bit % 8));
             content[bit / 8] ^= mask;
@@ -72,8 +78,13 @@ public static class SecretFile
     }
 
     /// <summary>Records the checksum of the content that the file has.</summary>
-    public static bool TryPutChecksum(string path) => TryChange(() =>
-        StateFile.PutCopy(path, Path.GetFileName(path), SHA256.HashData(File.ReadAllBytes(path)), StateFile.OwnerOnly));
+    /// <param name="path">The file.</param>
+    /// <param name="isKnownRight">Whether <see cref="Check"/> may restore this content, or only report a change.</param>
+    public static bool TryPutChecksum(string path, bool isKnownRight) => TryChange(() =>
+    {
+        byte[] hash = SHA256.HashData(File.ReadAllBytes(path));
+        StateFile.PutCopy(path, Path.GetFileName(path), isKnownRight ? hash : [.. hash, FoundMark], StateFile.OwnerOnly);
+    });
 
     public static bool TryDeleteChecksum(string path) => TryChange(() => File.Delete(path + CheckedCopy.Suffix));
 
@@ -90,5 +101,5 @@ public static class SecretFile
         }
     }
 
-    private static bool Matches(byte[] content, byte[] checksum) => SHA256.HashData(content).AsSpan().SequenceEqual(checksum);
+    private static bool Matches(byte[] content, byte[] checksum) => checksum.AsSpan().StartsWith(SHA256.HashData(content));
 }

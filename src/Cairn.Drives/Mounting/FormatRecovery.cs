@@ -4,11 +4,12 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Mounting;
 
-/// <summary>Restores the format of a drive that has no checked copy of it, such as a drive of an older release.</summary>
+/// <summary>Restores a format that is lost, damaged or another drive's, and has no checked copy that would correct it.</summary>
 /// <remarks>
 /// Purpose: the index records the drive's ID. The rest of the format is the same on all drives of a node, and the node
 /// also remembers it outside them.
-/// Invariants: a format is written only if those sources list the ID in the index. A checked format is never replaced.
+/// Invariants: a format is written only if those sources list the ID in the index. A readable format is replaced only if
+/// it is overruled (<see cref="FormatSupport"/>), or if the index and the position both show that it is another drive's.
 /// Failure: a drive that cannot be identified or written stays as it is, and its bay reports the problem.
 /// </remarks>
 internal static class FormatRecovery
@@ -16,13 +17,14 @@ internal static class FormatRecovery
     /// <returns>The probes, with new ones for the drives whose formats were restored.</returns>
     public static async Task<DriveProbe[]> RunAsync(DriveProbe[] probes, OsDriveOptions options)
     {
-        if ((DriveSetPlan.FindKnown(probes) ?? FindRemembered(probes, options.Remembered)) is not { } known)
+        FormatSupport support = new(probes, options.Remembered);
+        if ((support.FindKnown() ?? FindRemembered(probes, options.Remembered)) is not { } known)
         {
             return probes;
         }
 
         return await Task.WhenAll(probes.Select(async (probe, position) =>
-            IsInDoubt(probe, known, position) && await TryRestoreAsync(probe, known)
+            await TryRestoreAsync(probe, known, FindPossibleOwners(probe, known, position, support))
                 ? await DriveProber.ProbeAsync(probe.Path, options.Time)
                 : probe));
     }
@@ -44,17 +46,23 @@ internal static class FormatRecovery
         return isComplete ? new DriveFormat { Deployment = store, Drive = ids[0], Drives = ids, Epoch = 1 } : null;
     }
 
-    private static bool IsInDoubt(DriveProbe probe, DriveFormat known, int position) => probe.HasLostFormat
-        || (probe is { Format: { } found, IsFormatChecked: false }
-            && (found.Deployment != known.Deployment || found.Drive != known.Drives.ElementAtOrDefault(position)));
+    /// <summary>Returns the IDs that justify a new format if the index has one of them.</summary>
+    private static DriveId[] FindPossibleOwners(DriveProbe probe, DriveFormat known, int position, FormatSupport support)
+    {
+        if (probe.Format is not { } found)
+        {
+            return probe.HasLostFormat ? [.. known.Drives] : [];
+        }
 
-    private static async Task<bool> TryRestoreAsync(DriveProbe probe, DriveFormat known)
+        bool isOverruled = support.Overrules(known, found);
+        return [.. known.Drives.Where((id, place) => id == found.Drive ? isOverruled : place == position)];
+    }
+
+    private static async Task<bool> TryRestoreAsync(DriveProbe probe, DriveFormat known, DriveId[] owners)
     {
         try
         {
-            if (await ReadOwnerAsync(probe.Path) is not { } id
-                || !known.Drives.Contains(id)
-                || (probe.Format?.Drive == id && probe.Format.Deployment == known.Deployment))
+            if (owners.Length == 0 || await ReadOwnerAsync(probe.Path) is not { } id || !owners.Contains(id))
             {
                 return false;
             }
@@ -63,7 +71,7 @@ internal static class FormatRecovery
             await OsDriveMount.RewriteOpenFormatAsync(probe.Path, known with { Drive = id });
             return true;
         }
-        catch (DriveIoException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             return false;
         }

@@ -15,20 +15,10 @@ internal sealed record FoundLog(WalPlace? Recorded, string? Folder, string? Prob
         WalPlace? recorded = null;
         try
         {
-            recorded = await WalLocation.ReadAsync(files);
-            if (recorded is null)
+            (recorded, bool isThere) = await WalSearch.RunOfflineAsync(files, parents);
+            if (isThere || recorded is null)
             {
-                return new FoundLog(null, null, null);
-            }
-
-            // The given folders come first. If the drive is a copy, the recorded folder holds the original's log.
-            string name = Path.GetFileName(recorded.Folder);
-            foreach (string folder in parents.Select(parent => Path.Combine(parent, name)).Append(recorded.Folder))
-            {
-                if (await WalLocation.IsThereAsync(files, recorded with { Folder = folder }))
-                {
-                    return new FoundLog(recorded, folder, null);
-                }
+                return new FoundLog(recorded, recorded?.Folder, null);
             }
 
             return new FoundLog(

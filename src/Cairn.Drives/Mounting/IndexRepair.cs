@@ -57,7 +57,7 @@ internal static class IndexRepair
         string old = await parts.Threads.RunAsync(() => OsFault.Guard(folders.Swap)); // (3)
         if (log.Recorded is not null || log.Problem is not null)
         {
-            await new WalLocation(parts.Files, folders.Current, token: "").CreateAsync(wal: null); // (4)
+            await new WalLocation(parts.Files, folders.Current, token: "") { Owner = parts.Drive }.CreateAsync(wal: null); // (4)
         }
 
         return result with { OldIndex = old };

@@ -105,9 +105,8 @@ public sealed class OfflineDrive : IAsyncDisposable
     private async Task OpenIndexAsync()
     {
         string folder = System.IO.Path.Combine(_files.Root, DriveFolders.Index);
-        WalPlace? log = await WalLocation.ReadAsync(_files);
+        (WalPlace? log, HasLog) = await new WalSearch(_files, Format.Drive, parents: []).RunAsync();
         LogFolder = log?.Folder;
-        HasLog = log is null || await WalLocation.IsThereAsync(_files, log);
         _index = await RocksDbIndex.OpenAsync(
             new RocksDbSettings
             {

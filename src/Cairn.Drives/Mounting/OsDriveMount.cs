@@ -147,7 +147,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
             mount = await TakeAsync(path, environment, options);
             DriveFormat found = await mount.DemandAsync(expected);
             await mount.OpenDriveAsync(expected.Drive, onFault);
-            await mount.RepairDocumentsAsync(found.Epoch == expected.Epoch ? expected : found);
+            await mount.RepairDocumentsAsync(found);
             OsDriveMount opened = mount;
             return new MountedDrive(opened._drive!, opened.IsPresentAsync, opened.DisposeAsync)
             {

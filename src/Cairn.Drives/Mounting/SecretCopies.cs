@@ -18,8 +18,7 @@ public sealed class SecretCopies(IReadOnlyList<string> files, TimeProvider time)
     /// <param name="onDamage">Receives the path of each copy that is damaged or has been deleted.</param>
     public async Task<string[]> ReadAsync(Action<string>? onDamage = null)
     {
-        (bool IsDamaged, string? Text, DateTime Time)[] copies = await ForEachAsync(file =>
-            (SecretFile.Check(file) == SecretState.Changed, Read(file), File.GetLastWriteTimeUtc(file)));
+        (bool IsDamaged, string? Text, DateTime Time)[] copies = await ForEachAsync(Examine);
         foreach (string file in files.Where((_, index) => copies[index].IsDamaged))
         {
             onDamage?.Invoke(file);
@@ -38,6 +37,19 @@ public sealed class SecretCopies(IReadOnlyList<string> files, TimeProvider time)
     /// <summary>Returns whether no copy is left.</summary>
     public async Task<bool> TryDeleteAsync() => !(await ForEachAsync(Delete)).Contains(false);
 
+    private static (bool IsDamaged, string? Text, DateTime Time) Examine(string file)
+    {
+        bool isDamaged = SecretFile.Check(file) == SecretState.Changed;
+        string? text = Read(file);
+        if (isDamaged && text is null)
+        {
+            // An older release deletes a secret without its checksum, so a missing one is reported only once.
+            SecretFile.TryDeleteChecksum(file);
+        }
+
+        return (isDamaged, text, File.GetLastWriteTimeUtc(file));
+    }
+
     private static string? Read(string file) => PathStatus.IsFile(file) ? File.ReadAllText(file) : null;
 
     private static bool TryPut(string file, string text)
@@ -49,7 +61,7 @@ public sealed class SecretCopies(IReadOnlyList<string> files, TimeProvider time)
         }
         else if (hasFolder && SecretFile.Check(file) != SecretState.Intact)
         {
-            SecretFile.TryPutChecksum(file);
+            SecretFile.TryPutChecksum(file, isKnownRight: true);
         }
 
         return hasFolder;

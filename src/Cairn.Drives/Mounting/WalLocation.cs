@@ -1,4 +1,3 @@
-using System.Text;
 using Cairn.Drives.Format;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
@@ -18,36 +17,10 @@ namespace Cairn.Drives.Mounting;
 /// <param name="token">A token that was never used before.</param>
 internal sealed class WalLocation(OsDriveFiles files, string index, string token)
 {
-    private const string MarkName = "cairn-log";
-
     private WalPlace? _place;
 
     /// <summary>The drive's ID. Set it before the first write.</summary>
     public DriveId Owner { get; set; }
-
-    /// <summary>Reads where the index last wrote its log. Returns null if the log is stored with the index.</summary>
-    public static async ValueTask<WalPlace?> ReadAsync(OsDriveFiles files)
-    {
-        DocumentCopies copies = await ReadCopiesAsync(files, WalPlace.FileName, owner: null);
-        if (copies.IsPlainDamaged)
-        {
-            DocumentCopies format = await ReadCopiesAsync(files, DriveFormat.FileName, owner: null);
-            copies = await ReadCopiesAsync(files, WalPlace.FileName, format.Owner);
-        }
-
-        return WalPlace.Decode(copies.Content);
-    }
-
-    /// <summary>Whether the log that the drive needs is at the recorded location.</summary>
-    /// <exception cref="DriveIoException">The location could not be checked.</exception>
-    public static async ValueTask<bool> IsThereAsync(OsDriveFiles files, WalPlace place)
-    {
-        DocumentCopies marks = await ReadCopiesAsync(files.At(place.Folder), MarkName, owner: null);
-        return HasToken(marks.Checked) || HasToken(marks.Plain);
-
-        bool HasToken(byte[]? mark) => mark is not null
-            && (place.Token is null || Encoding.UTF8.GetString(mark).Contains(place.Token, StringComparison.Ordinal));
-    }
 
     /// <summary>Rewrites the damaged files of the location and its marker. Call it after <see cref="SettleAsync"/>.</summary>
     /// <exception cref="DriveIoException">A write failed.</exception>
@@ -56,7 +29,8 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         await documents.RepairAsync(WalPlace.FileName, _place?.Encode() ?? [], CancellationToken.None);
         if (_place is { Token: { } recorded })
         {
-            await CheckedDocuments.RepairAsync(files.At(_place.Folder), MarkName, Owner, EncodeMark(recorded), CancellationToken.None);
+            await CheckedDocuments.RepairAsync(
+                files.At(_place.Folder), WalMarker.FileName, Owner, WalMarker.Encode(recorded), CancellationToken.None);
         }
     }
 
@@ -101,10 +75,12 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
     /// mounted.</exception>
     public async ValueTask SettleAsync(string? wal, Func<string?, ValueTask> closeAsync)
     {
-        WalPlace? old = await ChooseAsync(wal);
+        WalSearch search = new(files, Owner, wal is null ? [] : [Path.GetDirectoryName(wal)!]) { IsOpening = true };
+        WalFinding found = await search.RunAsync();
+        (WalPlace? old, bool isThere) = found;
         _place = old;
-        bool isThere = old is null || await IsThereAsync(files, old);
-        if (isThere && old?.Folder == wal)
+        bool hasMoved = found.HasMoved && old?.Token is not null;
+        if (isThere && old?.Folder == wal && !hasMoved)
         {
             if (old is { Token: null })
             {
@@ -119,7 +95,7 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         }
 
         // The log's folder was moved to the requested location, where creating a log would delete it.
-        if (!isThere && wal is not null && old is { Token: not null } && await IsThereAsync(files, old with { Folder = wal }))
+        if (hasMoved && wal is not null && old is not null)
         {
             await RecordAsync(new WalPlace(wal, old.Token, MountPoints.Over(wal)));
             return;
@@ -166,28 +142,11 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         }
     }
 
-    private static ValueTask<DocumentCopies> ReadCopiesAsync(OsDriveFiles folder, string name, DriveId? owner) =>
-        CheckedDocuments.ReadAsync(folder, name, owner, CancellationToken.None);
-
-    private static byte[] EncodeMark(string token) => Encoding.UTF8.GetBytes($"The log of a Cairn drive. Do not remove.\n{token}\n");
-
-    // A checked copy may be an older one. It gives way if only the document itself leads to a log at the requested place.
-    private async ValueTask<WalPlace?> ChooseAsync(string? wal)
-    {
-        DocumentCopies copies = await ReadCopiesAsync(files, WalPlace.FileName, Owner);
-        WalPlace? recorded = WalPlace.Decode(copies.Content);
-        WalPlace? plain = WalPlace.Decode(copies.Plain);
-        bool isOutdated = copies is { IsPlainDamaged: true, Plain: not null } && !await FitsAsync(recorded) && await FitsAsync(plain);
-        return isOutdated ? plain : recorded;
-
-        async ValueTask<bool> FitsAsync(WalPlace? place) => place?.Folder == wal && (place is null || await IsThereAsync(files, place));
-    }
-
     // Write the marker first. A location that is recorded without a token accepts any marker, so a crash in between is
     // safe.
     private async ValueTask MarkAsync(string wal)
     {
-        await CheckedDocuments.WriteAsync(files.At(wal), MarkName, Owner, EncodeMark(token), CancellationToken.None);
+        await CheckedDocuments.WriteAsync(files.At(wal), WalMarker.FileName, Owner, WalMarker.Encode(token), CancellationToken.None);
         await RecordAsync(new WalPlace(wal, token, MountPoints.Over(wal)));
     }
 

@@ -26,7 +26,7 @@ namespace Cairn.Objects.Formation;
 /// </remarks>
 public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptorStore
 {
-    internal const string Document = "agreement";
+    internal const string Document = DriveDocuments.VoteName;
 
     // The drives that vote, by the state that was read or written last.
     private HashSet<DriveId> _voting = [];

@@ -162,7 +162,7 @@ public sealed class LayoutFormation
         // Rounds without a majority cannot succeed, but their ballots would keep aborting a re-formation.
         if (_turn > 0 && voters.Count > 0 && await _agreement!.PeekVersionAsync(cancellationToken) is null)
         {
-            await CatchUpAsync(self, cancellationToken);
+            _ = await TryCatchUpAsync(self, cancellationToken);
             _turn++;
             return WaitForMajority(known);
         }
@@ -175,7 +175,11 @@ public sealed class LayoutFormation
                 : Wait(known, "to learn the agreed layout");
         }
 
-        await CatchUpAsync(self, cancellationToken);
+        if (!await TryCatchUpAsync(self, cancellationToken))
+        {
+            return null;
+        }
+
         if (await _agreement!.ReadAsync(cancellationToken) is not { } agreed) // (2)
         {
             _turn++;
@@ -236,16 +240,27 @@ public sealed class LayoutFormation
     /// A node that was restored from a snapshot has lost its later votes. Together with a node that missed the same change, it would
     /// form a majority for the old layout, although a node that knows the new one is reachable.
     /// </remarks>
-    private async ValueTask CatchUpAsync(NodeDescription self, CancellationToken cancellationToken)
+    /// <returns>False if this node's own vote was damaged and has been corrected, so that the step must begin again.</returns>
+    private async ValueTask<bool> TryCatchUpAsync(NodeDescription self, CancellationToken cancellationToken)
     {
-        if (await _acceptor.GetStateAsync(cancellationToken) is not { Document: { Version: > 0 } own })
+        if (await _acceptor.GetStateAsync(cancellationToken) is not { Document: { Version: > 0 } own } held)
         {
-            return;
+            return true;
         }
 
+        // The request names no deployment, because the damage may be there.
         AgreementReply?[] replies = await Task.WhenAll(Enumerable.Range(0, _nodes.Count).Select(
-            node => _nodes.AskAsync(node, AgreementRequest.Peek(own.Deployment), cancellationToken).AsTask()));
-        AcceptorState? newest = replies.Select(reply => reply?.State).MaxBy(state => state?.Accepted ?? default);
+            node => _nodes.AskAsync(node, AgreementRequest.Peek(default), cancellationToken).AsTask()));
+        AcceptorState[] votes = [.. replies.Select((reply, node) => node == _nodes.Self ? held : reply?.State).OfType<AcceptorState>()];
+        if (VoteComparison.FindNewest([.. votes.Where(vote => vote.Accepted == held.Accepted)]) is { } intact
+            && !intact.Document.Equals(own))
+        {
+            await _acceptor.CorrectAsync(intact, cancellationToken);
+            _agreement = null;
+            return false;
+        }
+
+        AcceptorState? newest = VoteComparison.FindNewest([.. votes.Where(vote => vote.Document.Deployment == own.Deployment)]);
         if (newest is not null && newest.Document.Version > own.Version)
         {
             await _nodes.AskAsync(_nodes.Self, new AgreementRequest(own.Deployment, newest.Accepted, newest.Document), cancellationToken);
@@ -253,6 +268,7 @@ public sealed class LayoutFormation
 
         // A node with retired drives may never find a majority that confirms this, because its vote does not count.
         RefuseRetired(Decode(newest is { Document.Version: > 0 } ? newest.Document : own), self.Name, self.Drives);
+        return true;
     }
 
     private static void RefuseRetired(StoreLayout layout, string node, IReadOnlyList<DriveId> present)

@@ -92,7 +92,8 @@ internal sealed class ReformPlanner
 
         try
         {
-            return new ReformPlanner(votes.MaxBy(vote => vote.Accepted)!.Document, nodes).Decide();
+            AcceptorState newest = VoteComparison.FindNewest(votes) ?? votes.MaxBy(vote => vote.Accepted)!;
+            return new ReformPlanner(newest.Document, nodes).Decide();
         }
         catch (FormationException contradiction)
         {

@@ -120,6 +120,7 @@ public sealed class StoreFormation : IAsyncDisposable
             ownDrives.Standing.Open(layout);
             ObjectStore store = OpenStore(parts, formed, ownDrives, connections, nodes, marks); // (3)
             service.Forget = store.Forget;
+            store.Healing.SaveVoteAsync = acceptor.SaveAgainAsync;
             jobs.Store = store;
             StoreFormation formation = new(formed, store, ownDrives, connections, parts)
             {

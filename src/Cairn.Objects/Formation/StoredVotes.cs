@@ -15,6 +15,9 @@ namespace Cairn.Objects.Formation;
 /// </remarks>
 internal sealed class StoredVotes
 {
+    /// <summary>About a minute. Ballots that are further apart almost never differ in only one byte.</summary>
+    private const ulong MaxRoundClocks = 1UL << 32;
+
     /// <param name="copies">The files of the drives that could be read.</param>
     public StoredVotes(Dictionary<DriveId, DocumentCopies> copies)
     {
@@ -95,10 +98,17 @@ internal sealed class StoredVotes
         return copies.IsPlainDamaged
             && DecodeUnchecked(copies.Plain) is { } plain
             && Follows(plain, state)
-            && copies.Plain!.Zip(copies.Checked!).Count(pair => pair.First != pair.Second) > 1
+            && (copies.Plain!.Zip(copies.Checked!).Count(pair => pair.First != pair.Second) > 1 || IsNextRound(plain, state))
                 ? (drive, plain, false)
                 : (drive, state, true);
     }
+
+    // Two ballots of one process can differ in one byte too. Keeping a slightly higher promise is safe even if it is damage.
+    private static bool IsNextRound(AcceptorState later, AcceptorState earlier) =>
+        later.Document.Equals(earlier.Document)
+        && later.Promised.Incarnation == earlier.Promised.Incarnation
+        && later.Promised.Clock - earlier.Promised.Clock < MaxRoundClocks
+        && (later.Accepted == earlier.Accepted || later.Accepted == later.Promised);
 
     private static bool Follows(AcceptorState later, AcceptorState earlier) =>
         later.Promised >= earlier.Promised

@@ -1,4 +1,5 @@
 using Cairn.Drives;
+using Cairn.Drives.Format;
 using Cairn.Drives.Local;
 using Cairn.Drives.Scrub;
 using Cairn.Objects.Engine;
@@ -41,6 +42,9 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
     private long _done;
     private long _total;
 
+    /// <summary>Writes the node's vote on the layout to its drives again. Null if the node has no vote.</summary>
+    public Func<CancellationToken, ValueTask>? SaveVoteAsync { get; init; }
+
     /// <summary>Checks the drive if it is time.</summary>
     /// <param name="drive">Null while the drive is offline.</param>
     /// <param name="stopping">Ends the turn.</param>
@@ -75,6 +79,7 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
             Log.DocumentsRepaired(engine.Jobs.Logger, name, repaired);
         }
 
+        await ScrubVoteAsync(drive, stopping);
         if (await ScrubNote.ReadAsync(drive, stopping) is not { } note)
         {
             // A new drive has nothing old enough to have rotted.
@@ -94,6 +99,32 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
         Interlocked.Exchange(ref _done, note.Weight);
         Interlocked.Exchange(ref _total, (note.Weight + left) ?? 0);
         return await ScrubAsync(drive, note, stopping);
+    }
+
+    // Either file may be an older one, so the vote comes from the node's memory.
+    private async ValueTask ScrubVoteAsync(LocalDrive drive, CancellationToken stopping)
+    {
+        if (SaveVoteAsync is null || await ReadAsync() is not ({ IsPlainDamaged: true } or { IsCopyDamaged: true }))
+        {
+            return;
+        }
+
+        try
+        {
+            await SaveVoteAsync(stopping);
+        }
+        catch (IOException)
+        {
+            // The next turn tries again, and the failing drives are reported elsewhere.
+        }
+
+        if (await ReadAsync() is { IsIntact: true })
+        {
+            Log.DocumentsRepaired(engine.Jobs.Logger, name, [$"documents/{DriveDocuments.VoteName}"]);
+        }
+
+        async ValueTask<DocumentCopies?> ReadAsync() =>
+            await drive.ReadDocumentCopiesAsync(DriveDocuments.VoteName, stopping) is { IsOk: true } read ? read.Value : null;
     }
 
     /// <returns>The work that is left, or null if the index cannot be read to its end.</returns>

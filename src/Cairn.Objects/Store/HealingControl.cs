@@ -45,6 +45,9 @@ public sealed class HealingControl
     /// <summary>Whether a version waits for a repair, or for its re-encoding after a late write or an outage.</summary>
     internal bool HasQueuedWork => _engine.Repairs.Count > 0 || _parity.IsBusy;
 
+    /// <inheritdoc cref="DriveScrubbing.SaveVoteAsync"/>
+    internal Func<CancellationToken, ValueTask>? SaveVoteAsync { get; set; }
+
     /// <summary>Reports that a drive was added, came back or went offline, so that it receives the writes it missed.</summary>
     public void OnDriveChanged()
     {
@@ -88,7 +91,7 @@ public sealed class HealingControl
         foreach (DriveBay bay in options.Period != TimeSpan.Zero ? bays : [])
         {
             Job job = _engine.Jobs.Add("scrub", bay.Id.ToString());
-            DriveScrubbing scrubbing = new(_engine, _healer, options, bay.Name);
+            DriveScrubbing scrubbing = new(_engine, _healer, options, bay.Name) { SaveVoteAsync = SaveVoteAsync };
             job.Measure = scrubbing.Measure;
             _engine.Background.Start(
                 stopping => job.RunAsync(stop => scrubbing.TakeTurnAsync(bay.Drive, stop), stopping));

@@ -6,7 +6,6 @@ using Cairn.Cli.Output;
 using Cairn.Client.S3;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Format;
-using Cairn.Drives.Os;
 using Cairn.Http.Calls;
 using Cairn.Migration;
 using Cairn.Migration.Runs;

@@ -96,13 +96,13 @@ internal static class NodeProcess
 
     internal static (RootCredential Credential, bool IsNew) ReadRoot(ServerModel model, ILogger logger)
     {
-        SecretCheck.CheckMasterKeys(model.MasterKeyFile, logger);
+        SecretCheck.CheckMasterKeys(model.MasterKeyFile, model.IsMasterKeyFileGiven, logger);
         if (model.RootCredential is { } given)
         {
             return (given, false);
         }
 
-        (RootCredential, bool) root = SecretCheck.ReadRoot(model.CredentialsFile, logger);
+        (RootCredential, bool) root = SecretCheck.ReadRoot(model.CredentialsFile, model.IsCredentialsFileGiven, logger);
         if (CredentialsFile.FindWarning(model.CredentialsFile) is { } warning)
         {
             Log.Ignored(logger, warning);

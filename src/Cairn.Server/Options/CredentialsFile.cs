@@ -82,20 +82,6 @@ internal static class CredentialsFile
         return null;
     }
 
-    /// <summary>Records a checksum of the file if its password looks generated, and otherwise removes the checksum.</summary>
-    /// <remarks>A user's next password may differ from the last in one bit, which must not be taken for damage.</remarks>
-    public static void PutChecksum(string path, RootCredential credential)
-    {
-        if (credential.LooksGenerated)
-        {
-            SecretFile.TryPutChecksum(path);
-        }
-        else
-        {
-            SecretFile.TryDeleteChecksum(path);
-        }
-    }
-
     public static string Format(RootCredential credential) =>
         $"{ServerSettings.RootUser.EnvironmentName}={credential.User}\n"
         + $"{ServerSettings.RootPassword.EnvironmentName}={credential.Password}\n";
@@ -107,7 +93,12 @@ internal static class CredentialsFile
         try
         {
             StateFile.Put(path, Encoding.UTF8.GetBytes(note + Format(credential)), StateFile.OwnerOnly);
-            PutChecksum(path, credential);
+
+            // A backup may hold a password that a user has chosen, and its hash would allow guessing.
+            if (credential.LooksGenerated)
+            {
+                SecretFile.TryPutChecksum(path, isKnownRight: true);
+            }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

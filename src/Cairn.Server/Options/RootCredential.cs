@@ -23,7 +23,9 @@ internal sealed record RootCredential(string User, string Password)
     private const int UserLength = 20;
     private const int PasswordLength = 40;
 
-    public bool LooksGenerated => User.Length == UserLength && Password.Length == PasswordLength;
+    /// <summary>False for the keys of AWS, which have the same lengths but other characters.</summary>
+    public bool LooksGenerated => User.Length == UserLength && User.All(UserAlphabet.Contains)
+        && Password.Length == PasswordLength && Password.All(PasswordAlphabet.Contains);
 
     public static bool IsValidUser(string user) =>
         user.Length is >= 3 and <= 128 && !user.Any(c => c is '=' or ',' or '/' || char.IsWhiteSpace(c) || c < ' ');

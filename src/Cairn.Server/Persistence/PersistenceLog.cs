@@ -44,4 +44,8 @@ internal static partial class PersistenceLog
     [LoggerMessage(9369, LogLevel.Warning, "The saved secret {File} is damaged or missing. If users cannot sign in, "
         + "restore it from a backup, or set CAIRN_ROOT_PASSWORD_OLD to the previous root password, and restart the node.")]
     public static partial void SavedSecretDamaged(ILogger logger, string file);
+
+    [LoggerMessage(9370, LogLevel.Warning, "The master key file {File} does not match its checksum. Unless you changed or "
+        + "deleted it, it is damaged: restore it from a backup.")]
+    public static partial void MasterKeysChanged(ILogger logger, string file);
 }

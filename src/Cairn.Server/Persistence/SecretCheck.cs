@@ -1,15 +1,19 @@
+using Cairn.Drives.Format;
 using Cairn.Drives.Os;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Persistence;
 
-/// <summary>Compares the secrets that the node has generated with their checksums when it starts.</summary>
-/// <remarks>Failure: users may edit these files, so a change is reported once and does not stop the start.</remarks>
+/// <summary>Compares the node's secrets with their checksums when it starts.</summary>
+/// <remarks>
+/// Rules: users may edit these files, so a change is reported once, removes the checksum, and does not stop the start.
+/// A file without a checksum gets one that only detects changes, unless the operator has named the file.
+/// </remarks>
 internal static class SecretCheck
 {
     /// <inheritdoc cref="CredentialsFile.ReadOrGenerate"/>
-    public static (RootCredential Credential, bool IsNew) ReadRoot(string path, ILogger logger)
+    public static (RootCredential Credential, bool IsNew) ReadRoot(string path, bool isGiven, ILogger logger)
     {
         SecretState state = Check(path, logger);
         if (state == SecretState.Changed)
@@ -17,21 +21,28 @@ internal static class SecretCheck
             PersistenceLog.CredentialChanged(logger, path);
         }
 
+        bool exists = PathStatus.IsFile(path);
         (RootCredential Credential, bool IsNew) root = CredentialsFile.ReadOrGenerate(path);
-        if (state is SecretState.Changed or SecretState.Unchecked)
+        if (exists)
         {
-            CredentialsFile.PutChecksum(path, root.Credential);
+            UpdateChecksum(path, state, mayAdd: !isGiven && root.Credential.LooksGenerated);
         }
 
         return root;
     }
 
-    /// <summary>Repairs a flipped bit. The fingerprints in the store reveal any other damage to a key that is in use.</summary>
-    public static void CheckMasterKeys(string path, ILogger logger)
+    /// <summary>The fingerprints in the store also reveal damage to a key that is in use, at every start.</summary>
+    public static void CheckMasterKeys(string path, bool isGiven, ILogger logger)
     {
         try
         {
-            Check(path, logger);
+            SecretState state = Check(path, logger);
+            if (state == SecretState.Changed)
+            {
+                PersistenceLog.MasterKeysChanged(logger, path);
+            }
+
+            UpdateChecksum(path, state, mayAdd: !isGiven && PathStatus.IsFile(path));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -48,5 +59,17 @@ internal static class SecretCheck
         }
 
         return state;
+    }
+
+    private static void UpdateChecksum(string path, SecretState state, bool mayAdd)
+    {
+        if (state == SecretState.Changed)
+        {
+            SecretFile.TryDeleteChecksum(path);
+        }
+        else if (state == SecretState.Unchecked && mayAdd)
+        {
+            SecretFile.TryPutChecksum(path, isKnownRight: false);
+        }
     }
 }

@@ -80,7 +80,7 @@ internal sealed record FileKind(string Name, string Pattern, FileRole Role)
     }
 
     private static FileKind OfCopy(string name, string original) =>
-        new($"{name}-copy", $@"{original}\.new", FileRole.Disposable) { IsOptional = true };
+        new($"{name}-copy", $@"{original}\.new", FileRole.Disposable);
 
     // A table's properties include rocksdb.column.family.name, which is stored without the prefix of its predecessor.
     private static FileKind OfTable(string family) =>

@@ -3,8 +3,11 @@ using Cairn.Drives.Format;
 using Cairn.Drives.Inspection;
 using Cairn.Drives.Local;
 using Cairn.Drives.Mounting;
+using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;
@@ -125,6 +128,65 @@ public sealed class CheckedDocumentTests
         await using LocalDriveSet drives = await scratch.OpenAsync();
         Assert.All(drives.Bays, bay => Assert.Equal(DriveState.Online, bay.State));
         Assert.Equal(original, await File.ReadAllTextAsync(file, Token));
+    }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    [InlineData(4, false)]
+    public async Task Unchecked_format_that_still_parses_does_not_replace_the_intact_ones(int count, bool isOfDeployment)
+    {
+        using ScratchDrives scratch = new(count);
+        RememberedDriveFile record = new(scratch.Root);
+        string id;
+        await using (LocalDriveSet created = await scratch.OpenAsync())
+        {
+            created.Remember(record);
+            id = isOfDeployment ? created.Deployment.ToString() : created.Bays[^1].Id.ToString();
+        }
+
+        string[] files = [.. scratch.Paths.Select(path => Path.Combine(path, DriveFormat.FileName))];
+        string[] originals = [.. files.Select(File.ReadAllText)];
+        Array.ForEach(files, file => File.Delete(file + ".new"));
+        await File.WriteAllTextAsync(files[0], originals[0].Replace(id, new string('1', 32), StringComparison.Ordinal), Token);
+        int present = isOfDeployment ? count : count - 1;
+        Array.ForEach(scratch.Paths[present..], path => Directory.Move(path, path + ".away"));
+
+        // Three drives decide by themselves, and two need the node's record.
+        OsDriveOptions options = present == 2 ? scratch.Options with { Remembered = record.Read() } : scratch.Options;
+        await using LocalDriveSet drives = await LocalDriveSet.OpenAsync(scratch.Paths, options);
+        Assert.Equal(originals[..present], files[..present].Select(File.ReadAllText));
+        Assert.All(drives.Bays.Take(present), bay => Assert.Equal(DriveState.Online, bay.State));
+    }
+
+    [Fact]
+    public async Task Format_and_checked_copy_of_a_neighbor_are_replaced()
+    {
+        using ScratchDrives scratch = new(2);
+        await (await scratch.OpenAsync()).DisposeAsync();
+        foreach (string name in (string[])["format.json", "format.json.new"])
+        {
+            File.Copy(Path.Combine(scratch.Paths[1], name), Path.Combine(scratch.Paths[0], name), overwrite: true);
+        }
+
+        await using LocalDriveSet drives = await scratch.OpenAsync();
+        Assert.All(drives.Bays, bay => Assert.Equal(DriveState.Online, bay.State));
+    }
+
+    [Fact]
+    public void Failed_write_of_a_damaged_document_keeps_its_checked_copy()
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            SimDisk disk = new(world, "disk");
+            SimFiles files = new(disk.Mount());
+            await CheckedDocuments.WriteAsync(files, "note", default, [1], default);
+            await DriveDocuments.OverwriteAsync(files, "note", new byte[] { 2 }, default);
+            disk.CapacityBytes = 0;
+            await Assert.ThrowsAsync<DriveIoException>(async () => await CheckedDocuments.WriteAsync(files, "note", default, [3], default));
+            Assert.Equal([1], (await CheckedDocuments.ReadAsync(files, "note", owner: null, default)).Content);
+        });
     }
 
     [Theory]

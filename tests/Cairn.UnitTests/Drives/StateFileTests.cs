@@ -1,6 +1,5 @@
 using Cairn.Drives.Format;
 using Cairn.Drives.Mounting;
-using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
 using Xunit;
 
@@ -61,6 +60,21 @@ public sealed class StateFileTests : IDisposable
         Assert.Equal("password", (await copies.ReadAsync(damaged.Add))[0]);
         Assert.Equal(files[0], Assert.Single(damaged));
         Assert.True(await copies.TryDeleteAsync());
+        Assert.Empty(Directory.GetFiles(_folder));
+    }
+
+    [Fact]
+    public async Task Secret_that_an_older_release_has_deleted_is_named_once_and_leaves_no_checksum()
+    {
+        string file = Path.Join(_folder, "secret");
+        SecretCopies copies = new([file], TimeProvider.System);
+        Assert.True(await copies.TryPutAsync("password"));
+        File.Delete(file);
+
+        List<string> damaged = [];
+        Assert.Empty(await copies.ReadAsync(damaged.Add));
+        Assert.Empty(await copies.ReadAsync(damaged.Add));
+        Assert.Equal(file, Assert.Single(damaged));
         Assert.Empty(Directory.GetFiles(_folder));
     }
 

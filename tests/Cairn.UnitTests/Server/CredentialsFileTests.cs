@@ -1,4 +1,5 @@
 using Cairn.Cli.Credentials;
+using Cairn.Drives.Format;
 using Cairn.Server.Options;
 using Cairn.Server.Persistence;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -38,17 +39,46 @@ public sealed class CredentialsFileTests : IDisposable
     [Fact]
     public void A_flipped_bit_is_repaired_in_a_generated_password_but_not_in_a_chosen_one()
     {
-        RootCredential generated = SecretCheck.ReadRoot(FilePath, NullLogger.Instance).Credential;
+        RootCredential generated = ReadRoot();
         byte[] bytes = File.ReadAllBytes(FilePath);
         bytes[^2] ^= 1;
         File.WriteAllBytes(FilePath, bytes);
-        Assert.Equal(generated, SecretCheck.ReadRoot(FilePath, NullLogger.Instance).Credential);
+        Assert.Equal(generated, ReadRoot());
 
         foreach (string password in (string[])["password2", "password3"])
         {
             File.WriteAllText(FilePath, CredentialsFile.Format(generated with { Password = password }));
-            Assert.Equal(password, SecretCheck.ReadRoot(FilePath, NullLogger.Instance).Credential.Password);
+            Assert.Equal(password, ReadRoot().Password);
         }
+    }
+
+    [Theory]
+    [InlineData("AKIAIOSFODNN7EXAMPLE", false, false)]
+    [InlineData("ABCDEFGHJKLMNPQRSTUV", true, false)]
+    [InlineData("ABCDEFGHJKLMNPQRSTUV", false, true)]
+    public void An_edit_of_one_bit_is_kept_if_the_node_has_not_written_the_file(string user, bool isGiven, bool hasChecksum)
+    {
+        StateFile.Put(FilePath, [], StateFile.OwnerOnly);
+        foreach (char last in "232")
+        {
+            RootCredential chosen = new(user, new string('x', 39) + last);
+            File.WriteAllText(FilePath, CredentialsFile.Format(chosen));
+            Assert.Equal(chosen, ReadRoot(isGiven));
+            Assert.Equal(chosen, ReadRoot(isGiven));
+            Assert.Equal(hasChecksum, File.Exists(FilePath + ".new"));
+        }
+    }
+
+    [Fact]
+    public void Master_keys_of_an_older_release_get_a_checksum_that_reveals_a_change()
+    {
+        StateFile.Put(FilePath, "key2"u8);
+        SecretCheck.CheckMasterKeys(FilePath, isGiven: false, NullLogger.Instance);
+        Assert.Equal(SecretState.Intact, SecretFile.Check(FilePath));
+        File.WriteAllText(FilePath + ".new", "damaged");
+        SecretCheck.CheckMasterKeys(FilePath, isGiven: false, NullLogger.Instance);
+        File.WriteAllText(FilePath, "key3");
+        Assert.Equal(SecretState.Changed, SecretFile.Check(FilePath));
     }
 
     [Fact]
@@ -104,4 +134,6 @@ public sealed class CredentialsFileTests : IDisposable
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    private RootCredential ReadRoot(bool isGiven = false) => SecretCheck.ReadRoot(FilePath, isGiven, NullLogger.Instance).Credential;
 }
