@@ -63,7 +63,8 @@ internal static class DriveCommand
                 Use this if the store cannot open because too many drives are in doubt (may have lost writes). If enough drives are
                 healthy, start the node instead: it rebuilds the others. Run the command as the user that runs the node, or as
                 root, in which case it becomes the owner of the drives.
-                {Codes}
+                The exit code is 3 if a drive cannot be read, 4 if data is known to be lost or a drive that may have lost data is not
+                accepted, and 0 otherwise. After --accept-losses, 0 therefore does not prove that nothing is lost.
                 """,
         };
         (Argument<string[]> drives, Option<bool> json) = AddCommon(command);
