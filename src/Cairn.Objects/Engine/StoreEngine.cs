@@ -122,6 +122,9 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public DriveAbsences Absences { get; }
 
+    /// <summary>Asks all nodes whether any drive is outdated, or accepted and not yet merged.</summary>
+    public Func<Task<bool>> IsRestoringAsync { get; set; } = static () => Task.FromResult(false);
+
     /// <summary>Shuts out releases that lack the space of fallbacks. Returns false if that must wait.</summary>
     public Func<CancellationToken, ValueTask<bool>> TryAllowFallbacksAsync { get; set; } = static _ => new(true);
 

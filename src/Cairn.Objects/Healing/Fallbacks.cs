@@ -137,10 +137,12 @@ internal sealed class Fallbacks(StoreEngine engine)
             return null;
         }
 
+        var (strays, _) = await new FormerHolders(engine, partition).ReadAsync(key, lost.Slot);
         return
         [
             .. views.Where(view => view.IsOk)
                 .SelectMany(view => view.Value!.Entries)
+                .Concat(strays.Select(stray => stray.Entry))
                 .Where(entry => entry.Slot == lost.Slot && entry.Ballot < lost.Ballot)
                 .OrderByDescending(entry => (entry.Ballot, entry.IsCommitted))
                 .DistinctBy(entry => entry.Ballot)

@@ -11,6 +11,9 @@ namespace Cairn.Objects.Healing;
 /// <summary>Finds out whether a value can be read, by reading all of it.</summary>
 internal sealed class LossProbe(StoreEngine engine)
 {
+    /// <summary>Whether shards outside the partition count. Healing can bring them back, but clients do not read them.</summary>
+    public bool UsesStrays { get; init; } = true;
+
     /// <summary>Examines a slot. The kind Undecided means that its value has not been settled yet.</summary>
     public async ValueTask<LossFinding> ExamineAsync(
         RegisterKey key, VersionId slot, CancellationToken cancellationToken)
@@ -83,6 +86,31 @@ internal sealed class LossProbe(StoreEngine engine)
     }
 
     private async ValueTask<LossKind?> FindLossAsync(
+        Partition partition, DataPiece piece, CancellationToken cancellationToken)
+    {
+        LossKind? loss = await ReadPieceAsync(partition, piece, cancellationToken);
+        if (loss is null || !UsesStrays)
+        {
+            return loss;
+        }
+
+        StrayShards strays = await StrayShards.FindAsync(engine, partition, piece, excluded: default);
+        LossKind? remaining = loss;
+        if (!strays.Found.IsEmpty)
+        {
+            remaining = await ReadPieceAsync(strays.Sources, piece, cancellationToken);
+        }
+
+        if (remaining != LossKind.Lost)
+        {
+            return remaining;
+        }
+
+        bool hasHeardAll = strays.IsComplete && await new FormerHolders(engine, partition).FindAwaitedAsync() is [];
+        return hasHeardAll ? loss : LossKind.Unreachable;
+    }
+
+    private async ValueTask<LossKind?> ReadPieceAsync(
         Partition partition, DataPiece piece, CancellationToken cancellationToken)
     {
         PositionSet wanted = PositionSet.First(piece.Code.DataShards);

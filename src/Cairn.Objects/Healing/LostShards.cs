@@ -17,8 +17,8 @@ namespace Cairn.Objects.Healing;
 /// </remarks>
 internal sealed class LostShards(StoreEngine engine)
 {
-    /// <summary>How long a value waits for absent drives. This outlasts the restart of a node.</summary>
-    public static readonly TimeSpan AbsenceTimeout = TimeSpan.FromMinutes(15);
+    /// <inheritdoc cref="DriveAbsences.Timeout"/>
+    public static readonly TimeSpan AbsenceTimeout = DriveAbsences.Timeout;
 
     private const int MaxAttempts = 4;
 

@@ -7,6 +7,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Clocks;
@@ -242,13 +243,7 @@ public sealed class LostVersions
             Written = found.Value is null ? null : RecordDates.GetCreated(found.Value),
             LastReadable = earlier is { Kind: null, Value: { } readable } ? RecordDates.GetCreated(readable) : null,
             IsLocked = found.Value is { } value && await IsLockedAsync(key, value, cancellationToken),
-            AbsentDrives =
-            [
-                .. from replica in _engine.PartitionOf(key).Drives
-                   from member in replica.Members
-                   where member.State != DriveState.Online
-                   select member.Id.ToString(),
-            ],
+            AbsentDrives = await ListAbsentAsync(key, found.Value),
         };
         bool reverts = version.LastReadable is not null;
         if (earlier.Kind == LossKind.Unreachable || FindRefusal(version, found, reverts, isForced: false) is not null)
@@ -258,6 +253,32 @@ public sealed class LostVersions
 
         Remedy remedy = new(reverts ? "admin lost revert" : "admin lost give-up", [version.Id]);
         return version with { Remedy = remedy with { MayReviveData = earlier.Value is not null } };
+    }
+
+    // A former holder with a newer value counts too, because it has not been merged yet.
+    private async Task<string[]> ListAbsentAsync(RegisterKey key, RegisterValue? lost)
+    {
+        Partition partition = _engine.PartitionOf(key);
+        FormerHolders former = new(_engine, partition);
+        List<DriveHandle> absent =
+        [
+            .. from replica in partition.Drives
+               from member in replica.Members
+               where member.State != DriveState.Online
+               select member.Drive,
+            .. await former.FindAwaitedAsync(),
+        ];
+        if (lost is not null)
+        {
+            absent.AddRange(
+                from stray in (await former.ReadAsync(key, lost.Slot)).Entries
+                where stray.Entry is { IsCommitted: true, IsRemoved: false }
+                    && stray.Entry.Ballot > lost.Ballot
+                    && stray.Entry.Birth != lost.Birth
+                select stray.Drive);
+        }
+
+        return [.. absent.Distinct().Select(drive => drive.Id.ToString())];
     }
 
     // The earlier state is the value that the version overwrote, or else the version that would become current.

@@ -13,8 +13,8 @@ namespace Cairn.Objects.Snapshots;
 /// <remarks>
 /// Purpose: accepted drives vote although they lack chosen values, so a quorum can miss such a value. Healing relies on
 /// quorums and cannot repair this.
-/// Steps: (1) read the slot on all drives; (2) send the value under its own ballot; (3) if a drive has promised a
-/// higher ballot, have the value chosen again.
+/// Steps: (1) read the slot on all drives of the partition, and on the others if one of them has a newer value; (2) send
+/// the value under its own ballot; (3) if a drive has promised a higher ballot, have the value chosen again.
 /// Failure: a value with too few shards is copied too. Healing first lists it as lost and keeps its predecessor.
 /// </remarks>
 internal sealed class DriveMerge(StoreEngine engine)
@@ -40,7 +40,7 @@ internal sealed class DriveMerge(StoreEngine engine)
 
         async ValueTask<bool> VisitAsync(RegisterKey key, RegisterEntry entry)
         {
-            bool isMerged = await TryMergeAsync(key, entry.Slot, stopping);
+            bool isMerged = await TryMergeAsync(key, entry, stopping);
             if (isMerged && engine.Layout.Progress.HasBegun && entry is { IsCommitted: true, Data.Count: > 0 })
             {
                 await ReplaceMisplacedAsync(key, entry, stopping);
@@ -75,21 +75,41 @@ internal sealed class DriveMerge(StoreEngine engine)
     private static ValueGroup? FindCommitted(ReplicaViews views, VersionId slot) =>
         views.GroupsOf(slot).Find(group => group.IsCommitted);
 
-    private async ValueTask<bool> TryMergeAsync(RegisterKey key, VersionId slot, CancellationToken stopping)
+    private static bool IsNewer(RegisterEntry entry, RegisterEntry? known) =>
+        entry.IsCommitted && (known is null || (entry.Ballot > known.Ballot && !new ValueGroup(known).IsSameValue(entry)));
+
+    /// <returns>The newest value that only former holders have, and whether all of them have responded.</returns>
+    private async ValueTask<(RegisterEntry? Newer, bool IsComplete)> FindStrayAsync(
+        RegisterKey key, VersionId slot, RegisterEntry? known)
+    {
+        var (strays, isComplete) = await new FormerHolders(engine, engine.PartitionOf(key)).ReadAsync(key, slot);
+        return (strays.Select(stray => stray.Entry).FirstOrDefault(entry => IsNewer(entry, known)), isComplete);
+    }
+
+    private async ValueTask<bool> TryMergeAsync(RegisterKey key, RegisterEntry listed, CancellationToken stopping)
     {
         // (1)
+        VersionId slot = listed.Slot;
         using StorePlacement.Use use = engine.Enter();
         Partition partition = use.Placement.PartitionOf(key);
         ReplicaViews views = await SlotSurvey.ReadAsync(engine, partition, key, slot);
         bool isDone = views.Heard == partition.All;
-        if (FindCommitted(views, slot) is not { Committed: { } entry } value
-            || (entry.IsRemoved && views.GroupsOf(slot).Count == 1))
+        ValueGroup? value = FindCommitted(views, slot);
+        RegisterEntry? stray = null;
+        if (IsNewer(listed, value?.Committed))
+        {
+            (stray, bool isComplete) = await FindStrayAsync(key, slot, value?.Committed);
+            isDone &= isComplete;
+        }
+
+        if ((stray ?? value?.Committed) is not { } entry
+            || (entry.IsRemoved && views.GroupsOf(slot).Count == (stray is null ? 1 : 0)))
         {
             return isDone;
         }
 
         PositionSet closed = partition.Find(replica => _closed.Contains((replica.Members[0].Drive, key.Bucket)));
-        PositionSet lacking = views.Heard - value.Holders - closed;
+        PositionSet lacking = views.Heard - (stray is null ? value!.Holders : default) - closed;
         Proposal late = Proposal.Again(key, entry, views.DataShardsOf(entry), entry.Ballot) with { IsNoted = true };
         if (lacking.IsEmpty)
         {
@@ -115,7 +135,7 @@ internal sealed class DriveMerge(StoreEngine engine)
         if (isCopied is null && partition.Quorums.CanWrite(partition.All - closed))
         {
             await _healer.SupplyAsync(partition, late, lacking, stopping);
-            isCopied = await TryChooseAgainAsync(key, entry, lacking, stopping);
+            isCopied = await TryChooseAgainAsync(key, entry, lacking, isStray: stray is not null, stopping);
         }
 
         // The walk may have passed over a bucket that too few drives knew, so another pass must follow.
@@ -141,8 +161,14 @@ internal sealed class DriveMerge(StoreEngine engine)
     // (3) The quorum that promises may lack the value. The second survey shows that no client has replaced it, and the
     // promises ensure that none will under a lower ballot.
     private async ValueTask<bool> TryChooseAgainAsync(
-        RegisterKey key, RegisterEntry entry, PositionSet lacking, CancellationToken stopping)
+        RegisterKey key, RegisterEntry entry, PositionSet lacking, bool isStray, CancellationToken stopping)
     {
+        // The new ballot would hide a newer value that has not been merged yet.
+        if (await FindStrayAsync(key, entry.Slot, entry) is not (null, true))
+        {
+            return false;
+        }
+
         RegisterSettler settler = engine.Quorum.Settler;
         PreparedRegister prepared = await settler.PrepareAsync(key, entry.Slot, stopping, awaitsCommits: true);
         if (prepared is not { Error: ObjectError.None, Views: { } promised })
@@ -151,9 +177,16 @@ internal sealed class DriveMerge(StoreEngine engine)
         }
 
         ReplicaViews views = await SlotSurvey.ReadAsync(engine, promised.Partition, key, entry.Slot);
-        if (FindCommitted(views, entry.Slot) is not { } value
-            || !value.IsSameValue(entry)
-            || promised.Judge(entry.Slot).Winner?.Ballot > value.Ballot)
+        ValueGroup? value = FindCommitted(views, entry.Slot);
+        Ballot? winner = promised.Judge(entry.Slot).Winner?.Ballot;
+        if (isStray && IsNewer(entry, value?.Committed) && !(winner > entry.Ballot))
+        {
+            // Every drive has refused the old ballot, so none of them has an entry that could be written back.
+            Proposal anew = Proposal.Again(key, entry, views.DataShardsOf(entry), prepared.Ballot) with { IsNoted = true };
+            return await CopyAsync(promised.Partition, anew, lacking, stopping) == true;
+        }
+
+        if (value is null || !value.IsSameValue(entry) || winner > value.Ballot)
         {
             return views.Heard == promised.Partition.All;
         }

@@ -30,6 +30,7 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly DriveHandle _target = engine.HandleOf(drive.Id);
+    private readonly FormerCopies _copies = new(engine);
 
     // The position that the drive had in each partition at the time of the snapshot, as far as its entries show it.
     private readonly int[] _formerPositions = [.. Enumerable.Repeat(-1, StoreLayout.PartitionCount)];
@@ -78,10 +79,30 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
         // An older release does not record the position of a retained shard, so it could be read as the wrong one.
         bool isInPlace = engine.PartitionOf(key).PositionOf(_target) == entry.ShardIndex;
         _formerPositions[StoreLayout.PartitionOf(key)] = entry.ShardIndex;
-        if (!isInPlace || !await IsNeededAsync(views, entry, stopping))
+        if (isInPlace && !await IsNeededAsync(views, entry, stopping))
         {
-            Demand(await drive.PruneAsync(key, entry, keepsShards: isInPlace));
+            Demand(await drive.PruneAsync(key, entry, keepsShards: true));
         }
+        else if (!isInPlace && !await MayBeLastCopyAsync(views, entry, stopping))
+        {
+            Demand(await drive.PruneAsync(key, entry, keepsShards: false));
+        }
+    }
+
+    // Such an entry stays, because it records the position of its shards. Healing reads them once the drive serves.
+    private async ValueTask<bool> MayBeLastCopyAsync(ReplicaViews views, RegisterEntry entry, CancellationToken stopping)
+    {
+        if (entry.Data.Count == 0)
+        {
+            return false;
+        }
+
+        if (!views.GroupsOf(entry.Slot).Exists(value => FormerCopies.SharesData(value.Entry, entry)))
+        {
+            return await IsNeededAsync(views, entry, stopping);
+        }
+
+        return !await _copies.IsDuplicateAsync(views.Key, entry) && !await _copies.IsReadableAsync(views.Key, entry, stopping);
     }
 
     private async ValueTask<bool> IsNeededAsync(ReplicaViews views, RegisterEntry entry, CancellationToken stopping)

@@ -15,7 +15,7 @@ namespace Cairn.Objects.Snapshots;
 /// <summary>Brings a drive whose history is broken back in line with the store, or says why it cannot.</summary>
 /// <remarks>
 /// Steps: (1) an outdated drive is pruned, after which healing rebuilds it; (2) an accepted drive is merged with the
-/// others; (3) retained shards return to their values, and the rest are freed.
+/// others; (3) retained shards and copies of former positions return to their values, and the rest are freed.
 /// Invariants: (1) and (3) take the absence of a value as proof of its deletion. They therefore need a read quorum of
 /// sound drives, and wait while any drive is accepted.
 /// Failure: the drive records durably which steps are due, and each step can be repeated.
@@ -135,14 +135,15 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
             return true;
         }
 
+        bool isMerging = drive.Status.Cleanup == DriveCleanup.Merge;
         DriveHandle[] peers = [.. GetPartitions()
             .SelectMany(partition => partition.Drives).SelectMany(replica => replica.Members)
-            .Select(member => member.Drive).Distinct()];
+            .Select(member => member.Drive).Union(isMerging ? FormerHolders.ListAll(engine.Placement) : [])];
         DriveHandle[] present = [.. peers.Where(peer => peer.State != DriveState.Offline && hearing.IsSound(peer.Id))];
         bool areAllPresent = present.Length == peers.Length;
         NoteWait(areAllPresent ? null : "the drives that are offline");
-        PeerWalk walk = new(engine, _target, present, _job!);
-        if (drive.Status.Cleanup == DriveCleanup.Merge) // (2)
+        PeerWalk walk = new(engine, _target, present, _job!) { IncludesLeftovers = isMerging };
+        if (isMerging) // (2)
         {
             if (!await new DriveMerge(engine).TryRunAsync(walk, stopping)
                 || !areAllPresent
@@ -160,7 +161,7 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
             && !hearing.HasAcceptedDrive
             && (areAllPresent || drive.IsFull)
             && GetPartitions().All(partition => CanRead(partition, sound.Contains))
-            && await new ShardRelease(engine, drive).TryRunAsync(walk, stopping);
+            && await new ShardRelease(engine, drive, _job!).TryRunAsync(walk, stopping);
     }
 
     private bool CanPrune(LocalDrive drive, Hearing hearing) =>

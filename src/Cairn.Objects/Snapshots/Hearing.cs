@@ -55,6 +55,9 @@ internal sealed class Hearing
     public bool HasAcceptedDrive =>
         _members.Any(drive => Find(drive.Id) is { IsAccepted: true } && !IsSuspected(drive.Id));
 
+    /// <summary>A drive is outdated or refused, or it was accepted and has not been merged yet.</summary>
+    public bool IsRestoring => HasAcceptedDrive || _members.Any(drive => IsSuspected(drive.Id));
+
     /// <summary>Whether the drive is in service, and nothing speaks against it.</summary>
     public bool IsSound(DriveId drive) => Find(drive) is { Trust: DriveTrust.Trusted } && FindCharge(drive) is null;
 

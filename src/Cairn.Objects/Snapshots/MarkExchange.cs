@@ -59,11 +59,12 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
         await UpdateAsync(layout, () => !HasHeardAll || HasNews, stop);
     }
 
-    /// <summary>Makes the engine collect a tombstone only after the marks cover it.</summary>
+    /// <summary>Makes the engine collect a tombstone only after the marks cover it, and lets it ask about restores.</summary>
     internal void Guard(StoreEngine engine)
     {
         engine.Tombstones.GetPeriod = () => Period;
         engine.Tombstones.ExchangeMarksAsync = async () => (await RunAsync(engine.Layout)).Witnessed;
+        engine.IsRestoringAsync = new RestoreProbe(engine, this).IsRestoringAsync;
     }
 
     /// <summary>Checks drives that were opened, and announces new marks. Does nothing on an idle store. One call at a time.</summary>
@@ -141,7 +142,13 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
             // An unchecked drive may be a clone, which is recognized by the marks that it remembers.
             IEnumerable<LocalDrive> witnesses =
                 drives.Where(drive => drive.Marks is { IsTrusted: true } or { IsRestored: true, IsRefused: false });
-            return new MarkReport(await CollectAsync(witnesses.Select(drive => drive.Marks.RememberAsync(request.Current).AsTask())), []);
+            IEnumerable<DriveMark> receipts =
+                await CollectAsync(witnesses.Select(drive => drive.Marks.RememberAsync(request.Current).AsTask()));
+
+            // Without a receipt, the partitions of an accepted drive keep their tombstones. Its merge would otherwise
+            // bring back a value from a former holder after a client has deleted it.
+            HashSet<DriveId> accepted = [.. drives.Where(drive => drive.Marks.IsAccepted).Select(drive => drive.Id)];
+            return new MarkReport([.. receipts.Where(receipt => !accepted.Contains(receipt.Drive))], []);
         }
 
         // (2) One node's word decides nothing. This node asks all others in a round of its own.

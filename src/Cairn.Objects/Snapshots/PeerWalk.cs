@@ -15,13 +15,15 @@ internal sealed class PeerWalk(StoreEngine engine, DriveHandle target, IReadOnly
 {
     public IReadOnlyList<DriveHandle> Sources => sources;
 
+    /// <summary>Whether the walk includes partitions that have moved off the drive, but are not dropped yet.</summary>
+    public bool IncludesLeftovers { get; init; }
+
     /// <returns>Whether every visit succeeded. A failed visit does not end the walk.</returns>
     /// <exception cref="HealInterruptedException">A drive or the buckets cannot be listed.</exception>
     public async ValueTask<bool> TryRunAsync(
         Func<RegisterKey, RegisterEntry, ValueTask<bool>> visitAsync, CancellationToken stopping)
     {
-        PartitionFilter held = PartitionFilter.Of(
-            engine.Partitions.Where(partition => partition.PositionOf(target) >= 0).Select(partition => partition.Index));
+        PartitionFilter held = PartitionFilter.Of(engine.Partitions.Where(IsHeld).Select(partition => partition.Index));
         RegisterWalk walk = new(engine) { AreValuesKept = true };
         bool isComplete = true;
         foreach (DriveHandle source in sources)
@@ -46,7 +48,7 @@ internal sealed class PeerWalk(StoreEngine engine, DriveHandle target, IReadOnly
         {
             RegisterKey key = RegisterKey.Of(page.Space, page.Bucket, row.Name.Span);
             bool isDone = true;
-            bool isHeld = engine.PartitionOf(key).PositionOf(target) >= 0;
+            bool isHeld = IsHeld(engine.PartitionOf(key));
             foreach (RegisterEntry entry in row.Entries.Where(_ => isHeld).OrderBy(entry => entry.Ballot))
             {
                 bool isVisited = false;
@@ -57,4 +59,7 @@ internal sealed class PeerWalk(StoreEngine engine, DriveHandle target, IReadOnly
             return isDone;
         }
     }
+
+    private bool IsHeld(Partition partition) =>
+        partition.PositionOf(target) >= 0 || (IncludesLeftovers && partition.HasLeftoverOn(target));
 }

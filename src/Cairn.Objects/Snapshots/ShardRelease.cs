@@ -4,6 +4,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Healing;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Snapshots;
 
@@ -12,7 +13,7 @@ namespace Cairn.Objects.Snapshots;
 /// A shard whose value cannot be healed stays, even if the rebuild has ended without that value. Neither step needs
 /// free space, so a full drive gets the space that its rebuild needs.
 /// </remarks>
-internal sealed class ShardRelease(StoreEngine engine, LocalDrive drive)
+internal sealed class ShardRelease(StoreEngine engine, LocalDrive drive, Job job)
 {
     private readonly RegisterHealer _healer = new(engine);
     private readonly ConcurrentDictionary<DataId, bool> _needed = [];
@@ -22,6 +23,11 @@ internal sealed class ShardRelease(StoreEngine engine, LocalDrive drive)
     public async ValueTask<bool> TryRunAsync(PeerWalk walk, CancellationToken stopping)
     {
         int retentions = drive.Retentions;
+        if (!await new StrayRelease(engine, drive, job).TryRunAsync(stopping))
+        {
+            // No shard has this ID. It keeps the retention open for another pass, while other shards are freed.
+            _needed[default] = true;
+        }
 
         // A visit that fails leaves its shards among the needed ones.
         await walk.TryRunAsync((key, entry) => TryAdoptAsync(key, entry, stopping), stopping);

@@ -154,10 +154,12 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
     {
         await using PieceShards shards = SourcesFor(partition, piece, targets);
         int length = (int)shards.Geometry.ShardLength;
-        using StripeRun? run = await shards.ReadAsync(0, length, targets, cancellationToken);
+        Lacking lacking = new(partition.Width);
+        using StripeRun? run = await shards.ReadAsync(0, length, targets, cancellationToken)
+            ?? await ReadStraysAsync(partition, shards, lacking, (0, length, targets), cancellationToken);
         if (run is null)
         {
-            return new RestoredShards(default, null) { HasContradiction = shards.HasContradiction };
+            return new RestoredShards(default, null) { HasContradiction = shards.HasContradiction || lacking.HasContradiction };
         }
 
         ReadOnlyMemory<byte>[] inline = new ReadOnlyMemory<byte>[partition.Width];
@@ -306,6 +308,34 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
         StripeRun? run = await all.ReadAsync(range.Offset, range.Length, range.Wanted, cancellationToken);
         lacking.IsLost = run is null && all.IsLost;
         lacking.HasContradiction = all.HasContradiction;
+        return run ?? await ReadStraysAsync(partition, failed, lacking, range, cancellationToken);
+    }
+
+    // The last resort is shards that lie where an earlier layout put them. They take no part in resolving a
+    // contradiction, because a copy of a wrong shard is wrong too.
+    private async ValueTask<StripeRun?> ReadStraysAsync(
+        Partition partition,
+        PieceShards failed,
+        Lacking lacking,
+        (long Offset, int Length, PositionSet Wanted) range,
+        CancellationToken cancellationToken)
+    {
+        if (failed.HasContradiction || lacking.HasContradiction || !Wrong.IsEmpty)
+        {
+            return null;
+        }
+
+        StrayShards strays = lacking.Strays ??= await StrayShards.FindAsync(engine, partition, failed.Piece, failed.Excluded);
+        if (strays.Found.IsEmpty)
+        {
+            return null;
+        }
+
+        await using PieceShards shards =
+            new(engine, strays.Sources, failed.Piece, []) { IsChecked = true, Excluded = failed.Excluded - strays.Found };
+        StripeRun? run = await shards.ReadAsync(range.Offset, range.Length, range.Wanted, cancellationToken);
+        lacking.IsLost &= run is null && shards.IsLost;
+        lacking.HasContradiction = shards.HasContradiction;
         return run;
     }
 
@@ -387,5 +417,8 @@ internal sealed class ShardRestorer(StoreEngine engine, WorkPace? pace = null)
 
         /// <inheritdoc cref="PieceShards.HasContradiction"/>
         public bool HasContradiction { get; set; }
+
+        /// <summary>The result of the search of all drives, which serves all ranges of the shard.</summary>
+        public StrayShards? Strays { get; set; }
     }
 }

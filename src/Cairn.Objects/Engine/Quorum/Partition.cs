@@ -34,14 +34,14 @@ internal sealed class Partition
         }
     }
 
-    private Partition(Partition joint)
+    private Partition(Partition original, Replica[] drives)
     {
-        Index = joint.Index;
-        Epoch = joint.Epoch;
-        HasFormerDrive = joint.HasFormerDrive;
-        Layout = joint.Layout;
-        Quorums = joint.Quorums;
-        Drives = [.. joint.Drives.Select(replica => replica.Members[0])];
+        Index = original.Index;
+        Epoch = original.Epoch;
+        HasFormerDrive = original.HasFormerDrive;
+        Layout = original.Layout;
+        Quorums = original.Quorums;
+        Drives = drives;
     }
 
     public int Index { get; }
@@ -70,7 +70,13 @@ internal sealed class Partition
     /// The partition with only the leaving drive in each joint position. Reads from it show what was chosen before the
     /// move and while the position is joint. It must not be used to choose values.
     /// </summary>
-    public Partition AsLeaving => _asLeaving ??= new Partition(this);
+    public Partition AsLeaving => _asLeaving ??= new Partition(this, [.. Drives.Select(replica => replica.Members[0])]);
+
+    /// <summary>Returns the partition with other drives at its positions. It must be used only to read shards.</summary>
+    public Partition WithSources(Replica[] drives) => new(this, drives);
+
+    /// <summary>Whether the partition has moved off the drive, which has yet to drop its copy.</summary>
+    public bool HasLeftoverOn(DriveHandle drive) => Layout.Progress.Leftovers.Contains(new Leftover(drive.Index, Index, 0));
 
     /// <summary>Returns the position of a drive, or -1 if the drive does not hold the partition.</summary>
     public int PositionOf(DriveHandle drive) => Array.FindIndex(Drives, replica => MemberOf(replica, drive) is not null);

@@ -1,0 +1,256 @@
+using System.Text;
+using Cairn.Drives.Index;
+using Cairn.Drives.Registers;
+using Cairn.Objects;
+using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
+using Cairn.Objects.Rebalance;
+using Cairn.Objects.Versions;
+using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Disks;
+using Cairn.TestSupport.Simulation.Drives;
+using Cairn.TestSupport.Simulation.Recovery;
+using Cairn.TestSupport.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
+using Xunit;
+
+namespace Cairn.SimulationTests.Cluster;
+
+/// <summary>The last shards of a version are on drives that have held its partition under an earlier layout.</summary>
+/// <remarks>Each of four nodes has two drives, and one partition of a 2+2 store moves to the other drive of each node.</remarks>
+[Trait("suite", "gate")]
+public sealed class RestoredAfterMoveTests
+{
+    private const string Bucket = "bucket";
+    private const int InlineSize = 100;
+    private const int FileSize = 13_000;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+
+    private readonly World _world = new(1);
+    private readonly Contents _contents = new();
+    private SimCluster _cluster = null!;
+    private int _partition;
+    private string[] _keys = [];
+    private SimDisk[] _former = [];
+    private SimDisk[] _present = [];
+
+    // The first version is overwritten on drives of which only one survives. The second has one shard in its partition.
+    [Fact]
+    public void Version_and_last_readable_state_are_recovered_from_former_holders() => Run(async () =>
+    {
+        SimSnapshot[] empty = TakeSnapshots(_present[..3]);
+        Content overwritten = await PutAsync(0, InlineSize);
+        Content unchanged = await PutAsync(1, FileSize);
+        SimSnapshot[] strays = TakeSnapshots(_former[..2]);
+        await MoveAsync();
+        await PutAsync(0, InlineSize);
+        await RestartAsync([.. empty, .. strays]);
+
+        await AcceptAsync(_present[..3]);
+        await AcceptAsync(_former[0]);
+        await AcceptAsync(_former[1]);
+        await AwaitRecoveryAsync();
+
+        LostVersion lost = Assert.Single(await ListLostAsync());
+        Assert.Equal("admin lost revert", lost.Remedy?.Command);
+        Assert.Null(await _cluster.Nodes[0].CallAsync(store => store.Lost.RevertAsync(lost.Id, isForced: false, default)));
+        await AssertStoredAsync(0, overwritten);
+        await AssertStoredAsync(1, unchanged);
+    });
+
+    [Fact]
+    public void Versions_that_only_former_holders_know_are_merged_unless_a_client_deletes_them() => Run(async () =>
+    {
+        SimSnapshot[] empty = TakeSnapshots(_present);
+        Content inline = await PutAsync(0, InlineSize);
+        Content file = await PutAsync(1, FileSize);
+        await PutAsync(2, InlineSize);
+        SimSnapshot[] strays = TakeSnapshots(_former[..2]);
+        await MoveAsync();
+        await RestartAsync([.. empty, .. strays]);
+
+        await AcceptAsync([.. _present, _former[0]]);
+        Assert.Equal([null, null, null], (await ListLostAsync()).Select(lost => lost.Remedy));
+        Assert.True((await _cluster.Nodes[0].CallAsync(store => store.DeleteAsync(Bucket, _keys[2], null, null, default).AsTask())).IsOk);
+        await _world.DelayAsync(TimeSpan.FromSeconds(10));
+        await AcceptAsync(_former[1]);
+        await AwaitRecoveryAsync();
+
+        Assert.Empty(await ListLostAsync());
+        await AssertStoredAsync(0, inline);
+        await AssertStoredAsync(1, file);
+        Assert.Null(await ReadAsync(2));
+    });
+
+    [Fact]
+    public void Pruning_keeps_a_shard_of_a_former_position_that_the_partition_needs() => Run(async () =>
+    {
+        Content content = await PutAsync(0, FileSize);
+        SimSnapshot[] stray = TakeSnapshots(_former[0]);
+        await MoveAsync();
+        KillAll();
+        LoseShards(_present[..3]);
+        await RestartAsync(stray);
+
+        await AwaitRecoveryAsync();
+
+        await AssertStoredAsync(0, content);
+    });
+
+    [Fact]
+    public void Move_does_not_drop_a_copy_that_the_partition_needs() => Run(async () =>
+    {
+        Content content = await PutAsync(0, FileSize);
+        await BeginMoveAsync();
+        Leftover[] left = [];
+        while (left.Length == 0)
+        {
+            await _world.DelayAsync(TimeSpan.FromMilliseconds(1));
+            left = [.. _cluster.Nodes[0].Layout!.Progress.Leftovers.Where(leftover => leftover.Partition == _partition)];
+        }
+
+        SimDisk leftover = FindDisk(left[0].Drive);
+        SimDisk survivor = _former.First(disk => disk != leftover);
+        KillAll();
+        LoseShards([.. _cluster.Disks.Except([leftover, survivor])]);
+        await RestartAsync();
+
+        await AwaitRecoveryAsync();
+
+        await AssertStoredAsync(0, content);
+    });
+
+    private void Run(Func<Task> steps) => _world.Run(async () =>
+    {
+        _cluster = new SimCluster(_world, 4, 2, StoreMutation.None);
+        await _cluster.StartAllAsync(Timeout);
+        await AwaitAsync(() => _cluster.IsWhole);
+        BucketId bucket = (await _cluster.Nodes[0].CallAsync(store => store.CreateBucketAsync(Bucket, default).AsTask())).Value!.Id;
+        await _world.DelayAsync(Disasters.MarkDelay);
+        _partition = PartitionOf("0");
+        _keys = [.. Enumerable.Range(0, int.MaxValue).Select(number => $"{number}").Where(key => PartitionOf(key) == _partition).Take(3)];
+        SimDisk[] holders = FindHolders();
+        _former = [.. _cluster.Disks.Intersect(holders)];
+        _present = [.. _cluster.Disks.Except(holders)];
+        _world.NeedsOperator = true;
+        _world.ExpectsFailure = failure => failure is HealInterruptedException;
+        await steps();
+
+        int PartitionOf(string key) =>
+            StoreLayout.PartitionOf(RegisterKey.Of(RegisterSpace.Objects, bucket, Encoding.UTF8.GetBytes(key)));
+    });
+
+    private SimDisk[] FindHolders() => [.. _cluster.Nodes[0].Layout!.DrivesOf(_partition).ToArray().Select(drive => FindDisk(drive))];
+
+    private SimDisk FindDisk(int drive)
+    {
+        DriveId id = _cluster.Nodes[0].Layout!.Drives[drive].Id;
+        string name = _cluster.Nodes.SelectMany(node => node.Bays).First(bay => bay.Id == id).Name;
+        return _cluster.Disks.First(disk => disk.Name == name);
+    }
+
+    private static SimSnapshot[] TakeSnapshots(params SimDisk[] disks) => [.. disks.Select(disk => disk.TakeSnapshot())];
+
+    private async Task BeginMoveAsync()
+    {
+        StoreLayout layout = _cluster.Nodes[0].Layout!;
+        Dictionary<string, int> weights = layout.Drives.Index().ToDictionary(
+            drive => drive.Item.Id.ToString(), drive => _present.Contains(FindDisk(drive.Index)) ? 1000 : 1);
+        LayoutAnswer answer = await _cluster.Nodes[0].AdministerAsync(
+            administration => administration.ApplyAsync(new LayoutWish { Weights = weights }, null, default));
+        Assert.Equal(LayoutOutcome.Done, answer.Outcome);
+    }
+
+    private async Task MoveAsync()
+    {
+        await BeginMoveAsync();
+        await AwaitAsync(new ClusterLayout(_cluster).IsAtRest);
+        await _world.DelayAsync(Disasters.MarkDelay);
+        Assert.Empty(FindHolders().Intersect(_former));
+    }
+
+    private static void LoseShards(SimDisk[] disks)
+    {
+        foreach (SimDisk disk in disks)
+        {
+            var files = disk.Names.Files().Where(file => file.Path.StartsWith("shards/", StringComparison.Ordinal)).ToArray();
+            foreach ((string path, _) in files)
+            {
+                disk.Names.Change(new(path, null, null));
+            }
+        }
+    }
+
+    private void KillAll()
+    {
+        foreach (SimNode node in _cluster.Nodes.Where(node => node.IsStarted))
+        {
+            node.Kill(losesPower: false);
+        }
+    }
+
+    private async Task RestartAsync(params SimSnapshot[] restored)
+    {
+        KillAll();
+        Array.ForEach(restored, snapshot => snapshot.Restore());
+        await _cluster.StartAllAsync(Timeout);
+        await _world.DelayAsync(TimeSpan.FromSeconds(5));
+    }
+
+    // The delay lets healing do all that it can without the remaining drives.
+    private async Task AcceptAsync(params SimDisk[] disks)
+    {
+        KillAll();
+        await SimDriveSet.AcceptAsync(disks, _world.Root);
+        await RestartAsync();
+        await _world.DelayAsync(TimeSpan.FromSeconds(10));
+    }
+
+    // In the end, the former holders have dropped their copies.
+    private async Task AwaitRecoveryAsync()
+    {
+        await AwaitAsync(() => new ClusterLayout(_cluster).IsAtRest()
+            && _cluster.Nodes.SelectMany(node => node.Bays).All(bay => bay.Drive is { Status.IsVoting: true, IsRetaining: false }));
+        Assert.All(_former, disk => Assert.Empty(disk.Tables.Table(IndexFamily.Shards)));
+    }
+
+    private async Task AwaitAsync(Func<bool> condition) =>
+        Assert.True(await _cluster.TryAwaitAsync(condition, Timeout), _cluster.Condition());
+
+    private async Task<IReadOnlyList<LostVersion>> ListLostAsync() =>
+        (await _cluster.Nodes[0].CallAsync(store => store.Lost.ListAsync(null, 10, default))).Versions;
+
+    // The delay lets the marks cover the write.
+    private async Task<Content> PutAsync(int key, int size)
+    {
+        Content content = _contents.Create(size);
+        using SimBody body = new(_world, _world.Random, content, breaks: false);
+        PutRequest request = new() { Bucket = Bucket, Key = _keys[key] };
+        Assert.True((await _cluster.Nodes[0].CallAsync(store => store.PutAsync(request, body, default).AsTask())).IsOk);
+        await _world.DelayAsync(Disasters.MarkDelay);
+        return content;
+    }
+
+    private async Task AssertStoredAsync(int key, Content content)
+    {
+        Assert.Same(content, await ReadAsync(key));
+        await AwaitAsync(() => new ShardCensus(_present).HasAllShards(content));
+    }
+
+    private Task<Content?> ReadAsync(int key) => _cluster.Nodes[0].CallAsync(async store =>
+    {
+        ObjectResult<ObjectReader> opened = await store.OpenAsync(Bucket, _keys[key], null, default);
+        if (opened.Error == ObjectError.NoSuchKey)
+        {
+            return null;
+        }
+
+        await using ObjectReader reader = opened.Value!;
+        Content? content = _contents.Find(reader.Description.ETag);
+        await new ObjectComparison(_world, _world.Random, _contents).CompareAsync(_keys[key], reader, content!, 0, content!.Bytes.Length);
+        return content;
+    });
+}
