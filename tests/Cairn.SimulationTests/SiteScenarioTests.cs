@@ -303,6 +303,7 @@ public sealed class SiteScenarioTests
         await all.SettleAsync();
         Assert.Null(await SimFederation.ReadAsync(b, "vault", "k"));
         ConflictEntry kept = Assert.Single(await SimFederation.ConflictsOfAsync(b));
+        Assert.Equal((await b.CallAsync(store => store.GetBucketAsync("vault", default))).Demand().Id.ToString(), kept.BucketId);
         Assert.Equal((ConflictReason.Locked, put.ETag), (kept.Reason, kept.Write.ETag));
         Assert.False(await b.CallAsync(store => store.Replicas.ExpireAsync(kept, liftsLocks: false, default)));
         Assert.Equal(isHeld, await b.CallAsync(store => store.Replicas.ExpireAsync(kept, liftsLocks: true, default)));

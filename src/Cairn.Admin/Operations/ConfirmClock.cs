@@ -9,6 +9,11 @@ internal static class ConfirmClock
 {
     public static async Task<S3Error?> HandleAsync(AdminCall call)
     {
+        if (call.Services.Store.Clock.FindObstacle() is { } obstacle)
+        {
+            return S3Error.InvalidRequest.Because(obstacle);
+        }
+
         ObjectError error = await call.Services.Store.Clock.ConfirmAsync(call.Cancellation);
         if (error != ObjectError.None)
         {

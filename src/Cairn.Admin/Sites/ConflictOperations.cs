@@ -44,7 +44,7 @@ internal static class ConflictOperations
         List<ConflictReport> reports = [];
         foreach (ConflictEntry entry in entries)
         {
-            if (IsVisible(call.Author.Identity.Account, (await store.GetBucketAsync(entry.Bucket, call.Cancellation)).Value, entry.Logged))
+            if (IsVisible(call, (await store.GetBucketAsync(entry.Bucket, call.Cancellation)).Value, entry))
             {
                 SlotName name = new(entry.Bucket, entry.Key, VersionId.Null);
                 SlotState state = await store.Replicas.ReadAsync(name, -1, call.Cancellation);
@@ -141,8 +141,22 @@ internal static class ConflictOperations
     }
 
     /// <summary>Entries outlive their bucket, and do not say whose it was. In the next one only the store's account sees them.</summary>
-    internal static bool IsVisible(Account caller, BucketDescription? bucket, DateTimeOffset logged) =>
-        bucket is not null && Account.Of(bucket.Owner) == caller && (caller.IsStore || logged >= bucket.Created);
+    /// <remarks>An entry without a bucket ID is judged by its date, unless a wrong clock has put that into the future.</remarks>
+    internal static bool IsVisible(Account caller, BucketDescription? bucket, ConflictEntry entry, DateTimeOffset now)
+    {
+        if (bucket is null || Account.Of(bucket.Owner) != caller)
+        {
+            return false;
+        }
+
+        bool isOfBucket = entry.BucketId is { } id
+            ? id == bucket.Id.ToString()
+            : entry.Logged >= bucket.Created && !entry.Logged.IsAheadOf(now);
+        return caller.IsStore || isOfBucket;
+    }
+
+    private static bool IsVisible(AdminCall call, BucketDescription? bucket, ConflictEntry entry) =>
+        IsVisible(call.Author.Identity.Account, bucket, entry, call.Request.Time.GetUtcNow());
 
     // Conditions on tags are about the kept write, not about the object that is shown in its place.
     private static async Task DemandReadingAsync(AdminCall call, BucketDescription bucket, ConflictEntry entry)
@@ -174,7 +188,7 @@ internal static class ConflictOperations
         return call.Query("key") is { } key && ObjectKey.Check(key) is null
             && VersionId.TryParse(call.Query("id"), out VersionId id) && !id.IsNull
             && await call.Services.Store.Replicas.FindConflictAsync(bucket.Name, key, id.Birth, call.Cancellation) is { } entry
-            && IsVisible(call.Author.Identity.Account, bucket, entry.Logged)
+            && IsVisible(call, bucket, entry)
             ? (bucket, entry)
             : throw new S3Exception(NoEntry);
     }

@@ -1,4 +1,5 @@
 using Cairn.Backup.Format;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Backup.Runs;
 
@@ -11,6 +12,9 @@ namespace Cairn.Backup.Runs;
 /// </remarks>
 public sealed class BackupPruning(BucketArchive archive, BackupProgress progress)
 {
+    /// <summary>The present time. A restore point whose catalog time is still ahead of it is as old as its end.</summary>
+    public DateTimeOffset Now { get; init; } = DateTimeOffset.MaxValue;
+
     /// <returns>The bytes of the deleted packs.</returns>
     public async Task<long> RunAsync(BackupRun run, DateTimeOffset until, CancellationToken cancellationToken)
     {
@@ -20,7 +24,7 @@ public sealed class BackupPruning(BucketArchive archive, BackupProgress progress
         {
             // An unfinished run can end versions between two restore points. The earlier point needs them for as long as it is listed.
             RestorePoint? oldestKept = await RestorePoint.ListAsync(archive, run, cancellationToken)
-                .LastOrDefaultAsync(point => point.Time <= until, cancellationToken);
+                .LastOrDefaultAsync(point => (point.Time.IsAheadOf(Now) ? point.Ended : point.Time) <= until, cancellationToken);
             until = oldestKept?.Time ?? until;
         }
 

@@ -141,7 +141,7 @@ internal sealed class Membership(SiteContext site) : ISharedItems
 
         TimeSpan lead = greeting.Now - site.Time.GetUtcNow();
         _heard[from.Id] = (greeting, site.Time.GetTimestamp(), lead);
-        site.Replicas.Stamps.NoteClock(lead);
+        site.Replicas.Stamps.NoteClock(lead, hasOlderSite: roster.Members.Any(IsOlder));
         Standing own = await FindStandingAsync(cancellationToken);
         own = own.Learn(greeting.Standing) is null
             ? own
@@ -176,4 +176,8 @@ internal sealed class Membership(SiteContext site) : ISharedItems
             ? (ItemOutcome.Done, SharedItem.Of(content).Fingerprint)
             : (ItemOutcome.Postponed, null);
     }
+
+    // Greetings take precedence, because the change that raises a version in the roster may itself have a future stamp.
+    private bool IsOlder(SiteMember member) =>
+        ((FindHeard(member.Id)?.Greeting.From ?? member).Wire ?? 0) < ProtocolRange.WithIntegrity;
 }

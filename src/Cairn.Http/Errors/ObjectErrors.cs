@@ -33,7 +33,8 @@ public static class ObjectErrors
             + "the new version."),
         ObjectError.VersioningRequired => S3Error.InvalidBucketState,
         ObjectError.DateAhead => S3Error.InvalidArgument.Because(
-            "The version cannot be accepted yet because its timestamp is ahead of this store's clock. Synchronize the clocks."),
+            "The version cannot be accepted yet because its timestamp is ahead of this store's clock. Synchronize the clocks. "
+            + "If they agree, a wrong clock has dated the key's last write here. Replace that write with an ordinary upload."),
         ObjectError.ReadQuorumLost => S3Error.ServiceUnavailable.Because(
             "Read quorum lost: too few drives are responding. Nothing was changed; try again."),
         ObjectError.RecordDamaged => S3Error.ServiceUnavailable.Because(RecordFormatException.Damaged),

@@ -55,12 +55,24 @@ public sealed class ClockRecord
         _engine.Background.Start(stopping => job.RunAsync(token => StepAsync(clock, token), stopping));
     }
 
+    /// <summary>Returns the reason why this node's time must not be confirmed, or null. Ask before ConfirmAsync.</summary>
+    public string? FindObstacle()
+    {
+        TimeProvider time = _engine.Environment.Time;
+        if (time is NodeClock { IsConfirmed: false })
+        {
+            return "The clocks of most nodes have not agreed yet. Start the nodes that are offline, and synchronize the clocks.";
+        }
+
+        DateTimeOffset now = time.GetUtcNow();
+        return StoredTime.IsReset(now) ? $"The clock shows {now:yyyy-MM-dd}, which is in the past. Correct the clock." : null;
+    }
+
     /// <summary>Records the present time as correct, which lets expiry resume on all nodes.</summary>
     /// <returns>None, or the error from writing the document.</returns>
     public async ValueTask<ObjectError> ConfirmAsync(CancellationToken cancellationToken)
     {
-        DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
-        RecordedTime confirmed = new(now, now);
+        RecordedTime confirmed = new(_engine.Environment.Time.GetUtcNow());
         DocumentResult written = await _documents.UpdateAsync(Name, _ => Encode(confirmed), cancellationToken);
         if (written.IsOk && _engine.Environment.Time is NodeClock clock)
         {
@@ -106,17 +118,13 @@ public sealed class ClockRecord
         }
 
         DateTimeOffset now = clock.GetExpiryTime();
-        if (_known is null || _known.Advance(now) is not null)
+        if (RecordedTime.Advance(_known, now) is not null)
         {
             _known = Decode((await _documents.UpdateAsync(Name, Advance, stopping)).OrNone().Demand());
         }
 
         return Pause;
 
-        byte[]? Advance(Document? present)
-        {
-            RecordedTime? next = Decode(present) is { } stored ? stored.Advance(now) : new RecordedTime(now, now);
-            return next is null ? null : Encode(next);
-        }
+        byte[]? Advance(Document? present) => RecordedTime.Advance(Decode(present), now) is { } next ? Encode(next) : null;
     }
 }

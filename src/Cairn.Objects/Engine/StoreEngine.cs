@@ -122,6 +122,9 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public DriveAbsences Absences { get; }
 
+    /// <summary>Null if no older release can be among the nodes.</summary>
+    public FutureBallots? FutureBallots { get; set; }
+
     /// <summary>Shuts out releases that lack the space of fallbacks. Returns false if that must wait.</summary>
     public Func<CancellationToken, ValueTask<bool>> TryAllowFallbacksAsync { get; set; } = static _ => new(true);
 
@@ -326,21 +329,37 @@ internal sealed class StoreEngine : IAsyncDisposable
         return named;
     }
 
-    /// <summary>Advances this node's clock past a ballot that a drive reported, however far ahead it is.</summary>
+    /// <summary>Advances this node's clock past a ballot that a drive reported.</summary>
     /// <remarks>
     /// The drive refuses lower ballots, so a node that did not follow could not write until its clock reached that time.
     /// Dates do not follow: see RecordDates.
     /// </remarks>
-    /// <returns>False if the ballot is so high that the clock would run out of dates.</returns>
+    /// <returns>False if the ballot is so high that the clock would run out of dates, or if FutureBallots forbids it.</returns>
     public bool Follow(Ballot seen)
     {
-        if (seen > MaxFollowed)
+        if (seen > MaxFollowed || FutureBallots?.MayFollow(seen) == false)
         {
             return false;
         }
 
         Clock.Observe(seen);
         return true;
+    }
+
+    /// <summary>Does what Follow does, but first excludes older releases from the cluster if the ballot requires that.</summary>
+    public async ValueTask<bool> FollowAsync(Ballot seen, CancellationToken cancellationToken)
+    {
+        if (Follow(seen))
+        {
+            return true;
+        }
+
+        if (seen <= MaxFollowed)
+        {
+            await FutureBallots!.TryAllowAsync(cancellationToken);
+        }
+
+        return Follow(seen);
     }
 
     /// <summary>Stops background work, lets the commits in flight finish, and closes the drives.</summary>

@@ -93,7 +93,7 @@ internal sealed class Fallbacks(StoreEngine engine)
     private async ValueTask<bool> TryWriteAsync(
         RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
     {
-        if (!await engine.TryAllowFallbacksAsync(cancellationToken) || !engine.Follow(value.Ballot))
+        if (!await engine.TryAllowFallbacksAsync(cancellationToken) || !await engine.FollowAsync(value.Ballot, cancellationToken))
         {
             return false;
         }

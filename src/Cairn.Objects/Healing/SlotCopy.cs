@@ -131,7 +131,7 @@ internal sealed class SlotCopy(StoreEngine engine)
     private async ValueTask<bool> TryChooseAgainAsync(
         RegisterKey key, RegisterEntry highest, CancellationToken cancellationToken)
     {
-        if (!engine.Follow(highest.Ballot))
+        if (!await engine.FollowAsync(highest.Ballot, cancellationToken))
         {
             return false;
         }

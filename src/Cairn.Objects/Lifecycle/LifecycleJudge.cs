@@ -18,12 +18,13 @@ internal static class LifecycleJudge
     /// </returns>
     public static IEnumerable<LifecycleVerdict> Judge(LifecycleRules rules, PassedObject passed, DateTimeOffset at, LifecycleDay day)
     {
+        DateTimeOffset now = at > passed.Visited ? at : passed.Visited;
         for (int index = passed.Versions.Count - 1; index >= 0; index--)
         {
             RegisterValue version = passed.Versions[index];
             VersionHead head = VersionRecordCodec.DecodeHead(version.Body.Span);
-            DateTimeOffset? replaced = index > 0 ? RecordDates.GetCreated(passed.Versions[index - 1]) : passed.Successor?.Time;
-            LifecycleSubject subject = new(passed.Key, RecordDates.GetCreated(version))
+            DateTimeOffset? replaced = index > 0 ? RecordDates.GetAgeStart(passed.Versions[index - 1], now) : passed.Successor?.Time;
+            LifecycleSubject subject = new(passed.Key, RecordDates.GetAgeStart(version, now))
             {
                 IsDeleteMarker = head.IsDeleteMarker,
                 Size = head.Size,

@@ -43,7 +43,7 @@ internal sealed class LifecycleTrial(LifecycleRules rules, DateTimeOffset at, Li
     public ValueTask<ObjectResult<int>> VisitAsync(
         string run, BucketDescription candidate, HeldUpload upload, CancellationToken cancellationToken)
     {
-        if (rules.FindUploadEnd(upload.Key, RecordDates.GetCreated(upload.Value), day) is { } end && end.At <= at)
+        if (rules.FindUploadEnd(upload.Key, RecordDates.GetAgeStart(upload.Value, at), day) is { } end && end.At <= at)
         {
             Note(new LifecycleLoss(end.Rule, upload.Key, upload.UploadId, 0, LifecycleLossKind.Upload));
         }

@@ -72,7 +72,7 @@ internal sealed class LifecycleVisitor(
     {
         DateTimeOffset midnight = MidnightOf(run);
         ObjectResult<DatedRules?> found = await rules.FindAsync(bucket, midnight, cancellationToken);
-        if (found.Value?.Rules.FindUploadEnd(upload.Key, RecordDates.GetCreated(upload.Value), day)?.At is not { } end
+        if (found.Value?.Rules.FindUploadEnd(upload.Key, RecordDates.GetAgeStart(upload.Value, time.GetUtcNow()), day)?.At is not { } end
             || end > midnight
             || !HasCome(midnight))
         {

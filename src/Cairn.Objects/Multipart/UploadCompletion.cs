@@ -153,10 +153,15 @@ internal sealed class UploadCompletion(
         }
 
         VersionOrigin? origin = OriginOf(upload, request);
-        error = origin is null ? ObjectError.None : await origins.AwaitDateAsync(origin, cancellationToken);
-        if (error != ObjectError.None)
+        if (origin is not null)
         {
-            return error;
+            ObjectResult<VersionOrigin> placed = await origins.PlaceAsync(origin, before.Value, cancellationToken);
+            if (!placed.IsOk)
+            {
+                return placed.Error;
+            }
+
+            origin = placed.Value;
         }
 
         return await (request.Quota.IsSet ? quotas.WriteAsync(bucket, request.Key, planned.Value.Size, request.Quota, Commit) : Commit());
@@ -193,7 +198,8 @@ internal sealed class UploadCompletion(
         }
 
         plan = attempt.Value.Plan;
-        plan = plan with { Fields = plan.Fields.WithDefault(origin is null ? bucket.Lock : null, clock.DateOf(version)) };
+        RecordFields fields = plan.Fields.WithDefault(origin is null ? bucket.Lock : null, clock.GetRetentionStart(version));
+        plan = plan with { Fields = origin?.RecordedDate is { } date ? fields.WithDate(RecordFields.CreatedNumber, date) : fields };
         return await WriteObjectAsync(bucket, attempt.Value.Upload, plan, request);
     }
 

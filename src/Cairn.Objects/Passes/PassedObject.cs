@@ -16,6 +16,9 @@ internal sealed record PassedObject(BucketDescription Bucket, string Key, IReadO
     /// <summary>The birth of the version that came just before; null for the current version.</summary>
     public Ballot? Successor { get; init; }
 
+    /// <summary>The time at which the pass visits the object.</summary>
+    public DateTimeOffset Visited { get; init; }
+
     /// <summary>The object has older versions, which come in a later run.</summary>
     public bool IsCut { get; init; }
 }

@@ -297,6 +297,7 @@ internal sealed class ShareWalk
                 Newer = isContinued ? position.Newer : 0,
                 Successor = isContinued && VersionId.TryParse(position.OlderThan, out VersionId bound) ? bound.Birth : null,
                 IsCut = row.IsCut,
+                Visited = _engine.Environment.Time.GetUtcNow(),
             },
             stopping);
     }

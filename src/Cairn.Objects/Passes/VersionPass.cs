@@ -274,7 +274,7 @@ internal sealed class VersionPass
     {
         // What visits make must come after it, also where this node's clock is behind.
         Ballot before = VersionId.TryParse(pass.Before, out VersionId begun) ? begun.Birth : default;
-        _engine.Follow(before);
+        await _engine.FollowAsync(before, stopping);
         int shares = pass.Shares.Count;
         int first = number * PartitionFilter.PartitionCount / shares;
         int behind = (number + 1) * PartitionFilter.PartitionCount / shares;

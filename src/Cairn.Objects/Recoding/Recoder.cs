@@ -223,7 +223,7 @@ internal sealed class Recoder(StoreEngine engine)
     private async ValueTask WithdrawIfAbandonedAsync(HeldUpload upload)
     {
         // The age is measured in ballots, because they can be ahead of the wall clock.
-        if (engine.Follow(upload.Record.Attempt)
+        if (await engine.FollowAsync(upload.Record.Attempt, CancellationToken.None)
             && engine.Clock.Next().Time - upload.Record.Attempt.Time > engine.Options.OperationDeadline)
         {
             await new UploadWithdrawal(engine.Quorum).WithdrawAsync(upload);

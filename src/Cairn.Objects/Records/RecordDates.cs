@@ -26,13 +26,25 @@ internal static class RecordDates
     public static DateTimeOffset GetCreated(Ballot birth, DateTimeOffset? recorded) =>
         recorded is { } date && birth.Time - date > NodeClock.Tolerance ? date : birth.Time;
 
+    /// <summary>Returns the time from which the age of a version or an upload counts when it is deleted by age.</summary>
+    /// <remarks>
+    /// A birth is also ahead of its date if the clock was behind, and it is then closer to the truth. Only a birth that is still
+    /// in the future is certainly wrong.
+    /// </remarks>
+    public static DateTimeOffset GetAgeStart(RegisterValue value, DateTimeOffset now) =>
+        value.Birth.Time.IsAheadOf(now) ? GetCreated(value) : value.Birth.Time;
+
     /// <summary>Returns the time at which a version got its present properties.</summary>
     public static DateTimeOffset GetChanged(RegisterValue version) =>
         Find(version.Body.Span, RecordFields.ChangedNumber) ?? VersionRecordCodec.GetWritten(version).Time;
 
     /// <summary>Returns a draft that records the present time.</summary>
-    public static RegisterDraft Add(RegisterSpace space, RegisterDraft draft, DateTimeOffset now)
+    /// <param name="space">The kind of record.</param>
+    /// <param name="draft">The draft.</param>
+    /// <param name="stamp">Shows the present time, and is as unique as a ballot.</param>
+    public static RegisterDraft Add(RegisterSpace space, RegisterDraft draft, Ballot stamp)
     {
+        DateTimeOffset now = stamp.Time;
         bool isNew = draft is { KeepsBirth: false, OwnBirth: null };
         return space switch
         {
@@ -40,7 +52,7 @@ internal static class RecordDates
             RegisterSpace.Uploads when isNew => AddCreated(draft, now),
 
             // These records have no fields. Their registers have one slot, so the birth orders nothing.
-            RegisterSpace.Buckets or RegisterSpace.Documents when isNew => draft with { OwnBirth = Ballot.At(now) },
+            RegisterSpace.Buckets or RegisterSpace.Documents when isNew => draft with { OwnBirth = stamp },
             _ => draft,
         };
     }

@@ -33,6 +33,7 @@ internal sealed class RecordFields
     private const int MethodNumber = 36;
     private const int EncryptionNumber = 37;
     private const int KeyLabelNumber = 38;
+    private const int LoggedBucketNumber = 40;
 
     private readonly byte[] _encoded;
 
@@ -72,6 +73,9 @@ internal sealed class RecordFields
 
     /// <summary>The date of creation, if the birth was too far ahead to serve as one.</summary>
     public DateTimeOffset? Created => FindDate(_encoded, CreatedNumber);
+
+    /// <summary>As ConflictEntry.BucketId.</summary>
+    public string? LoggedBucket => FindText(_encoded, LoggedBucketNumber);
 
     /// <summary>As UploadDescription.Initiator.</summary>
     public string? Initiator => FindText(_encoded, InitiatorNumber);
@@ -151,11 +155,15 @@ internal sealed class RecordFields
     public static Ballot? FindWritten(ReadOnlySpan<byte> encoded) => FindBallot(encoded, WrittenNumber);
 
     /// <summary>
-    /// Marks a record as the result of re-encoding, and keeps the ballot of the write before that. Null removes the
-    /// mark and the date of the last change, which every other change of the record must do.
+    /// Marks a record as the result of re-encoding, and keeps the ballot of the write before that. Null removes the mark.
     /// </summary>
-    public RecordFields WithWritten(Ballot? written) =>
-        (written is null ? With(ChangedNumber, null) : this).WithBallot(WrittenNumber, written);
+    public RecordFields WithWritten(Ballot? written) => WithBallot(WrittenNumber, written);
+
+    /// <summary>Removes the ballot and the date of the last write, as every change except re-encoding must.</summary>
+    public RecordFields WithoutLastWrite() => With(ChangedNumber, null).WithWritten(null);
+
+    /// <summary>Records the bucket to which an entry of the conflict log belongs. Null removes the field.</summary>
+    public RecordFields WithLoggedBucket(BucketId? bucket) => WithText(LoggedBucketNumber, bucket?.ToString());
 
     /// <summary>Returns the date in a field, or null if the field is missing or holds no date.</summary>
     public static DateTimeOffset? FindDate(ReadOnlySpan<byte> encoded, int number) =>

@@ -38,8 +38,8 @@ internal sealed class RecordPieces : IRecordPieces
     public bool IsDeleteMarker(RegisterSpace space, ReadOnlyMemory<byte> body) =>
         space == RegisterSpace.Objects && VersionRecordCodec.IsDeleteMarker(body.Span);
 
-    public RegisterDraft AddDates(RegisterSpace space, RegisterDraft draft, DateTimeOffset now) =>
-        RecordDates.Add(space, draft, now);
+    public RegisterDraft AddDates(RegisterSpace space, RegisterDraft draft, Ballot stamp) =>
+        RecordDates.Add(space, draft, stamp);
 
     public IReadOnlyList<int> GetPartNumbers(RegisterValue version) =>
         VersionRecordCodec.DecodeHead(version.Body.Span).ETag.PartCount == 0
@@ -75,8 +75,11 @@ internal sealed class RecordPieces : IRecordPieces
     }
 
     /// <summary>Returns a form of a version's record that re-encoding does not change. It must not be stored.</summary>
-    public static byte[] EncodeWithoutCodes(RegisterKey key, ReadOnlySpan<byte> body, IReadOnlyList<DataId> data) =>
-        VersionRecordCodec.EncodeWithoutCodes(DecodeForRecoding(key, body, data, written: null));
+    public static byte[] EncodeWithoutCodes(RegisterKey key, ReadOnlySpan<byte> body, IReadOnlyList<DataId> data)
+    {
+        VersionRecord record = DecodeForRecoding(key, body, data, written: null);
+        return VersionRecordCodec.EncodeWithoutCodes(record with { Fields = record.Fields.WithoutLastWrite() });
+    }
 
     /// <summary>Decodes a version's record, and sets the fields that allow its pieces to be replaced.</summary>
     public static VersionRecord DecodeForRecoding(

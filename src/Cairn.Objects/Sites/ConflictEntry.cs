@@ -11,6 +11,9 @@ namespace Cairn.Objects.Sites;
 /// <param name="Logged">When it was last put there.</param>
 public sealed record ConflictEntry(string Bucket, string Key, SharedWrite Write, ConflictReason Reason, DateTimeOffset Logged)
 {
+    /// <summary>The ID that the bucket had when the write was logged, as text. Entries of releases before 0.5.0 have none.</summary>
+    public string? BucketId { get; init; }
+
     /// <summary>Where ReplicaCatalog.ConflictBucket has it.</summary>
     public string KeptKey => $"{SiteRecords.ConflictPrefix}{Bucket}/{Key}";
 

@@ -12,7 +12,7 @@ internal sealed class HeldWrite
         (Register, Value) = (register, value);
         Record = VersionRecordCodec.Decode(value, withParts: true);
         Lineage = Record.Fields.Lineage;
-        RecordFields fields = Record.Fields.WithLineage(null).WithWritten(null);
+        RecordFields fields = Record.Fields.WithLineage(null).WithoutLastWrite().WithLoggedBucket(null);
         if (fields.Encryption is { Home: null } key)
         {
             fields = fields.WithEncryption(key.WithHome(register, value.Data));
@@ -35,4 +35,8 @@ internal sealed class HeldWrite
 
     /// <summary>In the form that is good anywhere.</summary>
     public SharedWrite Write { get; }
+
+    /// <summary>Describes a write that the conflict log holds.</summary>
+    public ConflictEntry ToConflict(string bucket, string key) =>
+        new(bucket, key, Write, Lineage.Reason, Written) { BucketId = Record.Fields.LoggedBucket };
 }

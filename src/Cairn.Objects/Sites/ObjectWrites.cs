@@ -6,6 +6,7 @@ using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites.Intents;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Sites;
@@ -190,10 +191,15 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
             async (state, token) =>
             {
                 MutationDecision decision = await mutation.Decide(state, token);
-                if (decision.Draft?.OwnBirth is { } birth && (await records.ReadRemovalAsync(name, token)).Knows(new WriteId(own, birth)))
+                if (decision.Draft?.OwnBirth is { } birth
+                    && await records.ReadRemovalAsync(name, token) is var removal
+                    && removal.Knows(new WriteId(own, birth)))
                 {
-                    // A version of another store that is older than its own removal would not stand.
-                    return MutationDecision.Stop(ObjectError.PreconditionFailed);
+                    // A version of another store that is older than its own removal would not stand. If the removed birth is in
+                    // the future, the version may be newer, so the source must not take the response for success.
+                    WriteId future = new(own, Ballot.At(engine.Environment.Time.GetUtcNow() + StoredTime.MaxSkew));
+                    bool isAhead = name.Slot.IsNull && removal.Knows(future);
+                    return MutationDecision.Stop(isAhead ? ObjectError.DateAhead : ObjectError.PreconditionFailed);
                 }
 
                 if (decision.Draft is not { } draft || FindPresent(state, draft) is not { } present)

@@ -293,7 +293,7 @@ public sealed class ReplicaCatalog
     public async ValueTask<ConflictEntry?> FindConflictAsync(
         string bucket, string key, Ballot birth, CancellationToken cancellationToken) =>
         await _reader.FindConflictAsync(new SlotName(bucket, key, VersionId.Null), birth, cancellationToken) is { } held
-            ? new ConflictEntry(bucket, key, held.Write, held.Lineage.Reason, held.Written)
+            ? held.ToConflict(bucket, key)
             : null;
 
     /// <summary>

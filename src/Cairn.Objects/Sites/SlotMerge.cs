@@ -265,6 +265,13 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         return VersionDrafts.Change(present.Value, record with { Fields = record.Fields.WithLineage(lineage) });
     }
 
+    private static MutationDecision AcceptEntry(RegisterDraft entry, BucketId bucket)
+    {
+        VersionRecord record = VersionRecordCodec.Decode(entry.Body.Span, data: null, withParts: true);
+        byte[] body = VersionRecordCodec.Encode(record with { Fields = record.Fields.WithLoggedBucket(bucket) });
+        return MutationDecision.Accept(entry with { Body = body });
+    }
+
     private MutationDecision Later(Func<CancellationToken, ValueTask> step)
     {
         _next = step;
@@ -323,6 +330,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         await AdoptKeyAsync(staged, write, cancellationToken);
         VersionId slot = new(write.Id.Birth);
         Lineage lineage = new() { Site = write.Id.Site, Amended = write.Amended, Reason = reason };
+        BucketId bucket = (await reader.FindBucketAsync(_name.Bucket, cancellationToken))?.Id ?? default;
         engine.Clock.Observe(write.LatestStamp);
         ObjectResult<RegisterValue?> written = await engine.Quorum.MutateAsync(
             register,
@@ -330,9 +338,9 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             state =>
             {
                 staged?.IsKept = state.Slot is null;
-                return state.Slot is { } value ? MutationDecision.Accept(Amend(new HeldWrite(0, register, value), write, lineage))
+                return state.Slot is { } value ? AcceptEntry(Amend(new HeldWrite(0, register, value), write, lineage), bucket)
                     : staged is null ? MutationDecision.Stop(ObjectError.Conflict)
-                    : MutationDecision.Accept(staged.DraftOf(slot, write, lineage));
+                    : AcceptEntry(staged.DraftOf(slot, write, lineage), bucket);
             },
             cancellationToken);
         written.Demand();

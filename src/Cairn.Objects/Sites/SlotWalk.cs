@@ -72,7 +72,7 @@ internal sealed class SlotWalk(StoreEngine engine, BucketCatalog buckets, SiteRe
         {
             SlotName name = SiteRecords.Parse(row.Key, VersionId.Null);
             HeldWrite held = new(own, RegisterNames.OfObject(hidden, row.Key), row.Value);
-            return new ConflictEntry(name.Bucket, name.Key, held.Write, held.Lineage.Reason, held.Written);
+            return held.ToConflict(name.Bucket, name.Key);
         }
     }
 

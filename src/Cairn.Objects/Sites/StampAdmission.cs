@@ -5,7 +5,8 @@ namespace Cairn.Objects.Sites;
 /// <summary>Decides whether this site takes a change whose stamp is in the future.</summary>
 /// <remarks>
 /// Purpose: such a change waits while another site's clock is ahead, so that the wrong time does not spread. Once the
-/// clocks agree again, that site's stamps stay ahead for a long time, and must be accepted.
+/// clocks agree again, that site's stamps stay ahead for a long time, and must be accepted. While a site runs a release
+/// up to 0.4.0, they keep waiting, because that site would then delay the changes of every site that has adopted them.
 /// Invariant: a stamp can overtake the news that its site's clock has jumped. Only clock readings from well after the
 /// stamp's arrival can therefore admit it.
 /// Concurrency: any caller. See: docs/design/clocks.md.
@@ -28,11 +29,13 @@ public sealed class StampAdmission
     }
 
     /// <summary>Takes in how far the clock of another site is ahead of this site's.</summary>
-    public void NoteClock(TimeSpan lead)
+    /// <param name="lead">The difference between the clocks.</param>
+    /// <param name="hasOlderSite">Whether any site of the federation may run a release that admits no future stamps.</param>
+    public void NoteClock(TimeSpan lead, bool hasOlderSite)
     {
         lock (_gate)
         {
-            if (lead > ReplicaCatalog.MostLead)
+            if (lead > ReplicaCatalog.MostLead || hasOlderSite)
             {
                 _admittedLead = TimeSpan.Zero;
                 _waiting = null;

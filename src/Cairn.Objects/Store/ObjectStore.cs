@@ -80,6 +80,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _catalog = new BucketCatalog(registers, engine.Environment, parts.Peers) { Losses = engine.Losses };
         _requirement = new VersionRequirement(engine, parts.Register);
         engine.TryAllowFallbacksAsync = token => _requirement.TryImposeAsync(ProtocolRange.WithRecovery, token);
+        engine.FutureBallots = new FutureBallots(engine, _requirement);
         Documents = new DocumentCatalog(engine, parts.Peers, _requirement);
         Clock = new ClockRecord(engine, Documents, _requirement);
         Changes = new ChangeLog(engine, Documents, _requirement, parts.Peers);

@@ -12,7 +12,7 @@ internal static class VersionDrafts
     {
         Slot = version.Slot,
         KeepsBirth = true,
-        Body = VersionRecordCodec.Encode(record with { Fields = record.Fields.WithWritten(null) }),
+        Body = VersionRecordCodec.Encode(record with { Fields = record.Fields.WithoutLastWrite() }),
         Data = version.Data,
         DataShards = MostDataShards(record.Pieces),
     };

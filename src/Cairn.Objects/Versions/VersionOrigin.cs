@@ -1,4 +1,7 @@
 using System.Buffers.Binary;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Records;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Versions;
@@ -7,7 +10,8 @@ namespace Cairn.Objects.Versions;
 /// <remarks>
 /// Invariant: id and date alone decide the birth. So a version that comes twice, from whichever node, meets itself, and versions
 /// that come in any order stand in the order in which they were made. Versions of different keys can share a birth and an ID, so
-/// only bucket, key and birth together identify a write.
+/// only bucket, key and birth together identify a write. The exception is a key whose births a wrong clock has pushed
+/// ahead: see RaiseAbove.
 /// </remarks>
 /// <param name="Id">The id that clients know; empty for the null version.</param>
 /// <param name="Modified">When the other store made the version.</param>
@@ -28,6 +32,12 @@ public sealed record VersionOrigin(Guid Id, DateTimeOffset Modified)
     /// <summary>Whether this id and this date are those of a stored version.</summary>
     public bool Describes(VersionId version) => Slot == version;
 
+    /// <summary>The clock of the birth, if the date alone would put the version below an older one.</summary>
+    internal ulong? RaisedClock { get; private init; }
+
+    /// <summary>The date that the record must carry because the birth does not show it, or null.</summary>
+    internal DateTimeOffset? RecordedDate => RaisedClock is null ? null : Modified;
+
     /// <summary>The place among all versions of the key. What is finer than a millisecond goes where a clock has its count.</summary>
     internal Ballot Birth
     {
@@ -35,12 +45,35 @@ public sealed record VersionOrigin(Guid Id, DateTimeOffset Modified)
         {
             ulong finer = (ulong)(Modified.Ticks % TimeSpan.TicksPerMillisecond);
             ulong count = (finer << CountBits) / TimeSpan.TicksPerMillisecond;
-            return new Ballot(Ballot.At(Modified).Clock | count, IncarnationOf(Id));
+            return new Ballot(RaisedClock ?? (Ballot.At(Modified).Clock | count), IncarnationOf(Id));
         }
     }
 
     /// <summary>The slot that the version has in the register of its key.</summary>
     internal VersionId Slot => IsNullVersion ? VersionId.Null : new VersionId(Birth);
+
+    /// <summary>Whether a version is this one, although its birth was raised.</summary>
+    public bool DescribesRaised(ObjectDescription version)
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        return version.Birth.Time > version.LastModified && version.LastModified == Ballot.At(Modified).Time;
+    }
+
+    /// <summary>Returns this origin, with a higher birth if the current version is older but has a birth far ahead.</summary>
+    /// <remarks>
+    /// The birth exceeds the current one by one count for each millisecond between the dates. A version that comes twice
+    /// therefore gets the same birth, and the births advance so slowly that real time overtakes them.
+    /// </remarks>
+    internal VersionOrigin RaiseAbove(RegisterValue? current)
+    {
+        if (current is null || RaisedClock is not null || current.Birth.Time - Modified <= NodeClock.Tolerance)
+        {
+            return this;
+        }
+
+        long laterMs = Modified.ToUnixTimeMilliseconds() - RecordDates.GetCreated(current).ToUnixTimeMilliseconds();
+        return laterMs < 0 ? this : this with { RaisedClock = current.Birth.Clock + (ulong)laterMs };
+    }
 
     internal static bool HasMigrationMark(IEnumerable<KeyValuePair<string, string>> metadata) =>
         metadata.Any(entry => entry.Key == MigrationMark);

@@ -47,7 +47,7 @@ internal sealed class OriginWriter(
 
         ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
             RegisterNames.OfObject(bucket.Id, key), origin.Slot, withInline: false, cancellationToken);
-        error = read.Error != ObjectError.None ? read.Error : Judge(read.Value!.Slot, origin.Slot, origin.Birth);
+        error = read.Error != ObjectError.None ? read.Error : Judge(read.Value!, origin.RaiseAbove(read.Value!.Current));
 
         // The same id with another date would have another slot.
         return error == ObjectError.None ? await CheckIdAsync(bucket, key, origin, cancellationToken) : error;
@@ -82,16 +82,29 @@ internal sealed class OriginWriter(
     public async ValueTask<ObjectResult<RegisterValue>> WriteAsync(
         BucketDescription bucket, string key, RegisterDraft draft, VersionOrigin origin)
     {
-        draft = draft with { Slot = origin.Slot, OwnBirth = origin.Birth };
+        RegisterDraft dated = RecordDates.AddCreated(draft with { Slot = origin.Slot, OwnBirth = origin.Birth }, origin.RecordedDate);
+        VersionOrigin placed = origin;
         ObjectResult<RegisterValue?> written = await writes.MutateAsync(
             bucket,
             key,
             origin.Slot,
             condition: null,
-            state => Judge(state.Slot, origin.Slot, origin.Birth) is var error && error != ObjectError.None
-                ? MutationDecision.Stop(error)
-                : MutationDecision.Accept(draft),
+            state =>
+            {
+                placed = origin.RaiseAbove(state.Current);
+                ObjectError error = Judge(state, placed);
+                return error != ObjectError.None ? MutationDecision.Stop(error)
+                    : placed != origin ? MutationDecision.Stop(ObjectError.Conflict)
+                    : MutationDecision.Accept(dated);
+            },
             CancellationToken.None);
+        if (written.Error == ObjectError.Conflict && placed != origin)
+        {
+            // The raised version needs another slot and a ballot above its birth. It is not raised again.
+            clock.Observe(placed.Birth);
+            return await WriteAsync(bucket, key, draft, placed);
+        }
+
         return new ObjectResult<RegisterValue>(written.Error, written.Value);
     }
 
@@ -109,16 +122,18 @@ internal sealed class OriginWriter(
         ObjectError error = bucket.Value.ShowsVersions()
             ? await CheckAsync(bucket.Value, key, origin, cancellationToken)
             : ObjectError.VersioningRequired;
+        VersionId slot = origin.Slot;
         if (error == ObjectError.None)
         {
             VersionRecord marker = VersionRecord.DeleteMarker with { Fields = RecordFields.None.WithOrigin(origin.Id) };
             ObjectResult<RegisterValue> written = await WriteAsync(
                 bucket.Value, key, new RegisterDraft { Body = VersionRecordCodec.Encode(marker) }, origin);
+            slot = written.Value?.Slot ?? slot;
             error = await buckets.ExplainAsync(bucket.Value, written.Error, cancellationToken);
         }
 
         return error is ObjectError.None or ObjectError.PreconditionFailed
-            ? new DeleteReceipt(origin.Slot, IsDeleteMarker: true, IsVersioned: true)
+            ? new DeleteReceipt(slot, IsDeleteMarker: true, IsVersioned: true)
             : error;
     }
 
@@ -156,9 +171,32 @@ internal sealed class OriginWriter(
     public static ObjectError Judge(RegisterValue? present, VersionId slot, Ballot birth) =>
         present is null || (slot.IsNull && present.Birth < birth) ? ObjectError.None : ObjectError.PreconditionFailed;
 
+    /// <summary>Returns the place of a version whose upload is being completed, once its date has come.</summary>
+    /// <returns>The origin with its final birth, or DateAhead.</returns>
+    public async ValueTask<ObjectResult<VersionOrigin>> PlaceAsync(
+        VersionOrigin origin, RegisterValue? current, CancellationToken cancellationToken)
+    {
+        ObjectError error = await AwaitDateAsync(origin, cancellationToken);
+        if (error != ObjectError.None || IsOrderUnknown(origin, current))
+        {
+            return ObjectError.DateAhead;
+        }
+
+        VersionOrigin placed = origin.RaiseAbove(current);
+        clock.Observe(placed.Birth);
+        return placed;
+    }
+
+    private ObjectError Judge(ResolvedRegister state, VersionOrigin origin) =>
+        IsOrderUnknown(origin, state.Slot) ? ObjectError.DateAhead : Judge(state.Slot, origin.Slot, origin.Birth);
+
+    // A null version with a date in the future may be the older one. The source would take PreconditionFailed for success.
+    private bool IsOrderUnknown(VersionOrigin origin, RegisterValue? present) =>
+        origin.IsNullVersion && present is { Slot.IsNull: true } && RecordDates.GetCreated(present).IsAheadOf(time.GetUtcNow());
+
     /// <summary>Waits until the date of a version has come, so that what is written from then on is younger.</summary>
     /// <returns>None, or DateAhead: that takes too long.</returns>
-    public async ValueTask<ObjectError> AwaitDateAsync(VersionOrigin origin, CancellationToken cancellationToken)
+    private async ValueTask<ObjectError> AwaitDateAsync(VersionOrigin origin, CancellationToken cancellationToken)
     {
         TimeSpan lead = clock.LeadOf(origin.Birth);
         if (lead > MaxWait)

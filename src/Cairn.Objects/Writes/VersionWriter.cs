@@ -148,7 +148,7 @@ internal sealed class VersionWriter(
             Tags = request.Tags,
             Fields = bucket.Lock is null || request.Origin is not null
                 ? fields
-                : fields.WithDefault(bucket.Lock, clock.DateOf(clock.Next())),
+                : fields.WithDefault(bucket.Lock, clock.GetRetentionStart(clock.Next())),
         };
         RegisterDraft draft = new()
         {

@@ -30,4 +30,11 @@ internal static partial class ClockLog
         "The clock shows {Now:u}, but this store last recorded the time {Recorded:u}. Locks and lifecycle rules do not expire by this "
             + "clock. If it is wrong, correct it. If it is right, run: cairn admin clock confirm")]
     public static partial void ExpiryHeld(ILogger logger, DateTimeOffset now, DateTimeOffset recorded);
+
+    [LoggerMessage(
+        3205,
+        LogLevel.Warning,
+        "The time has stepped back by {Seconds:0} s. For {Hours} hours, default retentions count from the former time. If the clock is "
+            + "wrong, correct it before you restart this node. If it is right, wait or restart the node.")]
+    public static partial void RetentionExtended(ILogger logger, double seconds, double hours);
 }

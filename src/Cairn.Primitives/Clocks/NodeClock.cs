@@ -10,7 +10,8 @@ namespace Cairn.Primitives.Clocks;
 /// clocks agree, the node takes their time, whether or not its own clock is among them. (3) A single node takes every step, because
 /// it cannot distinguish a wrong clock from a machine that was suspended. (4) The expiry time follows a forward step of the time only after
 /// the step has lasted for <see cref="StepDelay"/>. (5) If the node starts long after the store's recorded time, the expiry time
-/// continues from that record until an operator confirms the time or corrects the clock.
+/// continues from that record until an operator confirms the time or corrects the clock. (6) After a step back from a time
+/// that was credible, new default retentions count from that time for <see cref="StepDelay"/>.
 /// Invariants: the expiry time is never later than the time. Timers and the monotonic clock are those of the system.
 /// Concurrency: any caller. Reading the time takes no lock unless the system clock has stepped.
 /// See: docs/design/clocks.md.
@@ -35,6 +36,8 @@ public sealed class NodeClock : TimeProvider
     private volatile Setting _setting;
     private DateTimeOffset _expiryOrigin;
     private (DateTimeOffset Origin, TimeSpan Since)? _pendingStep;
+    private (DateTimeOffset Origin, TimeSpan Since)? _stepBack;
+    private DateTimeOffset? _recordedAtStart;
     private DateTimeOffset? _earliestOrigin;
     private volatile bool _isConfirmed;
 
@@ -153,6 +156,7 @@ public sealed class NodeClock : TimeProvider
         {
             bool isFirst = !_isRecordRead;
             _isRecordRead = true;
+            _recordedAtStart = isFirst ? record?.Last : _recordedAtStart;
             _record = isFirst || _record is not null ? record : null;
             if (FindHold(now) is { } last && isFirst)
             {
@@ -171,6 +175,16 @@ public sealed class NodeClock : TimeProvider
             DateTimeOffset? held = AwaitsRecord ? DateTimeOffset.UnixEpoch : FindHold(now);
             DateTimeOffset certain = (held < origin ? held.Value : origin) + Elapsed;
             return now - certain > Tolerance ? certain : now;
+        }
+    }
+
+    /// <summary>Returns the time as it would be without a recent step back, or null if there was none.</summary>
+    internal DateTimeOffset? FindFormerTime()
+    {
+        DateTimeOffset now = GetUtcNow();
+        lock (_gate)
+        {
+            return FindFormerOrigin() + Elapsed is { } former && former - now > Tolerance ? former : null;
         }
     }
 
@@ -242,6 +256,7 @@ public sealed class NodeClock : TimeProvider
     private void Set(Setting setting)
     {
         EndPendingStepIfDue();
+        NoteStepBack(setting.Origin);
         _setting = setting;
         if (!_isConfirmed || setting.Origin - _expiryOrigin <= Tolerance)
         {
@@ -258,6 +273,20 @@ public sealed class NodeClock : TimeProvider
             _pendingStep = (setting.Origin, step.Since);
         }
     }
+
+    // (6) A step soon after the start usually corrects the clock, unless it goes back beyond the store's recorded time.
+    private void NoteStepBack(DateTimeOffset origin)
+    {
+        bool isTrusted = _isConfirmed && !AwaitsRecord && _record?.Doubts(_expiryOrigin + Elapsed) != true;
+        bool isCredible = Elapsed >= StepDelay || _recordedAtStart - (origin + Elapsed) > Tolerance;
+        if (isTrusted && isCredible && _expiryOrigin - origin > Tolerance && !(FindFormerOrigin() >= _expiryOrigin))
+        {
+            _stepBack = (_expiryOrigin, Elapsed);
+            ClockLog.RetentionExtended(_logger, (_expiryOrigin - origin).TotalSeconds, StepDelay.TotalHours);
+        }
+    }
+
+    private DateTimeOffset? FindFormerOrigin() => _stepBack is { } step && Elapsed - step.Since < StepDelay ? step.Origin : null;
 
     // A step that came during the delay of another one gets a delay of its own afterwards. A machine that is suspended every day
     // therefore lags behind, but keeps catching up.

@@ -13,12 +13,15 @@ public static class StoredTime
     /// <summary>An earlier clock is older than this code. It was reset, as by an empty battery, and proves nothing.</summary>
     private static readonly DateTimeOffset EarliestClock = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
+    /// <summary>Whether a clock shows a time that is certainly in the past.</summary>
+    public static bool IsReset(DateTimeOffset now) => now < EarliestClock;
+
     /// <summary>Whether a stored time is further in the future than the clocks of a healthy store can differ.</summary>
     public static bool IsAheadOf(this DateTimeOffset stored, DateTimeOffset now) => stored.IsAheadOf(now, MaxSkew);
 
     /// <summary>Whether a stored time is further in the future than a margin.</summary>
     public static bool IsAheadOf(this DateTimeOffset stored, DateTimeOffset now, TimeSpan margin) =>
-        stored - now > margin && now >= EarliestClock;
+        stored - now > margin && !IsReset(now);
 
     /// <summary>Returns the stored time, or the present time if the stored one is ahead.</summary>
     public static DateTimeOffset LimitTo(this DateTimeOffset stored, DateTimeOffset now) =>

@@ -23,8 +23,9 @@ public sealed class SavedStore(BucketArchive archive, BackupRun run, RestorePoin
                 + "To restore a backup of single buckets, use 'cairn backup restore'.");
         }
 
-        RestorePoint point = Array.FindLast(points, one => time is null || one.Ended <= time)
-            ?? throw new BackupException($"The earliest restore point is {points[0].Name}. Choose that time or a later one.");
+        RestorePoint point = (time is { } wanted ? RestorePoint.FindAt(points, wanted) : points[^1])
+            ?? throw new BackupException(
+                $"The earliest restore point is {points.MinBy(one => one.Ended)!.Name}. Choose that time or a later one.");
         return new SavedStore(archive, run, point);
     }
 

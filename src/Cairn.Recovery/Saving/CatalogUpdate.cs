@@ -1,6 +1,7 @@
 using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Codecs;
 
 namespace Cairn.Recovery.Saving;
@@ -83,7 +84,9 @@ internal sealed class CatalogUpdate
     /// <summary>Adds the restore point and commits the run.</summary>
     public async Task<BackupRun> CommitAsync(CancellationToken cancellationToken)
     {
-        RestorePoint point = new(Time, new[] { Time, _node.CatalogTime }.Max(), _progress.FailureCount);
+        // After a clock was ahead, Time only orders the runs. The end names the point, so it shows the true time.
+        DateTimeOffset now = _node.CatalogTime;
+        RestorePoint point = new(Time, now > Time ? now : Time.LimitTo(now), _progress.FailureCount);
         LiveKey[] points = [new(point.Key, (_, _) => Task.FromResult<SavedVersion[]>([point.ToEntry()]))];
         await SyncAsync(RestorePoint.Prefix, CatalogKeys.EndOf(RestorePoint.Prefix), points.ToAsyncEnumerable(), cancellationToken);
         return await _draft.CommitAsync(

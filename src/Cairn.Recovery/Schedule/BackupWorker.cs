@@ -141,7 +141,7 @@ public sealed class BackupWorker(RecoveryNode node, BucketArchive archive, Backu
                 default:
                     // The period counts back from the last complete run, so failing runs do not use up the history.
                     DateTimeOffset end = new[] { status.Run!.LastSuccess!.Value, node.Environment.Time.GetExpiryTime() }.Min();
-                    await new BackupPruning(archive, progress).RunAsync(run, end - status.Keep, stop);
+                    await new BackupPruning(archive, progress) { Now = node.Now }.RunAsync(run, end - status.Keep, stop);
                     break;
             }
 

@@ -57,7 +57,21 @@ internal static class DeleteObject
             return present.Error.ToS3();
         }
 
-        ObjectResult<DeleteReceipt> result = present.IsOk && !origin.Describes(present.Value)
+        bool isRemoval = present.IsOk && !origin.Describes(present.Value);
+        if (isRemoval && present.Value.Birth.Time > origin.Modified)
+        {
+            // After a wrong clock, the birth may not show the marker's date. A repeated request must not remove the marker.
+            ObjectResult<ObjectDescription> found =
+                await call.Store.DescribeAsync(call.BucketRef, call.Key, present.Value, call.Cancellation);
+            if (found.Value is null && found.Error != ObjectError.NoSuchVersion)
+            {
+                return found.Error.ToS3();
+            }
+
+            isRemoval = found.Value is null || !origin.DescribesRaised(found.Value);
+        }
+
+        ObjectResult<DeleteReceipt> result = isRemoval
             ? await call.Store.DeleteAsync(call.BucketRef, call.Key, present.Value, condition: null, call.Cancellation)
             : await call.Store.PutMarkerAsync(call.BucketRef, call.Key, origin, call.Cancellation);
         return result.IsOk

@@ -25,7 +25,8 @@ internal sealed class MetadataEdit
     {
         _root = JsonNode.Parse(from.Json)!.AsObject();
         long updatedMs = Math.Clamp((long)_root["last-updated-ms"]!, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
-        if (DateTimeOffset.FromUnixTimeMilliseconds(updatedMs).IsAheadOf(now, MaxSkew))
+        DateTimeOffset updated = DateTimeOffset.FromUnixTimeMilliseconds(updatedMs);
+        if (updated.IsAheadOf(now, MaxSkew) && (updated - now > RecordedTime.MaxGap || !IsWithinHistory(from, now)))
         {
             LimitHistory(now.ToUnixTimeMilliseconds() - 1);
         }
@@ -258,6 +259,16 @@ internal sealed class MetadataEdit
         }
 
         return (int)(equal ?? entry)[idName]!;
+    }
+
+    // Commits under a clock that was ahead all took place between the last true commit and the present. If the later entries
+    // span more time than that, they are true and the present clock is behind.
+    private static bool IsWithinHistory(TableMetadata table, DateTimeOffset now)
+    {
+        long nowMs = now.ToUnixTimeMilliseconds();
+        long[] times = [.. table.History.Select(entry => entry.TimeMs)];
+        int firstLater = Array.FindIndex(times, time => time > nowMs);
+        return firstLater > 0 && times[^1] - times[firstLater] > nowMs - times[firstLater - 1] + MaxSkew.TotalMilliseconds;
     }
 
     // Otherwise, every later commit would be dated after the wrong time. Snapshots keep their own dates, so that none of

@@ -16,9 +16,16 @@ internal sealed class ApiKeyHistory(ITableStore store, TimeProvider time)
     /// <summary>For each key, the Unix second from which its tokens are valid, or null while it is removed.</summary>
     private volatile Dictionary<string, long?>? _validFrom;
 
-    public bool WasRemovedAfter(string subject, DateTimeOffset issued) => _validFrom is { } validFrom
-        ? issued.ToUnixTimeSeconds() < validFrom[subject]
+    /// <param name="subject">The key.</param>
+    /// <param name="issued">The date of a token.</param>
+    /// <param name="start">What FindFutureStart returned when the token was issued.</param>
+    public bool WasRemovedAfter(string subject, DateTimeOffset issued, long? start) => _validFrom is { } validFrom
+        ? issued.ToUnixTimeSeconds() < validFrom[subject] && start != validFrom[subject]
         : throw new TableException(TableError.Unavailable, "The node has not reached its store yet. Try again.");
+
+    /// <summary>Returns the second from which a key's tokens are valid if a wrong clock has put it into the future, or null.</summary>
+    /// <remarks>New tokens carry this value. Lowering it would revive old tokens if the present clock is the wrong one.</remarks>
+    public long? FindFutureStart(string subject) => _validFrom?[subject] is { } start && start >= GetNextSecond() ? start : null;
 
     /// <summary>Marks all other keys as removed. Call this before the node serves requests.</summary>
     public async Task RecordAsync(ApiKeyring keys, CancellationToken cancellationToken)

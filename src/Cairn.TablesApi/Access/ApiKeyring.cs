@@ -36,6 +36,9 @@ internal sealed class ApiKeyring
 
     public Tokens Tokens => _tokens.Value;
 
+    /// <summary>Null unless the node is a separate one.</summary>
+    public ApiKeyHistory? History => _gate.History;
+
     /// <summary>The callers have not been admitted.</summary>
     public IEnumerable<(ApiKey Key, Caller Caller)> All => _keys.Value.Values;
 
@@ -75,10 +78,6 @@ internal sealed class ApiKeyring
             },
         };
     }
-
-    /// <summary>Whether a key has been missing from the settings of a separate node since the given time.</summary>
-    public bool WasRemovedAfter(Caller holder, DateTimeOffset time) =>
-        _gate.History?.WasRemovedAfter(holder.Name, time) == true;
 
     public void DemandSource()
     {

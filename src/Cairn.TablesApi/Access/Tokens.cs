@@ -23,6 +23,7 @@ internal sealed class Tokens(ApiKeyring keys, TokenMarks marks, TimeProvider tim
     private const string Access = "access";
     private const string Refresh = "refresh";
     private const string OriginClaim = "origin";
+    private const string KeyStartClaim = "key_start";
 
     /// <summary>Tokens that are remembered as verified; more make the node start anew.</summary>
     private const int MaxRemembered = 10_000;
@@ -98,6 +99,11 @@ internal sealed class Tokens(ApiKeyring keys, TokenMarks marks, TimeProvider tim
             claims[OriginClaim] = origin;
         }
 
+        if (keys.History?.FindFutureStart(caller.Name) is { } start)
+        {
+            claims[KeyStartClaim] = start;
+        }
+
         return _handler.CreateToken(new SecurityTokenDescriptor
         {
             Claims = claims,
@@ -117,7 +123,8 @@ internal sealed class Tokens(ApiKeyring keys, TokenMarks marks, TimeProvider tim
         }
 
         Caller holder = await keys.AdmitAsync(_signers[read.Subject].Caller, isLasting: false, cancellationToken);
-        if (keys.WasRemovedAfter(holder, read.IssuedAt))
+        long? keyStart = read.TryGetPayloadValue(KeyStartClaim, out long second) ? second : null;
+        if (keys.History?.WasRemovedAfter(holder.Name, read.IssuedAt, keyStart) == true)
         {
             throw new NotSignedInException("The API key was removed after this token was issued. Sign in again.");
         }

@@ -9,8 +9,10 @@ using Cairn.FunctionalTests.Sessions;
 using Cairn.Objects;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Records;
+using Cairn.Recovery;
 using Cairn.Recovery.Format;
 using Cairn.Recovery.Restoring;
+using Cairn.Recovery.Saving;
 using Cairn.Recovery.Schedule;
 using Cairn.TestSupport.Simulation;
 using Microsoft.Extensions.Logging;
@@ -99,6 +101,29 @@ public sealed class StoreBackupTests : IAsyncLifetime
         await _new.RestoreAsync(_archive, isEarlier ? then : null);
         Assert.Equal(isEarlier ? before : await _old.DescribeAsync(), await _new.DescribeAsync());
         await RefusesAsync("different --restore-at", _new.RestoreAsync(_archive, isEarlier ? null : then));
+    }
+
+    [Fact]
+    public async Task Restore_points_get_true_names_and_are_pruned_after_a_clock_that_was_ahead()
+    {
+        await _old.PutAsync("abc", "first");
+        RecoveryNode wrong = _old.Parts with { Environment = _old.Parts.Environment with { Time = new NextMonth() } };
+        BackupProgress progress = wrong.CreateProgress();
+        await new StoreBackup(wrong, new CatalogUpdate(wrong, _archive, BackupRun.None, progress), progress).RunAsync(Token);
+        await _old.PutAsync("abc", "second");
+        await _old.BackUpAsync(_archive);
+        (DateTimeOffset then, List<string> before) = (DateTimeOffset.UtcNow, await _old.DescribeAsync());
+        await _old.PutAsync("abc", "second");
+        await _old.BackUpAsync(_archive);
+        Assert.Equal(1, await (await SavedStore.OpenAsync(_archive, then.AddYears(1), Token))
+            .ListAsync(CatalogKeys.ObjectsOf("abc"), Token).CountAsync(Token));
+
+        await new BackupPruning(_archive, progress) { Now = DateTimeOffset.UtcNow }
+            .RunAsync((await _archive.FindNewestRunAsync(Token))!, then, Token);
+
+        Assert.Equal(2, await RestorePoint.ListAsync(_archive, (await _archive.FindNewestRunAsync(Token))!, Token).CountAsync(Token));
+        await _new.RestoreAsync(_archive, then);
+        Assert.Equal(before, await _new.DescribeAsync());
     }
 
     [Fact]
@@ -373,5 +398,10 @@ public sealed class StoreBackupTests : IAsyncLifetime
         public ValueTask HashAsync(ReadOnlyMemory<byte> bytes) => ValueTask.CompletedTask;
 
         public ValueTask<BodyDigest> FinishAsync(CancellationToken cancellationToken) => new(new BodyDigest(new byte[16], null));
+    }
+
+    private sealed class NextMonth : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddMonths(1);
     }
 }

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Inventory;
@@ -23,6 +25,8 @@ public sealed class EndedAccessTests(S3Server server)
     private const string Listing = "GET /v1/tables";
     private const string Paged = "{'sql': 'FROM range(9)', 'limit': 1, 'max_age_seconds': 600}";
     private const string AllTables = """{"Effect":"Allow","Action":"s3tables:*","Resource":"*"}""";
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Enabling_a_user_revives_no_transaction_copy_load_or_cursor()
@@ -186,6 +190,34 @@ public sealed class EndedAccessTests(S3Server server)
 
         Task<TestTables> StartAsync((string, string)[] keys) =>
             TestTables.StartAsync(server, [.. TestTables.OverS3(server.Address), .. keys], bucket);
+    }
+
+    [Fact]
+    public async Task A_key_that_was_configured_again_under_a_wrong_clock_gets_valid_tokens()
+    {
+        string bucket = await server.NewBucketAsync();
+        JsonNode removed;
+        await using (TestTables first = await StartAsync())
+        {
+            removed = await GetTokensAsync(first, TestTables.ReadKey);
+        }
+
+        // The record is changed to what a clock that is a year ahead would have written.
+        using S3Client client = new(server.OwnApi);
+        S3ObjectPage page = await client.ListObjectsAsync(bucket, new S3ListQuery { Prefix = "_cairn/auth/keys/" }, Token);
+        string name = Assert.Single(page.Objects).Key;
+        using S3Object stored = await client.GetObjectAsync(bucket, name, range: null, Token);
+        long future = DateTimeOffset.UtcNow.AddYears(1).ToUnixTimeSeconds();
+        JsonNode record = (await JsonNode.ParseAsync(stored.Content, cancellationToken: Token))!;
+        byte[] changed = JsonSerializer.SerializeToUtf8Bytes(record.AsObject().ToDictionary(entry => entry.Key, _ => future));
+        await client.PutObjectAsync(bucket, name, changed, Token);
+
+        await using TestTables node = await StartAsync();
+        await AssertEndedAsync(node, removed);
+        JsonNode renewed = await GetTokensAsync(node, TestTables.ReadKey);
+        await node.ExpectAsync(200, Listing, null, Key((string)renewed["access_token"]!));
+
+        Task<TestTables> StartAsync() => TestTables.StartAsync(server, [.. TestTables.OverS3(server.Address), .. TestTables.Keys], bucket);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Cairn.Cluster.Transport;
 using Cairn.Objects;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
@@ -49,6 +50,10 @@ public sealed class CorrectedClockTests
             Assert.All(
                 await WriteAllAsync(cluster, contents, "new", "before", "meanwhile", "scrap"),
                 age => Assert.InRange(age, -Patience, Patience));
+
+            // Older releases would refuse the ballots of a large error, so they must not return.
+            await world.DelayAsync(TimeSpan.FromSeconds(10));
+            Assert.Equal(Math.Abs(hours) > 24, cluster.Nodes[0].Layout!.LeastVersion >= ProtocolRange.WithIntegrity);
         });
     });
 

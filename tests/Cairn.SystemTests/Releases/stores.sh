@@ -29,6 +29,11 @@ wait_ready() {
   done
 }
 
+# A sample holds back expiry once it is 180 days old. Releases before 0.5.0 have neither that hold nor this command.
+confirm_time() {
+  "$cairn" admin clock confirm --yes --endpoint "$endpoint" >/dev/null 2>&1 || true
+}
+
 # launch_members COUNT NUMBER...: starts the given nodes of a cluster that has COUNT nodes.
 launch_members() {
   local n endpoints=()
@@ -52,11 +57,11 @@ start() {
     cluster)
       launch_members 4 1 2 3 4
       endpoint=http://127.0.0.13:23420
-      wait_ready 127.0.0.1{1..4}:23420
+      wait_ready 127.0.0.1{1..4}:23420 && confirm_time
       return
       ;;
   esac
-  wait_ready $node
+  wait_ready $node && confirm_time
 }
 
 # stop [SIGNAL]: ends all processes and waits for them.

@@ -9,7 +9,7 @@ namespace Cairn.UnitTests.Primitives;
 /// <summary>What a node concludes from times that were stored before it started.</summary>
 public sealed class RecordedTimeTests
 {
-    private static readonly RecordedTime Record = new(SimTime.Epoch, SimTime.Epoch);
+    private static readonly RecordedTime Record = new(SimTime.Epoch);
     private static readonly TimeSpan Year = TimeSpan.FromDays(365);
 
     [Theory]
@@ -39,11 +39,43 @@ public sealed class RecordedTimeTests
     });
 
     [Fact]
-    public void A_clock_that_returns_from_the_past_needs_no_confirmation()
+    public void A_wrong_time_that_was_once_recorded_is_doubted_when_it_returns()
     {
-        RecordedTime behind = Record.Advance(SimTime.Epoch - Year)!;
-        Assert.False(behind.Doubts(SimTime.Epoch.AddDays(1)));
-        Assert.True(behind.Doubts(SimTime.Epoch + Year));
+        RecordedTime? wrong = RecordedTime.Advance(null, SimTime.Epoch + Year);
+        Assert.True(RecordedTime.Advance(wrong, SimTime.Epoch)!.Doubts(SimTime.Epoch + Year));
+    }
+
+    [Fact]
+    public void A_clock_that_was_reset_is_not_recorded()
+    {
+        Assert.Null(RecordedTime.Advance(Record, DateTimeOffset.UnixEpoch));
+        Assert.Null(RecordedTime.Advance(null, DateTimeOffset.UnixEpoch));
+    }
+
+    [Theory]
+    [InlineData(0, 0, -90, true)]
+    [InlineData(200, 7, 190, false)]
+    [InlineData(365, 7, 0, false)]
+    [InlineData(30, 0, 0, false)]
+    [InlineData(30, 7, 0, true)]
+    public void A_retention_ignores_a_step_back_from_a_credible_time_for_a_while(int startDays, int hours, int days, bool isIgnored)
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            SimTime time = world.Root.Time;
+            time.Skew = TimeSpan.FromDays(startDays);
+            NodeClock clock = new(time, hasOthers: false, NullLogger.Instance) { NeedsRecord = true };
+            clock.CompareWithRecord(Record);
+            HybridClock ballots = new(clock, world.Root.Entropy);
+            await world.DelayAsync(TimeSpan.FromHours(hours));
+
+            DateTimeOffset former = ballots.Next().Time;
+            time.Skew = TimeSpan.FromDays(days);
+            Assert.Equal(isIgnored ? former : time.GetUtcNow(), ballots.GetRetentionStart(ballots.Next()));
+            await world.DelayAsync(NodeClock.StepDelay);
+            Assert.Equal(time.GetUtcNow(), ballots.GetRetentionStart(ballots.Next()));
+        });
     }
 
     [Fact]

@@ -23,4 +23,23 @@ public sealed class MetadataTimeTests
         Assert.Equal(isPresent, edit.NowMs == now.ToUnixTimeMilliseconds());
         Assert.All(edit.GetList("metadata-log"), entry => Assert.True((long)entry!["timestamp-ms"]! < edit.NowMs));
     }
+
+    // Commits that span two days cannot all have happened in the hour since the last true one.
+    [Theory]
+    [InlineData(new[] { -1, 24, 72 }, false)]
+    [InlineData(new[] { -50, 24, 72 }, true)]
+    [InlineData(new[] { -1, 24, 9000 }, true)]
+    public void A_commit_moves_the_history_back_unless_that_proves_the_clock_to_be_behind(int[] hours, bool isMoved)
+    {
+        DateTimeOffset now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        long[] times = Array.ConvertAll(hours, hour => now.AddHours(hour).ToUnixTimeMilliseconds());
+        MetadataEdit created = new(Guid.Empty.ToString(), "s3://bucket/table", now.AddHours(hours[^1]));
+        created["schemas"] = JsonNode.Parse("""[{"type":"struct","schema-id":0,"fields":[]}]""");
+        created["current-schema-id"] = 0;
+        created["partition-specs"] = JsonNode.Parse("""[{"spec-id":0,"fields":[]}]""");
+        created["snapshot-log"] = new JsonArray([.. times.Select(time => new JsonObject { ["timestamp-ms"] = time, ["snapshot-id"] = 1 })]);
+
+        TableMetadata after = new MetadataEdit(created.Finish(null), now).Finish("first");
+        Assert.Equal(isMoved, !after.History.Select(entry => entry.TimeMs).SequenceEqual(times));
+    }
 }

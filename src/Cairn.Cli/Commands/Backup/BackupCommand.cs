@@ -48,7 +48,7 @@ internal static class BackupCommand
         BucketArchive archive, BackupRun run, TimeSpan keep, BackupProgress progress, CancellationToken cancellationToken)
     {
         DateTimeOffset until = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds()) - keep;
-        long bytes = await new BackupPruning(archive, progress).RunAsync(run, until, cancellationToken);
+        long bytes = await new BackupPruning(archive, progress) { Now = DateTimeOffset.UtcNow }.RunAsync(run, until, cancellationToken);
         return $"pruned; deleted {ByteSize.Format(bytes)}, of which {ByteSize.Format(progress.Bytes)} were moved to new packs";
     }
 
@@ -159,7 +159,7 @@ internal static class BackupCommand
         foreach (RestorePoint point in points.TakeLast(ShownRuns))
         {
             string state = point.FailureCount == 0 ? "complete" : $"{point.FailureCount} items NOT saved";
-            table.Add(point.Name, BackupTime.Format(point.Time), state);
+            table.Add(point.Name, BackupTime.Format(point.Time < point.Ended ? point.Time : point.Ended), state);
         }
 
         table.Write(Console.Out);

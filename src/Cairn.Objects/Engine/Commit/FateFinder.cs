@@ -51,7 +51,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         for (int turn = 0; turn < engine.Options.MaxAttempts; turn++)
         {
             await settler.PauseAsync(turn, cancellationToken);
-            if (!engine.Follow(above))
+            if (!await engine.FollowAsync(above, cancellationToken))
             {
                 return ProposalFate.Unknown;
             }
@@ -107,7 +107,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
     {
         Proposal proposal = attempt.Proposal;
         Ballot grace = SpareShards.GetGraceBallot(proposal.Ballot);
-        if (!engine.Follow(attempt.Highest) || engine.Clock.Next() >= grace)
+        if (!await engine.FollowAsync(attempt.Highest, cancellationToken) || engine.Clock.Next() >= grace)
         {
             return false;
         }

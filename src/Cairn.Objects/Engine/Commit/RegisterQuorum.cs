@@ -173,7 +173,7 @@ internal sealed class RegisterQuorum
 
             // Use the partition that gave the promises. A later layout may assign other drives, which promised nothing.
             Partition partition = prepared.Views!.Partition;
-            Proposal proposal = AdaptToCode(ProposalOf(key, AddDates(key, draft, prepared.Ballot), prepared), draft, partition);
+            Proposal proposal = AdaptToCode(DatedProposalOf(key, draft, prepared), draft, partition);
             if (!CanBeChosen(partition, proposal))
             {
                 return await FullDrives.ExplainAsync(_engine, ObjectError.WriteQuorumLost, [partition]);
@@ -191,19 +191,9 @@ internal sealed class RegisterQuorum
                 return ObjectError.Conflict;
             }
 
-            AcceptRound round = await ProposeWithDataAsync(partition, proposal, started, cancellationToken);
-            ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
-            NoteParity(key, draft);
-            if (fate == ProposalFate.Chosen)
+            if (await TryMutationAsync(partition, proposal, draft, started, use.Placement, cancellationToken) is { } result)
             {
-                RegisterValue? written = proposal.IsRemoved ? null : ToValue(proposal, round);
-                return new ObjectResult<RegisterValue?>(ObjectError.None, written);
-            }
-
-            ObjectError error = await PrepareRetryAsync(round, fate, use.Placement, cancellationToken);
-            if (error != ObjectError.None)
-            {
-                return error;
+                return result;
             }
         }
 
@@ -286,11 +276,46 @@ internal sealed class RegisterQuorum
         return damage == ObjectError.None || isReplacement ? decision : MutationDecision.Stop(damage);
     }
 
+    /// <summary>Sends the proposal of a mutation, and determines its outcome.</summary>
+    /// <returns>The result of the mutation, or null if it may be retried.</returns>
+    private async ValueTask<ObjectResult<RegisterValue?>?> TryMutationAsync(
+        Partition partition,
+        Proposal proposal,
+        RegisterDraft draft,
+        long prepared,
+        StorePlacement placement,
+        CancellationToken cancellationToken)
+    {
+        AcceptRound round = await ProposeWithDataAsync(partition, proposal, prepared, cancellationToken);
+        ProposalFate fate = await Fates.FindAsync(round, cancellationToken);
+        NoteParity(proposal.Key, draft);
+        if (fate == ProposalFate.Chosen)
+        {
+            return new ObjectResult<RegisterValue?>(ObjectError.None, proposal.IsRemoved ? null : ToValue(proposal, round));
+        }
+
+        ObjectError error = await PrepareRetryAsync(round, fate, placement, cancellationToken);
+        if (error == ObjectError.None)
+        {
+            return null;
+        }
+
+        return new ObjectResult<RegisterValue?>(error, null);
+    }
+
     // The dates are part of the value, so every coordinator that settles the proposal keeps them.
     private RegisterDraft AddDates(RegisterKey key, RegisterDraft draft, Ballot ballot) =>
-        draft is { IsRemoval: false, IsSwap: false } && _engine.Clock.IsAhead(ballot)
-            ? _engine.Records.AddDates(key.Space, draft, _engine.Clock.DateOf(ballot))
+        draft is { IsRemoval: false, IsSwap: false } && _engine.Clock.DateOf(ballot) is var date && date < ballot.Time
+            ? _engine.Records.AddDates(key.Space, draft, Ballot.At(date) with { Incarnation = ballot.Clock ^ ballot.Incarnation })
             : draft;
+
+    // A birth that only carries the date is unique, so its writer can still recognize the value under another ballot.
+    private Proposal DatedProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)
+    {
+        RegisterDraft dated = AddDates(key, draft, prepared.Ballot);
+        Proposal proposal = ProposalOf(key, dated, prepared);
+        return dated.OwnBirth == draft.OwnBirth ? proposal : proposal with { IsNewVersion = true };
+    }
 
     private static Proposal ProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)
     {
@@ -441,7 +466,7 @@ internal sealed class RegisterQuorum
         AcceptRound round, ProposalFate fate, StorePlacement placement, CancellationToken cancellationToken)
     {
         CommitInvariants.CheckFate(round, fate);
-        ObjectError error = fate == ProposalFate.Unknown ? ObjectError.OutcomeUnknown : ReasonOf(round);
+        ObjectError error = fate == ProposalFate.Unknown ? ObjectError.OutcomeUnknown : await FindReasonAsync(round, cancellationToken);
         if (error != ObjectError.None || !round.IsFenced)
         {
             return error;
@@ -454,7 +479,7 @@ internal sealed class RegisterQuorum
     /// <summary>
     /// Returns why a dead proposal failed, or None if the write may be retried under a higher ballot.
     /// </summary>
-    private ObjectError ReasonOf(AcceptRound round)
+    private async ValueTask<ObjectError> FindReasonAsync(AcceptRound round, CancellationToken cancellationToken)
     {
         if (round.IsBucketClosed)
         {
@@ -463,7 +488,7 @@ internal sealed class RegisterQuorum
 
         if (round.Highest >= round.Proposal.Ballot)
         {
-            return _engine.Follow(round.Highest) ? ObjectError.None : ObjectError.WriteQuorumLost;
+            return await _engine.FollowAsync(round.Highest, cancellationToken) ? ObjectError.None : ObjectError.WriteQuorumLost;
         }
 
         return round.IsFenced ? ObjectError.None

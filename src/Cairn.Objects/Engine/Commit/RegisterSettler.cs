@@ -57,7 +57,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
             round.Start();
             await round.WaitAsync(cancellationToken);
             ReplicaViews views = round.ToViews();
-            if (!engine.Follow(round.Highest))
+            if (!await engine.FollowAsync(round.Highest, cancellationToken))
             {
                 return PreparedRegister.Failed(ObjectError.ReadQuorumLost);
             }
@@ -139,7 +139,7 @@ internal sealed class RegisterSettler(StoreEngine engine)
             round.Start();
             await round.WaitAsync(cancellationToken);
             ReplicaViews views = round.ToViews();
-            if (!engine.Follow(round.Highest) || (!views.HasQuorum && round.Highest <= round.Ballot))
+            if (!await engine.FollowAsync(round.Highest, cancellationToken) || (!views.HasQuorum && round.Highest <= round.Ballot))
             {
                 return false;
             }

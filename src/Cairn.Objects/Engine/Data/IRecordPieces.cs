@@ -1,5 +1,6 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Commit;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
 
@@ -25,7 +26,7 @@ internal interface IRecordPieces
     bool IsDeleteMarker(RegisterSpace space, ReadOnlyMemory<byte> body) => false;
 
     /// <summary>Makes a draft record the true time, because its ballot is too far ahead to serve as its date.</summary>
-    RegisterDraft AddDates(RegisterSpace space, RegisterDraft draft, DateTimeOffset now) => draft;
+    RegisterDraft AddDates(RegisterSpace space, RegisterDraft draft, Ballot stamp) => draft;
 
     /// <summary>The part number of each piece of a version; empty if the version was not uploaded in parts.</summary>
     IReadOnlyList<int> GetPartNumbers(RegisterValue version);

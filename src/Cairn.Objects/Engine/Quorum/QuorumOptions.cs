@@ -23,6 +23,7 @@ public sealed record QuorumOptions
 
     /// <summary>
     /// A starting node waits while no majority agrees on the time, and its clock leads another one by more than this.
+    /// In a cluster, older releases do not follow a ballot that is further ahead.
     /// </summary>
     public TimeSpan MaxClockLead { get; init; } = TimeSpan.FromHours(24);
 

@@ -1,7 +1,10 @@
 using Cairn.Admin.Sites;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Sites;
+using Cairn.Primitives.Ids;
 using Cairn.Security;
 using Cairn.Telemetry.History;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Sites;
@@ -20,7 +23,22 @@ public sealed class SiteViewTests
     public void An_account_does_not_inherit_the_conflicts_of_an_earlier_bucket(string caller, string owner, int loggedAfter, bool isVisible)
     {
         BucketDescription bucket = new() { Name = "photos", Id = default, Created = DateTimeOffset.UnixEpoch, Owner = owner };
-        Assert.Equal(isVisible, ConflictOperations.IsVisible(Account.Of(caller), bucket, bucket.Created.AddSeconds(loggedAfter)));
+        ConflictEntry entry = new("photos", "key", null!, default, bucket.Created.AddSeconds(loggedAfter));
+        Assert.Equal(isVisible, ConflictOperations.IsVisible(Account.Of(caller), bucket, entry, entry.Logged));
+    }
+
+    [Theory]
+    [InlineData(null, 1, false)]
+    [InlineData(1UL, 400, false)]
+    [InlineData(2UL, 1, true)]
+    public void A_conflict_dated_in_the_future_belongs_only_to_its_own_bucket(ulong? loggedIn, int daysLater, bool isVisible)
+    {
+        BucketDescription bucket = new() { Name = "photos", Id = new(2), Created = SimTime.Epoch, Owner = Tenant };
+        ConflictEntry entry = new("photos", "key", null!, default, SimTime.Epoch.AddDays(365))
+        {
+            BucketId = loggedIn is { } id ? new BucketId(id).ToString() : null,
+        };
+        Assert.Equal(isVisible, ConflictOperations.IsVisible(Account.Of(Tenant), bucket, entry, SimTime.Epoch.AddDays(daysLater)));
     }
 
     [Fact]

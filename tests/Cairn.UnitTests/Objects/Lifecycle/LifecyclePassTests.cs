@@ -122,6 +122,26 @@ public sealed class LifecyclePassTests
         seeds: 1);
 
     [Fact]
+    public void Versions_do_not_expire_early_after_a_clock_that_was_behind() => StoreFixture.Run(
+        async store =>
+        {
+            await store.SetVersioningAsync(BucketVersioning.Enabled);
+            await SetRuleAsync(store, days: 3);
+            PutReceipt replaced = await store.PutAsync("key");
+            store.SkipTime(-90 * Day);
+            await store.PutAsync("key");
+            store.SkipTime(90 * Day);
+
+            await StartAsync(store);
+            await store.DelayAsync(2.2 * Day);
+            Assert.True(await IsThereAsync(store, "key"));
+            Assert.True((await store.Store.DescribeAsync(StoreFixture.Bucket, "key", replaced.Version, default)).IsOk);
+            await store.DelayAsync(2 * Day);
+            Assert.False(await IsThereAsync(store, "key"));
+        },
+        seeds: 1);
+
+    [Fact]
     public void A_start_long_after_the_recorded_time_expires_nothing_until_it_is_confirmed() => StoreFixture.RunSeed(
         async store =>
         {

@@ -1,9 +1,14 @@
+using System.Text;
 using Cairn.Objects;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Clocks;
+using Cairn.TestSupport.Simulation;
+using Cairn.UnitTests.Objects.Commit;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Store;
@@ -53,6 +58,138 @@ public sealed class TrueDateTests
         await store.PutAsync("key");
         AssertIsNow(store, (await store.DescribeAsync("key")).Retention!.Until.AddDays(-1));
     });
+
+    [Theory]
+    [InlineData(BucketVersioning.Off, false)]
+    [InlineData(BucketVersioning.Off, true)]
+    [InlineData(BucketVersioning.Enabled, false)]
+    [InlineData(BucketVersioning.Enabled, true)]
+    public void The_latest_date_wins_between_local_versions_and_those_of_another_store(BucketVersioning versioning, bool hasParts) =>
+        StoreFixture.Run(async store =>
+        {
+            await store.SetVersioningAsync(versioning);
+            await WriteAheadAsync(store);
+            SimRandom random = SimRandom.Named(store.World.Seed, "steps");
+            string expected = "local";
+            DateTimeOffset latest = (await store.PutAsync("key", expected)).LastModified;
+            for (int step = 1; step <= 12; step++)
+            {
+                store.SkipTime(TimeSpan.FromHours(1));
+                if (random.Chance(0.25))
+                {
+                    expected = $"local {step}";
+                    latest = (await store.PutAsync("key", expected)).LastModified;
+                    continue;
+                }
+
+                bool isNewer = random.Chance(0.7);
+                Guid id = versioning == BucketVersioning.Off ? Guid.Empty : new Guid(0, 0, 0, BitConverter.GetBytes((long)step));
+                VersionOrigin origin = new(id, latest.AddMinutes(isNewer ? 10 : -step));
+                bool isStored = isNewer || versioning == BucketVersioning.Enabled;
+                ObjectError first = await SendAsync(store, origin, $"sent {step}", hasParts);
+                Assert.Equal(isStored ? ObjectError.None : ObjectError.PreconditionFailed, first);
+                Assert.Equal(ObjectError.PreconditionFailed, await SendAsync(store, origin, "repeated", hasParts));
+                (expected, latest) = isNewer ? ($"sent {step}", origin.Modified) : (expected, latest);
+                ObjectDescription current = await store.DescribeAsync("key");
+                Assert.Equal((expected, latest), (await store.ReadTextAsync("key"), current.LastModified));
+                Assert.Equal(isNewer, origin.DescribesRaised(current));
+            }
+        });
+
+    [Fact]
+    public void A_delete_marker_of_another_store_hides_an_older_local_version() => StoreFixture.Run(async store =>
+    {
+        await store.SetVersioningAsync(BucketVersioning.Enabled);
+        await WriteAheadAsync(store);
+        PutReceipt local = await store.PutAsync("key");
+        store.SkipTime(TimeSpan.FromHours(1));
+        VersionOrigin origin = new(new Guid(1, 0, 0, BitConverter.GetBytes(1L)), local.LastModified.AddMinutes(1));
+        DeleteReceipt marker = (await store.Store.PutMarkerAsync(StoreFixture.Bucket, "key", origin, default)).Demand();
+
+        Assert.Equal(ObjectError.NoSuchKey, (await store.Store.DescribeAsync(StoreFixture.Bucket, "key", null, default)).Error);
+        ObjectDescription found = (await store.Store.DescribeAsync(StoreFixture.Bucket, "key", marker.Version, default)).Value!;
+        Assert.True(origin.DescribesRaised(found));
+        Assert.False((origin with { Modified = origin.Modified.AddSeconds(1) }).DescribesRaised(found));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_version_of_another_store_is_not_dropped_silently_for_one_dated_in_the_future(bool hasParts) =>
+        StoreFixture.Run(async store =>
+        {
+            await WriteAheadAsync(store);
+            VersionOrigin origin = new(Guid.Empty, store.Environment.Time.GetUtcNow());
+            Assert.Equal(ObjectError.DateAhead, await SendAsync(store, origin, "sent", hasParts));
+        });
+
+    [Fact]
+    public void Encoding_a_version_again_keeps_the_date_of_its_last_write()
+    {
+        RecordFields dated = RecordFields.None.WithDate(RecordFields.ChangedNumber, SimTime.Epoch);
+        byte[] body = VersionRecordCodec.Encode(VersionRecord.DeleteMarker with { Fields = dated });
+        VersionRecord record = RecordPieces.DecodeForRecoding(QuorumFixture.Key("key"), body, [], written: null);
+        Assert.Equal(SimTime.Epoch, RecordFields.FindDate(record.Fields.Encoded, RecordFields.ChangedNumber));
+    }
+
+    [Fact]
+    public void A_creation_that_another_coordinator_settles_first_succeeds() => StoreFixture.Run(async store =>
+    {
+        await WriteAheadAsync(store);
+
+        // Half of the drives accept the bucket, and the other coordinator completes it under a higher ballot.
+        Task? settling = null;
+        store.OtherDrives[3].IsOffline = true;
+        foreach (FaultyDrive drive in store.Drives[2..])
+        {
+            drive.Device = async operation =>
+            {
+                if (operation == "Accept")
+                {
+                    await (settling ??= SettleAsync());
+                }
+            };
+        }
+
+        Assert.Equal(ObjectError.None, (await store.Store.CreateBucketAsync("other", default)).Error);
+        Assert.NotNull(settling);
+
+        async Task SettleAsync()
+        {
+            await store.DelayAsync(TimeSpan.FromMilliseconds(100));
+            await store.OtherStore.CreateBucketAsync("other", default);
+        }
+    });
+
+    [Fact]
+    public void A_node_whose_clock_no_majority_has_checked_cannot_confirm_the_time() => StoreFixture.Run(async store =>
+    {
+        Assert.Null(store.Store.Clock.FindObstacle());
+        store.WrapTime = time => new NodeClock(time, hasOthers: true, NullLogger.Instance);
+        await store.ReopenAsync();
+        Assert.Contains("not agreed", store.Store.Clock.FindObstacle(), StringComparison.Ordinal);
+    });
+
+    private static async Task<ObjectError> SendAsync(StoreFixture store, VersionOrigin origin, string text, bool hasParts)
+    {
+        PutRequest request = StoreFixture.Request("key") with { Origin = origin };
+        byte[] bytes = Encoding.UTF8.GetBytes(text);
+        if (!hasParts)
+        {
+            return (await store.Store.PutAsync(request, new TestBody(bytes), default)).Error;
+        }
+
+        ObjectResult<UploadDescription> upload = await store.Store.CreateUploadAsync(request, null, null, default);
+        if (!upload.IsOk)
+        {
+            return upload.Error;
+        }
+
+        string id = upload.Value.UploadId;
+        CompletedPart part = await store.PutPartAsync("key", id, 1, bytes);
+        CompleteRequest complete = new() { Bucket = StoreFixture.Bucket, Key = "key", UploadId = id, Parts = [part], Origin = origin };
+        return (await store.Store.CompleteUploadAsync(complete, default)).Error;
+    }
 
     private static async Task WriteAheadAsync(StoreFixture store)
     {
