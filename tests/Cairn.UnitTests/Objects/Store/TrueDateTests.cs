@@ -137,8 +137,9 @@ public sealed class TrueDateTests
     {
         await WriteAheadAsync(store);
 
-        // Half of the drives accept the bucket, which a reader on the other coordinator then completes.
+        // Half of the drives accept the bucket, and the other coordinator completes it under a higher ballot.
         Task? settling = null;
+        store.OtherDrives[3].IsOffline = true;
         foreach (FaultyDrive drive in store.Drives[2..])
         {
             drive.Device = async operation =>
