@@ -51,9 +51,14 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
     {
         foreach (LostRange range in await LossRow.ReadAsync(index))
         {
-            if (range.Keys.Family is IndexFamily.Heads or IndexFamily.Versions)
+            if (range.IsOfChangeLog)
             {
-                string bounds = $"from {ShowBound(range.First.Span) ?? "the start"} to {ShowBound(range.Keys.Upper.Span) ?? "the end"}";
+                Add(DriveDefectKind.LostRange, "segments of the change log may be lost");
+            }
+            else if (range.Keys.Family is IndexFamily.Heads or IndexFamily.Versions)
+            {
+                string? first = range.FollowsDocuments ? null : ShowBound(range.First.Span);
+                string bounds = $"from {first ?? "the start"} to {ShowBound(range.Keys.Upper.Span) ?? "the end"}";
                 Add(DriveDefectKind.LostRange, $"{(range.IsOfHeads ? "records" : "older versions")} {bounds} may be lost");
             }
         }

@@ -48,7 +48,7 @@ internal sealed class LossRecorder(DriveId drive)
             added = [new LostRange(new IndexRange(IndexFamily.Heads, default, KeyRange.End), ballot)];
         }
 
-        await FlagAsync(index, new LossState { Ranges = [.. added] }, ballot); // (1)
+        await FlagAsync(index, added, ballot); // (1)
         await ConfirmAsync(index, added, earlier); // (2)
 
         // (3)
@@ -142,8 +142,9 @@ internal sealed class LossRecorder(DriveId drive)
         }
     }
 
-    private async ValueTask FlagAsync(IDriveIndex index, LossState added, Ballot ballot)
+    private async ValueTask FlagAsync(IDriveIndex index, List<LostRange> ranges, Ballot ballot)
     {
+        LossState added = new() { Ranges = [.. ranges] };
         ReadOnlyMemory<byte> after = NamePrefix;
         while (await IndexPage.ReadAsync(index, IndexFamily.Journal, after, PageRows, PageBytes) is [var first, ..] page
             && first.Key.AsSpan().StartsWith(NamePrefix))
@@ -158,6 +159,12 @@ internal sealed class LossRecorder(DriveId drive)
                 {
                     RegisterHead head = (await ReadHeadAsync(index, key)).Examine(ballot) with { IsDamaged = true };
                     batch.Put(IndexFamily.Heads, key.Encoded, head.Encode(key.Encoded.Span));
+                    if (IsRemovingCurrent(head) && added.FindBallot(key, onlyOfHeads: true) is null)
+                    {
+                        // Its commit would make an older version current, possibly in the place of a lost one.
+                        ranges.Add(new LostRange(new IndexRange(IndexFamily.Heads, key.Encoded, KeyOrder.After(key.Encoded.Span)), ballot));
+                        added.Ranges = [.. ranges];
+                    }
                 }
 
                 byte[] line = JournalRow.Key(drive, key, VersionId.Null);
@@ -167,6 +174,9 @@ internal sealed class LossRecorder(DriveId drive)
             await WriteAsync(index, batch);
         }
     }
+
+    private static bool IsRemovingCurrent(RegisterHead head) =>
+        head.Current is { } current && head.Entries.Any(entry => entry.Value.IsRemoved && entry.Slot == current.Slot);
 
     private static async ValueTask<RegisterHead> ReadHeadAsync(IDriveIndex index, RegisterKey key)
     {

@@ -26,6 +26,12 @@ public sealed record LostRange(IndexRange Keys, Ballot Ballot)
             ? Keys.Lower[..(RegisterKey.HeaderSize + end)]
             : Keys.Lower;
 
+    /// <summary>True for the part of a range that is left between the buckets and the documents, which have copies.</summary>
+    public bool IsOfChangeLog => Keys.Lower.Span is [(byte)RegisterSpace.Changes] && Keys.Upper.Span is [(byte)RegisterSpace.Documents];
+
+    /// <summary>True for the part of a range that is left behind the documents, which begins before the objects of all buckets.</summary>
+    public bool FollowsDocuments => Keys.Lower.Span is [(byte)RegisterSpace.Fallbacks];
+
     public bool Covers(RegisterKey key) =>
         key.Encoded.Span.SequenceCompareTo(First.Span) >= 0 && key.Encoded.Span.SequenceCompareTo(Keys.Upper.Span) < 0;
 

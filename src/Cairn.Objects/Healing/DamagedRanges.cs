@@ -156,15 +156,14 @@ internal sealed class DamagedRanges(StoreEngine engine)
             Key = key.Space == RegisterSpace.Objects ? Encoding.UTF8.GetString(key.Name.Span) : null,
         };
 
-    // If buckets and documents were restored from their copies, the rest of the range is cut at the bounds of their spaces.
     private async Task<string> DescribeAsync(LostRange range)
     {
-        if (range.First.Span is [(byte)RegisterSpace.Changes] && range.Keys.Upper.Span is [(byte)RegisterSpace.Documents])
+        if (range.IsOfChangeLog)
         {
             return "segments of the change log";
         }
 
-        string? first = range.First.Span is [(byte)RegisterSpace.Fallbacks] ? null : await DescribeBoundAsync(range.First);
+        string? first = range.FollowsDocuments ? null : await DescribeBoundAsync(range.First);
         return $"{(range.IsOfHeads ? "records" : "older versions")} from {first ?? "the start"} "
             + $"to {await DescribeBoundAsync(range.Keys.Upper) ?? "the end"}";
     }

@@ -30,6 +30,7 @@ internal sealed class RecordLister(RegisterQuorum registers, RegisterSpace space
             ListRequest request = new()
             {
                 Space = space,
+                IsStrict = true,
                 Bucket = default,
                 Prefix = prefixBytes,
                 From = last.Length == 0 ? default : RegisterNames.After(Encoding.UTF8.GetBytes(last)),

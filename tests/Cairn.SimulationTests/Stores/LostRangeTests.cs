@@ -208,9 +208,11 @@ public sealed class LostRangeTests
     });
 
     [Theory]
-    [InlineData(BucketVersioning.Enabled)]
-    [InlineData(BucketVersioning.Suspended)]
-    public void Only_drive_does_not_uncover_the_version_below_a_lost_one(BucketVersioning last) => Run(1, async s =>
+    [InlineData(BucketVersioning.Enabled, true)]
+    [InlineData(BucketVersioning.Enabled, false)]
+    [InlineData(BucketVersioning.Suspended, true)]
+    [InlineData(BucketVersioning.Suspended, false)]
+    public void Only_drive_does_not_uncover_the_version_below_a_lost_one(BucketVersioning last, bool isRepaired) => Run(1, async s =>
     {
         await SetVersioningAsync(s, BucketVersioning.Enabled);
         await PutAllAsync(s);
@@ -219,9 +221,19 @@ public sealed class LostRangeTests
         Content[] contents = await PutAllAsync(s);
         IndexRow second = s.Store.Disks[0].Tables.Table(IndexFamily.Versions)[0];
         s.Store.Disks[0].Tables.Replace(IndexFamily.Versions, second, second with { IsRotten = true });
-        await RepairAsync(s);
-        Assert.Equal(ObjectError.RecordDamaged, await DeleteVersionAsync(s, "k0", await FindCurrentAsync(s, 0)));
-        Assert.Equal((ObjectError.None, contents[0]), await s.GetAsync("k0"));
+        if (isRepaired)
+        {
+            await s.Store.CallAsync(store => store.ListVersionsAsync(new VersionQuery { Bucket = Bucket }, default));
+            await RepairAsync(s);
+        }
+
+        // Otherwise, the commit of this delete is the first to meet the damage.
+        ObjectError deleted = await DeleteVersionAsync(s, "k0", await FindCurrentAsync(s, 0));
+        await s.World.DelayAsync(TimeSpan.FromMinutes(2));
+        Assert.Equal(isRepaired ? ObjectError.RecordDamaged : ObjectError.None, deleted);
+        (ObjectError error, Content? content) = await s.GetAsync("k0");
+        Assert.Equal(isRepaired ? ObjectError.None : ObjectError.RecordDamaged, error);
+        Assert.True(!isRepaired || contents[0].Equals(content));
     });
 
     [Fact]
@@ -277,6 +289,7 @@ public sealed class LostRangeTests
         await RepairAsync(s);
         await s.Store.RestartAsync(losesPower: false);
         Assert.Equal(ObjectError.RecordDamaged, await s.DeleteAsync("k0"));
+        Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.ListBucketsAsync("", "", 9, default))).Error);
         Assert.Equal(ObjectError.RecordDamaged, (await s.Store.CallAsync(store => store.CreateBucketAsync(Bucket, default))).Error);
         Assert.Contains("--force", await GiveUpAsync(s, isForced: false), StringComparison.Ordinal);
         Assert.Null(await GiveUpAsync(s, isForced: true));

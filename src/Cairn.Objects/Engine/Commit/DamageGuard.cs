@@ -77,7 +77,7 @@ internal sealed class DamageGuard(StoreEngine engine)
         Damaged is { } drive && drive.Damage.Ranges.Any(range => !range.IsOfStatus && range.Overlaps(prefix));
 
     /// <summary>Whether a listing must fail, because its caller acts on what is missing from it.</summary>
-    /// <remarks>Other listings of buckets and objects go on, because a store without them is of little use.</remarks>
+    /// <remarks>Listings of objects for clients go on, and so do the walks of background work.</remarks>
     public bool Refuses(ListRequest request) =>
         request is { Space: RegisterSpace.Documents or RegisterSpace.Changes, ShowsUndecided: false } or { IsStrict: true }
         && Damaged is { } drive
