@@ -1,5 +1,7 @@
+using System.Runtime.InteropServices;
 using Cairn.Drives;
 using Cairn.Drives.Index;
+using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Os;
 using Cairn.TestSupport.Drives;
@@ -132,6 +134,37 @@ public sealed class RocksDbIndexTests
         Assert.True(fixture.WasLossy);
     }
 
+    // The log has moved on to a file without changes, and the MANIFEST has lost all records of that run.
+    [Fact]
+    public async Task Tables_whose_log_was_dropped_are_not_taken_for_the_remains_of_a_crash()
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        await fixture.CloseAsync();
+        Dictionary<string, byte[]> before = Directory.GetFiles(fixture.Folder).ToDictionary(path => path, File.ReadAllBytes);
+        await fixture.ReopenAsync();
+        await fixture.PutAsync(IndexFamily.Heads, "a");
+        NumberedFiles logs = new(fixture.Folder, IndexLog.FilePrefix);
+        long dropped = Assert.Single(logs.List());
+        await fixture.CloseAsync();
+        Array.ForEach(Directory.GetFiles(fixture.Folder, "MANIFEST-*"), File.Delete);
+        before[Path.Combine(fixture.Folder, logs.NameOf(dropped + 1))] = LogStamp.Encode(Guid.AllBitsSet, sequence: 2);
+        before.ToList().ForEach(file => File.WriteAllBytes(file.Key, file.Value));
+        string[] tables = Directory.GetFiles(fixture.Folder, "*.sst");
+
+        DriveIoException failure = await Assert.ThrowsAsync<DriveIoException>(async () => await fixture.OpenAsync(RocksDbMode.Open));
+
+        Assert.True(failure.IsOfIndex);
+        Assert.All(tables, table => Assert.True(File.Exists(table)));
+    }
+
+    [Theory]
+    [InlineData("While pread offset 0 len 4096: /d/index/000012.sst", 5, true)]
+    [InlineData("While reading file sequentially: /d/index/MANIFEST-000005", 5, true)]
+    [InlineData("While appending to file: /d/index/000012.sst", 5, false)]
+    [InlineData("While pread offset 0 len 4096: /d/index/000012.sst", 12, false)]
+    public void Only_an_unreadable_sector_asks_for_a_repair(string action, int errno, bool isOfIndex) => Assert.Equal(
+        isOfIndex, RocksDbStatus.ToException($"IO error: {action}: {Marshal.GetPInvokeErrorMessage(errno)}").IsOfIndex);
+
     [Fact]
     public async Task Torn_end_of_the_log_is_no_loss()
     {
@@ -148,6 +181,23 @@ public sealed class RocksDbIndexTests
         Assert.Null(await fixture.GetAsync(IndexFamily.Heads, "b"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Flipped_bit_in_the_stamp_or_the_last_record_is_no_loss(bool isInStamp)
+    {
+        await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
+        await fixture.PutAsync(IndexFamily.Heads, "a");
+        await fixture.CrashAsync(folder =>
+        {
+            byte[] bytes = File.ReadAllBytes(LogOf(folder));
+            bytes[(isInStamp ? LogStamp.Size : bytes.AsSpan().TrimEnd((byte)0).Length) - 1] ^= 0x10;
+            File.WriteAllBytes(LogOf(folder), bytes);
+        });
+        Assert.False(fixture.WasLossy);
+        Assert.Equal("value of a", await fixture.GetAsync(IndexFamily.Heads, "a"));
+    }
+
     [Fact]
     public async Task Flipped_byte_inside_the_log_is_told_as_a_loss_until_the_drive_has_taken_note()
     {
@@ -161,7 +211,7 @@ public sealed class RocksDbIndexTests
         {
             string log = LogOf(folder);
             byte[] bytes = File.ReadAllBytes(log);
-            bytes[bytes.AsSpan().TrimEnd((byte)0).Length / 2] ^= 0x10;
+            bytes[bytes.AsSpan().TrimEnd((byte)0).Length / 2] ^= 0x11;
             File.WriteAllBytes(log, bytes);
         });
         Assert.True(fixture.WasLossy);
