@@ -156,7 +156,11 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
         try
         {
             ObjectResult<BucketPage> page = await store.ListBucketsAsync("", "", 1, linked.Token);
-            return page.IsOk ? null : new ReadinessReason("readQuorum", true, $"A test read failed with {page.Error}.");
+
+            // An operator must reach the node to give up a damaged range.
+            return page.Error is ObjectError.None or ObjectError.RecordDamaged
+                ? null
+                : new ReadinessReason("readQuorum", true, $"A test read failed with {page.Error}.");
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
