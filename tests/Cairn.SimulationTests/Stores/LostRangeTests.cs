@@ -1,6 +1,5 @@
 using System.Text;
 using Cairn.Drives.Index;
-using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
@@ -153,10 +152,7 @@ public sealed class LostRangeTests
         {
             if (drive > 0)
             {
-                IndexRow row = FindRow(disks[drive], "k1");
-                RegisterHead head = RegisterHead.Decode(row.Key, row.Value);
-                head = head with { Entries = [head.Entries[0] with { IsCommitted = false }] };
-                disks[drive].Tables.Replace(IndexFamily.Heads, row, row with { Value = head.Encode(row.Key) });
+                SimLogGap.UndoCommit(disks[drive], FindRow(disks[drive], "k1"));
                 RotStatus(disks[drive]);
             }
 

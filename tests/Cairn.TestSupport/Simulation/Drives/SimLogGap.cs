@@ -18,6 +18,14 @@ internal sealed class SimLogGap(SimDisk disk)
     private readonly List<IndexChange> _undo = [];
     private BallotWindow _window = new(ReadHighest(disk), default);
 
+    /// <summary>Makes the only entry of a head pending again, as if its commit had never arrived.</summary>
+    public static void UndoCommit(SimDisk disk, IndexRow row)
+    {
+        RegisterHead head = RegisterHead.Decode(row.Key, row.Value);
+        head = head with { Entries = [head.Entries[0] with { IsCommitted = false }] };
+        disk.Tables.Replace(IndexFamily.Heads, row, row with { Value = head.Encode(row.Key) });
+    }
+
     /// <summary>Ends the gap.</summary>
     public void End()
     {
