@@ -20,7 +20,7 @@ namespace Cairn.SimulationTests.Cluster;
 
 /// <summary>The last shards of a version are on drives that have held its partition under an earlier layout.</summary>
 /// <remarks>Each of four nodes has two drives, and one partition of a 2+2 store moves to the other drive of each node.</remarks>
-[Trait("suite", "gate")]
+[Trait("suite", "sim")]
 public sealed class RestoredAfterMoveTests
 {
     private const string Bucket = "bucket";
@@ -50,6 +50,7 @@ public sealed class RestoredAfterMoveTests
         await RestartAsync([.. empty, .. strays]);
 
         await AcceptAsync(_present[..3]);
+        Assert.All(await ListLostAsync(), listed => Assert.Null(listed.Remedy));
         await AcceptAsync(_former[0]);
         await AcceptAsync(_former[1]);
         await AwaitRecoveryAsync();
@@ -67,16 +68,16 @@ public sealed class RestoredAfterMoveTests
         SimSnapshot[] empty = TakeSnapshots(_present);
         Content inline = await PutAsync(0, InlineSize);
         Content file = await PutAsync(1, FileSize);
-        await PutAsync(2, InlineSize);
-        SimSnapshot[] strays = TakeSnapshots(_former[..2]);
+        Content deleted = await PutAsync(2, InlineSize);
+        SimSnapshot[] strays = TakeSnapshots(_former[..3]);
         await MoveAsync();
         await RestartAsync([.. empty, .. strays]);
 
-        await AcceptAsync([.. _present, _former[0]]);
-        Assert.Equal([null, null, null], (await ListLostAsync()).Select(lost => lost.Remedy));
+        await AcceptAsync([.. _present, .. _former[..2]]);
+        await AssertStoredAsync(2, deleted);
         Assert.True((await _cluster.Nodes[0].CallAsync(store => store.DeleteAsync(Bucket, _keys[2], null, null, default).AsTask())).IsOk);
         await _world.DelayAsync(TimeSpan.FromSeconds(10));
-        await AcceptAsync(_former[1]);
+        await AcceptAsync(_former[2]);
         await AwaitRecoveryAsync();
 
         Assert.Empty(await ListLostAsync());
@@ -167,9 +168,8 @@ public sealed class RestoredAfterMoveTests
     private async Task MoveAsync()
     {
         await BeginMoveAsync();
-        await AwaitAsync(new ClusterLayout(_cluster).IsAtRest);
+        await AwaitAsync(() => !FindHolders().Intersect(_former).Any() && new ClusterLayout(_cluster).IsAtRest());
         await _world.DelayAsync(Disasters.MarkDelay);
-        Assert.Empty(FindHolders().Intersect(_former));
     }
 
     private static void LoseShards(SimDisk[] disks)
