@@ -34,6 +34,7 @@ public sealed class DriveBay : IDrive
 
     private readonly DriveBayParts _parts;
     private readonly RepairSchedule _repairs;
+    private readonly FailedReads _failedReads;
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -56,6 +57,7 @@ public sealed class DriveBay : IDrive
     {
         _parts = parts;
         _repairs = new RepairSchedule(parts.Time, parts.IsOtherRepairing);
+        _failedReads = new FailedReads(parts.Time);
     }
 
     /// <summary>
@@ -402,8 +404,10 @@ public sealed class DriveBay : IDrive
         {
             IsLockedByOther = e is { Fault: DriveFault.Busy, IsOutOfResources: false };
             _isEmpty = e.IsEmptyFolder;
-            _isIndexDamaged = !_isEmpty && (_isIndexDamaged || e.IsOfIndex);
-            Problem = e.IsOfIndex ? $"{e.Message} {RepairFailure ?? "Its index will be repaired automatically."}" : e.Message;
+            _isIndexDamaged = !_isEmpty && (_isIndexDamaged || _failedReads.ShowsDamage(e));
+            Problem = e.IsOfIndex && _isIndexDamaged
+                ? $"{e.Message} {RepairFailure ?? "Its index will be repaired automatically."}"
+                : e.Message;
         }
     }
 
@@ -460,7 +464,7 @@ public sealed class DriveBay : IDrive
 
     private void OnFault(DriveIoException fault)
     {
-        if (fault.IsOfIndex && !_isIndexDamaged)
+        if (!_isIndexDamaged && _failedReads.ShowsDamage(fault))
         {
             _isIndexDamaged = true;
             Wake();

@@ -1,4 +1,5 @@
 using Cairn.Drives.Index;
+using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 
@@ -23,7 +24,7 @@ internal sealed class HeadCopies(IDriveIndex index, Func<long, ValueTask<bool>> 
 
     /// <summary>Writes the copies that differ. A full drive stays without them until its next opening.</summary>
     /// <param name="opening">Receives the change of the row Duplicated. The caller writes it before any head.</param>
-    /// <exception cref="Os.DriveIoException">The device failed, or a block is damaged.</exception>
+    /// <exception cref="DriveIoException">The device failed, or a block is damaged.</exception>
     public async ValueTask UpdateAsync(IndexBatch opening)
     {
         byte[] key = RecoveryKeys.Duplicated;
@@ -39,18 +40,18 @@ internal sealed class HeadCopies(IDriveIndex index, Func<long, ValueTask<bool>> 
             }
         }
 
-        if (!areComplete)
+        if (wereComplete && !areComplete)
         {
             opening.Delete(IndexFamily.System, key);
         }
-        else if (!wereComplete)
+        else if (areComplete && !wereComplete)
         {
             opening.Put(IndexFamily.System, key, SystemRow.EncodeMark(key));
         }
     }
 
     /// <summary>Reads all copies, so that a damaged one is noticed before it is needed.</summary>
-    /// <exception cref="Os.DriveIoException">The device failed, or a block is damaged.</exception>
+    /// <exception cref="DriveIoException">The device failed, or a block is damaged.</exception>
     public static ValueTask ScrubAsync(IDriveIndex index) => index.ScanAsync(() =>
     {
         using IIndexCursor copies = index.OpenCursor(IndexFamily.Journal, CopyRow.All.Lower.Span, CopyRow.All.Upper.Span);
@@ -126,7 +127,16 @@ internal sealed class HeadCopies(IDriveIndex index, Func<long, ValueTask<bool>> 
             return false;
         }
 
-        await index.WriteAsync(_batch);
+        try
+        {
+            await index.WriteAsync(_batch);
+        }
+        catch (DriveIoException e) when (e.Fault == DriveFault.Full)
+        {
+            // The log can be on another device, and an index that was opened without its tables has a limit of its own.
+            return false;
+        }
+
         _batch.Clear();
         _bytes = 0;
         return true;

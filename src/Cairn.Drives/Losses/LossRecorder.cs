@@ -62,8 +62,9 @@ internal sealed class LossRecorder(DriveId drive)
         }
         else if (FindLostLog(identity, losses, hasLostStatus) is { } log && !added.Exists(range => range.IsOfEmptyIndex))
         {
-            // The log also holds the changes of the status.
-            added.Add(status with { Log = log });
+            // The log also holds the changes of the status. The higher ballot puts the confirmed heads in doubt too.
+            ballot = ballot.Next;
+            added.Add(status with { Log = log, Ballot = ballot });
             hasLostStatus = true;
         }
 

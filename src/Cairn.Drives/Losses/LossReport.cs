@@ -45,7 +45,7 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
         foreach (LostRange range in ranges)
         {
             // The range of a log accounts for the other ranges of the same repair.
-            bool isAccounted = range.IsOfStatus || ranges.Any(other => other.IsOfLog && other.Ballot == range.Ballot);
+            bool isAccounted = range.IsOfStatus || ranges.Any(other => other.IsOfLog && other.Ballot == range.Ballot.Next);
             rows = rows.Join(isAccounted ? range.Log : BallotWindow.All);
             journal = journal.Join(range.IsJournalLost ? BallotWindow.All : range.Log);
         }

@@ -30,25 +30,25 @@ internal sealed class IndexFolders(string root)
 
     private string Previous => Path.Combine(Retained, "previous");
 
-    /// <summary>Releases the drive's reserve files if a copy of the tables may not fit beside them.</summary>
-    public void MakeRoom()
+    /// <summary>Whether a copy of the tables fits on the drive beside its reserve files.</summary>
+    public bool HasRoomForCopy()
     {
-        if (!PathStatus.IsFolder(Current))
-        {
-            return;
-        }
-
         long[] tables = TableFile.List(Current);
         long tableBytes = tables.Sum(number => new FileInfo(Path.Combine(Current, TableFile.NameOf(number))).Length);
         DriveUsage usage = FileSystemUsage.Read(Current);
 
         // The copy also holds the rows of the log and RocksDB's own files, so half of the rest must be enough to open it.
-        DriveUsage rest = usage with
+        return RocksDbOpening.HasRoom(usage with
         {
             FreeBytes = (usage.FreeBytes - tableBytes) / 2,
             FreeInodes = (usage.FreeInodes - tables.Length) / 2,
-        };
-        if (!RocksDbOpening.HasRoom(rest))
+        });
+    }
+
+    /// <summary>Releases the drive's reserve files if a copy of the tables may not fit beside them.</summary>
+    public void MakeRoom()
+    {
+        if (PathStatus.IsFolder(Current) && !HasRoomForCopy())
         {
             new ReserveFiles(Current).Release();
         }

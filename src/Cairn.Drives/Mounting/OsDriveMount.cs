@@ -308,7 +308,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         Path = IndexFolder,
         WalDirectory = wal,
         Mode = mode,
-        RefusesDamagedLog = true,
+        CanRepair = () => new IndexFolders(Files.Root).HasRoomForCopy(),
         IsPendingHead = RegisterHead.IsPending,
     };
 

@@ -15,7 +15,7 @@ public sealed record EarlierLosses(IReadOnlyList<IndexRange> Ranges, bool WasRec
 {
     /// <summary>Reads a complete copy of an index, before the new losses are recorded in it.</summary>
     internal static EarlierLosses Read(IndexBuilder index) => new(
-        [.. LossRow.Decode(index.Find(IndexFamily.System, LossRow.Key)).Select(range => range.Keys)],
+        [.. LossRow.Decode(FindLossRow(index)).Select(range => range.Keys)],
         index.Find(IndexFamily.System, SystemRow.IdentityKey) is { } identity && SystemRow.DecodeIdentity(identity).IsRecovering);
 
     /// <summary>Reports the keys that are flagged as damaged, and those with an entry whose shard has no row.</summary>
@@ -47,4 +47,7 @@ public sealed record EarlierLosses(IReadOnlyList<IndexRange> Ranges, bool WasRec
 
         bool LacksShard(StoredEntry entry) => entry.Value.Data.Any(data => index.Find(IndexFamily.Shards, ShardRow.Key(data)) is null);
     }
+
+    private static byte[]? FindLossRow(IndexBuilder index) => index.Find(IndexFamily.System, LossRow.Key)
+        ?? CopyRow.TryDecode(LossRow.CopyKey, index.Find(IndexFamily.Journal, LossRow.CopyKey));
 }

@@ -1,6 +1,6 @@
 using System.Text;
 using Cairn.Cluster.Security;
-using Cairn.Drives.Format;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Security.Keys;
 using Cairn.Server.Options;

@@ -2,7 +2,7 @@ using System.Text;
 using Cairn.Admin.Calls;
 using Cairn.Backup;
 using Cairn.Backup.Format;
-using Cairn.Drives.Format;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Http.Audit;
 using Cairn.Objects.Backups;

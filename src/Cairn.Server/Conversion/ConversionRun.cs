@@ -5,7 +5,7 @@ using Cairn.Backup.Files;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
 using Cairn.Cluster.Transport;
-using Cairn.Drives.Format;
+using Cairn.Drives.Mounting;
 using Cairn.Http.Calls;
 using Cairn.Migration;
 using Cairn.Migration.Runs;

@@ -1,6 +1,6 @@
 using System.Text;
 using Cairn.Cli.Credentials;
-using Cairn.Drives.Format;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 
 namespace Cairn.Server.Options;

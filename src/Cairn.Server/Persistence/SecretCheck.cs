@@ -1,4 +1,5 @@
 using Cairn.Drives.Format;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;

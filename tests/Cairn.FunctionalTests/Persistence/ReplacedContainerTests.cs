@@ -1,6 +1,6 @@
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
-using Cairn.Drives.Format;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Server.Composition;
 using Cairn.Server.Options;

@@ -1,5 +1,6 @@
 using Cairn.Cli.Credentials;
 using Cairn.Drives.Format;
+using Cairn.Drives.Mounting;
 using Cairn.Server.Options;
 using Cairn.Server.Persistence;
 using Microsoft.Extensions.Logging.Abstractions;

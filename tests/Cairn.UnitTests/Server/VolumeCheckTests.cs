@@ -1,4 +1,4 @@
-using Cairn.Drives.Format;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Server.Options;
 using Cairn.Server.Persistence;

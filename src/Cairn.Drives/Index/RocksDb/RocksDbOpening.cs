@@ -145,7 +145,10 @@ internal sealed class RocksDbOpening
     // The records behind a gap can refer to rows that were lost in it, and only a repair makes them consistent.
     private static void DemandIntactLog(RocksDbSettings settings, NumberedFiles files, LogSelection? log)
     {
-        if (settings.RefusesDamagedLog && log is { Replayed.Length: > 0 } && (log.IsLossy || LogReader.Check(files, log.Replayed).IsLossy))
+        if (settings.CanRepair is { } canRepair
+            && log is { Replayed.Length: > 0 }
+            && (log.IsLossy || LogReader.Check(files, log.Replayed).IsLossy)
+            && OsFault.Guard(canRepair))
         {
             throw new DriveIoException(DriveFault.Corrupt, "The index is damaged: its log has lost records.") { IsOfIndex = true };
         }

@@ -18,8 +18,8 @@ public sealed record RocksDbSettings
 
     public RocksDbMode Mode { get; init; }
 
-    /// <summary>True if a writable opening reports a log with a gap as damage to the index, instead of replaying the rest.</summary>
-    public bool RefusesDamagedLog { get; init; }
+    /// <summary>If it returns true, a writable opening reports a gap in the log as damage, instead of replaying the rest.</summary>
+    public Func<bool>? CanRepair { get; init; }
 
     /// <summary>Returns whether a row of Heads has a pending value. Without it, such rows are not tracked.</summary>
     public Func<ReadOnlyMemory<byte>, bool>? IsPendingHead { get; init; }

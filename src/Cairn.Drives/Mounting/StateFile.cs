@@ -1,6 +1,7 @@
+using Cairn.Drives.Format;
 using Cairn.Drives.Os;
 
-namespace Cairn.Drives.Format;
+namespace Cairn.Drives.Mounting;
 
 /// <summary>Small files outside the drives in which a node keeps persistent state.</summary>
 /// <remarks>Failure: a file is written whole or not at all, and durable on return.</remarks>

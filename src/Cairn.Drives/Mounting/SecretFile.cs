@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
+using Cairn.Drives.Format;
 using Cairn.Drives.Os;
 
-namespace Cairn.Drives.Format;
+namespace Cairn.Drives.Mounting;
 
 /// <summary>A file with a secret that the node has generated. Only its owner may read it, and users may edit it.</summary>
 /// <remarks>
