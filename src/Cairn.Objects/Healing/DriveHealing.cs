@@ -35,7 +35,7 @@ internal sealed class DriveHealing
     // Since when the run has seen it recovering without a break: it may be emptied while the run goes on.
     private long? _appeared;
 
-    public DriveHealing(StoreEngine engine, DriveHandle target, HealOptions options)
+    public DriveHealing(StoreEngine engine, DriveHandle target, HealOptions options, Action onRangeEnded)
     {
         _engine = engine;
         _target = target;
@@ -45,7 +45,7 @@ internal sealed class DriveHealing
         _rebuild = new DriveRebuild(engine, _job);
         _catchUp = new JournalCatchUp(engine, new RegisterHealer(engine), _job);
         Progress = new HealProgress(engine.Environment.Time);
-        _ranges = new RangeRestore(engine, target, _job, Progress);
+        _ranges = new RangeRestore(engine, target, _job, Progress, onRangeEnded);
         _job.Measure = () => Progress.Activity == HealActivity.Idle
             ? default
             : new JobProgress(Progress.Progress, Progress.Remaining, Progress.WaitsFor);

@@ -7,6 +7,7 @@ using Cairn.Objects.Recoding;
 using Cairn.Objects.Swaps;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Healing;
 
@@ -53,7 +54,7 @@ internal sealed class Healer
         lock (_gate)
         {
             DriveHealing[] fresh = [.. _engine.Drives.Skip(_drives.Length).Select(
-                drive => new DriveHealing(_engine, drive, _options) { Changed = Tell })];
+                drive => new DriveHealing(_engine, drive, _options, OnDriveChanged) { Changed = Tell })];
             _drives = [.. _drives, .. fresh];
         }
     }
@@ -183,9 +184,12 @@ internal sealed class Healer
 
         // What a drive that has come back may have changed is not waited for.
         int changes = _changes;
-        for (int pauses = 1 << Math.Min(failures - 1, MostDoublings); pauses > 0 && _changes == changes; pauses--)
+        TimeSpan left = _options.LastRetry * (1 << Math.Min(failures - 1, MostDoublings));
+        Backoff looks = new(_options.FirstRetry, _options.LastRetry);
+        for (TimeSpan pause = _options.FirstRetry; left > TimeSpan.Zero && _changes == changes; pause = looks.Next(pause))
         {
-            await Task.Delay(_options.LastRetry, _engine.Environment.Time, stopping);
+            await Task.Delay(pause < left ? pause : left, _engine.Environment.Time, stopping);
+            left -= pause;
         }
 
         _engine.Repairs.Retry(ticket);

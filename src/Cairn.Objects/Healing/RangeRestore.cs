@@ -18,7 +18,7 @@ namespace Cairn.Objects.Healing;
 /// Failure: the range stays until a pass has succeeded, and each step can be repeated.
 /// See: docs/design/lost-ranges.md.
 /// </remarks>
-internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job job, HealProgress progress)
+internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job job, HealProgress progress, Action onEnded)
 {
     private const int PageSize = 256;
 
@@ -74,6 +74,12 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
                 || (range.IsOfLog ? drive.Marks.IsAccepted : range.IsOfEmptyIndex && drive.State == DriveState.Recovering);
             isDone &= (isNeedless || await TryRestoreAsync(drive, range, stopping))
                 && await drive.Damage.EndAsync(range) == DriveFault.None; // (3)
+        }
+
+        if (isDone && drive.Damage.IsEmpty)
+        {
+            // Repairs that lacked the drive's vote can succeed now.
+            onEnded();
         }
 
         bool isFruitless = _lacksWitness && Others.All(other => other.State != DriveState.Offline || _outdated.Contains(other));

@@ -205,6 +205,7 @@ public sealed class LostRangeTests
     public void Gaps_that_allow_two_histories_wait_for_an_operator(int sharing) => Run(4, async s =>
     {
         Content[] contents = await PutAllAsync(s);
+        s.World.NeedsOperator = true;
         int[] drives = [0, 1, 2, 3];
         SimLogGap[] gaps =
         [
@@ -410,6 +411,7 @@ public sealed class LostRangeTests
             await s.Store.TryAwaitAsync(() => s.Store.Bays.All(bay => bay.Drive is { Damage.IsEmpty: true, IsRetaining: false }), Timeout),
             s.Store.Condition());
         Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+        Assert.True(await s.Store.TryAwaitAsync(() => s.Store.Bays.All(bay => bay.FindPending(TimeSpan.Zero).Count == 0), Timeout));
     }
 
     private static async Task<string[]> ListAsync(StoreScenario s, string bucket = Bucket)
