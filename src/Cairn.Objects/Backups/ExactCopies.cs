@@ -76,7 +76,7 @@ public sealed class ExactCopies
     /// <exception cref="DataUnavailableException">The date cannot be right.</exception>
     public async Task<BucketId> EnsureBucketAsync(string name, DateTimeOffset created, byte[] record, CancellationToken cancellationToken)
     {
-        Follow(Ballot.At(created));
+        await FollowAsync(Ballot.At(created), cancellationToken);
         RegisterDraft draft = new() { Slot = VersionId.Null, OwnBirth = Ballot.At(created), Body = record };
         (await CreateAsync(RegisterNames.OfBucket(name), draft, cancellationToken)).Demand();
         BucketRef restored = new(name, BucketRecordCodec.Decode(record).Id);
@@ -158,7 +158,7 @@ public sealed class ExactCopies
     public async Task EnsureVersionAsync(
         BucketId bucket, string key, ExactVersion version, Func<int, Task<byte[]>> readBlock, CancellationToken cancellationToken)
     {
-        Follow(version.Birth);
+        await FollowAsync(version.Birth, cancellationToken);
         await using StagedWrite staged = new(_engine.Data, RegisterNames.OfObject(bucket, key), version.Birth);
         await StageAsync(staged, version, readBlock, cancellationToken);
 
@@ -221,11 +221,17 @@ public sealed class ExactCopies
 
     // A birth may be years ahead if the store ever had a wrong clock, and that must not prevent its restore. But one that
     // the other nodes would not follow would keep them from writing every key that this node writes afterward.
-    private void Follow(Ballot birth)
+    private async ValueTask FollowAsync(Ballot birth, CancellationToken cancellationToken)
     {
-        if (!_engine.Follow(birth))
+        if (birth > StoreEngine.MaxFollowed)
         {
             throw new DataUnavailableException("Its date is too far in the future to be restored.");
+        }
+
+        // This obstacle passes, so the restore must fail instead of skipping the version.
+        if (!await _engine.FollowAsync(birth, cancellationToken))
+        {
+            throw new IOException("The backup has dates in the future. To restore it, start all nodes with release 0.5.0 or later.");
         }
     }
 

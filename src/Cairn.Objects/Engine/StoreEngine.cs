@@ -23,7 +23,7 @@ namespace Cairn.Objects.Engine;
 /// </remarks>
 internal sealed class StoreEngine : IAsyncDisposable
 {
-    private static readonly Ballot MaxFollowed = Ballot.At(DateTimeOffset.MaxValue.AddYears(-100));
+    public static readonly Ballot MaxFollowed = Ballot.At(DateTimeOffset.MaxValue.AddYears(-100));
 
     private readonly Lock _gate = new();
     private readonly RoundWatch[] _watches;

@@ -21,15 +21,7 @@ internal sealed class FormerCopies(StoreEngine engine)
     public async ValueTask<bool> IsDuplicateAsync(RegisterKey key, RegisterEntry copy)
     {
         Partition partition = engine.PartitionOf(key);
-        if (copy.ShardIndex >= partition.Width)
-        {
-            return false;
-        }
-
-        DriveReplica holder = partition.Drives[copy.ShardIndex].Members[0];
-        return await RegisterHealer.FindCommittedAsync(holder, key, copy.Slot, copy.Ballot) is { } held
-            && held.Data.SequenceEqual(copy.Data)
-            && (copy.Data.Count == 0 || await RegisterHealer.HoldsAsync(holder, key, copy.Slot, copy.Ballot));
+        return copy.ShardIndex < partition.Width && await HoldsSameAsync(partition.Drives[copy.ShardIndex], key, copy);
     }
 
     /// <summary>Whether the drives of the partition can supply the entry's data by themselves.</summary>
@@ -48,7 +40,7 @@ internal sealed class FormerCopies(StoreEngine engine)
         RegisterEntry? newest = values.Find(value => value.IsCommitted)?.Committed;
         if (newest is not null && SharesData(newest, copy))
         {
-            return await TrySecureAsync(key, newest, cancellationToken);
+            return await TrySecureAsync(views, newest, cancellationToken);
         }
 
         if (newest is not null && newest.Ballot >= copy.Ballot)
@@ -63,7 +55,7 @@ internal sealed class FormerCopies(StoreEngine engine)
 
         // A quorum without the value proves its deletion, unless the quorum counts accepted drives.
         return !await engine.IsRestoringAsync()
-            && (!values.Exists(value => SharesData(value.Entry, copy)) || await TrySecureAsync(key, copy, cancellationToken));
+            && (!values.Exists(value => SharesData(value.Entry, copy)) || await TrySecureAsync(views, copy, cancellationToken));
     }
 
     public static bool SharesData(RegisterEntry left, RegisterEntry right) => left.Data.Intersect(right.Data).Any();
@@ -87,12 +79,20 @@ internal sealed class FormerCopies(StoreEngine engine)
         }
 
         return kept.GroupsOf(copy.Slot).Find(value => SharesData(value.Entry, copy)) is not { } same
-            || await TrySecureAsync(fallback, same.Entry, cancellationToken);
+            || await TrySecureAsync(kept, same.Entry, cancellationToken);
     }
 
-    private async ValueTask<bool> TrySecureAsync(RegisterKey key, RegisterEntry entry, CancellationToken cancellationToken)
+    private static async Task<bool> HoldsSameAsync(Replica position, RegisterKey key, RegisterEntry entry) =>
+        await RegisterHealer.FindCommittedAsync(position.Members[0], key, entry.Slot, entry.Ballot) is { } held
+        && held.Data.SequenceEqual(entry.Data)
+        && await RegisterHealer.HoldsShardsAsync(position.Members[0], held);
+
+    private async ValueTask<bool> TrySecureAsync(ReplicaViews views, RegisterEntry entry, CancellationToken cancellationToken)
     {
-        if (await IsReadableAsync(key, entry, cancellationToken))
+        // While one drive is away, the others show that they have a shard to spare, so that no value is read in full.
+        RegisterKey key = views.Key;
+        bool[] holds = await Task.WhenAll(engine.PartitionOf(key).Drives.Select(position => HoldsSameAsync(position, key, entry)));
+        if (holds.Count(isHeld => isHeld) > views.DataShardsOf(entry) || await IsReadableAsync(key, entry, cancellationToken))
         {
             return true;
         }

@@ -363,13 +363,12 @@ internal sealed class RegisterHealer(StoreEngine engine)
     /// <summary>
     /// Whether the drive has committed this value of the slot or a later one, and can read the start of its shards.
     /// </summary>
-    public static async ValueTask<bool> HoldsAsync(DriveReplica drive, RegisterKey key, VersionId slot, Ballot ballot)
-    {
-        if (await FindCommittedAsync(drive, key, slot, ballot) is not { } held)
-        {
-            return false;
-        }
+    public static async ValueTask<bool> HoldsAsync(DriveReplica drive, RegisterKey key, VersionId slot, Ballot ballot) =>
+        await FindCommittedAsync(drive, key, slot, ballot) is { } held && await HoldsShardsAsync(drive, held);
 
+    /// <summary>Whether the drive can read the start of the shards of its own entry.</summary>
+    public static async ValueTask<bool> HoldsShardsAsync(DriveReplica drive, RegisterEntry held)
+    {
         foreach (DataId data in held.Data)
         {
             DriveResult<IShardReader> opened = await drive.OpenShardAsync(data);
