@@ -24,4 +24,18 @@ public static class VoteComparison
         ];
         return camps is [var first, var second, ..] && first.Count() == second.Count() ? null : camps.FirstOrDefault()?.First();
     }
+
+    /// <summary>Returns a node's vote with the right document, or null if the votes do not show that it is damaged.</summary>
+    /// <param name="own">The node's vote.</param>
+    /// <param name="votes">The votes of all nodes that have responded, including this one.</param>
+    public static AcceptorState? FindCorrection(AcceptorState own, IEnumerable<AcceptorState> votes)
+    {
+        ArgumentNullException.ThrowIfNull(own);
+        AcceptorState? right = FindNewest([.. votes.Where(IsComparable).Select(vote => own with { Document = vote.Document })]);
+        return own.Equals(right) ? null : right;
+
+        // If the deployment is damaged, the others accept their document under later ballots, and this node refuses them.
+        bool IsComparable(AcceptorState vote) => vote.Accepted == own.Accepted
+            || (vote.Accepted > own.Accepted && own.Document.Equals(vote.Document with { Deployment = own.Document.Deployment }));
+    }
 }

@@ -252,8 +252,7 @@ public sealed class LayoutFormation
         AgreementReply?[] replies = await Task.WhenAll(Enumerable.Range(0, _nodes.Count).Select(
             node => _nodes.AskAsync(node, AgreementRequest.Peek(default), cancellationToken).AsTask()));
         AcceptorState[] votes = [.. replies.Select((reply, node) => node == _nodes.Self ? held : reply?.State).OfType<AcceptorState>()];
-        if (VoteComparison.FindNewest([.. votes.Where(vote => vote.Accepted == held.Accepted)]) is { } intact
-            && !intact.Document.Equals(own))
+        if (VoteComparison.FindCorrection(held, votes) is { } intact)
         {
             await _acceptor.CorrectAsync(intact, cancellationToken);
             _agreement = null;
