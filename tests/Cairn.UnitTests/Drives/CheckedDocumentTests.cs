@@ -184,7 +184,7 @@ public sealed class CheckedDocumentTests
             await CheckedDocuments.WriteAsync(files, "note", default, [1], default);
             await DriveDocuments.OverwriteAsync(files, "note", new byte[] { 2 }, default);
             disk.CapacityBytes = 0;
-            await Assert.ThrowsAsync<DriveIoException>(async () => await CheckedDocuments.WriteAsync(files, "note", default, [3], default));
+            await Assert.ThrowsAsync<DriveIoException>(async () => await CheckedDocuments.WriteAsync(files, "note", default, [3], Token));
             Assert.Equal([1], (await CheckedDocuments.ReadAsync(files, "note", owner: null, default)).Content);
         });
     }
