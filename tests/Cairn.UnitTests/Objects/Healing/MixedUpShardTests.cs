@@ -162,6 +162,7 @@ public sealed class MixedUpShardTests
     [Theory]
     [InlineData(0, false)]
     [InlineData(1, false)]
+    [InlineData(2, false)]
     [InlineData(0, true)]
     [InlineData(1, true)]
     [InlineData(2, true)]
