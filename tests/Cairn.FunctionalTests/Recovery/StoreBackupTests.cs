@@ -106,7 +106,6 @@ public sealed class StoreBackupTests : IAsyncLifetime
     [Fact]
     public async Task Restore_points_get_true_names_and_are_pruned_after_a_clock_that_was_ahead()
     {
-        await _old.PutAsync("abc", "first");
         RecoveryNode wrong = _old.Parts with { Environment = _old.Parts.Environment with { Time = new NextMonth() } };
         BackupProgress progress = wrong.CreateProgress();
         await new StoreBackup(wrong, new CatalogUpdate(wrong, _archive, BackupRun.None, progress), progress).RunAsync(Token);
