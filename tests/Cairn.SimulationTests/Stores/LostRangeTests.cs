@@ -224,7 +224,7 @@ public sealed class LostRangeTests
         if (isRepaired)
         {
             await s.Store.CallAsync(store => store.ListVersionsAsync(new VersionQuery { Bucket = Bucket }, default));
-            await RepairAsync(s);
+            await s.World.DelayAsync(TimeSpan.FromSeconds(10));
         }
 
         // Otherwise, the commit of this delete is the first to meet the damage.

@@ -282,7 +282,7 @@ internal sealed class RegisterQuorum
         }
 
         MutationDecision decision = await decide(prepared.ToResolved(), cancellationToken);
-        bool isReplacement = decision.Draft is { Slot.IsNull: true, KeepsBirth: false, OwnBirth: null };
+        bool isReplacement = decision.Draft is { Slot.IsNull: true, IsRemoval: false, KeepsBirth: false, OwnBirth: null };
         return damage == ObjectError.None || isReplacement ? decision : MutationDecision.Stop(damage);
     }
 
