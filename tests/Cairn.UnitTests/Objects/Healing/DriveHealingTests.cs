@@ -145,7 +145,7 @@ public sealed class DriveHealingTests
             Array.ForEach(store.Drives[2..], drive => drive.IsOffline = false);
             return DriveFault.None;
         };
-        DriveHealing healing = new(store.Engine, store.Engine.HandleOf(store.Drives[0].Id), new HealOptions());
+        DriveHealing healing = new(store.Engine, store.Engine.HandleOf(store.Drives[0].Id), new HealOptions(), onRangeEnded: () => { });
         healing.Want();
         await store.DelayAsync(TimeSpan.FromMinutes(3));
         Assert.Equal(DriveState.Online, store.Drives[0].State);

@@ -60,7 +60,7 @@ public sealed class InterruptedCatchUpTests
     [InlineData(true)]
     public void A_run_stays_owed_if_its_drive_leaves_first(bool leaves) => QuorumFixture.Run(4, async store =>
     {
-        DriveHealing healing = new(store.Engine, store.Engine.HandleOf(store.Drives[0].Id), new());
+        DriveHealing healing = new(store.Engine, store.Engine.HandleOf(store.Drives[0].Id), new(), onRangeEnded: () => { });
         healing.Want();
         store.Drives[0].IsOffline = leaves;
         await store.SettleAsync();
