@@ -211,6 +211,7 @@ public sealed class DriveBay : IDrive
             null => Absent<IReadOnlyList<MissedWrite>>(),
             var drive when missing == LossReport.Mark =>
                 ValueTask.FromResult(new DriveResult<IReadOnlyList<MissedWrite>>(DriveFault.None, drive.Damage.Report())),
+            var drive when missing == LossReport.UnharmedMark && after is { } key => drive.ListUnharmedAsync(key, cancellationToken),
             var drive => drive.ListMissedAsync(missing, after, limit, cancellationToken),
         };
 

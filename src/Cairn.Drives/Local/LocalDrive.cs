@@ -247,6 +247,10 @@ public sealed class LocalDrive : IDrive
     public ValueTask<DriveResult<bool>> IsUnknownAsync(RegisterKey key, VersionId? slot, bool isChange) => UseAsync(
         () => DoubtReading.IsUnknownAsync(_parts.Index, _standing.Loss.Capture(), key, slot, isChange), CancellationToken.None);
 
+    /// <inheritdoc cref="DoubtReading.ListUnharmedAsync"/>
+    internal ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListUnharmedAsync(RegisterKey key, CancellationToken cancellationToken) =>
+        UseAsync(() => DoubtReading.ListUnharmedAsync(_parts.Index, _standing, key), cancellationToken);
+
     public ValueTask<DriveFault> ClearMissedAsync(
         IReadOnlyList<MissedWrite> repaired, CancellationToken cancellationToken) =>
         SubmitAsync(new ClearMissedOperation(repaired), cancellationToken);

@@ -69,7 +69,10 @@ internal sealed class LossRecorder(DriveId drive)
         }
 
         bool isJournalLost = losses.Ranges.Any(range => range.Family == IndexFamily.Journal);
-        added = added.ConvertAll(range => range with { IsJournalLost = isJournalLost });
+
+        // The shards no longer name the keys that an earlier repair has flagged, and this one may have lost those flags.
+        bool areKeysNamed = losses.AreKeysNamed && identity is not null && !SystemRow.HasLostRanges(identity);
+        added = added.ConvertAll(range => range with { IsJournalLost = isJournalLost, AreKeysNamed = areKeysNamed });
 
         DriveStatus stored = await StatusRows.ReadAsync(key => index.GetAsync(IndexFamily.System, key), wasRecovering);
         IndexBatch batch = CreateStatus(

@@ -17,15 +17,24 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
     /// <summary>The ID whose journal lines are the report.</summary>
     public static DriveId Mark { get; } = new(new Guid("ffffffff-ffff-ffff-ffff-fffffffffff8"));
 
+    /// <summary>The ID that has one line after a register if the drive has certainly lost no shard's record of that register.</summary>
+    public static DriveId UnharmedMark { get; } = new(new Guid("ffffffff-ffff-ffff-ffff-fffffffffff9"));
+
     /// <summary>The report of a drive that may have lost anything.</summary>
     public static LossReport Everything { get; } = new(BallotWindow.All, BallotWindow.All);
+
+    /// <summary>True if <see cref="LostRange.AreKeysNamed"/> holds for all ranges of the drive.</summary>
+    public bool AreKeysNamed { get; init; }
 
     /// <summary>Returns the report in a drive's lines, or the most that can be assumed if there are none.</summary>
     public static LossReport Decode(IReadOnlyList<MissedWrite> lines, bool isRecovering)
     {
-        if (lines is [var rows, var journal])
+        if (lines is [var rows, var journal, ..])
         {
-            return new LossReport(new(rows.Slot.Birth, rows.Ballot), new(journal.Slot.Birth, journal.Ballot));
+            return new LossReport(new(rows.Slot.Birth, rows.Ballot), new(journal.Slot.Birth, journal.Ballot))
+            {
+                AreKeysNamed = lines.Count > 2,
+            };
         }
 
         return isRecovering ? Everything : new LossReport(BallotWindow.All, default);
@@ -50,7 +59,8 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
             journal = journal.Join(range.IsJournalLost ? BallotWindow.All : range.Log);
         }
 
-        return [ToLine("rows"u8, rows), ToLine("journal"u8, journal)];
+        MissedWrite[] lines = [ToLine("rows"u8, rows), ToLine("journal"u8, journal)];
+        return isVoting && ranges.All(range => range.AreKeysNamed) ? [.. lines, ToLine("named"u8, default)] : lines;
     }
 
     private static MissedWrite ToLine(ReadOnlySpan<byte> name, BallotWindow window) =>

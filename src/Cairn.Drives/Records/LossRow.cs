@@ -36,6 +36,7 @@ internal static class LossRow
             writer.Ballot(range.Log.After);
             writer.Ballot(range.Log.UpTo);
             writer.Flag(range.IsJournalLost);
+            writer.Flag(range.AreKeysNamed);
         }
 
         writer.Raw(stackalloc byte[RowSeal.Size]);
@@ -64,6 +65,7 @@ internal static class LossRow
             {
                 Log = new BallotWindow(reader.Ballot(), reader.Ballot()),
                 IsJournalLost = reader.Flag(),
+                AreKeysNamed = reader.Flag(),
             };
         }
 

@@ -18,6 +18,9 @@ public sealed record LostRange(IndexRange Keys, Ballot Ballot)
     /// <summary>True if the same repair has lost lines of the journal.</summary>
     public bool IsJournalLost { get; init; }
 
+    /// <summary>True if each lost register of the range that has a shard or a noncurrent version is flagged as damaged.</summary>
+    public bool AreKeysNamed { get; init; }
+
     public bool IsOfStatus => Keys.Family == IndexFamily.System;
 
     public bool IsOfLog => !Log.IsEmpty;

@@ -62,9 +62,17 @@ internal sealed class IndexCopy(IndexScan scan, IndexBuilder index, Cancellation
         BallotWindow? gap = scan.LogGap is not null && hasLostRows ? BallotWindow.All : scan.LogGap;
         ShardCopy shards = new(this);
         shards.Run(); // (2)
-        new RegisterCheck(this, shards).Run(); // (3)
+        RegisterCheck registers = new(this, shards);
+        registers.Run(); // (3)
         CopyStatus(); // (4)
-        return new IndexLosses { Ranges = scan.Lost.ToArray(), Records = scan.LostRecords, LogGap = gap };
+        IndexRange[] ranges = scan.Lost.ToArray();
+        return new IndexLosses
+        {
+            Ranges = ranges,
+            Records = scan.LostRecords,
+            LogGap = gap,
+            AreKeysNamed = !ChecksAll && !registers.HasGuessed && ranges.All(range => range.Family == IndexFamily.Heads),
+        };
     }
 
     /// <summary>Lists the rows of a family of the scan, until the copy is canceled.</summary>

@@ -18,5 +18,8 @@ public sealed record IndexLosses
     /// <summary>The period of the lost changes, if the log is the index's own and only has gaps. Otherwise, it is null.</summary>
     public BallotWindow? LogGap { get; init; }
 
+    /// <summary>True if only heads are lost, so that the shards and versions have named every lost key that has any.</summary>
+    public bool AreKeysNamed { get; init; }
+
     public bool IsEmpty => Ranges.Count == 0 && Records.Count == 0;
 }

@@ -16,6 +16,9 @@ namespace Cairn.Drives.Salvage;
 /// </remarks>
 internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
 {
+    /// <summary>True if rule (3) has dropped a value. The filter may have erred, so the value may have been current.</summary>
+    public bool HasGuessed { get; private set; }
+
     private LostRanges Lost => copy.Scan.Lost;
 
     public void Run()
@@ -145,6 +148,7 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
         bool hasShards = areInUse.Length > 0;
         if (areInUse.Contains(false) || (!hasShards && doubt == RowDoubt.Likely && key.Space != RegisterSpace.Buckets))
         {
+            HasGuessed |= !hasShards && entries.Any(entry => !entry.Value.IsRemoved);
             return false; // (1), (3)
         }
 

@@ -33,10 +33,22 @@ internal sealed class DamagedRanges(StoreEngine engine)
         List<string> names = [];
         foreach ((_, LostRange range) in Find().Where(found => prefix is not { } key || found.Range.Overlaps(key)))
         {
-            names.Add(await DescribeAsync(range));
+            names.Add(await DescribeRangeAsync(range));
         }
 
         return names;
+    }
+
+    public async Task<string> DescribeRangeAsync(LostRange range)
+    {
+        if (range.IsOfChangeLog)
+        {
+            return "segments of the change log";
+        }
+
+        string? first = range.FollowsDocuments ? null : await DescribeBoundAsync(range.First);
+        return $"{(range.IsOfHeads ? "records" : "older versions")} from {first ?? "the start"} "
+            + $"to {await DescribeBoundAsync(range.Keys.Upper) ?? "the end"}";
     }
 
     /// <summary>Lists each range, followed by the keys in it that are known to be damaged.</summary>
@@ -48,7 +60,7 @@ internal sealed class DamagedRanges(StoreEngine engine)
         {
             string id = IdOf(drive, range);
             Remedy giveUp = new("admin lost give-up", [id]) { MayReviveData = true };
-            entries.Add(new LostVersion(id, await DescribeAsync(range), VersionId.Null, LossKind.Damaged)
+            entries.Add(new LostVersion(id, await DescribeRangeAsync(range), VersionId.Null, LossKind.Damaged)
             {
                 Bucket = "",
                 Remedy = await FindRefusalAsync(range, cancellationToken) is null ? giveUp : giveUp with { Arguments = [id, "--force"] },
@@ -155,18 +167,6 @@ internal sealed class DamagedRanges(StoreEngine engine)
             Bucket = await _names.FindAsync(key.Bucket),
             Key = key.Space == RegisterSpace.Objects ? Encoding.UTF8.GetString(key.Name.Span) : null,
         };
-
-    private async Task<string> DescribeAsync(LostRange range)
-    {
-        if (range.IsOfChangeLog)
-        {
-            return "segments of the change log";
-        }
-
-        string? first = range.FollowsDocuments ? null : await DescribeBoundAsync(range.First);
-        return $"{(range.IsOfHeads ? "records" : "older versions")} from {first ?? "the start"} "
-            + $"to {await DescribeBoundAsync(range.Keys.Upper) ?? "the end"}";
-    }
 
     // A bound need not be a whole key, so only the text before its first NUL is shown.
     private async Task<string?> DescribeBoundAsync(ReadOnlyMemory<byte> bound)

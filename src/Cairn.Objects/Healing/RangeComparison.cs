@@ -22,6 +22,9 @@ internal sealed class RangeComparison(
 
     private readonly Partition[] _partitions = [.. engine.Partitions.Where(partition => partition.PositionOf(target) >= 0)];
 
+    /// <summary>True if some keys had no witness, so that only the keys that a drive shows or names are certainly restored.</summary>
+    public bool ReliesOnNames { get; private set; }
+
     /// <param name="restoreAsync">Restores some registers, and returns whether it succeeded for all of them.</param>
     /// <param name="stopping">Ends the comparison.</param>
     /// <returns>Whether the drive holds what it should in the whole range.</returns>
@@ -43,7 +46,8 @@ internal sealed class RangeComparison(
                     return false;
                 }
 
-                isRestored &= await HasWitnessesAsync(sources, pages, key => key >= first && range.Covers(key) && !(key >= end));
+                isRestored &= await HasWitnessesAsync(
+                    sources, pages, prefix.Space, key => key >= first && range.Covers(key) && !(key >= end));
                 isRestored &= await restoreAsync(FindDifferent(pages, prefix, end));
                 from = end;
             }
@@ -98,16 +102,23 @@ internal sealed class RangeComparison(
     }
 
     private async ValueTask<bool> HasWitnessesAsync(
-        RangeSources sources, Dictionary<DriveHandle, ListReply> pages, Func<RegisterKey, bool> isInStretch)
+        RangeSources sources, Dictionary<DriveHandle, ListReply> pages, RegisterSpace space, Func<RegisterKey, bool> isInStretch)
     {
         RangeWitnesses witnesses = new(target, sources, pages.ToDictionary(page => page.Key, page => page.Value.IsVoting), isInStretch);
         foreach (Partition partition in _partitions)
         {
-            if (!witnesses.HasQuorum(partition) && await witnesses.FindEvidenceAsync(partition) is not { IsComplete: true })
+            if (witnesses.HasQuorum(partition) || await witnesses.FindEvidenceAsync(partition) is { IsComplete: true })
+            {
+                continue;
+            }
+
+            if (!witnesses.AreKeysNamed(partition, space))
             {
                 onNoWitness();
                 return false;
             }
+
+            ReliesOnNames = true;
         }
 
         return true;

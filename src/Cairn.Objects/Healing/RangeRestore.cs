@@ -118,8 +118,14 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
     {
         BeginProgress(drive);
         bool isRestored = await TryRestoreDamagedAsync(drive, range, stopping); // (1)
-        isRestored &= await new RangeComparison(engine, target, range, _outdated, NoteNoWitness)
-            .TryRunAsync(keys => TryRestoreAsync(drive, keys, stopping), stopping); // (2)
+        RangeComparison comparison = new(engine, target, range, _outdated, NoteNoWitness);
+        isRestored &= await comparison.TryRunAsync(keys => TryRestoreAsync(drive, keys, stopping), stopping); // (2)
+        if (isRestored && comparison.ReliesOnNames)
+        {
+            string keys = await new DamagedRanges(engine).DescribeRangeAsync(range);
+            Log.RestoredWithoutWitness(engine.Jobs.Logger, keys);
+        }
+
         if (!isRestored || !range.IsOfStatus)
         {
             return isRestored;

@@ -60,6 +60,28 @@ internal sealed class RangeWitnesses(
         return new LossEvidence(partition.Quorums, reports, behind);
     }
 
+    /// <summary>Whether all drives have responded, and each of them votes or has named the keys whose data it may have lost.</summary>
+    /// <remarks>Buckets, documents and the change log need no shards, so nothing would name their lost records.</remarks>
+    public bool AreKeysNamed(Partition partition, RegisterSpace space) =>
+        space is RegisterSpace.Objects or RegisterSpace.Parts or RegisterSpace.Uploads or RegisterSpace.Fallbacks
+        && partition.Quorums.Established == partition.All
+        && partition.Drives.All(replica => replica.Members is [var only]
+            && (votes.GetValueOrDefault(only.Drive) || GetReport(only.Drive).AreKeysNamed));
+
+    /// <summary>Whether a journal shows that any of the drives has missed a write in the stretch.</summary>
+    public async ValueTask<bool> MayAnyHaveMissedAsync()
+    {
+        foreach (DriveHandle drive in votes.Keys)
+        {
+            if (await MayHaveMissedAsync(drive))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private LossReport GetReport(DriveHandle drive)
     {
         if (!votes.TryGetValue(drive, out bool isVoting))

@@ -53,6 +53,13 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ra
             return NoteNoWitness();
         }
 
+        if (evidence is { IsComplete: false } && witnesses.AreKeysNamed(partition, key.Space))
+        {
+            IReadOnlyList<DriveHandle> trusted = await new ShardWitnesses(engine, partition, key).FindAsync(views, witnesses, stopping);
+            var widened = votes.ToDictionary(vote => vote.Key, vote => vote.Value || trusted.Contains(vote.Key));
+            evidence = await new RangeWitnesses(target, sources, widened, other => other == key).FindEvidenceAsync(partition) ?? evidence;
+        }
+
         HealOutcome whole = default;
         bool isDecided = evidence?.IsComplete != false;
         var slots = views.ToDictionary(view => view.Key, view => view.Value.Entries.ToLookup(entry => entry.Slot));

@@ -1,6 +1,7 @@
 using System.Text;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Drives.Salvage;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Listing;
@@ -222,6 +223,57 @@ public sealed class LostRangeTests
         Assert.Equal((ObjectError.None, contents[1]), await s.GetAsync("k1"));
     });
 
+    /// <summary>Each pair of drives loses every other key, and the delete of one. A filter errs for k2, and k4 is empty.</summary>
+    [Fact]
+    public void Ranges_that_overlap_on_all_drives_are_restored_key_by_key() => Run(4, async s =>
+    {
+        Content?[] contents = await PutAllAsync(s);
+        byte[][] keys = FindKeys(s);
+        Content empty = s.Contents.Create(0);
+        contents[4] = empty;
+        Assert.Equal(ObjectError.None, await s.PutAsync("k4", empty));
+        foreach (int key in (int[])[5, 6])
+        {
+            Assert.Equal(ObjectError.None, await s.DeleteAsync($"k{key}"));
+            contents[key] = null;
+        }
+
+        await s.World.DelayAsync(TimeSpan.FromSeconds(20));
+
+        // The repair names a key by its shard, which even an empty object must therefore have.
+        Assert.Equal(contents.Count(content => content is not null), s.Store.Disks[0].Tables.Table(IndexFamily.Shards).Count);
+        await LoseBlocksAsync(
+            s, keys, (drive, key) => (drive + key) % 2 == 0 ? KeyDamage.RecordLost : key == 2 ? KeyDamage.MayBeOutdated : null);
+        await AwaitRestoredAsync(s);
+        Assert.Equal(Keys - 2, (await ListAsync(s)).Length);
+        int first = s.World.Random.Next(2);
+        s.Store.Disks[first].Remove();
+        s.Store.Disks[first + 2].Remove();
+        for (int key = 0; key < Keys; key++)
+        {
+            Assert.Equal((contents[key] is null ? ObjectError.NoSuchKey : ObjectError.None, contents[key]), await s.GetAsync($"k{key}"));
+        }
+    });
+
+    /// <summary>The head of k3 is lost on some drives, and may be outdated on the others.</summary>
+    [Theory]
+    [InlineData(4, false)]
+    [InlineData(0, false)]
+    [InlineData(2, true)]
+    public void Key_that_the_shards_cannot_decide_keeps_overlapping_ranges(int lost, bool isVersioned) => Run(4, async s =>
+    {
+        if (isVersioned)
+        {
+            await SetVersioningAsync(s, BucketVersioning.Enabled);
+        }
+
+        await PutAllAsync(s);
+        await LoseBlocksAsync(
+            s, FindKeys(s), (drive, key) => key != 3 ? null : drive < lost ? KeyDamage.RecordLost : KeyDamage.MayBeOutdated);
+        Assert.True(await s.Store.TryAwaitAsync(() => s.Store.Bays.All(bay => bay.Drive is { Damage.LacksSources: true }), Timeout));
+        Assert.Equal(ObjectError.ReadQuorumLost, (await s.GetAsync("k3")).Error);
+    });
+
     [Fact]
     public void Record_that_every_drive_has_lost_is_not_missing_until_it_is_given_up() => Run(4, async s =>
     {
@@ -425,6 +477,29 @@ public sealed class LostRangeTests
 
     private static IndexRow FindRow(SimDisk disk, string name) =>
         disk.Tables.Table(IndexFamily.Heads).Single(row => Encoding.UTF8.GetString(row.Key[RegisterKey.HeaderSize..]) == name);
+
+    private static byte[][] FindKeys(StoreScenario s) =>
+        [.. Enumerable.Range(0, Keys).Select(key => FindRow(s.Store.Disks[0], $"k{key}").Key)];
+
+    /// <summary>Each drive loses a block that spans all keys. The function gets the numbers of a drive and of a key.</summary>
+    private static async Task LoseBlocksAsync(StoreScenario s, byte[][] keys, Func<int, int, KeyDamage?> findDamage)
+    {
+        // The restore warns of what it cannot rule out.
+        s.World.NeedsOperator = true;
+        await s.Store.StopAsync();
+        IndexRange range = new(IndexFamily.Heads, keys[0], (byte[])[.. keys[^1], 0]);
+        foreach (int drive in Enumerable.Range(0, s.Store.Disks.Count))
+        {
+            IEnumerable<(byte[], KeyDamage)> named =
+                from key in Enumerable.Range(0, Keys)
+                let damage = findDamage(drive, key)
+                where damage is not null
+                select (keys[key], damage.GetValueOrDefault());
+            await SimIndexRepair.LoseBlockAsync(s.Store.Disks[drive], s.Store.Bays[drive].Id, range, named);
+        }
+
+        await s.Store.StartAsync();
+    }
 
     private static void Rot(SimDisk disk, string name) =>
         disk.Tables.Replace(IndexFamily.Heads, FindRow(disk, name), FindRow(disk, name) with { IsRotten = true });

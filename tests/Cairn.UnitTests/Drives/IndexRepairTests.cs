@@ -83,8 +83,10 @@ public sealed class IndexRepairTests : IAsyncDisposable
         await WriteAsync(isCrash: false);
         DeleteTables(IndexFamily.Shards);
 
-        await CheckAsync(await RepairAsync());
+        IndexRepairResult result = await RepairAsync();
 
+        await CheckAsync(result);
+        Assert.False(result.Losses.AreKeysNamed);
         Assert.Equal(_live.Where(live => live.Value.Content.Length == Sizes[0]).Select(live => live.Key).Order(), _named.Keys.Order());
     }
 
@@ -97,6 +99,7 @@ public sealed class IndexRepairTests : IAsyncDisposable
         IndexRepairResult result = await RepairAsync();
 
         Assert.Equal(_live.Keys.Order(), _named.Keys.Order());
+        Assert.True(result.Losses.AreKeysNamed);
         await RepairAsync();
         await _drive.ReopenAsync();
         LocalDrive drive = ((DriveBay)_drive.Drive).Drive!;

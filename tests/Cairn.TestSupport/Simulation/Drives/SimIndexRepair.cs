@@ -33,12 +33,25 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
         }
 
         ranges = [.. ranges.Select(range => hasCopies ? CutAtCopies(range) : range).OrderBy(range => range.Family)];
+        await FinishAsync(disk, drive, new IndexLosses { Ranges = ranges });
+    }
 
-        byte[][] dropped = [SystemRow.CleanKey, SystemRow.PendingKey, RecoveryKeys.Recalled, RecoveryKeys.Rebuild];
-        disk.Tables.Apply(dropped.Select(key => new IndexChange(IndexFamily.System, key, default, true)));
-        CorrectHeads(disk.Tables);
-        DropLostReferrers(disk.Tables);
-        await new LossRecorder(drive).FinishAsync(new SimIndexRepair(disk), new IndexLosses { Ranges = ranges });
+    /// <summary>Loses some heads of a range. The other rows of that range lie in intact tables.</summary>
+    /// <param name="disk">Its index is closed.</param>
+    /// <param name="drive">The drive's ID.</param>
+    /// <param name="range">The range of Heads that the damaged block spans.</param>
+    /// <param name="named">The keys that the repair names. It keeps only the heads that may be outdated.</param>
+    public static ValueTask LoseBlockAsync(SimDisk disk, DriveId drive, IndexRange range, IEnumerable<(byte[] Key, KeyDamage Damage)> named)
+    {
+        Action<RegisterKey, KeyDamage> note =
+            LossRecorder.NoteWith((family, key, row) => disk.Tables.Apply([new IndexChange(family, key, row, false)]));
+        foreach ((byte[] key, KeyDamage damage) in named)
+        {
+            note(RegisterKey.FromEncoded(key), damage);
+            disk.Tables.Apply(damage == KeyDamage.RecordLost ? [new IndexChange(IndexFamily.Heads, key, default, true)] : []);
+        }
+
+        return FinishAsync(disk, drive, new IndexLosses { Ranges = [range], AreKeysNamed = true });
     }
 
     public ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key) => new(disk.Tables.Find(family, key)?.Value);
@@ -53,6 +66,15 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
         new SimIndexCursor(disk, disk.Tables.Table(family), lower.ToArray(), upper.ToArray());
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private static ValueTask FinishAsync(SimDisk disk, DriveId drive, IndexLosses losses)
+    {
+        byte[][] dropped = [SystemRow.CleanKey, SystemRow.PendingKey, RecoveryKeys.Recalled, RecoveryKeys.Rebuild];
+        disk.Tables.Apply(dropped.Select(key => new IndexChange(IndexFamily.System, key, default, true)));
+        CorrectHeads(disk.Tables);
+        DropLostReferrers(disk.Tables);
+        return new LossRecorder(drive).FinishAsync(new SimIndexRepair(disk), losses);
+    }
 
     /// <returns>True if no register below the space of fallbacks is lost.</returns>
     private static bool TryRestoreCopies(SimTables tables)
