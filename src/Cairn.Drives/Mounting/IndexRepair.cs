@@ -55,11 +55,9 @@ internal static class IndexRepair
         }
 
         string old = await parts.Threads.RunAsync(() => OsFault.Guard(folders.Swap)); // (3)
-        if (log.Recorded is not null || log.Problem is not null)
-        {
-            await new WalLocation(parts.Files, folders.Current, token: "") { Owner = parts.Drive }.CreateAsync(wal: null); // (4)
-        }
 
+        // Without a location, a start would take a log that was not found here for a stale one of its own, and delete it.
+        await new WalLocation(parts.Files, folders.Current, token: "") { Owner = parts.Drive }.CreateAsync(wal: null); // (4)
         return result with { OldIndex = old };
     }
 
