@@ -17,6 +17,9 @@ public sealed class LayoutStanding(string node, EpochFence fence)
     private long _epoch = -1;
     private long _floor;
 
+    /// <summary>The newest wire version that this node announces to the others.</summary>
+    public byte Version { get; init; } = ProtocolRange.Current.Newest;
+
     /// <summary>Counts of the moves that this node makes.</summary>
     public Func<MoveCounts> Moves { get; set; } = static () => default;
 
@@ -36,7 +39,7 @@ public sealed class LayoutStanding(string node, EpochFence fence)
         {
             return _epoch < 0 ? null : new NodeStanding(node, _epoch, _floor, Moves())
             {
-                Version = ProtocolRange.Current.Newest,
+                Version = Version,
                 IsMoving = true,
             };
         }

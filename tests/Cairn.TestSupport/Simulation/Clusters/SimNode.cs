@@ -269,7 +269,7 @@ internal sealed class SimNode
         StoreEnvironment environment = new(process.Time, process.Entropy, process.Work);
         NodeDescription description = new(Name, _cluster.Arguments, [.. set.Bays.Select(bay => bay.Id)]);
         AgreementAcceptor acceptor = new(new DriveAcceptorStore(set.Bays) { HasOtherNodes = _cluster.Count > 1 });
-        LayoutStanding standing = new(Name, fence);
+        LayoutStanding standing = new(Name, fence) { Version = Versions.Newest };
         MarkExchange marks = new(set.Bays, environment, _cluster.World.Log);
         FormationService service = new(description, acceptor, standing, new Candidates(process.Time)) { Marks = marks };
         NodeIdentity identity = NodeIdentity.New(Name, process.Entropy) with { Versions = Versions };
