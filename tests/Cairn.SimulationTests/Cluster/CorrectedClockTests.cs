@@ -70,6 +70,8 @@ public sealed class CorrectedClockTests
             await SetClocksAsync(cluster, TimeSpan.FromDays(365), restarts: true);
             (await PutAsync("meanwhile")).Demand();
 
+            // The commit follows the response. Without it, the cluster could not become whole until the older node is gone.
+            await world.DelayAsync(TimeSpan.FromSeconds(1));
             await SetClocksAsync(cluster, TimeSpan.Zero, restarts: true);
             Assert.False((await PutAsync("meanwhile")).IsOk);
             (await PutAsync("new")).Demand();
