@@ -247,9 +247,9 @@ public sealed class LocalDrive : IDrive
     public ValueTask<DriveResult<bool>> IsUnknownAsync(RegisterKey key, VersionId? slot, bool isChange) => UseAsync(
         () => DoubtReading.IsUnknownAsync(_parts.Index, _standing.Loss.Capture(), key, slot, isChange), CancellationToken.None);
 
-    /// <inheritdoc cref="DoubtReading.ListUnharmedAsync"/>
+    /// <inheritdoc cref="LossReport.ListUnharmedAsync"/>
     internal ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListUnharmedAsync(RegisterKey key, CancellationToken cancellationToken) =>
-        UseAsync(() => DoubtReading.ListUnharmedAsync(_parts.Index, _standing, key), cancellationToken);
+        UseAsync(() => LossReport.ListUnharmedAsync(_parts.Index, _standing, key), cancellationToken);
 
     public ValueTask<DriveFault> ClearMissedAsync(
         IReadOnlyList<MissedWrite> repaired, CancellationToken cancellationToken) =>

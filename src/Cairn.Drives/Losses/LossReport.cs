@@ -1,3 +1,4 @@
+using Cairn.Drives.Index;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
@@ -61,6 +62,17 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
 
         MissedWrite[] lines = [ToLine("rows"u8, rows), ToLine("journal"u8, journal)];
         return isVoting && ranges.All(range => range.AreKeysNamed) ? [.. lines, ToLine("named"u8, default)] : lines;
+    }
+
+    /// <summary>Lists the lines of <see cref="UnharmedMark"/>.</summary>
+    /// <exception cref="Os.DriveIoException">The device failed, or the row is corrupt.</exception>
+    internal static async ValueTask<IReadOnlyList<MissedWrite>> ListUnharmedAsync(
+        IDriveIndex index, DriveStanding standing, RegisterKey key)
+    {
+        bool areKeysNamed = standing.IsVoting && standing.Loss.Ranges.All(range => range.AreKeysNamed);
+        byte[]? row = await index.GetAsync(IndexFamily.Heads, key.Encoded);
+        bool isNamed = row is not null && RegisterHead.Decode(key.Encoded.Span, row).IsDamaged;
+        return areKeysNamed && !isNamed ? [new MissedWrite(UnharmedMark, key, VersionId.Null, Ballot.Zero)] : [];
     }
 
     private static MissedWrite ToLine(ReadOnlySpan<byte> name, BallotWindow window) =>

@@ -1,5 +1,4 @@
 using Cairn.Drives.Index;
-using Cairn.Drives.Losses;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
@@ -59,16 +58,6 @@ internal static class DoubtReading
         return asked.Birth < repair
             && entry is null
             && await index.GetAsync(IndexFamily.Versions, VersionRow.Key(key, asked.Birth)) is null;
-    }
-
-    /// <summary>Lists the lines of <see cref="LossReport.UnharmedMark"/>.</summary>
-    /// <exception cref="Os.DriveIoException">The device failed, or the row is corrupt.</exception>
-    public static async ValueTask<IReadOnlyList<MissedWrite>> ListUnharmedAsync(IDriveIndex index, DriveStanding standing, RegisterKey key)
-    {
-        bool areKeysNamed = standing.IsVoting && standing.Loss.Ranges.All(range => range.AreKeysNamed);
-        byte[]? row = await index.GetAsync(IndexFamily.Heads, key.Encoded);
-        bool isNamed = row is not null && RegisterHead.Decode(key.Encoded.Span, row).IsDamaged;
-        return areKeysNamed && !isNamed ? [new MissedWrite(LossReport.UnharmedMark, key, VersionId.Null, Ballot.Zero)] : [];
     }
 
     private static bool HasNewCurrent(RegisterHead head, Ballot repair)
