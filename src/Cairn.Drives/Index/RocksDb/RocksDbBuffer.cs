@@ -23,6 +23,7 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     private readonly Lock _drainGate = new();
     private readonly WriteBatchEncoder _encoder = new(handle.FamilyIds());
     private readonly PackCollector _collector = new(packs);
+    private readonly ShardCeiling _ceiling = new(handle);
     private volatile BufferedRows _filling = new();
     private volatile BufferedRows? _draining;
     private ExceptionDispatchInfo? _failure;
@@ -47,12 +48,14 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     }
 
     /// <summary>
-    /// Whether the latest change of a row is buffered. If so, the value is the row's, or null if it was deleted.
+    /// Whether a row is known without a search in RocksDB. If so, the value is the row's, or null if there is no such row.
     /// </summary>
     public bool TryGet(IndexFamily family, ReadOnlyMemory<byte> key, out byte[]? value)
     {
         value = null;
-        return _filling.TryGet(family, key, out value) || (_draining?.TryGet(family, key, out value) ?? false);
+        return _filling.TryGet(family, key, out value)
+            || (_draining?.TryGet(family, key, out value) ?? false)
+            || (family == IndexFamily.Shards && _ceiling.IsAbove(key.Span));
     }
 
     /// <summary>Puts everything added before the call into RocksDB's memory.</summary>
@@ -157,6 +160,7 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     private void DrainOne(BufferedRows rows)
     {
         List<IndexChange> changes = rows.Sort();
+        _ceiling.Raise(changes);
         packs.Stow(changes, IsReplay);
         WriteRows(changes);
         packs.Settle(changes);
