@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Damage;
@@ -13,8 +14,7 @@ namespace Cairn.FunctionalTests.Damage;
 /// </remarks>
 internal sealed class DamageMatrix(ulong seed, ITestOutputHelper output)
 {
-    public const string CasesVariable = "CAIRN_DAMAGE_CASES";
-
+    private const string CasesVariable = "CAIRN_DAMAGE_CASES";
     private const int ReportedLines = 8;
 
     private readonly ConcurrentQueue<string> _failures = [];
@@ -22,6 +22,21 @@ internal sealed class DamageMatrix(ulong seed, ITestOutputHelper output)
 
     /// <summary>Chooses among the cases of each store.</summary>
     public required Func<DamageCase[], IEnumerable<DamageCase>> Select { get; init; }
+
+    /// <summary>Runs all cases of a scope, or those that match the regular expression in CAIRN_DAMAGE_CASES.</summary>
+    public static Task RunScopeAsync(string scope, int driveCount, ITestOutputHelper output)
+    {
+        string wanted = Environment.GetEnvironmentVariable(CasesVariable) is { Length: > 0 } given ? given : ".*";
+        DamageMatrix matrix = new(FreshSeeds.First, output)
+        {
+            Select = cases => cases.Where(damage => Regex.IsMatch(damage.Name, $"^(?={scope}/)({wanted})$")),
+        };
+
+        // A pattern that begins with a literal scope and ending needs only one store.
+        Match ending = Regex.Match(wanted, $@"^{scope}/(stop|kill)/([^|()]|\([^()]*\))*$");
+        return matrix.RunAsync(
+            ending.Success ? [(driveCount, ending.Groups[1].Value == "kill")] : [(driveCount, false), (driveCount, true)]);
+    }
 
     public async Task RunAsync(IEnumerable<(int DriveCount, bool IsKilled)> stores)
     {
@@ -31,8 +46,8 @@ internal sealed class DamageMatrix(ulong seed, ITestOutputHelper output)
         Assert.True(_caseCount > 0, "No case was selected.");
         Assert.True(
             _failures.IsEmpty,
-            $"{_failures.Count} of {_caseCount} cases failed. To repeat one, run: CAIRN_SIM_SEED={seed} {CasesVariable}=NAME "
-                + $"./test.sh {nameof(FullFileDamageTests)}\n{string.Join('\n', _failures.Order(StringComparer.Ordinal))}");
+            $"{_failures.Count} of {_caseCount} cases failed. To repeat one, set CAIRN_SIM_SEED={seed} and {CasesVariable}=NAME, "
+                + $"and run the class of its scope.\n{string.Join('\n', _failures.Order(StringComparer.Ordinal))}");
     }
 
     private async Task RunStoreAsync(int driveCount, bool isKilled, FolderImage otherStore)

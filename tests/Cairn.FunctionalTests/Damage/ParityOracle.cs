@@ -30,7 +30,10 @@ internal static class ParityOracle
         {
             await using OfflineDrive drive = await OfflineDrive.OpenAsync(path);
             var report = await drive.InspectAsync(readsShards: true, default);
-            Assert.True(report.IsWhole, $"The verdict was well, but {path} has defects: {string.Join(", ", report.Defects)}");
+            Assert.True(
+                report.IsWhole,
+                $"The verdict was well, but {path} has {report.DamagedRegisters} damaged registers, and these defects: "
+                    + string.Join(", ", report.Defects));
         }
 
         if (trial.Files.All(file => file.File.Kind.Role is not (FileRole.Disposable or FileRole.Secret))) // (5)
