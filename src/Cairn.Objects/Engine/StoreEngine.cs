@@ -120,7 +120,7 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public DamageGuard Damage { get; }
 
-    /// <summary>Holds a hearing, and returns the drives that are out of service because of their history.</summary>
+    /// <summary>Asks all nodes which drives are out of service because of their history.</summary>
     public Func<Task<HashSet<DriveHandle>>> FindOutdatedAsync { get; set; } = static () => Task.FromResult<HashSet<DriveHandle>>([]);
 
     public DriveAbsences Absences { get; }

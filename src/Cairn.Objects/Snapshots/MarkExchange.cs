@@ -64,12 +64,9 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
     {
         engine.Tombstones.GetPeriod = () => Period;
         engine.Tombstones.ExchangeMarksAsync = async () => (await RunAsync(engine.Layout)).Witnessed;
-        engine.FindOutdatedAsync = async () =>
-        {
-            Hearing hearing = (await RunAsync(engine.Layout, isHearing: true)).Hearing!;
-            return [.. engine.Drives.Where(drive => hearing.IsSuspected(drive.Id))];
-        };
-        engine.IsRestoringAsync = new RestoreProbe(engine, this).IsRestoringAsync;
+        RestoreProbe probe = new(engine, this);
+        engine.FindOutdatedAsync = probe.FindOutdatedAsync;
+        engine.IsRestoringAsync = probe.IsRestoringAsync;
     }
 
     /// <summary>Checks drives that were opened, and announces new marks. Does nothing on an idle store. One call at a time.</summary>

@@ -1,8 +1,9 @@
 using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 
 namespace Cairn.Objects.Snapshots;
 
-/// <summary>Finds out whether any drive of the store is outdated, or accepted and not yet merged.</summary>
+/// <summary>Tells from a recent hearing which drives of the store are outdated, or accepted and not yet merged.</summary>
 /// <remarks>Concurrency: any caller.</remarks>
 internal sealed class RestoreProbe(StoreEngine engine, MarkExchange marks)
 {
@@ -10,27 +11,35 @@ internal sealed class RestoreProbe(StoreEngine engine, MarkExchange marks)
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
-    private Task<bool>? _finding;
+    private Task<Hearing>? _hearing;
     private long _began;
 
-    public Task<bool> IsRestoringAsync()
+    public async Task<bool> IsRestoringAsync() => (await GetHearingAsync()).IsRestoring;
+
+    public async Task<HashSet<DriveHandle>> FindOutdatedAsync()
+    {
+        Hearing hearing = await GetHearingAsync();
+        return [.. engine.Drives.Where(drive => hearing.IsSuspected(drive.Id))];
+    }
+
+    private Task<Hearing> GetHearingAsync()
     {
         lock (_gate)
         {
-            if (_finding is null || (_finding.IsCompleted && engine.Environment.Time.GetElapsedTime(_began) > MaxAge))
+            if (_hearing is null || (_hearing.IsCompleted && engine.Environment.Time.GetElapsedTime(_began) > MaxAge))
             {
                 _began = engine.Environment.Time.GetTimestamp();
-                _finding = HearAsync();
+                _hearing = HearAsync();
             }
 
-            return _finding;
+            return _hearing;
         }
     }
 
-    private async Task<bool> HearAsync()
+    private async Task<Hearing> HearAsync()
     {
         // The round must not begin under the lock.
         await Task.Yield();
-        return (await marks.RunAsync(engine.Layout, isHearing: true)).Hearing!.IsRestoring;
+        return (await marks.RunAsync(engine.Layout, isHearing: true)).Hearing!;
     }
 }
