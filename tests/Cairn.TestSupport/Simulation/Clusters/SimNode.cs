@@ -84,6 +84,13 @@ internal sealed class SimNode
 
     public StoreLayout? Layout => _machinery?.Layout;
 
+    /// <summary>The layout of the process that serves, or else that of the last one that was killed while it served.</summary>
+    public StoreLayout? LastLayout
+    {
+        get => Layout ?? field;
+        private set;
+    }
+
     /// <summary>The drives of the process that serves, in the order of the disks.</summary>
     public IReadOnlyList<DriveBay> Bays => _machinery?.Bays ?? [];
 
@@ -186,6 +193,7 @@ internal sealed class SimNode
     public void Kill(bool losesPower)
     {
         IsStarted = false;
+        LastLayout = Layout ?? LastLayout;
         _machinery = null;
         _reform = null;
         WaitingRemedy = null;

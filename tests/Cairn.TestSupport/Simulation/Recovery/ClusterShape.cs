@@ -47,8 +47,6 @@ internal sealed class ClusterShape
     /// <summary>The time that a run must let pass first, so that no stored ballot lies in its future.</summary>
     public TimeSpan Age => _formed.Value.World.Now;
 
-    public int DataShards => _code.DataShards;
-
     /// <summary>Whether the code is narrower than the cluster, so that partitions can move.</summary>
     public bool HasSpareDrives => _nodes * _drives > _code.Total;
 

@@ -1,4 +1,7 @@
+using Cairn.Drives.Bays;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
+using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Stores;
@@ -26,7 +29,7 @@ internal sealed class RecoveryRun
     private readonly SimRandom _random;
     private readonly ClusterShape _shape;
     private readonly SimCluster _cluster;
-    private readonly SimDisk[] _originals;
+    private readonly Dictionary<DriveId, SimDisk> _originals = [];
     private readonly LedgerClient _client;
     private readonly RecoveryOracle _oracle;
     private readonly SimOperator _operator;
@@ -40,7 +43,6 @@ internal sealed class RecoveryRun
         _random = SimRandom.Named(world.Seed, "run");
         _shape = ClusterShape.Pick(_random);
         _cluster = _shape.Create(world, mutation);
-        _originals = [.. _cluster.Disks];
         _client = new LedgerClient(_cluster);
         _oracle = new RecoveryOracle(_cluster, _client);
         _operator = new SimOperator(_cluster, _client, _outcomes);
@@ -61,6 +63,11 @@ internal sealed class RecoveryRun
         await _world.DelayAsync(_shape.Age);
         Disasters disasters = new(_cluster, _client, _oracle, _complications);
         await disasters.StartAllAsync();
+        foreach ((DriveBay bay, SimDisk disk) in _cluster.Nodes.SelectMany(node => node.Bays.Zip(node.Disks)))
+        {
+            _originals[bay.Id] = disk;
+        }
+
         _world.NeedsOperator = true;
         _world.ExpectsFailure = failure => Excuse.JobRetries.UseIf(failure is HealInterruptedException
             || failure.Message.StartsWith("Cannot list the ", StringComparison.Ordinal));
@@ -87,7 +94,16 @@ internal sealed class RecoveryRun
         _oracle.CheckShards();
     }
 
-    // With fewer than k drives, no request can succeed. The nodes must still respond to the operator.
+    // If the cluster has more drives than its code is wide, k drives can survive although some partition has fewer.
+    private bool IsAnyPartitionLost()
+    {
+        StoreLayout layout = _cluster.Nodes.Select(node => node.LastLayout).MaxBy(known => known?.Epoch)!;
+        bool[] hasSurvived = [.. layout.Drives.Select(drive => _cluster.Disks.Contains(_originals.GetValueOrDefault(drive.Id)))];
+        return MarginNeeds.GetCodesInUse(layout, StorageClasses.Standard).Any(code => Enumerable.Range(0, StoreLayout.PartitionCount).Any(
+            partition => layout.DrivesOf(partition)[..code.Total].ToArray().Count(drive => hasSurvived[drive]) < code.DataShards));
+    }
+
+    // A store that cannot be re-formed serves no requests. The nodes must still respond to the operator.
     private async Task DemandAdviceAsync()
     {
         if (!await _operator.HasAdviceAsync())
@@ -131,7 +147,7 @@ internal sealed class RecoveryRun
                 continue;
             }
 
-            if (_operator.IsSentToSalvage && _cluster.Disks.Count(_originals.Contains) < _shape.DataShards)
+            if (_operator.IsSentToSalvage && IsAnyPartitionLost())
             {
                 return Salvage;
             }
