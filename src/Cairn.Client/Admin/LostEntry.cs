@@ -15,7 +15,7 @@ public sealed record LostEntry(string Id, string Name, string Version, string St
     /// <summary>When the state to which the key can be reverted was written, or null if there is none.</summary>
     public DateTimeOffset? LastReadable { get; init; }
 
-    /// <summary>The drives that may still hold shards of the version, because they are offline or recovering.</summary>
+    /// <summary>The drives that may still hold shards of the version, because they are offline, recovering or drained.</summary>
     public required IReadOnlyList<string> AbsentDrives { get; init; }
 
     /// <summary>Whether object lock protects the version.</summary>

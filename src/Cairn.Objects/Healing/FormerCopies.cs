@@ -2,6 +2,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Healing;
 
@@ -14,6 +15,8 @@ namespace Cairn.Objects.Healing;
 /// </remarks>
 internal sealed class FormerCopies(StoreEngine engine)
 {
+    private const int PageSize = 100;
+
     private readonly LossProbe _probe = new(engine);
     private readonly LossProbe _partitionProbe = new(engine) { UsesStrays = false };
 
@@ -29,9 +32,39 @@ internal sealed class FormerCopies(StoreEngine engine)
         await _partitionProbe.FindLossAsync(key, RegisterValue.Of(entry), cancellationToken) is null;
 
     /// <summary>Brings the partition what it needs of the copy, and returns whether the copy may then be dropped.</summary>
-    public async ValueTask<bool> TryReleaseAsync(RegisterKey key, RegisterEntry copy, CancellationToken cancellationToken)
+    public async ValueTask<bool> TryReleaseAsync(
+        DriveHandle holder, RegisterKey key, RegisterEntry copy, CancellationToken cancellationToken)
     {
-        if (await SurveyAsync(key, copy) is not { } views)
+        if (!await TryReleaseFromSlotAsync(holder, key, copy, cancellationToken))
+        {
+            return false;
+        }
+
+        // After a restore, the version that has taken the data over may not have been merged yet.
+        return await FindHeirAsync(key, copy, cancellationToken) switch
+        {
+            { IsKnown: false } => false,
+            { Value: { } value, Key: var heir } => await SurveyAsync(heir, value.Slot) is { } views
+                && views.GroupsOf(value.Slot).Find(group => SharesData(group.Entry, copy)) is { } same
+                && await TrySecureAsync(views, same.Entry, (holder, copy), cancellationToken),
+            { IsSearched: var isSearched } => !isSearched || !await engine.IsRestoringAsync(),
+        };
+    }
+
+    /// <summary>Whether a version in another register may need the copy's shards.</summary>
+    public async ValueTask<bool> IsNeededElsewhereAsync(RegisterKey key, RegisterEntry copy, CancellationToken cancellationToken)
+    {
+        Heir heir = await FindHeirAsync(key, copy, cancellationToken);
+        return !heir.IsKnown
+            || (heir.Value is { } value && await _partitionProbe.FindLossAsync(heir.Key, value, cancellationToken) is not null);
+    }
+
+    public static bool SharesData(RegisterEntry left, RegisterEntry right) => left.Data.Intersect(right.Data).Any();
+
+    private async ValueTask<bool> TryReleaseFromSlotAsync(
+        DriveHandle holder, RegisterKey key, RegisterEntry copy, CancellationToken cancellationToken)
+    {
+        if (await SurveyAsync(key, copy.Slot) is not { } views)
         {
             return false;
         }
@@ -40,12 +73,12 @@ internal sealed class FormerCopies(StoreEngine engine)
         RegisterEntry? newest = values.Find(value => value.IsCommitted)?.Committed;
         if (newest is not null && SharesData(newest, copy))
         {
-            return await TrySecureAsync(views, newest, cancellationToken);
+            return await TrySecureAsync(views, newest, (holder, copy), cancellationToken);
         }
 
-        if (newest is not null && newest.Ballot >= copy.Ballot)
+        if (newest is not null && newest.Ballot >= copy.Ballot && !ValueOrder.Hides(newest, copy))
         {
-            return copy.Data.Count == 0 || await TryReleaseReplacedAsync(views, newest, copy, cancellationToken);
+            return copy.Data.Count == 0 || await TryReleaseReplacedAsync(views, newest, holder, copy, cancellationToken);
         }
 
         if (!copy.IsCommitted)
@@ -55,14 +88,65 @@ internal sealed class FormerCopies(StoreEngine engine)
 
         // A quorum without the value proves its deletion, unless the quorum counts accepted drives.
         return !await engine.IsRestoringAsync()
-            && (!values.Exists(value => SharesData(value.Entry, copy)) || await TrySecureAsync(views, copy, cancellationToken));
+            && (!values.Exists(value => SharesData(value.Entry, copy))
+                || await TrySecureAsync(views, copy, (holder, copy), cancellationToken));
     }
 
-    public static bool SharesData(RegisterEntry left, RegisterEntry right) => left.Data.Intersect(right.Data).Any();
+    // A part becomes an object, and a kept value returns to its object. Either removes the entry, but not its data.
+    private async ValueTask<Heir> FindHeirAsync(RegisterKey key, RegisterEntry copy, CancellationToken cancellationToken)
+    {
+        if (key.Space == RegisterSpace.Objects || copy.Data.Count == 0 || await HasSpareShardAsync(key, copy))
+        {
+            return new Heir(IsKnown: true);
+        }
+
+        int end = key.Name.Span.IndexOf(RegisterNames.KeyEnd);
+        ReadOnlyMemory<byte> name = end < 0 ? key.Name : key.Name[..end];
+        foreach (RegisterSpace space in new[] { RegisterSpace.Objects, RegisterSpace.Fallbacks }.Where(other => other != key.Space))
+        {
+            ListRequest? request = new()
+            {
+                Space = space,
+                Bucket = key.Bucket,
+                Prefix = name,
+                From = name,
+                AllVersions = true,
+                ShowsUndecided = true,
+                Limit = PageSize,
+            };
+            while (request is not null)
+            {
+                if (await engine.Quorum.ListAsync(request, cancellationToken) is not { IsOk: true, Value: { } page })
+                {
+                    return new Heir(IsKnown: false);
+                }
+
+                RegisterRow? row = page.Rows is [var first, ..] && first.Name.Span.SequenceEqual(name.Span) ? first : null;
+                if (row?.Values.FirstOrDefault(value => value.Data.Intersect(copy.Data).Any()) is { } heir)
+                {
+                    return new Heir(IsKnown: true, IsSearched: true, RegisterKey.Of(space, key.Bucket, name.Span), heir);
+                }
+
+                request = row is { IsCut: true, Values: [.., var last] } ? request with { OlderThan = last.Birth } : null;
+            }
+        }
+
+        return new Heir(IsKnown: true, IsSearched: true);
+    }
+
+    // This spares the search for each of the many parts of an object.
+    private async ValueTask<bool> HasSpareShardAsync(RegisterKey key, RegisterEntry copy)
+    {
+        Partition partition = engine.PartitionOf(key);
+        bool[] holds = await Task.WhenAll(
+            partition.Drives.Select(position => RegisterHealer.HoldsShardsAsync(position.Members[0], copy).AsTask()));
+        int needed = engine.PiecesOf(key, copy.Body, copy.Data).Max(piece => (int?)piece.Code.DataShards) ?? partition.Width;
+        return holds.Count(isHeld => isHeld) >= Math.Min(needed + 1, partition.Width);
+    }
 
     // If the successor cannot be read, the copy may be needed for the last readable state of the key.
     private async ValueTask<bool> TryReleaseReplacedAsync(
-        ReplicaViews views, RegisterEntry successor, RegisterEntry copy, CancellationToken cancellationToken)
+        ReplicaViews views, RegisterEntry successor, DriveHandle holder, RegisterEntry copy, CancellationToken cancellationToken)
     {
         RegisterKey key = views.Key;
         if (successor.IsRemoved || await _probe.FindLossAsync(key, RegisterValue.Of(successor), cancellationToken) is null)
@@ -73,13 +157,13 @@ internal sealed class FormerCopies(StoreEngine engine)
         Proposal lost = Proposal.Again(key, successor, views.DataShardsOf(successor), successor.Ballot);
         RegisterKey fallback = Fallbacks.KeyOf(key);
         if (!await new LostShards(engine).TryRecordAsync(engine.PartitionOf(key), lost, cancellationToken)
-            || await SurveyAsync(fallback, copy) is not { } kept)
+            || await SurveyAsync(fallback, copy.Slot) is not { } kept)
         {
             return false;
         }
 
         return kept.GroupsOf(copy.Slot).Find(value => SharesData(value.Entry, copy)) is not { } same
-            || await TrySecureAsync(kept, same.Entry, cancellationToken);
+            || await TrySecureAsync(kept, same.Entry, (holder, copy), cancellationToken);
     }
 
     private static async Task<bool> HoldsSameAsync(Replica position, RegisterKey key, RegisterEntry entry) =>
@@ -87,7 +171,8 @@ internal sealed class FormerCopies(StoreEngine engine)
         && held.Data.SequenceEqual(entry.Data)
         && await RegisterHealer.HoldsShardsAsync(position.Members[0], held);
 
-    private async ValueTask<bool> TrySecureAsync(ReplicaViews views, RegisterEntry entry, CancellationToken cancellationToken)
+    private async ValueTask<bool> TrySecureAsync(
+        ReplicaViews views, RegisterEntry entry, (DriveHandle Holder, RegisterEntry Entry) copy, CancellationToken cancellationToken)
     {
         // While one drive is away, the others show that they have a shard to spare, so that no value is read in full.
         RegisterKey key = views.Key;
@@ -99,16 +184,37 @@ internal sealed class FormerCopies(StoreEngine engine)
 
         await new VersionRepair(engine, new RegisterHealer(engine)).RunAsync(new(key, entry.Slot), cancellationToken);
 
+        if (await IsReadableAsync(key, entry, cancellationToken))
+        {
+            return true;
+        }
+
         // A value that all drives together cannot supply must not hold up a change of the layout.
-        return await IsReadableAsync(key, entry, cancellationToken)
-            || await _probe.FindLossAsync(key, RegisterValue.Of(entry), cancellationToken) is not (null or LossKind.Unreachable);
+        return await _probe.FindLossAsync(key, RegisterValue.Of(entry), cancellationToken) switch
+        {
+            null or LossKind.Unreachable => false,
+            LossKind.Lost => !await MayHelpSalvageAsync(key, copy.Holder, copy.Entry),
+            _ => true,
+        };
     }
 
-    private async ValueTask<ReplicaViews?> SurveyAsync(RegisterKey key, RegisterEntry copy)
+    // Together with the shards on drained drives, those that the partition lacks may be enough.
+    private async ValueTask<bool> MayHelpSalvageAsync(RegisterKey key, DriveHandle holder, RegisterEntry copy)
+    {
+        Partition partition = engine.PartitionOf(key);
+        return FormerHolders.ListDrained(engine.Placement).Any()
+            && copy.ShardIndex < partition.Width
+            && await RegisterHealer.HoldsShardsAsync(new DriveReplica(holder, partition.Epoch, copy.ShardIndex), copy)
+            && !await RegisterHealer.HoldsShardsAsync(partition.Drives[copy.ShardIndex].Members[0], copy);
+    }
+
+    private async ValueTask<ReplicaViews?> SurveyAsync(RegisterKey key, VersionId slot)
     {
         using StorePlacement.Use use = engine.Enter();
         Partition partition = use.Placement.PartitionOf(key).AsLeaving;
-        ReplicaViews views = await SlotSurvey.ReadAsync(engine, partition, key, copy.Slot);
+        ReplicaViews views = await SlotSurvey.ReadAsync(engine, partition, key, slot);
         return partition.Quorums.CanRead(views.Voting) ? views : null;
     }
+
+    private readonly record struct Heir(bool IsKnown, bool IsSearched = false, RegisterKey Key = default, RegisterValue? Value = null);
 }

@@ -21,7 +21,7 @@ public sealed record LostVersion(string Id, string Name, VersionId Version, Loss
     /// <summary>When the key's last readable state was written, or null if it has none.</summary>
     public DateTimeOffset? LastReadable { get; init; }
 
-    /// <summary>The drives that may still hold shards of the version, because they are offline or recovering.</summary>
+    /// <summary>The drives that may still hold shards of the version, because they are offline, recovering or drained.</summary>
     public IReadOnlyList<string> AbsentDrives { get; init; } = [];
 
     /// <summary>Whether object lock protects the version.</summary>

@@ -205,9 +205,9 @@ public sealed class LostVersions
 
         if (!isForced && version.AbsentDrives.Count > 0)
         {
-            return "These drives are offline or recovering, and may hold the missing shards: "
+            return "These drives are offline, recovering or drained, and may hold the missing shards: "
                 + string.Join(", ", version.AbsentDrives)
-                + ". Wait for them, or add --force if they are gone for good.";
+                + ". Wait for them, or add --force if they are gone for good. Only 'cairn salvage' reads a drained drive.";
         }
 
         if (!isForced && found.Kind == LossKind.Corrupt)
@@ -243,7 +243,7 @@ public sealed class LostVersions
             Written = found.Value is null ? null : RecordDates.GetCreated(found.Value),
             LastReadable = earlier is { Kind: null, Value: { } readable } ? RecordDates.GetCreated(readable) : null,
             IsLocked = found.Value is { } value && await IsLockedAsync(key, value, cancellationToken),
-            AbsentDrives = await ListAbsentAsync(key, found.Value),
+            AbsentDrives = await ListAbsentAsync(key, found),
         };
         bool reverts = version.LastReadable is not null;
         if (earlier.Kind == LossKind.Unreachable || FindRefusal(version, found, reverts, isForced: false) is not null)
@@ -256,7 +256,7 @@ public sealed class LostVersions
     }
 
     // A former holder with a newer value counts too, because it has not been merged yet.
-    private async Task<string[]> ListAbsentAsync(RegisterKey key, RegisterValue? lost)
+    private async Task<string[]> ListAbsentAsync(RegisterKey key, LossFinding found)
     {
         Partition partition = _engine.PartitionOf(key);
         FormerHolders former = new(_engine, partition);
@@ -267,14 +267,14 @@ public sealed class LostVersions
                where member.State != DriveState.Online
                select member.Drive,
             .. await former.FindAwaitedAsync(),
+            .. found.Kind == LossKind.Lost ? FormerHolders.ListDrained(_engine.Placement) : [],
         ];
-        if (lost is not null)
+        if (found.Value is { } lost)
         {
             absent.AddRange(
                 from stray in (await former.ReadAsync(key, lost.Slot)).Entries
                 where stray.Entry is { IsCommitted: true, IsRemoved: false }
-                    && stray.Entry.Ballot > lost.Ballot
-                    && stray.Entry.Birth != lost.Birth
+                    && (stray.Entry.Birth > lost.Birth || (stray.Entry.Ballot > lost.Ballot && stray.Entry.Birth != lost.Birth))
                 select stray.Drive);
         }
 

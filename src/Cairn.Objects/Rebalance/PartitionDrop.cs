@@ -91,7 +91,7 @@ internal sealed class PartitionDrop(StoreEngine engine)
         {
             // An entry of a restored drive may refer to the shard of another position.
             bool isDuplicate = !drive.IsRetaining() && await _copies.IsDuplicateAsync(key, entry);
-            if (!isDuplicate && !await _copies.TryReleaseAsync(key, entry, cancellationToken))
+            if (!isDuplicate && !await _copies.TryReleaseAsync(drive, key, entry, cancellationToken))
             {
                 return false;
             }

@@ -75,15 +75,15 @@ internal sealed class DriveMerge(StoreEngine engine)
     private static ValueGroup? FindCommitted(ReplicaViews views, VersionId slot) =>
         views.GroupsOf(slot).Find(group => group.IsCommitted);
 
-    private static bool IsNewer(RegisterEntry entry, RegisterEntry? known) =>
-        entry.IsCommitted && (known is null || (entry.Ballot > known.Ballot && !new ValueGroup(known).IsSameValue(entry)));
-
-    /// <returns>The newest value that only former holders have, and whether all of them have responded.</returns>
+    /// <returns>The newest value on any drive if it replaces the known one, and whether all former holders have responded.</returns>
     private async ValueTask<(RegisterEntry? Newer, bool IsComplete)> FindStrayAsync(
-        RegisterKey key, VersionId slot, RegisterEntry? known)
+        ReplicaViews views, VersionId slot, RegisterEntry? known)
     {
-        var (strays, isComplete) = await new FormerHolders(engine, engine.PartitionOf(key)).ReadAsync(key, slot);
-        return (strays.Select(stray => stray.Entry).FirstOrDefault(entry => IsNewer(entry, known)), isComplete);
+        var (strays, isComplete) = await new FormerHolders(engine, views.Partition).ReadAsync(views.Key, slot);
+        RegisterEntry? newest = views.GroupsOf(slot).Select(value => value.Committed).OfType<RegisterEntry>()
+            .Concat(strays.Select(stray => stray.Entry))
+            .Aggregate(known, (best, entry) => ValueOrder.IsNewer(entry, best) ? entry : best);
+        return (ReferenceEquals(newest, known) ? null : newest, isComplete);
     }
 
     private async ValueTask<bool> TryMergeAsync(RegisterKey key, RegisterEntry listed, CancellationToken stopping)
@@ -96,9 +96,9 @@ internal sealed class DriveMerge(StoreEngine engine)
         bool isDone = views.Heard == partition.All;
         ValueGroup? value = FindCommitted(views, slot);
         RegisterEntry? stray = null;
-        if (IsNewer(listed, value?.Committed))
+        if (ValueOrder.IsNewer(listed, value?.Committed))
         {
-            (stray, bool isComplete) = await FindStrayAsync(key, slot, value?.Committed);
+            (stray, bool isComplete) = await FindStrayAsync(views, slot, value?.Committed);
             isDone &= isComplete;
         }
 
@@ -122,25 +122,28 @@ internal sealed class DriveMerge(StoreEngine engine)
             await _restorer.RestoreAsync(partition, late, lacking, stopping);
         }
 
-        // A drive that has retained its shard would commit the value without noticing that the others are lost.
-        if (late.Data.Count > 0
-            && await new LossProbe(engine).FindLossAsync(key, late.ToValue(), stopping) is not null
-            && !await new LostShards(engine).TryRecordAsync(partition, late, stopping))
+        if (!await MayCommitAsync(partition, late, stopping))
         {
             return false;
         }
 
-        // (2)
-        bool? isCopied = await CopyAsync(partition, late, lacking, stopping);
+        // (2) A drive would take an older value with a higher ballot for the successor.
+        bool? isCopied = value?.Committed!.Ballot > entry.Ballot ? null : await CopyAsync(partition, late, lacking, stopping);
         if (isCopied is null && partition.Quorums.CanWrite(partition.All - closed))
         {
             await _healer.SupplyAsync(partition, late, lacking, stopping);
-            isCopied = await TryChooseAgainAsync(key, entry, lacking, isStray: stray is not null, stopping);
+            isCopied = await TryChooseAgainAsync(views, entry, lacking, isStray: stray is not null, stopping);
         }
 
         // The walk may have passed over a bucket that too few drives knew, so another pass must follow.
         return isDone && isCopied != false && key.Space != RegisterSpace.Buckets;
     }
+
+    // A drive that has retained its shard would commit the value without noticing that the others are lost.
+    private async ValueTask<bool> MayCommitAsync(Partition partition, Proposal chosen, CancellationToken stopping) =>
+        chosen.Data.Count == 0
+        || await new LossProbe(engine).FindLossAsync(chosen.Key, chosen.ToValue(), stopping) is null
+        || await new LostShards(engine).TryRecordAsync(partition, chosen, stopping);
 
     /// <returns>Whether all targets hold the value; null if one of them has promised a higher ballot.</returns>
     private async ValueTask<bool?> CopyAsync(
@@ -161,10 +164,11 @@ internal sealed class DriveMerge(StoreEngine engine)
     // (3) The quorum that promises may lack the value. The second survey shows that no client has replaced it, and the
     // promises ensure that none will under a lower ballot.
     private async ValueTask<bool> TryChooseAgainAsync(
-        RegisterKey key, RegisterEntry entry, PositionSet lacking, bool isStray, CancellationToken stopping)
+        ReplicaViews first, RegisterEntry entry, PositionSet lacking, bool isStray, CancellationToken stopping)
     {
         // The new ballot would hide a newer value that has not been merged yet.
-        if (await FindStrayAsync(key, entry.Slot, entry) is not (null, true))
+        RegisterKey key = first.Key;
+        if (await FindStrayAsync(first, entry.Slot, entry) is not (null, true))
         {
             return false;
         }
@@ -178,15 +182,17 @@ internal sealed class DriveMerge(StoreEngine engine)
 
         ReplicaViews views = await SlotSurvey.ReadAsync(engine, promised.Partition, key, entry.Slot);
         ValueGroup? value = FindCommitted(views, entry.Slot);
-        Ballot? winner = promised.Judge(entry.Slot).Winner?.Ballot;
-        if (isStray && IsNewer(entry, value?.Committed) && !(winner > entry.Ballot))
+        RegisterEntry? winner = promised.Judge(entry.Slot).Winner?.Entry;
+        bool isReplaced = winner?.Ballot > entry.Ballot && !ValueOrder.Hides(winner, entry);
+        if (isStray && ValueOrder.IsNewer(entry, value?.Committed) && !isReplaced)
         {
             // Every drive has refused the old ballot, so none of them has an entry that could be written back.
             Proposal anew = Proposal.Again(key, entry, views.DataShardsOf(entry), prepared.Ballot) with { IsNoted = true };
-            return await CopyAsync(promised.Partition, anew, lacking, stopping) == true;
+            return await MayCommitAsync(promised.Partition, anew, stopping)
+                && await CopyAsync(promised.Partition, anew, lacking, stopping) == true;
         }
 
-        if (value is null || !value.IsSameValue(entry) || winner > value.Ballot)
+        if (value is null || !value.IsSameValue(entry) || winner?.Ballot > value.Ballot)
         {
             return views.Heard == promised.Partition.All;
         }

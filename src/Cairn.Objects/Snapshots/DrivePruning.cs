@@ -99,7 +99,7 @@ internal sealed class DrivePruning(StoreEngine engine, LocalDrive drive, IReadOn
 
         if (!views.GroupsOf(entry.Slot).Exists(value => FormerCopies.SharesData(value.Entry, entry)))
         {
-            return await IsNeededAsync(views, entry, stopping);
+            return await IsNeededAsync(views, entry, stopping) || await _copies.IsNeededElsewhereAsync(views.Key, entry, stopping);
         }
 
         return !await _copies.IsDuplicateAsync(views.Key, entry) && !await _copies.IsReadableAsync(views.Key, entry, stopping);

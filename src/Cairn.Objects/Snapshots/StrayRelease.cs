@@ -51,7 +51,7 @@ internal sealed class StrayRelease(StoreEngine engine, LocalDrive drive, Job job
             return true;
         }
 
-        if (!await _copies.TryReleaseAsync(key, entry, stopping))
+        if (!await _copies.TryReleaseAsync(_target, key, entry, stopping))
         {
             return false;
         }

@@ -2,8 +2,10 @@ using System.Text;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
+using Cairn.Objects.Checks;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Multipart;
 using Cairn.Objects.Rebalance;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
@@ -124,6 +126,83 @@ public sealed class RestoredAfterMoveTests
         await AssertStoredAsync(0, content);
     });
 
+    [Fact]
+    public void Part_on_a_former_holder_is_kept_for_the_object_that_it_has_become() => Run(async () =>
+    {
+        Content part = _contents.Create(FileSize);
+        SimNode node = _cluster.Nodes[0];
+        PutRequest request = new() { Bucket = Bucket, Key = _keys[0] };
+        string upload = (await node.CallAsync(store => store.CreateUploadAsync(request, null, null, default).AsTask())).Value!.UploadId;
+        using SimBody body = new(_world, _world.Random, part, breaks: false);
+        Assert.True((await node.CallAsync(store => store.PutPartAsync(Bucket, _keys[0], upload, 1, body, default).AsTask())).IsOk);
+        await _world.DelayAsync(Disasters.MarkDelay);
+        SimSnapshot[] stray = TakeSnapshots(_former[0]);
+        CompleteRequest completion = new() { Bucket = Bucket, Key = _keys[0], UploadId = upload, Parts = [new(1, part.ETag, null)] };
+        Assert.True((await node.CallAsync(store => store.CompleteUploadAsync(completion, default).AsTask())).IsOk);
+        await MoveAsync();
+        KillAll();
+        LoseShards(_present[..3]);
+        await RestartAsync(stray);
+
+        await AwaitRecoveryAsync();
+
+        await AssertStoredAsync(0, _contents.Join([part]));
+    });
+
+    // A change of the tags gives the older version a higher ballot than the newer one has, as healing and moves can.
+    [Fact]
+    public void Newer_version_on_former_holders_wins_although_the_older_one_was_written_again() => Run(async () =>
+    {
+        Content older = await PutAsync(0, FileSize);
+        SimSnapshot[] before = TakeSnapshots(_former);
+        await MoveAsync();
+        Content newer = await PutAsync(0, FileSize);
+        (_former, _present) = (_present, _former);
+        SimSnapshot[] strays = TakeSnapshots(_former[..3]);
+        await MoveAsync();
+        await RestartAsync([.. before, .. strays]);
+
+        await AcceptAsync(_present);
+        Assert.Same(older, await ReadAsync(0));
+        Assert.True((await _cluster.Nodes[0].CallAsync(
+            store => store.SetTagsAsync(Bucket, _keys[0], null, [new("name", "value")], null, default).AsTask())).IsOk);
+        await AcceptAsync(_former[..3]);
+        await AwaitRecoveryAsync();
+
+        Assert.Empty(await ListLostAsync());
+        await AssertStoredAsync(0, newer);
+    });
+
+    // Of the two shards that are left, one is on a drained drive, and the other on a former holder.
+    [Fact]
+    public void Version_that_a_drained_drive_may_complete_is_only_given_up_by_force() => Run(async () =>
+    {
+        Content content = await PutAsync(0, FileSize);
+        SimSnapshot[] strays = TakeSnapshots(_former[..2]);
+        await MoveAsync();
+        string drained = _cluster.Nodes[0].Bays[_cluster.Nodes[0].Disks.IndexOf(_former[0])].Id.ToString();
+        await ChangeAsync(new LayoutWish { Drained = [drained] });
+        await AwaitAsync(() => _cluster.Nodes[0].Layout!.Drives.Any(drive => drive.Duty == LayoutDuty.Left));
+        await AwaitAsync(new ClusterLayout(_cluster).IsAtRest);
+        KillAll();
+        LoseShards(_present);
+        await RestartAsync(strays);
+        CheckRequest check = new() { Id = "check", Verifies = true };
+        await Task.WhenAll(_cluster.Nodes.Select(node => node.CallAsync(store => Task.FromResult(store.Healing.StartCheck(check)))));
+        await _world.DelayAsync(TimeSpan.FromSeconds(40));
+
+        LostVersion lost = Assert.Single(await ListLostAsync());
+        Assert.Null(lost.Remedy);
+        Assert.Contains(drained, await GiveUpAsync(isForced: false), StringComparison.Ordinal);
+        Assert.True(new ShardCensus(_cluster.Disks).CanDecode(content));
+
+        Assert.Null(await GiveUpAsync(isForced: true));
+        await AwaitAsync(() => !_former[1].Tables.Table(IndexFamily.Shards).Any());
+
+        Task<string?> GiveUpAsync(bool isForced) =>
+            _cluster.Nodes[0].CallAsync(store => store.Lost.GiveUpAsync(lost.Id, isForced, default));
+    });
+
     private void Run(Func<Task> steps) => _world.Run(async () =>
     {
         _cluster = new SimCluster(_world, 4, 2, StoreMutation.None);
@@ -160,8 +239,12 @@ public sealed class RestoredAfterMoveTests
         StoreLayout layout = _cluster.Nodes[0].Layout!;
         Dictionary<string, int> weights = layout.Drives.Index().ToDictionary(
             drive => drive.Item.Id.ToString(), drive => _present.Contains(FindDisk(drive.Index)) ? 1000 : 1);
-        LayoutAnswer answer = await _cluster.Nodes[0].AdministerAsync(
-            administration => administration.ApplyAsync(new LayoutWish { Weights = weights }, null, default));
+        await ChangeAsync(new LayoutWish { Weights = weights });
+    }
+
+    private async Task ChangeAsync(LayoutWish wish)
+    {
+        LayoutAnswer answer = await _cluster.Nodes[0].AdministerAsync(administration => administration.ApplyAsync(wish, null, default));
         Assert.Equal(LayoutOutcome.Done, answer.Outcome);
     }
 

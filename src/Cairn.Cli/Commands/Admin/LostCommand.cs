@@ -171,8 +171,8 @@ internal static class LostCommand
         string absent = string.Join(", ", entries.SelectMany(entry => entry.AbsentDrives).Distinct());
         if (absent.Length > 0)
         {
-            output.WriteLine(
-                $"Wait for these offline or recovering drives, which may hold the missing shards: {absent}");
+            output.WriteLine($"These offline, recovering or drained drives may hold the missing shards: {absent}");
+            output.WriteLine("Wait for them. Only 'cairn salvage' reads a drained drive.");
         }
 
         output.WriteLine("If you have another copy of an object, upload it again instead of changing it here.");

@@ -21,6 +21,10 @@ internal sealed class FormerHolders(StoreEngine engine, Partition partition)
         ? placement.Drives.Where(drive => placement.Layout.Drives[drive.Index].Duty != LayoutDuty.Left)
         : [];
 
+    /// <summary>Lists the drives that have left the layout. They keep their shards, but the store cannot read them.</summary>
+    public static IEnumerable<DriveHandle> ListDrained(StorePlacement placement) =>
+        placement.Drives.Where(drive => placement.Layout.Drives[drive.Index].Duty == LayoutDuty.Left);
+
     /// <summary>Reads the entries of a slot, highest ballot first.</summary>
     /// <returns>The entries, and whether all drives have responded.</returns>
     public async ValueTask<(List<(DriveHandle Drive, RegisterEntry Entry)> Entries, bool IsComplete)> ReadAsync(
