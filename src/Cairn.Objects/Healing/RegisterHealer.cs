@@ -61,6 +61,8 @@ internal sealed class RegisterHealer(StoreEngine engine)
     /// <summary>Everything that a listed register holds and the drive lacks.</summary>
     /// <remarks>
     /// By ballot: a drive that has accepted a value refuses all with lower ballots, also those of other versions.
+    /// A slot that is outbid is tried again at once. A busy key would otherwise have to win all of its races in one pass,
+    /// and each pass that fails gives the clients time to add more slots.
     /// </remarks>
     public async IAsyncEnumerable<HealOutcome> HealRowAsync(
         RegisterKey key, ListRow row, DriveReplica drive, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -69,7 +71,14 @@ internal sealed class RegisterHealer(StoreEngine engine)
         {
             if (!entry.IsCommitted || !await HoldsAsync(drive, key, entry.Slot, entry.Ballot))
             {
-                yield return await HealSlotAsync(key, entry.Slot, drive.Drive, cancellationToken);
+                HealOutcome outcome = HealOutcome.Outbid;
+                for (int attempt = 0; outcome.IsOutbid && attempt < engine.Options.MaxAttempts; attempt++)
+                {
+                    await engine.Quorum.Settler.PauseAsync(attempt, cancellationToken);
+                    outcome = await HealSlotAsync(key, entry.Slot, drive.Drive, cancellationToken);
+                }
+
+                yield return outcome;
             }
         }
     }
@@ -153,13 +162,12 @@ internal sealed class RegisterHealer(StoreEngine engine)
                 await _lost.AdmitAsync(partition, again, partition.All - round.Accepted, cancellationToken);
             }
 
-            return new HealOutcome(HealVerdict.Unavailable);
+            return round.Highest >= prepared.Ballot ? HealOutcome.Outbid : new HealOutcome(HealVerdict.Unavailable);
         }
 
         return partition.PositionOf(target) < 0
             ? new HealOutcome(HealVerdict.Nothing)
-            : await BringAsync(partition, again, target, cancellationToken)
-            ?? new HealOutcome(HealVerdict.Unavailable);
+            : await BringAsync(partition, again, target, cancellationToken) ?? HealOutcome.Outbid;
     }
 
     /// <summary>Sends a chosen value to one drive, reads it back, and commits it there: steps (4) to (6).</summary>
