@@ -9,6 +9,8 @@ internal sealed class NumberedFiles(string folder, string prefix)
 {
     public const string QuarantinePrefix = "unused-";
 
+    public string Folder => folder;
+
     /// <summary>Numbers of the files that are there, in order.</summary>
     public long[] List() => OsFault.Guard(() =>
     {
@@ -43,8 +45,11 @@ internal sealed class NumberedFiles(string folder, string prefix)
 
     public SafeFileHandle Open(long number, FileAccess access) => Open(number, FileMode.Open, access);
 
-    public SafeFileHandle Open(long number, FileMode mode, FileAccess access) => OsFault.Guard(
-        () => File.OpenHandle(PathOf(number), mode, access, FileShare.ReadWrite | FileShare.Delete));
+    public SafeFileHandle Open(long number, FileMode mode, FileAccess access) => Open(NameOf(number), mode, access);
+
+    /// <summary>Opens any file in the folder.</summary>
+    public SafeFileHandle Open(string name, FileMode mode, FileAccess access) => OsFault.Guard(
+        () => File.OpenHandle(Path.Combine(folder, name), mode, access, FileShare.ReadWrite | FileShare.Delete));
 
     /// <summary>Removes a file; durable after <see cref="Sync"/>.</summary>
     public void Delete(long number) => OsFault.Guard(() => File.Delete(PathOf(number)));

@@ -24,7 +24,7 @@ internal sealed class LoggedRows
         Dictionary<IndexKey, byte[]?> rows = [];
         LogGapBounds bounds = new();
         LogReader reader = new(files, skipsBadSectors: true);
-        LogEnd end = reader.Run(selection.Replayed, (record, size) =>
+        LogEnd end = reader.Run(selection, (record, size) =>
         {
             using (record)
             {

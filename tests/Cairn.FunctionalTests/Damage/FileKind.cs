@@ -27,6 +27,7 @@ internal sealed record FileKind(string Name, string Pattern, FileRole Role)
         new("shard", "drive/shards/[0-9a-f]{2}/[0-9a-f]{32}", FileRole.Shard),
         new("pack", "drive/index/pack-[0-9a-f]{16}", FileRole.Pack),
         new("log", "drive/index/log-[0-9a-f]{16}", FileRole.Log) { IsLeftByKill = true },
+        new("synced-end", @"drive/index/log\.synced", FileRole.Disposable),
         new("reserve", "drive/index/reserve-[0-9a-f]{16}", FileRole.Disposable),
         OfTable("default"),
         OfTable("heads"),

@@ -31,10 +31,6 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
         _ => true,
     };
 
-    /// <summary>The end of a log that is cut off or zeroed looks like a write that the kill has interrupted.</summary>
-    private bool MayLookLikeCrash => damage is { File.Kind.Role: FileRole.Log, Content: { } content }
-        && damage.File.Content.AsSpan().StartsWith(content.AsSpan().TrimEnd((byte)0));
-
     public async Task CheckAsync()
     {
         await using (RunningNode? node = NeedsNoCommand ? await trial.StartAsync() : await trial.TryStartAsync()) // (1)
@@ -62,7 +58,7 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
         Dictionary<Probe, Outcome> lost = await trial.ReadAsync(repaired, "After the repair", GetWorstAfterRepair); // (3)
 
         // The command repairs the index, and does not read shard files.
-        bool mayBeUnnoticed = MayLookLikeCrash || damage?.File.Kind.Role == FileRole.Shard;
+        bool mayBeUnnoticed = damage?.File.Kind.Role == FileRole.Shard;
         Assert.True(lost.Count == 0 || isReported || mayBeUnnoticed, $"{lost.Count} reads are not right, but the repair reports no loss.");
 
         await GiveUpAsync(repaired); // (4)

@@ -239,7 +239,7 @@ public sealed class IndexLogTests : IDisposable
 
     private static int LastRecordOf(byte[] log) => log.AsSpan().LastIndexOf(LogRecord.Magic);
 
-    private string[] Files() => [.. Directory.GetFiles(_folder).Order(StringComparer.Ordinal)];
+    private string[] Files() => [.. Directory.GetFiles(_folder, "log-*").Order(StringComparer.Ordinal)];
 
     private void Zero(int record)
     {

@@ -170,9 +170,13 @@ public sealed class RocksDbIndexTests
     {
         await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
         await fixture.PutAsync(IndexFamily.Heads, "a");
+        byte[] synced =
+            await File.ReadAllBytesAsync(Path.Combine(fixture.Folder, SyncedEnd.FileName), TestContext.Current.CancellationToken);
         await fixture.PutAsync(IndexFamily.Heads, "b");
         await fixture.CrashAsync(folder =>
         {
+            // The sync of a torn record has not returned, so the recorded end lies before it.
+            File.WriteAllBytes(Path.Combine(folder, SyncedEnd.FileName), synced);
             byte[] bytes = File.ReadAllBytes(LogOf(folder));
             File.WriteAllBytes(LogOf(folder), bytes.AsSpan().TrimEnd((byte)0)[..^3]);
         });

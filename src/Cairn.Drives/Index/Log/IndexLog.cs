@@ -19,6 +19,7 @@ internal sealed class IndexLog : IDisposable
     private readonly long _fileBytes;
     private readonly ZeroPolicy _zeros = new();
     private LogFile? _file;
+    private SafeFileHandle? _syncedEnd;
     private long _oldest;
     private long _sequence;
 
@@ -116,6 +117,7 @@ internal sealed class IndexLog : IDisposable
         }
 
         Write(record);
+        RecordSyncedEnd();
         if (_file!.EndsAmbiguously)
         {
             // A record that has a successor is never taken for a torn one.
@@ -139,6 +141,26 @@ internal sealed class IndexLog : IDisposable
     {
         _file?.Dispose();
         _file = null;
+        _syncedEnd?.Dispose();
+        _syncedEnd = null;
+    }
+
+    private void RecordSyncedEnd()
+    {
+        if (Opening is not { } opening)
+        {
+            return;
+        }
+
+        try
+        {
+            _syncedEnd ??= _files.Open(SyncedEnd.FileName, FileMode.OpenOrCreate, FileAccess.Write);
+            new SyncedEnd(opening, Newest, _sequence).Write(_syncedEnd);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The batch is durable, and a full drive must still record deletes. The earlier end remains a lower bound.
+        }
     }
 
     private void Write(ReadOnlySpan<byte> record)

@@ -10,6 +10,7 @@ namespace Cairn.Drives.Index.Log;
 /// loses acknowledged writes. A record is torn if no record follows it, and either the file ends within it or it has a
 /// sector of zeros that the device never wrote. Zeros after the last record end the log in the same way. Anything else
 /// is damage, and reading continues at the next intact record. A single flipped bit is corrected before all that.
+/// A log that ends before its <see cref="SyncedEnd"/> is damaged, however its end looks.
 /// Invariants: no mark is replayed after a loss. The drive's own mark then stays behind the one that other drives
 /// remember, which makes the store remove the entries whose deletion was lost.
 /// </remarks>
@@ -30,6 +31,21 @@ internal sealed class LogReader(NumberedFiles files, bool skipsBadSectors = fals
     /// <exception cref="DriveIoException">A file cannot be opened.</exception>
     public static LogEnd Check(NumberedFiles files, params long[] numbers) =>
         new LogReader(files, skipsBadSectors: true).Run(numbers, static (record, _) => record.Dispose());
+
+    /// <summary>Reads the log that continues an index, and notices if it has lost its end.</summary>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public LogEnd Run(LogSelection log, Action<PooledBuffer<byte>, int> apply)
+    {
+        LogEnd end = Run(log.Replayed, apply);
+        if (log.Synced is not { } synced || _nextSequence is not { } next || next >= synced.NextSequence)
+        {
+            return end;
+        }
+
+        string? name = log.Replayed.Contains(synced.LogFile) ? files.NameOf(synced.LogFile) : null;
+        _lost.Add(new LostRecords(name, synced.NextSequence - next));
+        return end with { IsLossy = true, Lost = _lost };
+    }
 
     /// <param name="numbers">The files that form the log, in order.</param>
     /// <param name="apply">Receives each batch's record with its size, and takes ownership of the buffer.</param>

@@ -10,6 +10,7 @@ namespace Cairn.Drives.Index.Log;
 /// whose stamp is damaged belongs to it if it has the number that the log needs.
 /// (2) Without such files, a release that knows no stamps may have written the log (<see cref="UnstampedLog"/>).
 /// (3) Writes are lost if the first file is missing, or if the log has moved on without this index.
+/// (4) The files must reach the end that their opening has recorded (<see cref="SyncedEnd"/>).
 /// See: docs/design/drive-index.md.
 /// </remarks>
 /// <param name="Replayed">The numbers of the files to replay, in order.</param>
@@ -24,6 +25,14 @@ internal sealed record LogSelection(long[] Replayed, bool IsLossy)
 
     /// <summary>The ignored files that hold changes of a later opening, which the index has never seen.</summary>
     public long[] Unrelated { get; private init; } = [];
+
+    /// <summary>How far the replayed files must reach, or null if that is unknown.</summary>
+    public SyncedEnd? Synced { get; private init; }
+
+    /// <summary>Reads the files to see whether they hold every acknowledged write.</summary>
+    /// <exception cref="DriveIoException">A file cannot be opened.</exception>
+    public bool IsWhole(NumberedFiles files) =>
+        !IsLossy && !new LogReader(files, skipsBadSectors: true).Run(this, static (record, _) => record.Dispose()).IsLossy;
 
     /// <param name="files">The files in the log's folder.</param>
     /// <param name="findRow">Reads a row from RocksDB, before anything is replayed.</param>
@@ -55,7 +64,9 @@ internal sealed record LogSelection(long[] Replayed, bool IsLossy)
         }
 
         long[] own = [.. numbers.Where(number => stamps[number] == last)];
-        return new LogSelection(unstamped.IsStale(own) ? [] : own, IsLossy: false);
+        return unstamped.IsStale(own)
+            ? new LogSelection([], IsLossy: false)
+            : new LogSelection(own, IsLossy: false) { Synced = SyncedEnd.Find(files, last.Value, own[0]) };
     }
 
     private static LogSelection Select(
@@ -75,13 +86,19 @@ internal sealed record LogSelection(long[] Replayed, bool IsLossy)
         }
 
         long[] unrelated = [.. later.Except(own).Where(number => stamps[number] is not null && HasChanges(files, number))];
+        SyncedEnd? synced = SyncedEnd.Find(files, checkpoint.Opening, checkpoint.FirstFile); // (4)
         if (own.Count > 0)
         {
-            return new LogSelection([.. own], IsLossy: own[0] != checkpoint.FirstFile) { Checkpoint = checkpoint, Unrelated = unrelated };
+            return new LogSelection([.. own], IsLossy: own[0] != checkpoint.FirstFile)
+            {
+                Checkpoint = checkpoint,
+                Unrelated = unrelated,
+                Synced = synced,
+            };
         }
 
         LogSelection found = unstamped.Select([.. numbers.Where(number => stamps[number] is null)]); // (2)
-        bool isLossy = found.IsLossy || checkpoint.NeedsFile || (isExternal && unrelated.Length > 0); // (3)
+        bool isLossy = found.IsLossy || checkpoint.NeedsFile || synced is not null || (isExternal && unrelated.Length > 0); // (3)
         return found with { IsLossy = isLossy, Checkpoint = checkpoint, Unrelated = unrelated };
     }
 

@@ -75,7 +75,7 @@ internal sealed record IndexVerdict(List<(long Number, long Length, long Live)> 
     {
         if (log.Replayed.Length > 0)
         {
-            return !log.IsLossy && !LogReader.Check(files, log.Replayed).IsLossy;
+            return log.IsWhole(files);
         }
 
         return !log.IsLossy && log.Unrelated.Length == 0 && log.Ignored.Any(number => number == log.Checkpoint?.FirstFile);

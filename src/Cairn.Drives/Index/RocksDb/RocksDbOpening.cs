@@ -97,7 +97,7 @@ internal sealed class RocksDbOpening
             LogSelection selection = verdict.Log; // (1)
             bool isTracked = buffer.Pending?.TryLoad(FindPendingRow(handle), selection, handle.GetSequence()) == true;
             string[] stale = [.. selection.Ignored.Select(files.NameOf), .. manifests];
-            LogEnd end = new LogReader(files).Run(selection.Replayed, (record, size) =>
+            LogEnd end = new LogReader(files).Run(selection, (record, size) =>
             {
                 buffer.Add(record, size);
                 if (!isReadOnly && buffer.SizeBytes >= sizes.BufferBytes)
@@ -147,7 +147,7 @@ internal sealed class RocksDbOpening
     {
         if (settings.CanRepair is { } canRepair
             && log is { Replayed.Length: > 0 }
-            && (log.IsLossy || LogReader.Check(files, log.Replayed).IsLossy)
+            && !log.IsWhole(files)
             && OsFault.Guard(canRepair))
         {
             throw new DriveIoException(DriveFault.Corrupt, "The index is damaged: its log has lost records.") { IsOfIndex = true };

@@ -25,7 +25,7 @@ internal static class CheckpointSearch
         FindRow(tables) is { } row
         && LogSelection.Read(files, key => IsCheckpoint(key) ? row : null, isExternal: false)
             is { Checkpoint.NeedsFile: true, IsLossy: false, Unrelated: [] } log
-        && !LogReader.Check(files, log.Replayed).IsLossy;
+        && log.IsWhole(files);
 
     private static bool IsCheckpoint(IndexKey key) => key.Equals(new IndexKey(IndexFamily.System, LogCheckpoint.Key));
 
