@@ -17,5 +17,7 @@ public sealed class IndexBatch
     public void Delete(IndexFamily family, ReadOnlyMemory<byte> key) =>
         _changes.Add(new IndexChange(family, key, default, true));
 
+    internal void Add(IndexChange change) => _changes.Add(change);
+
     public void Clear() => _changes.Clear();
 }

@@ -19,6 +19,10 @@ internal sealed record FileDamage(StoredFile File, DamageKind Kind, byte[]? Cont
 
     public bool IsOfOneBlock => Kind is DamageKind.Flip or DamageKind.FlipFirst or DamageKind.FlipLast or DamageKind.Zero;
 
+    /// <summary>Whether buckets, users and settings have a second record outside the damaged range.</summary>
+    public bool SparesCopies => File.Kind.Role == FileRole.Table
+        || (File.Kind.Role == FileRole.Log && IsOfOneBlock && !IsChanged(FindBatches(File.Content)[^1]));
+
     public void Apply(string root)
     {
         if (Content is null)

@@ -11,7 +11,8 @@ namespace Cairn.FunctionalTests.Damage;
 /// or return an earlier state of it. With one damaged block, it must serve all other records and accept writes, and report the lost
 /// ones as damaged. (2) If anything was not served, the operator runs <c>cairn drive repair</c>. (3) The node then serves all intact
 /// records, and the command has reported any loss. (4) The operator gives up what the node lists as lost. That costs nothing
-/// further. A damaged table costs only objects, because buckets, users and settings are stored twice.
+/// further. A damaged table costs only objects, because buckets, users and settings are stored twice. So does a damaged
+/// block of the log, unless it reaches the last batch.
 /// Not checked: whether the repair names exactly the records that are lost.
 /// </remarks>
 internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
@@ -21,7 +22,7 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
     private readonly HashSet<StoredRecord> _reached =
     [
         .. damage?.FindRecords(trial.Store.Contents.Records)
-            .Where(record => record.Owner is not null || damage?.File.Kind.Role != FileRole.Table) ?? [],
+            .Where(record => record.Owner is not null || damage is { SparesCopies: false }) ?? [],
     ];
 
     private bool NeedsNoCommand => damage?.File.Kind.Role switch

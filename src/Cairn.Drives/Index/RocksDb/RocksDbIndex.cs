@@ -30,6 +30,7 @@ internal sealed class RocksDbIndex : IDriveIndex
     private readonly PackStore _packs;
     private readonly RocksDbBuffer _buffer;
     private readonly IndexLog _log;
+    private readonly RepeatedHeads _repeated = new();
     private readonly List<IndexChange>[]? _unstored;
     private readonly RocksDbEnvironment _environment;
     private readonly DriveThreads _threads;
@@ -178,6 +179,7 @@ internal sealed class RocksDbIndex : IDriveIndex
             throw new DriveIoException(DriveFault.Full, "The index needs free bytes and inodes to store its log.");
         }
 
+        batch = _repeated.AddTo(batch);
         int size = LogRecord.SizeOf(batch);
         PooledBuffer<byte> record = BufferPool.Rent(size);
         LogRecord.Encode(batch, _log.NextSequence, record.Span[..size]);
