@@ -57,11 +57,15 @@ public sealed class SyncedEndTests
             log.Append(LogRecord.EncodePadding(log.NextSequence));
         }
 
-        Assert.True(IsWhole());
+        LogSelection before = Select();
+        Assert.True(before.IsWhole(files));
         files.Delete(2);
-        Assert.False(IsWhole());
+        Assert.False(Select().IsWhole(files));
 
-        bool IsWhole() => LogSelection.Read(files, _ => checkpoint.Encode(), isExternal: false).IsWhole(files);
+        // An opening asks twice, and must not read the files again.
+        Assert.True(before.IsWhole(files));
+
+        LogSelection Select() => LogSelection.Read(files, _ => checkpoint.Encode(), isExternal: false);
     }
 
     [Theory]

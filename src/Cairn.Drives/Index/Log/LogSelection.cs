@@ -17,6 +17,8 @@ namespace Cairn.Drives.Index.Log;
 /// <param name="IsLossy">True if acknowledged writes may be missing, even if those files are intact.</param>
 internal sealed record LogSelection(long[] Replayed, bool IsLossy)
 {
+    private bool? _isWhole;
+
     /// <summary>Null if the index is new, or was last written by a release without checkpoints.</summary>
     public LogCheckpoint? Checkpoint { get; private init; }
 
@@ -29,9 +31,9 @@ internal sealed record LogSelection(long[] Replayed, bool IsLossy)
     /// <summary>How far the replayed files must reach, or null if that is unknown.</summary>
     public SyncedEnd? Synced { get; private init; }
 
-    /// <summary>Reads the files to see whether they hold every acknowledged write.</summary>
+    /// <summary>Whether the files hold every acknowledged write. Only the first call reads them.</summary>
     /// <exception cref="DriveIoException">A file cannot be opened.</exception>
-    public bool IsWhole(NumberedFiles files) =>
+    public bool IsWhole(NumberedFiles files) => _isWhole ??=
         !IsLossy && !new LogReader(files, skipsBadSectors: true).Run(this, static (record, _) => record.Dispose()).IsLossy;
 
     /// <param name="files">The files in the log's folder.</param>
