@@ -13,6 +13,7 @@ namespace Cairn.Drives.Index.RocksDb;
 /// (2) A crash leaves unknown files whose rows are all in an intact log or in known files. They are deleted.
 /// (3) Otherwise, an unknown table with newer rows proves that the index is damaged.
 /// (4) All other unknown files are quarantined.
+/// (5) A listed table that is missing, or is another file, is damage. RocksDB opens only a few tables at its start.
 /// See: docs/design/index-repair.md.
 /// </remarks>
 /// <param name="Packs">The rows of the packs.</param>
@@ -39,11 +40,18 @@ internal sealed record IndexVerdict(List<(long Number, long Length, long Live)> 
     /// <exception cref="DriveIoException">The index is damaged (IsOfIndex), or the device failed.</exception>
     public static IndexVerdict Read(RocksDbSettings settings, NumberedFiles logs, RocksDbHandle handle)
     {
+        Manifest manifest = Manifest.Read(Path.Combine(settings.Path, Manifest.ReadCurrentName(settings.Path)!));
+        long[] listed = handle.ListTables();
+        foreach (long number in listed)
+        {
+            DemandTable(Path.Combine(settings.Path, TableFile.NameOf(number)), manifest.Tables.GetValueOrDefault(number)); // (5)
+        }
+
         IndexVerdict verdict = new(ReadPacks(handle), SelectLog(logs, handle, settings), []);
         NumberedFiles packs = new(settings.Path, PackStore.Prefix);
         long[] packFiles = packs.List();
         long[] packRows = [.. verdict.Packs.Select(pack => pack.Number)];
-        long[] tables = [.. TableFile.List(settings.Path).Except(handle.ListTables())];
+        long[] tables = [.. TableFile.List(settings.Path).Except(listed)];
         string[] unknown = [.. tables.Select(TableFile.NameOf), .. packFiles.Except(packRows).Select(packs.NameOf)];
         if (unknown.Length == 0)
         {
@@ -51,7 +59,7 @@ internal sealed record IndexVerdict(List<(long Number, long Length, long Live)> 
         }
 
         // RocksDB skips a block of zeros in the MANIFEST without an error.
-        if (Manifest.Read(Path.Combine(settings.Path, Manifest.ReadCurrentName(settings.Path)!)).HasGap)
+        if (manifest.HasGap)
         {
             throw Damaged("its MANIFEST has lost records");
         }
@@ -67,6 +75,22 @@ internal sealed record IndexVerdict(List<(long Number, long Length, long Live)> 
         }
 
         return verdict with { UnexplainedFiles = unknown }; // (4)
+    }
+
+    // A read reports an unreadable footer, and can tell a passing error of the device from damage.
+    private static void DemandTable(string path, ListedTable? listed)
+    {
+        if (!PathStatus.IsFile(path))
+        {
+            throw Damaged($"its table {Path.GetFileName(path)} is missing");
+        }
+
+        long length = OsFault.Guard(() => new FileInfo(path).Length);
+        if (listed is not null
+            && (length != listed.Length || (TableProperties.TryRead(path, length) is { } found && !listed.Describes(found, length))))
+        {
+            throw Damaged($"{Path.GetFileName(path)} is not the table that its MANIFEST lists");
+        }
     }
 
     // An opening that is interrupted before it stores its checkpoint leaves the checkpoint's first file, without changes.
