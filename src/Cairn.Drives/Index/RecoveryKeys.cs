@@ -18,6 +18,9 @@ internal static class RecoveryKeys
     /// <summary>This row exists if the heads of all buckets and documents equal their copies.</summary>
     public static byte[] Duplicated { get; } = "duplicated"u8.ToArray();
 
+    /// <summary>No older release has accepted a value above this ballot. Only the opening after such a release deletes it.</summary>
+    public static byte[] Upgraded { get; } = "upgraded"u8.ToArray();
+
     public static IndexChange[] Removals =>
         [.. new[] { Rebuild, Recalled, Duplicated }.Select(key => new IndexChange(IndexFamily.System, key, default, true))];
 

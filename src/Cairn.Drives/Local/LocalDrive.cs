@@ -97,6 +97,9 @@ public sealed class LocalDrive : IDrive
     /// <summary>True once all values that were pending when the drive was opened have been found, unless damage hides them.</summary>
     public bool IsPendingKnown => _isPendingKnown;
 
+    /// <summary>The highest ballot that an older release may have accepted on this drive, or zero if none has written to it.</summary>
+    public Ballot Upgraded { get; private init; }
+
     internal DocumentStore Documents { get; }
 
     /// <summary>Opens a formatted drive.</summary>
@@ -121,6 +124,7 @@ public sealed class LocalDrive : IDrive
                 batch.Put(IndexFamily.System, RecoveryKeys.Recalled, SystemRow.EncodeMark(RecoveryKeys.Recalled));
             }
 
+            Ballot upgraded = await ReadUpgradeAsync(parts.Index, standing, batch);
             await UpdateCopiesAsync(parts, batch);
             if (!standing.Loss.IsEmpty)
             {
@@ -139,7 +143,10 @@ public sealed class LocalDrive : IDrive
                 await parts.Index.WriteAsync(batch);
             }
 
-            LocalDrive drive = new(parts, standing, await NoteBundles.LoadAsync(parts.Index), await MarkRow.LoadAsync(parts.Index));
+            LocalDrive drive = new(parts, standing, await NoteBundles.LoadAsync(parts.Index), await MarkRow.LoadAsync(parts.Index))
+            {
+                Upgraded = upgraded,
+            };
             drive._committer.Start();
             parts.Scheduler.Start(drive.SweepAsync);
             return drive;
@@ -441,6 +448,18 @@ public sealed class LocalDrive : IDrive
                 _ = await DropShardToItsEndAsync(claim.Data);
             }
         }
+    }
+
+    private static async ValueTask<Ballot> ReadUpgradeAsync(IDriveIndex index, DriveStanding standing, IndexBatch opening)
+    {
+        byte[] key = RecoveryKeys.Upgraded;
+        if (await RecoveryKeys.FindAsync(index, key) is { } row && RowSeal.IsIntact(IndexFamily.System, key, row))
+        {
+            return SystemRow.DecodeBallot(key, row);
+        }
+
+        opening.Put(IndexFamily.System, key, SystemRow.EncodeBallot(key, standing.Highest));
+        return standing.Highest;
     }
 
     private static async ValueTask UpdateCopiesAsync(LocalDriveParts parts, IndexBatch opening)

@@ -4,6 +4,7 @@ using Cairn.Drives.Local;
 using Cairn.Drives.Scrub;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Healing;
+using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Scheduling;
 
@@ -11,8 +12,8 @@ namespace Cairn.Objects.Scrub;
 
 /// <summary>Reads one drive through once in a while, so that damage nobody meets is found while it can be repaired.</summary>
 /// <remarks>
-/// Steps: (1) wait until the last complete check is old enough; (2) go on where the check stopped; (3) hand what is bad to
-/// healing; (4) note on the drive how far it is.
+/// Steps: (1) wait until the last complete check is old enough, unless an older release has left shards without proofs;
+/// (2) go on where the check stopped; (3) hand what is bad to healing; (4) note on the drive how far it is.
 /// Failure: a drive that goes ends its turn; the next one goes on from the last note when the drive is back, and reads
 /// twice what lies between.
 /// </remarks>
@@ -34,6 +35,9 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
     /// <summary>How soon a drive that was not there is looked at again.</summary>
     private static readonly TimeSpan AbsencePause = TimeSpan.FromSeconds(10);
 
+    /// <summary>How often a drive asks whether the other nodes have been upgraded too.</summary>
+    private static readonly TimeSpan UpgradePause = TimeSpan.FromMinutes(1);
+
     /// <summary>Timers end at 49 days; a note on the drive tells each time what is left of the period.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromDays(1);
 
@@ -44,6 +48,9 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
 
     /// <summary>Writes the node's vote on the layout to its drives again. Null if the node has no vote.</summary>
     public Func<CancellationToken, ValueTask>? SaveVoteAsync { get; init; }
+
+    /// <summary>Whether all nodes write proofs. Until then, new shards may lack them, and restarts would disturb the comparisons.</summary>
+    public Func<CancellationToken, ValueTask<bool>> IsUpgradeCompleteAsync { get; init; } = static _ => new(true);
 
     /// <summary>Checks the drive if it is time.</summary>
     /// <param name="drive">Null while the drive is offline.</param>
@@ -80,18 +87,25 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
         }
 
         await ScrubVoteAsync(drive, stopping);
-        if (await ScrubNote.ReadAsync(drive, stopping) is not { } note)
+        ScrubNote? note = await ScrubNote.ReadAsync(drive, stopping);
+        bool awaitsUpgrade = drive.Upgraded != Ballot.Zero && note?.Upgrade != drive.Upgraded.ToString();
+        if (awaitsUpgrade && await IsUpgradeCompleteAsync(stopping))
+        {
+            note = new ScrubNote(default, DateTimeOffset.UnixEpoch) { Upgrade = drive.Upgraded.ToString() };
+            await note.WriteAsync(drive, stopping);
+        }
+        else if (note is null)
         {
             // A new drive has nothing old enough to have rotted.
             await new ScrubNote(default, _time.GetUtcNow()).WriteAsync(drive, stopping);
-            return options.GetPeriod(isSlow: false);
+            return awaitsUpgrade ? UpgradePause : options.GetPeriod(isSlow: false);
         }
 
         TimeSpan period = options.GetPeriod(note.IsSlow);
         TimeSpan rest = note.Completed + period - _time.GetUtcNow(); // (1)
         if (rest > TimeSpan.Zero && rest <= period) // Not by a clock that was ahead.
         {
-            return rest;
+            return awaitsUpgrade && rest > UpgradePause ? UpgradePause : rest;
         }
 
         long? left = await WeighAsync(drive, note.Checkpoint, stopping);
@@ -166,7 +180,7 @@ internal sealed class DriveScrubbing(StoreEngine engine, Healer healer, ScrubOpt
             if (step.IsEnd)
             {
                 Log.Scrubbed(engine.Jobs.Logger, name, bytes, findings);
-                note = new ScrubNote(default, _time.GetUtcNow()) { IsSlow = slowBytes > bytes / 2 };
+                note = new ScrubNote(default, _time.GetUtcNow()) { IsSlow = slowBytes > bytes / 2, Upgrade = note.Upgrade };
                 await note.WriteAsync(drive, stopping); // (4)
                 return options.GetPeriod(note.IsSlow);
             }

@@ -20,6 +20,9 @@ internal sealed record ScrubNote(ScrubCheckpoint Checkpoint, DateTimeOffset Comp
     /// <summary>The device was slow during most of the last complete scrub.</summary>
     public bool IsSlow { get; init; }
 
+    /// <summary>The <see cref="LocalDrive.Upgraded"/> for which a scrub has been started, as text.</summary>
+    public string? Upgrade { get; init; }
+
     /// <returns>Null when there is none that can be read: the check begins anew.</returns>
     public static async ValueTask<ScrubNote?> ReadAsync(LocalDrive drive, CancellationToken cancellationToken)
     {
@@ -34,6 +37,7 @@ internal sealed record ScrubNote(ScrubCheckpoint Checkpoint, DateTimeOffset Comp
                     ? Math.Max(0, weight)
                     : 0,
                 IsSlow = lines.ElementAtOrDefault(3) == Slow,
+                Upgrade = lines.ElementAtOrDefault(4),
             }
             : null;
     }
@@ -42,7 +46,7 @@ internal sealed record ScrubNote(ScrubCheckpoint Checkpoint, DateTimeOffset Comp
     {
         string text = string.Create(
             CultureInfo.InvariantCulture,
-            $"{Checkpoint}\n{Completed.ToUnixTimeSeconds()}\n{Weight}\n{(IsSlow ? Slow : "")}\n");
+            $"{Checkpoint}\n{Completed.ToUnixTimeSeconds()}\n{Weight}\n{(IsSlow ? Slow : "")}\n{Upgrade}\n");
         // A drive that refuses its note is checked from an older one.
         _ = await drive.WriteDocumentAsync(Document, Encoding.UTF8.GetBytes(text), cancellationToken);
     }

@@ -1,3 +1,4 @@
+using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Objects.Checks;
@@ -18,14 +19,17 @@ namespace Cairn.Objects.Store;
 public sealed class HealingControl
 {
     private readonly StoreEngine _engine;
+    private readonly VersionRequirement _requirement;
     private readonly Healer _healer;
     private readonly StoreCheck _check;
     private readonly ExtraParityWatch _parity;
     private readonly IReadOnlyList<DriveBay> _bays;
 
-    internal HealingControl(StoreEngine engine, ObjectStoreParts parts, ObjectKeys keys, ExtraParityWatch parity)
+    internal HealingControl(
+        StoreEngine engine, ObjectStoreParts parts, ObjectKeys keys, ExtraParityWatch parity, VersionRequirement requirement)
     {
         _engine = engine;
+        _requirement = requirement;
         _healer = new Healer(engine, parts.HealOptions);
         ContentCheck contents = new(engine, keys);
         engine.TryRepairContentAsync = contents.TryRepairAsync;
@@ -87,7 +91,11 @@ public sealed class HealingControl
         foreach (DriveBay bay in options.Period != TimeSpan.Zero ? bays : [])
         {
             Job job = _engine.Jobs.Add("scrub", bay.Id.ToString());
-            DriveScrubbing scrubbing = new(_engine, _healer, options, bay.Name) { SaveVoteAsync = SaveVoteAsync };
+            DriveScrubbing scrubbing = new(_engine, _healer, options, bay.Name)
+            {
+                SaveVoteAsync = SaveVoteAsync,
+                IsUpgradeCompleteAsync = async stop => await _requirement.FindObstacleAsync(ProtocolRange.WithIntegrity, stop) is null,
+            };
             job.Measure = scrubbing.Measure;
             _engine.Background.Start(
                 stopping => job.RunAsync(stop => scrubbing.TakeTurnAsync(bay.Drive, stop), stopping));

@@ -134,7 +134,7 @@ public sealed class ObjectStore : IAsyncDisposable
         Transfers = new TransferMemory(engine, hasOtherNodes: parts.Peers is not null);
         _bays = parts.Bays;
         _extraParity = new ExtraParityWatch(engine, _requirement, parts.Peers, parts.Marks?.Bays ?? []);
-        Healing = new HealingControl(engine, parts, _keys, _extraParity);
+        Healing = new HealingControl(engine, parts, _keys, _extraParity, _requirement);
         Jobs = new JobControl(
             engine, new JobParts(Documents, _catalog, _settings, _buckets, Replicas.OwnWrites, _keys, _uploads, _abort));
         Layouts = new LayoutControl(engine, parts, Healing, Jobs);

@@ -237,10 +237,15 @@ internal sealed class RocksDbOpening
         Delete(files, replayed); // (6)
     }
 
-    private static IndexChange[] ListStaleRows(LogSelection selection, LogEnd end, bool isTracked) =>
-        !isTracked || end.IsLossy ? RecoveryKeys.Removals
-        : selection.Checkpoint is { IsOfOlderRelease: true } ? [new(IndexFamily.System, RecoveryKeys.Duplicated, default, true)]
-        : [];
+    private static IndexChange[] ListStaleRows(LogSelection selection, LogEnd end, bool isTracked)
+    {
+        IndexChange[] upgrade = selection.Checkpoint is { IsOfOlderRelease: false }
+            ? []
+            : [new(IndexFamily.System, RecoveryKeys.Upgraded, default, true)];
+        return !isTracked || end.IsLossy ? [.. RecoveryKeys.Removals, .. upgrade]
+            : upgrade.Length > 0 ? [new(IndexFamily.System, RecoveryKeys.Duplicated, default, true), .. upgrade]
+            : [];
+    }
 
     // Each removal is synced, for the reason given in IndexLog.DropBefore.
     private static void Delete(NumberedFiles files, long[] numbers)

@@ -91,6 +91,37 @@ public sealed class DriveScrubbingTests
         Assert.Equal((!isWrong, isWrong ? 1 : 0), (shard.IsProven, repairs));
     });
 
+    [Fact]
+    public void Each_upgrade_starts_one_scrub_as_soon_as_all_nodes_have_it() => Run(async (store, unused) =>
+    {
+        for (int upgrade = 0; upgrade < 2; upgrade++)
+        {
+            DataId data = await DriveHealingTests.PutAsync(store, QuorumFixture.Key($"key{upgrade}"), 3_000);
+            await store.SettleAsync();
+            await store.Drives[0].Inner.DisposeAsync();
+            DiskShards.DropProofs(store.DiskOf(0));
+            store.DiskOf(0).Tables.Apply([new IndexChange(IndexFamily.System, RecoveryKeys.Upgraded, default, true)]);
+            await store.ReopenAsync(0);
+            var drive = (LocalDrive)store.Drives[0].Inner;
+            bool isComplete = false;
+            DriveScrubbing scrubbing = new(store.Engine, new Healer(store.Engine, new HealOptions()), new ScrubOptions(null, null), "drive")
+            {
+                IsUpgradeCompleteAsync = _ => new(isComplete),
+            };
+
+            Assert.Equal(TimeSpan.FromMinutes(1), await scrubbing.TakeTurnAsync(drive, default));
+            isComplete = true;
+            await scrubbing.TakeTurnAsync(drive, default);
+
+            await using IShardReader shard = (await drive.OpenShardAsync(data, default)).Value;
+            Assert.True(shard.IsProven);
+            DateTimeOffset completed = (await ScrubNote.ReadAsync(drive, default))!.Completed;
+            await store.DelayAsync(TimeSpan.FromSeconds(2));
+            await scrubbing.TakeTurnAsync(drive, default);
+            Assert.Equal(completed, (await ScrubNote.ReadAsync(drive, default))!.Completed);
+        }
+    });
+
     [Theory]
     [InlineData(3_000, false)]
     [InlineData(3_000, true)]
