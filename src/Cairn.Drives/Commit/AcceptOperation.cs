@@ -21,6 +21,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
     private readonly byte[]? _inlineKey;
     private readonly byte[]? _inlineRow;
     private InlineProofs _proofs;
+    private bool _isRevision;
     private Dictionary<ShardReferrer, StoredEntry[]>? _slots;
 
     public AcceptOperation(AcceptRequest request)
@@ -132,6 +133,7 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         bool hasInline = false;
         _proofs = default;
         _slots = null;
+        _isRevision = false;
         for (int i = 0; i < _value.Data.Count; i++)
         {
             ShardKind kind = await ReferAsync(scope, i);
@@ -141,6 +143,11 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
             }
 
             hasInline |= i == 0 && kind == ShardKind.Inline;
+        }
+
+        if (_isRevision)
+        {
+            await NoteRevisionAsync(scope);
         }
 
         StoredEntry held = new(_ballot, same?.IsCommitted ?? false, hasInline, _value)
@@ -164,6 +171,15 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
         return true;
     }
 
+    private async ValueTask NoteRevisionAsync(BatchScope scope)
+    {
+        byte[] key = RevisionRow.Key(_key);
+        if (await scope.GetIntactAsync(IndexFamily.System, key) is not { } row || SystemRow.DecodeBallot(key, row) < _ballot)
+        {
+            scope.Put(IndexFamily.System, key, SystemRow.EncodeBallot(key, _ballot));
+        }
+    }
+
     private async ValueTask<ShardKind> ReferAsync(BatchScope scope, int piece)
     {
         DataId data = _value.Data[piece];
@@ -177,7 +193,9 @@ internal sealed class AcceptOperation : ReplyOperation<AcceptReply>
             return PutRow(scope, key, data, isOffered);
         }
 
+        // The shards of an upload's parts have never belonged to an object.
         ShardRow shard = ShardRow.Decode(key, row);
+        _isRevision |= shard.Referrers is not [{ Key.Space: RegisterSpace.Parts }];
         if (isOffered && shard is { IsInline: true, Referrers.Count: 0 })
         {
             // A retained shard may belong to another position, whereas the offered one is known to be right.

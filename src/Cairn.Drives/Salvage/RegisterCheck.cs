@@ -11,11 +11,14 @@ namespace Cairn.Drives.Salvage;
 /// families are stored in separate files, so the others usually show whether that happened.
 /// Rules for a row that is in doubt: (1) it is dropped if its shards have been released, or if it counts other versions
 /// than there are. (2) It is kept if its shards are still in use. (3) Without shards, it is dropped if a filter names
-/// it, unless it is the record that a whole bucket depends on. (4) A kept row is reported if a filter names it, or if it
-/// has no shards. Not noticed: new tags or locks of a version, if the table that held them is lost with its filter.
+/// it, unless it is the record that a whole bucket depends on. (4) A kept row is reported if it has no shards, or if a
+/// filter names it and <see cref="ChangeTraces"/> cannot show that the filter has erred.
+/// Not noticed: new tags or locks of a version, if the table that held them is lost with its filter.
 /// </remarks>
 internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
 {
+    private ChangeTraces? _traces;
+
     /// <summary>True if rule (3) has dropped a value. The filter may have erred, so the value may have been current.</summary>
     public bool HasGuessed { get; private set; }
 
@@ -67,10 +70,11 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
     private void Check(RegisterKey key, RegisterHead head, RowDoubt doubt)
     {
         (long count, Ballot nullBirth) = CheckVersions(key, doubt == RowDoubt.None ? head : null);
+        bool hasAllVersions = !copy.MayLackVersions(key);
         if (doubt != RowDoubt.None
             && (copy.Index.Find(IndexFamily.Heads, key.Encoded.Span) is null
-                || (count != head.VersionCount && !copy.MayLackVersions(key)) // (1)
-                || !MayKeep(key, head.Entries, doubt)))
+                || (hasAllVersions && (count != head.VersionCount || head.Entries.Any(entry => IsNoncurrent(key, entry)))) // (1)
+                || !MayKeep(key, head.Entries, doubt, isRestCertain: hasAllVersions)))
         {
             copy.LoseHead(key);
             Release(head.Entries);
@@ -111,7 +115,8 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
 
             // Each batch that changes a version also writes its head, so after a gap in the log, the head is the newer row.
             bool isLeftByGap = hasLeft && copy.Scan.LostRecords.Count > 0 && head!.Entries.Any(other => other.Slot == entry.Slot);
-            if (isLeftByGap || (row.Doubt != RowDoubt.None && (hasLeft || !MayKeep(key, [entry], row.Doubt))))
+            if (isLeftByGap
+                || (row.Doubt != RowDoubt.None && (hasLeft || !MayKeep(key, [entry], row.Doubt, isRestCertain: head is not null))))
             {
                 copy.Index.Delete(IndexFamily.Versions, row.Key);
                 Release([entry]);
@@ -136,7 +141,10 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
             : copy.Index.List(IndexFamily.Versions, lower, upper).Select(row => new ScannedRow(row.Key, row.Row, RowDoubt.None));
     }
 
-    private bool MayKeep(RegisterKey key, IReadOnlyList<StoredEntry> entries, RowDoubt doubt)
+    private bool IsNoncurrent(RegisterKey key, StoredEntry entry) =>
+        copy.Index.Find(IndexFamily.Versions, VersionRow.Key(key, entry.Birth)) is not null;
+
+    private bool MayKeep(RegisterKey key, IReadOnlyList<StoredEntry> entries, RowDoubt doubt, bool isRestCertain)
     {
         bool[] areInUse =
         [
@@ -152,13 +160,19 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
             return false; // (1), (3)
         }
 
-        if (!hasShards || doubt == RowDoubt.Likely)
+        if (!hasShards || (doubt == RowDoubt.Likely && !(isRestCertain && entries.All(entry => IsUnchanged(key, entry)))))
         {
             copy.Report(key, KeyDamage.MayBeOutdated); // (4)
         }
 
         return true; // (2)
     }
+
+    private bool IsUnchanged(RegisterKey key, StoredEntry entry) =>
+        !copy.ChecksAll
+        && entry.Value.Data.Count > 0
+        && !entry.Value.Data.Any(IsInLostRange)
+        && (_traces ??= new ChangeTraces(copy.Scan)).RuleOutChange(key, entry);
 
     private void Refer(RegisterKey key, StoredEntry entry)
     {

@@ -10,8 +10,15 @@ namespace Cairn.UnitTests.Drives;
 /// <summary>A real drive that is copied to one target again and again, as by rsync without --delete.</summary>
 internal sealed class CopiedDrive : DriveFixture
 {
-    // A few dozen writes fill several log files, packs and tables.
-    private static readonly RocksDbSizes Sizes = new()
+    private readonly ScratchDrives _scratch = new(1);
+    private LocalDriveSet? _open;
+
+    public CopiedDrive(bool hasWalDirectory) => WalDirectory = hasWalDirectory ? Path.Combine(Source, "wal") : null;
+
+    public override IDrive Drive { get; protected set; } = null!;
+
+    /// <summary>By default, a few dozen writes fill several log files, packs and tables.</summary>
+    public RocksDbSizes Sizes { get; init; } = new()
     {
         CacheBytes = 8 << 20,
         WriteBufferBytes = 2 << 20,
@@ -19,13 +26,6 @@ internal sealed class CopiedDrive : DriveFixture
         LogFileBytes = 24 << 10,
         PackBytes = 8 << 10,
     };
-
-    private readonly ScratchDrives _scratch = new(1);
-    private LocalDriveSet? _open;
-
-    public CopiedDrive(bool hasWalDirectory) => WalDirectory = hasWalDirectory ? Path.Combine(Source, "wal") : null;
-
-    public override IDrive Drive { get; protected set; } = null!;
 
     public string? WalDirectory { get; set; }
 

@@ -53,6 +53,26 @@ internal sealed class PendingHeads(Func<ReadOnlyMemory<byte>, bool> isPending)
         return true;
     }
 
+    /// <summary>Reads the keys from an intact row, for a repair.</summary>
+    /// <returns>Null if the row was not written with this checkpoint.</returns>
+    public static HashSet<IndexKey>? TryDecode(byte[] row, ReadOnlySpan<byte> checkpoint)
+    {
+        ByteReader reader = RowFormat.Reader(row.AsMemory(1..^RowSeal.Size));
+        if (row[0] != Layout || !reader.Bytes().SequenceEqual(checkpoint))
+        {
+            return null;
+        }
+
+        reader.BigEndian64();
+        HashSet<IndexKey> keys = [];
+        while (!reader.IsAtEnd)
+        {
+            keys.Add(new IndexKey(IndexFamily.Heads, reader.Bytes().ToArray()));
+        }
+
+        return keys;
+    }
+
     /// <summary>Notes changes that were written to RocksDB.</summary>
     public void Apply(List<IndexChange> changes)
     {
