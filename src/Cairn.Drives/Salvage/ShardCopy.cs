@@ -10,8 +10,8 @@ namespace Cairn.Drives.Salvage;
 /// <summary>Copies the rows of Shards into a new index that already has the registers.</summary>
 /// <remarks>
 /// Invariants: no shard is dropped because its register is lost. It loses that referrer, and the drive retains it.
-/// A value of a pack returns without its row only if that row may be lost. Other values are dead, and may belong to a
-/// position that the drive has given up.
+/// A value of a pack returns without its row only if that row, or its move to that pack, may be lost. Other values are
+/// dead, and may belong to a position that the drive has given up.
 /// </remarks>
 internal sealed class ShardCopy(IndexCopy copy)
 {
@@ -98,9 +98,9 @@ internal sealed class ShardCopy(IndexCopy copy)
                 continue;
             }
 
-            // If the value that a certain row points to is damaged, its other copies are older.
+            // If the value that a certain row points to is unreadable, only a later copy can replace it.
             ScannedRow row = copied is null && !isInLostRange ? new(key, null, RowDoubt.None) : copy.Scan.Find(Shards, key);
-            if (row is { Doubt: RowDoubt.None, Value: not null })
+            if (row is { Doubt: RowDoubt.None, Value: not null } && !(isInLostRange && IsMove(row, place)))
             {
                 continue;
             }
@@ -114,6 +114,9 @@ internal sealed class ShardCopy(IndexCopy copy)
             }
         }
     }
+
+    private bool IsMove(ScannedRow row, PackPlace place) =>
+        PackPlace.TryDecode(row.Value, out PackPlace old) && old.Pack < place.Pack && copy.Scan.Packs.Resolve(row.Key, row.Value) is null;
 
     // Those packs cancel a dead value with an empty one.
     private void CopyRescued()

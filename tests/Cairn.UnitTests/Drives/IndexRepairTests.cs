@@ -6,6 +6,7 @@ using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Index.RocksDb.Tables;
 using Cairn.Drives.Local;
 using Cairn.Drives.Mounting;
+using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Salvage;
@@ -167,6 +168,38 @@ public sealed class IndexRepairTests : IAsyncDisposable
         await CheckAsync(result);
     }
 
+    // The log does not record that the collector has moved a value.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_move_between_packs_that_the_manifest_has_lost_costs_no_shard(bool hasTable)
+    {
+        await WriteAsync(isCrash: false);
+        await _drive.ReopenAsync();
+        _drive.Copy();
+        await _drive.SwitchToCopyAsync();
+        long[] before = TableFile.List(Index);
+        string[] packs = _drive.List("pack-*");
+        await MoveShardsAsync(packs);
+        string manifest = Assert.Single(_drive.List("MANIFEST-*"));
+        long table = TableFile.List(Index).Except(before).Single();
+        while (Manifest.Read(manifest).Tables.ContainsKey(table))
+        {
+            await File.WriteAllBytesAsync(manifest, (await File.ReadAllBytesAsync(manifest, Token))[..^1], Token);
+        }
+
+        if (!hasTable)
+        {
+            File.Delete(Path.Combine(Index, TableFile.NameOf(table)));
+        }
+
+        IndexRepairResult result = await RepairAsync();
+
+        Assert.Empty(_named);
+        Assert.Equal(hasTable, result.Losses.IsEmpty);
+        await CheckAsync(result);
+    }
+
     [Theory]
     [InlineData("wal-location*", false)]
     [InlineData("wal-location*", true)]
@@ -308,6 +341,30 @@ public sealed class IndexRepairTests : IAsyncDisposable
         {
             File.Delete(Path.Combine(Index, TableFile.NameOf(table.Number)));
         }
+    }
+
+    /// <summary>Does what the collector does, on a stopped drive.</summary>
+    private async Task MoveShardsAsync(string[] packs)
+    {
+        const long Target = 1000;
+        NumberedFiles files = new(Index, PackStore.Prefix);
+        List<IndexChange> changes = [.. files.List().Select(old => new IndexChange(IndexFamily.Shards, PackRow.Key(old), default, true))];
+        HashSet<DataId> live = [.. _live.Values.Select(value => value.Entry.Data[0])];
+        List<byte> moved = [];
+        foreach ((byte[] key, _, ReadOnlyMemory<byte> value) in new PackScan(Index).ListEntries())
+        {
+            if (live.Remove(DataId.Read(key)))
+            {
+                moved.AddRange(PackEntry.EncodeHeader(key, value.Length));
+                changes.Add(new IndexChange(IndexFamily.Shards, key, new PackPlace(Target, moved.Count, value.Length).Encode(), false));
+                moved.AddRange(value.Span);
+            }
+        }
+
+        byte[] row = PackRow.Encode(PackRow.Key(Target), moved.Count, moved.Count);
+        await File.WriteAllBytesAsync(Path.Combine(Index, files.NameOf(Target)), [.. moved], Token);
+        _drive.WriteToTables([.. changes, new IndexChange(IndexFamily.Shards, PackRow.Key(Target), row, false)]);
+        Array.ForEach(packs, File.Delete);
     }
 
     /// <summary>Writes all keys, and then overwrites and deletes some of them in another table or in the log.</summary>

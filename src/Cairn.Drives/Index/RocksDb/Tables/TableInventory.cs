@@ -1,3 +1,4 @@
+using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.RocksDb.Tables;
@@ -10,7 +11,8 @@ namespace Cairn.Drives.Index.RocksDb.Tables;
 /// (3) A missing table is not lost if the lost records describe its compaction into later tables.
 /// (4) The tables and the MANIFEST of another database are left out.
 /// (5) If the log is intact since the listed checkpoint, the unlisted tables come from a crash. They are left out, unless
-/// they are complete and may hold the rows of a missing table.
+/// they are complete and may hold the rows of a missing table, or the new places of a missing pack's values. The log does
+/// not record the moves between packs.
 /// Failure: the methods throw DriveIoException if a file cannot be opened.
 /// See: docs/design/index-repair.md.
 /// </remarks>
@@ -62,7 +64,9 @@ internal sealed record TableInventory(IReadOnlyList<TableFile> Tables, bool IsCe
         bool mayHaveWholeOutputs = !files.Values.Any(file => file.Properties is null && manifest.MayOmit(file.Number, null));
         if (log is not null && unlisted.Count > 0 && manifest.IsPrefix && CheckpointSearch.HasWholeLog(tables, log))
         {
-            unlisted.RemoveAll(table => missing.Count == 0 || !table.IsComplete); // (5)
+            bool lacksPack = LacksPack(folder, tables);
+            unlisted.RemoveAll(
+                table => !table.IsComplete || (missing.Count == 0 && !(lacksPack && table.Family == IndexFamily.Shards))); // (5)
         }
 
         bool hasNewer = unlisted.Exists(
@@ -78,6 +82,15 @@ internal sealed record TableInventory(IReadOnlyList<TableFile> Tables, bool IsCe
             [.. missing.Where(input => !outputs.Exists(output => Replaces(output, input, tables))).Select(TableFile.CreateLost)];
         return new TableInventory([.. tables, .. lost], !manifest.IsDamaged && unlisted.Count == 0, hasNewer);
     }
+
+    private static bool LacksPack(string folder, List<TableFile> tables) => (
+        from table in tables
+        where table.Family == IndexFamily.Shards
+        from entry in table.Read(PackRow.Lower, PackRow.Upper)
+        where entry.GapEnd is null && PackRow.IsKey(entry.Key)
+        group entry by PackRow.PackOf(entry.Key) into changes
+        where changes.MaxBy(change => change.Sequence).Value is not null
+        select changes.Key).Except(new NumberedFiles(folder, PackStore.Prefix).List()).Any();
 
     // (3) The rows of a flush are newer than those of all earlier tables. A compaction deletes its inputs only after the
     // MANIFEST has recorded it, so one whose inputs still exist explains no missing table. An output lacks the deleted keys,
