@@ -8,6 +8,9 @@ public sealed record SessionOrigin(string Name, DateTimeOffset Started)
     /// <summary>When the keys cease to count.</summary>
     public DateTimeOffset Expires { get; init; }
 
+    /// <summary>The era of the store's clock in which the session started.</summary>
+    public int Era { get; init; }
+
     /// <summary>The access key that asked for the session; null for a user of a provider.</summary>
     public string? Parent { get; init; }
 

@@ -7,6 +7,7 @@ using Cairn.Http.Calls;
 using Cairn.Http.Errors;
 using Cairn.S3.Requests;
 using Cairn.Security;
+using Cairn.Security.Eras;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Ldap;
@@ -91,10 +92,11 @@ public sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? lda
             call.Identities = identities.RootAlone;
         }
 
-        if (directory.FindSession(keys.Credential.AccessKey, keys.Credential.SessionToken!, call.Identities, out Signer? signer)
-            != KeyLookup.Found)
+        KeyLookup lookup =
+            directory.FindSession(keys.Credential.AccessKey, keys.Credential.SessionToken!, call.Identities, out Signer? signer);
+        if (lookup != KeyLookup.Found)
         {
-            return SessionCookie.NotSignedIn;
+            return lookup == KeyLookup.Unavailable ? S3Error.ServiceUnavailable.Because(CredentialEras.Unread) : SessionCookie.NotSignedIn;
         }
 
         cookie.Set(call, keys);

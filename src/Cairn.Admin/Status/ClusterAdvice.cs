@@ -64,6 +64,15 @@ internal static class ClusterAdvice
                 + "Expiry of locks and lifecycle rules is held back. If the clock is wrong, correct it. Otherwise, confirm the time. ";
             yield return new Advice("timeUnconfirmed", "Clocks", message + confirm.Describe(), Bad) { Remedy = confirm };
         }
+        else if (reading.OverrulingFloor is { } floor)
+        {
+            Remedy confirm = new("admin clock confirm", []);
+            string message = $"The clock shows {now:yyyy-MM-dd HH:mm} UTC, but the store has already seen {floor:yyyy-MM-dd HH:mm} UTC. "
+                + "New default retentions count from the later time, and tables keep dates that are in the future. "
+                + "If the clock is wrong, correct it. Otherwise, confirm the time. ";
+            bool isFar = floor - now > StoredTime.WideSkew;
+            yield return new Advice("timeUnconfirmed", "Clocks", message + confirm.Describe(), isFar ? Bad : Warn) { Remedy = confirm };
+        }
         else if (reading.ExpiryDelay > NodeClock.Tolerance)
         {
             yield return new Advice(

@@ -72,6 +72,9 @@ public sealed record MetricReading(
     /// <summary>The store's recorded time, if the clock is so far ahead of it that expiry waits for an operator.</summary>
     public DateTimeOffset? ExpiryHeldAt { get; init; }
 
+    /// <summary>The later time that the store uses because the clock is behind it, or null.</summary>
+    public DateTimeOffset? OverrulingFloor { get; init; }
+
     /// <summary>It takes a question to every node, so it is filled in only for the monitors that show it.</summary>
     public VerdictReport? Verdict { get; init; }
 

@@ -1,6 +1,7 @@
 using Cairn.Http.Calls;
 using Cairn.Http.Errors;
 using Cairn.Http.Hosting;
+using Cairn.Security.Eras;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Sessions;
 using Microsoft.AspNetCore.Http;
@@ -43,6 +44,8 @@ public sealed class SessionCookie(string name)
         {
             case KeyLookup.NotLoaded:
                 return Authenticator.Demand(call, accessKey);
+            case KeyLookup.Unavailable:
+                return S3Error.ServiceUnavailable.Because(CredentialEras.Unread);
             case KeyLookup.Found when signer is { Identity.Session.IsOfConsole: true }:
                 signature = new RequestSignature(signer.Identity, SignatureMechanism.Cookie, default, null) { Signer = signer };
                 return null;

@@ -1,5 +1,6 @@
 using Cairn.Http.Calls;
 using Cairn.Http.Errors;
+using Cairn.Security.Eras;
 using Cairn.Security.Identities;
 
 namespace Cairn.Http.Authentication;
@@ -34,6 +35,7 @@ internal static class SignerLookup
         {
             KeyLookup.NotLoaded => Authenticator.Demand(call, accessKey),
             KeyLookup.Expired => S3Error.ExpiredToken,
+            KeyLookup.Unavailable => S3Error.ServiceUnavailable.Because(CredentialEras.Unread),
             _ => null,
         };
     }

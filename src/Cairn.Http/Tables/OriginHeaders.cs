@@ -49,7 +49,7 @@ public static class OriginHeaders
             if (CredentialOrigin.Parse(text) is { Sources: { } sources } claimed
                 && sources.All(source => source is { Name: not null }))
             {
-                return new([.. sources.Where(IsJudged)]) { Revocation = claimed.Revocation };
+                return new([.. sources.Where(IsJudged)]) { Revocation = claimed.Revocation, Issued = claimed.Issued };
             }
         }
         catch (JsonException)

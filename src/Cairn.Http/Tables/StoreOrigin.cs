@@ -1,4 +1,5 @@
 using Cairn.Http.Errors;
+using Cairn.Security.Eras;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Records;
 
@@ -50,8 +51,14 @@ public sealed class StoreOrigin : CallerOrigin
         }
 
         (IdentityDirectory? directory, _) = await identities.LoadAsync(cancellationToken);
-        StoreOrigin origin = new(identities, directory, select);
-        return directory is null ? origin.Backdate(identities.Now) : origin;
+        if (directory is null)
+        {
+            DateTimeOffset now = isLasting ? identities.Eras.Stamp().Date : identities.Now;
+            return new(identities, directory, chain => chain.Backdate(select(chain), now));
+        }
+
+        IssueStamp? issued = isLasting ? await identities.Eras.StampAsync(cancellationToken) : null;
+        return new(identities, directory, chain => select(chain) with { Issued = issued });
     }
 
     public override async ValueTask<bool> HoldsAsync(CancellationToken cancellationToken)
@@ -68,13 +75,25 @@ public sealed class StoreOrigin : CallerOrigin
             throw new S3Exception(S3Error.ServiceUnavailable.Because(problem!.Message));
         }
 
-        return directory.Chain.Holds(origin, _identities.Now);
+        return directory.Chain.Holds(origin, _identities.Now)
+            && (origin.Issued is not { } issued || !await HasEndedAsync(issued, cancellationToken));
     }
 
     public override CallerOrigin Read(string text) => With(CredentialOrigin.Parse(text));
 
     public override StoreOrigin Backdate(DateTimeOffset issued) =>
-        new(_identities, _directory, chain => chain.Backdate(_select(chain), issued));
+        new(_identities, _directory, chain => chain.Backdate(_select(chain), issued) with { Issued = new(0, issued) });
 
     internal StoreOrigin With(CredentialOrigin origin) => new(_identities, _directory, _ => origin) { Value = origin };
+
+    private async ValueTask<bool> HasEndedAsync(IssueStamp issued, CancellationToken cancellationToken)
+    {
+        if (_identities.Eras.HasEnded(issued) is { } hasEnded)
+        {
+            return hasEnded;
+        }
+
+        await _identities.Eras.TryReadAsync(cancellationToken);
+        return _identities.Eras.HasEnded(issued) ?? throw new S3Exception(S3Error.ServiceUnavailable.Because(CredentialEras.Unread));
+    }
 }

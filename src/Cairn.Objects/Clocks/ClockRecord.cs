@@ -7,7 +7,7 @@ using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Clocks;
 
-/// <summary>Records the time in a document, so that a node can recognize a start with a clock that is far ahead.</summary>
+/// <summary>Records the time in a document, so that a node can recognize a start with a clock that is far ahead or behind.</summary>
 /// <remarks>
 /// Invariant: only a time that the node trusts, or that an operator has confirmed, is recorded.
 /// Failure: until the record has been read, nothing expires on this node.
@@ -17,15 +17,13 @@ public sealed class ClockRecord
 {
     internal const string Name = "clock";
 
-    /// <summary>A confirmation through another node takes effect here within this time.</summary>
-    private static readonly TimeSpan WaitingPause = TimeSpan.FromSeconds(2);
-
-    private static readonly TimeSpan Pause = TimeSpan.FromHours(1);
+    /// <summary>A confirmation through another node takes effect here within this time. Most steps do no I/O.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     private readonly StoreEngine _engine;
     private readonly DocumentCatalog _documents;
     private readonly VersionRequirement _requirement;
-    private RecordedTime? _known;
+    private volatile RecordedTime? _known;
 
     internal ClockRecord(StoreEngine engine, DocumentCatalog documents, VersionRequirement requirement)
     {
@@ -68,15 +66,17 @@ public sealed class ClockRecord
         return StoredTime.IsReset(now) ? $"The clock shows {now:yyyy-MM-dd}, which is in the past. Correct the clock." : null;
     }
 
-    /// <summary>Records the present time as correct, which lets expiry resume on all nodes.</summary>
+    /// <summary>Records the present time as correct, which lets expiry resume and resets the floor on all nodes.</summary>
     /// <returns>None, or the error from writing the document.</returns>
     public async ValueTask<ObjectError> ConfirmAsync(CancellationToken cancellationToken)
     {
-        RecordedTime confirmed = new(_engine.Environment.Time.GetUtcNow());
+        DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
+        RecordedTime confirmed = new(now) { Confirmed = now };
         DocumentResult written = await _documents.UpdateAsync(Name, _ => Encode(confirmed), cancellationToken);
         if (written.IsOk && _engine.Environment.Time is NodeClock clock)
         {
             clock.CompareWithRecord(confirmed);
+            _known = confirmed;
         }
 
         return written.Error;
@@ -106,7 +106,7 @@ public sealed class ClockRecord
 
     private async ValueTask<TimeSpan?> StepAsync(NodeClock clock, CancellationToken stopping)
     {
-        if (clock.AwaitsRecord || clock.HeldAt is not null)
+        if (clock.AwaitsRecord || clock.HeldAt is not null || clock.IsBehind)
         {
             await ReadAsync(clock, stopping);
         }
@@ -114,17 +114,25 @@ public sealed class ClockRecord
         // The first document would prevent a rollback of a store that has none. Such a store has no locks or rules either.
         if (!clock.IsConfirmed || clock.HeldAt is not null || !_requirement.IsMet(ProtocolRange.WithDocuments))
         {
-            return WaitingPause;
+            return Pause;
         }
 
         DateTimeOffset now = clock.GetExpiryTime();
-        if (RecordedTime.Advance(_known, now) is not null)
+        DateTimeOffset? confirmed = _known?.Confirmed;
+        DateTimeOffset? floor = clock.Floor;
+        bool isFloorInUse = clock.IsFloorInUse;
+        if (Advance(_known) is not null)
         {
-            _known = Decode((await _documents.UpdateAsync(Name, Advance, stopping)).OrNone().Demand());
+            _known = Decode((await _documents.UpdateAsync(Name, present => Advance(Decode(present)), stopping)).OrNone().Demand());
+            clock.CompareWithRecord(_known);
         }
 
         return Pause;
 
-        byte[]? Advance(Document? present) => RecordedTime.Advance(Decode(present), now) is { } next ? Encode(next) : null;
+        // This node's floor is obsolete if it has not yet seen the last confirmation.
+        byte[]? Advance(RecordedTime? present) =>
+            RecordedTime.Advance(present, now, present?.Confirmed == confirmed ? floor : null, isFloorInUse) is { } next
+                ? Encode(next)
+                : null;
     }
 }

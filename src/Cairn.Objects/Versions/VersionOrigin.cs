@@ -63,17 +63,23 @@ public sealed record VersionOrigin(Guid Id, DateTimeOffset Modified)
     /// <remarks>
     /// The birth exceeds the current one by one count for each millisecond between the dates. A version that comes twice
     /// therefore gets the same birth, and the births advance so slowly that real time overtakes them.
+    /// A date in the future says nothing about a version's age, so the milliseconds then count from a fixed time in the past.
     /// </remarks>
-    internal VersionOrigin RaiseAbove(RegisterValue? current)
+    internal VersionOrigin RaiseAbove(RegisterValue? current, TimeProvider time)
     {
         if (current is null || RaisedClock is not null || current.Birth.Time - Modified <= NodeClock.Tolerance)
         {
             return this;
         }
 
-        long laterMs = Modified.ToUnixTimeMilliseconds() - RecordDates.GetCreated(current).ToUnixTimeMilliseconds();
+        DateTimeOffset created = RecordDates.GetCreated(current);
+        created = created.IsAheadOf(time.GetUtcNow()) && IsAfterCorrection(time) ? StoredTime.EarliestClock : created;
+        long laterMs = Modified.ToUnixTimeMilliseconds() - created.ToUnixTimeMilliseconds();
         return laterMs < 0 ? this : this with { RaisedClock = current.Birth.Clock + (ulong)laterMs };
     }
+
+    /// <summary>Whether this version is certainly newer than every version that has a date in the future.</summary>
+    internal bool IsAfterCorrection(TimeProvider time) => Modified >= (time as NodeClock)?.SteadySince;
 
     internal static bool HasMigrationMark(IEnumerable<KeyValuePair<string, string>> metadata) =>
         metadata.Any(entry => entry.Key == MigrationMark);

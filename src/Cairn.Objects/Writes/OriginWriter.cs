@@ -47,7 +47,7 @@ internal sealed class OriginWriter(
 
         ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
             RegisterNames.OfObject(bucket.Id, key), origin.Slot, withInline: false, cancellationToken);
-        error = read.Error != ObjectError.None ? read.Error : Judge(read.Value!, origin.RaiseAbove(read.Value!.Current));
+        error = read.Error != ObjectError.None ? read.Error : Judge(read.Value!, origin.RaiseAbove(read.Value!.Current, time));
 
         // The same id with another date would have another slot.
         return error == ObjectError.None ? await CheckIdAsync(bucket, key, origin, cancellationToken) : error;
@@ -91,7 +91,7 @@ internal sealed class OriginWriter(
             condition: null,
             state =>
             {
-                placed = origin.RaiseAbove(state.Current);
+                placed = origin.RaiseAbove(state.Current, time);
                 ObjectError error = Judge(state, placed);
                 return error != ObjectError.None ? MutationDecision.Stop(error)
                     : placed != origin ? MutationDecision.Stop(ObjectError.Conflict)
@@ -177,12 +177,12 @@ internal sealed class OriginWriter(
         VersionOrigin origin, RegisterValue? current, CancellationToken cancellationToken)
     {
         ObjectError error = await AwaitDateAsync(origin, cancellationToken);
-        if (error != ObjectError.None || IsOrderUnknown(origin, current))
+        VersionOrigin placed = origin.RaiseAbove(current, time);
+        if (error != ObjectError.None || IsOrderUnknown(placed, current))
         {
             return ObjectError.DateAhead;
         }
 
-        VersionOrigin placed = origin.RaiseAbove(current);
         clock.Observe(placed.Birth);
         return placed;
     }
@@ -192,7 +192,8 @@ internal sealed class OriginWriter(
 
     // A null version with a date in the future may be the older one. The source would take PreconditionFailed for success.
     private bool IsOrderUnknown(VersionOrigin origin, RegisterValue? present) =>
-        origin.IsNullVersion && present is { Slot.IsNull: true } && RecordDates.GetCreated(present).IsAheadOf(time.GetUtcNow());
+        origin.IsNullVersion && present is { Slot.IsNull: true } && RecordDates.GetCreated(present).IsAheadOf(time.GetUtcNow())
+        && origin.Birth < present.Birth;
 
     /// <summary>Waits until the date of a version has come, so that what is written from then on is younger.</summary>
     /// <returns>None, or DateAhead: that takes too long.</returns>

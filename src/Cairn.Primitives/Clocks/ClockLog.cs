@@ -37,4 +37,11 @@ internal static partial class ClockLog
         "The time has stepped back by {Seconds:0} s. For {Hours} hours, default retentions count from the former time. If the clock is "
             + "wrong, correct it before you restart this node. If it is right, wait or restart the node.")]
     public static partial void RetentionExtended(ILogger logger, double seconds, double hours);
+
+    [LoggerMessage(
+        3206,
+        LogLevel.Warning,
+        "The clock shows {Now:u}, but this store has already seen the time {Floor:u}, from which default retentions count. If the clock "
+            + "is wrong, correct it. If it is right, run: cairn admin clock confirm")]
+    public static partial void ClockBehind(ILogger logger, DateTimeOffset now, DateTimeOffset floor);
 }

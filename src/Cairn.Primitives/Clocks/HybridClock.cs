@@ -58,8 +58,8 @@ public sealed class HybridClock(TimeProvider time, IEntropy entropy)
     public DateTimeOffset DateOf(Ballot ballot) => ballot.Time.LimitTo(time.GetUtcNow());
 
     /// <summary>Returns the time from which the default retention of a version with this ballot counts.</summary>
-    /// <remarks>This is its date, unless the clock has just stepped back and may be wrong.</remarks>
-    public DateTimeOffset GetRetentionStart(Ballot ballot) => (time as NodeClock)?.FindFormerTime() ?? DateOf(ballot);
+    /// <remarks>This is its date, unless the store has already seen a later time.</remarks>
+    public DateTimeOffset GetRetentionStart(Ballot ballot) => time.FindFormerTime() ?? DateOf(ballot);
 
     /// <summary>Returns a unique stamp above another one, which shows the true time even while ballots are ahead.</summary>
     /// <remarks>Never propose under such a stamp, because it may be below the ballots that this clock has issued.</remarks>

@@ -11,7 +11,8 @@ namespace Cairn.Primitives.Clocks;
 /// it cannot distinguish a wrong clock from a machine that was suspended. (4) The expiry time follows a forward step of the time only after
 /// the step has lasted for <see cref="StepDelay"/>. (5) If the node starts long after the store's recorded time, the expiry time
 /// continues from that record until an operator confirms the time or corrects the clock. (6) After a step back from a time
-/// that was credible, new default retentions count from that time for <see cref="StepDelay"/>.
+/// that was credible, new default retentions count from that time for <see cref="StepDelay"/>. (7) They never count from before
+/// the floor, which continues the store's recorded floor on the monotonic clock, and rises to a time that has not stepped for a week.
 /// Invariants: the expiry time is never later than the time. Timers and the monotonic clock are those of the system.
 /// Concurrency: any caller. Reading the time takes no lock unless the system clock has stepped.
 /// See: docs/design/clocks.md.
@@ -40,6 +41,11 @@ public sealed class NodeClock : TimeProvider
     private DateTimeOffset? _recordedAtStart;
     private DateTimeOffset? _earliestOrigin;
     private volatile bool _isConfirmed;
+    private TimeSpan _steadySince;
+    private DateTimeOffset? _floorOrigin;
+    private DateTimeOffset? _confirmation;
+    private TimeSpan? _floorUsedAt;
+    private bool _hasOverruledClock;
 
     // The record is kept only as long as it may still contradict the clock.
     private RecordedTime? _record;
@@ -78,6 +84,52 @@ public sealed class NodeClock : TimeProvider
             lock (_gate)
             {
                 return FindHold(now);
+            }
+        }
+    }
+
+    /// <summary>A time that has certainly passed, even if the clock is behind. It is null until the store has recorded one.</summary>
+    public DateTimeOffset? Floor
+    {
+        get
+        {
+            lock (_gate)
+            {
+                RaiseFloorIfDue();
+                return _floorOrigin + Elapsed;
+            }
+        }
+    }
+
+    /// <summary>Whether the floor has been needed within <see cref="StepDelay"/>.</summary>
+    public bool IsFloorInUse
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return Elapsed - _floorUsedAt < StepDelay;
+            }
+        }
+    }
+
+    /// <summary>Whether the time is before the floor. Either the clock is wrong, or it was wrong when the floor was recorded.</summary>
+    public bool IsBehind => Floor - GetUtcNow() > StoredTime.MaxSkew;
+
+    /// <summary>The floor if the clock is behind and this has affected a write, and otherwise null.</summary>
+    public DateTimeOffset? OverrulingFloor => Volatile.Read(ref _hasOverruledClock) && IsBehind ? Floor : null;
+
+    /// <summary>The time of the start or of the last step, or null if the clock is in doubt.</summary>
+    /// <remarks>Whatever has a date in the future was written before this time.</remarks>
+    public DateTimeOffset? SteadySince
+    {
+        get
+        {
+            bool isInDoubt = IsBehind || !_isConfirmed || AwaitsRecord;
+            lock (_gate)
+            {
+                NoteSystemStep();
+                return isInDoubt ? null : _setting.Origin + _steadySince;
             }
         }
     }
@@ -158,6 +210,7 @@ public sealed class NodeClock : TimeProvider
             _isRecordRead = true;
             _recordedAtStart = isFirst ? record?.Last : _recordedAtStart;
             _record = isFirst || _record is not null ? record : null;
+            TakeFloor(record);
             if (FindHold(now) is { } last && isFirst)
             {
                 ClockLog.ExpiryHeld(_logger, now, last);
@@ -178,13 +231,27 @@ public sealed class NodeClock : TimeProvider
         }
     }
 
-    /// <summary>Returns the time as it would be without a recent step back, or null if there was none.</summary>
+    /// <summary>Returns the time as it would be without a recent step back, or the floor if that is later. Null means neither.</summary>
     internal DateTimeOffset? FindFormerTime()
     {
         DateTimeOffset now = GetUtcNow();
         lock (_gate)
         {
-            return FindFormerOrigin() + Elapsed is { } former && former - now > Tolerance ? former : null;
+            _floorUsedAt = Elapsed;
+            DateTimeOffset? former = FindFormerOrigin() + Elapsed;
+            if (_floorOrigin + Elapsed is { } floor && floor - now > StoredTime.MaxSkew) // (7)
+            {
+                if (!_hasOverruledClock)
+                {
+                    ClockLog.ClockBehind(_logger, now, floor);
+                }
+
+                _hasOverruledClock = true;
+                return former > floor ? former : floor;
+            }
+
+            _hasOverruledClock = false;
+            return former - now > Tolerance ? former : null;
         }
     }
 
@@ -201,6 +268,35 @@ public sealed class NodeClock : TimeProvider
         _record = _isConfirmed && AreClose(now - Elapsed, _setting.Origin) ? null : _record;
         return null;
     }
+
+    // (7)
+    private void TakeFloor(RecordedTime? record)
+    {
+        if (record is null)
+        {
+            return;
+        }
+
+        if (_floorOrigin is not null && record.Confirmed != _confirmation)
+        {
+            _floorOrigin = null;
+            _stepBack = null;
+        }
+
+        _confirmation = record.Confirmed;
+        DateTimeOffset origin = record.Floor - Elapsed;
+        _floorOrigin = _floorOrigin > origin ? _floorOrigin : origin;
+    }
+
+    private void RaiseFloorIfDue()
+    {
+        if (IsTrusted() && Elapsed - _steadySince >= RecordedTime.Precision && _floorOrigin < _expiryOrigin)
+        {
+            _floorOrigin = _expiryOrigin;
+        }
+    }
+
+    private bool IsTrusted() => _isConfirmed && !AwaitsRecord && _record?.Doubts(_expiryOrigin + Elapsed) != true;
 
     private DateTimeOffset ReadSystemOrigin()
     {
@@ -256,7 +352,9 @@ public sealed class NodeClock : TimeProvider
     private void Set(Setting setting)
     {
         EndPendingStepIfDue();
+        RaiseFloorIfDue();
         NoteStepBack(setting.Origin);
+        _steadySince = AreClose(setting.Origin, _setting.Origin) ? _steadySince : Elapsed;
         _setting = setting;
         if (!_isConfirmed || setting.Origin - _expiryOrigin <= Tolerance)
         {
@@ -277,9 +375,8 @@ public sealed class NodeClock : TimeProvider
     // (6) A step soon after the start usually corrects the clock, unless it goes back beyond the store's recorded time.
     private void NoteStepBack(DateTimeOffset origin)
     {
-        bool isTrusted = _isConfirmed && !AwaitsRecord && _record?.Doubts(_expiryOrigin + Elapsed) != true;
         bool isCredible = Elapsed >= StepDelay || _recordedAtStart - (origin + Elapsed) > Tolerance;
-        if (isTrusted && isCredible && _expiryOrigin - origin > Tolerance && !(FindFormerOrigin() >= _expiryOrigin))
+        if (IsTrusted() && isCredible && _expiryOrigin - origin > Tolerance && !(FindFormerOrigin() >= _expiryOrigin))
         {
             _stepBack = (_expiryOrigin, Elapsed);
             ClockLog.RetentionExtended(_logger, (_expiryOrigin - origin).TotalSeconds, StepDelay.TotalHours);

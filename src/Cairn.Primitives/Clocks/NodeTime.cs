@@ -14,6 +14,10 @@ public static class NodeTime
     /// <summary>Returns the recorded time at which expiry waits for an operator, or null if it does not wait.</summary>
     public static DateTimeOffset? FindExpiryHold(this TimeProvider time) => (time as NodeClock)?.HeldAt;
 
+    /// <summary>Returns the later time that the store has already seen if the clock may be behind, and otherwise null.</summary>
+    /// <remarks>Ask only if a decision depends on it. A result makes the verdict ask the operator to check the clock.</remarks>
+    public static DateTimeOffset? FindFormerTime(this TimeProvider time) => (time as NodeClock)?.FindFormerTime();
+
     /// <summary>Returns the machine's own clock, which other programs on the machine read too.</summary>
     public static TimeProvider GetMachineClock(this TimeProvider time) => time is NodeClock clock ? clock.Machine : time;
 }

@@ -11,7 +11,7 @@ public static class StoredTime
     public static readonly TimeSpan WideSkew = TimeSpan.FromDays(1);
 
     /// <summary>An earlier clock is older than this code. It was reset, as by an empty battery, and proves nothing.</summary>
-    private static readonly DateTimeOffset EarliestClock = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    public static readonly DateTimeOffset EarliestClock = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>Whether a clock shows a time that is certainly in the past.</summary>
     public static bool IsReset(DateTimeOffset now) => now < EarliestClock;

@@ -7,6 +7,7 @@ using Cairn.Objects;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Primitives.Scheduling;
+using Cairn.Security.Eras;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Identities.Sessions;
@@ -60,6 +61,7 @@ public sealed class IdentityStore(
     private readonly Lock _configuring = new();
     private readonly AsyncLock _loading = new();
     private readonly AsyncLock _changing = new();
+    private readonly CredentialEras _eras = new(documents, environment.Time);
     private volatile SignInSettings _settings = new() { RootAccessKey = rootAccessKey };
     private string _documentName = "identities";
     private AccountDirectory? _accounts;
@@ -101,6 +103,9 @@ public sealed class IdentityStore(
         account => new IdentityStore(documents, environment, keyring, account.Id) { Account = account, Main = this }));
 
     public bool IsRootAllowed => Settings.IsRootAllowed;
+
+    /// <summary>The corrections of the store's clock, which apply to all accounts.</summary>
+    public CredentialEras Eras => Main._eras;
 
     internal SignInSettings Settings => Main._settings;
 
@@ -221,6 +226,7 @@ public sealed class IdentityStore(
         try
         {
             IdentityDirectory directory = await OpenAsync(found.Document, cancellationToken);
+            await Eras.TryReadAsync(cancellationToken);
             Volatile.Write(ref _current, directory);
             return (directory, null);
         }
@@ -316,6 +322,26 @@ public sealed class IdentityStore(
 
     /// <summary>Finds temporary credentials in the identities of their account.</summary>
     internal KeyLookup FindSession(IdentityDirectory directory, string accessKey, string token, out Signer? signer)
+    {
+        KeyLookup lookup = OpenSession(directory, accessKey, token, out signer);
+        if (signer?.Identity.Session is not { } session)
+        {
+            return lookup;
+        }
+
+        // Root needs the console most when the store cannot be read.
+        bool isRootConsole = session.IsOfConsole && signer is { IsUnlimited: true, Identity.Account.IsStore: true };
+        bool? hasEnded = Eras.HasEnded(new IssueStamp(session.Era, session.Started));
+        if (hasEnded ?? !isRootConsole)
+        {
+            signer = null;
+            return hasEnded is null ? KeyLookup.Unavailable : KeyLookup.Expired;
+        }
+
+        return lookup;
+    }
+
+    private KeyLookup OpenSession(IdentityDirectory directory, string accessKey, string token, out Signer? signer)
     {
         if (directory is not { SessionKey: null, Account.IsStore: true })
         {

@@ -13,4 +13,7 @@ public enum KeyLookup
 
     /// <summary>A temporary key whose time is over.</summary>
     Expired,
+
+    /// <summary>A temporary key that the node cannot judge yet. The client should try again.</summary>
+    Unavailable,
 }

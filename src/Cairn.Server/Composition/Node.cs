@@ -23,6 +23,7 @@ using Cairn.Primitives.Memory;
 using Cairn.Primitives.Resources;
 using Cairn.Primitives.Scheduling;
 using Cairn.S3.Settings;
+using Cairn.Security.Eras;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
 using Cairn.Security.Ldap;
@@ -246,6 +247,7 @@ internal sealed class Node : IAsyncDisposable
     {
         ApiEndpoint api = new(parts);
         api.Telemetry.Start(model.Otlp);
+        parts.Store.Jobs.Start(CredentialEras.Name, parts.Credentials.Identities!.Eras.StepAsync);
         OwnApi ownApi = new(api, parts);
         parts.Serving.Startup = model.ClosedReason is { } reason ? new(reason, RefusesClients: true) : null;
         StartupWork startup = new(parts.Serving);

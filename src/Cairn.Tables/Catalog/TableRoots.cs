@@ -96,7 +96,7 @@ internal class TableRoots(TableEnvironment parts)
     public MetadataEdit Begin(string id) =>
         new(id, AddressOf(StoreKeys.FolderOf(id).TrimEnd('/')), parts.Time.GetUtcNow());
 
-    public MetadataEdit Edit(TableState state) => new(state.Metadata, parts.Time.GetUtcNow());
+    public MetadataEdit Edit(TableState state) => new(state.Metadata, parts.Time);
 
     public string AddressOf(string key) => $"s3://{parts.Store.Bucket}/{key}";
 

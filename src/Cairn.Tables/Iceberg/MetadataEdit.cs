@@ -21,12 +21,15 @@ internal sealed class MetadataEdit
     private readonly JsonObject _root;
     private readonly long _nowMs;
 
-    public MetadataEdit(TableMetadata from, DateTimeOffset now)
+    public MetadataEdit(TableMetadata from, TimeProvider time)
     {
+        DateTimeOffset now = time.GetUtcNow();
         _root = JsonNode.Parse(from.Json)!.AsObject();
         long updatedMs = Math.Clamp((long)_root["last-updated-ms"]!, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
         DateTimeOffset updated = DateTimeOffset.FromUnixTimeMilliseconds(updatedMs);
-        if (updated.IsAheadOf(now, MaxSkew) && (updated - now > RecordedTime.MaxGap || !IsWithinHistory(from, now)))
+        if (updated.IsAheadOf(now, MaxSkew)
+            && (updated - now > RecordedTime.MaxGap || !IsWithinHistory(from, now))
+            && time.FindFormerTime() is null)
         {
             LimitHistory(now.ToUnixTimeMilliseconds() - 1);
         }

@@ -15,7 +15,7 @@ namespace Cairn.TablesApi.Access;
 /// </remarks>
 internal sealed class RemoteOrigins(S3Client client, string bucket, TimeProvider time)
 {
-    /// <summary>Origins differ only by revocations, so few are in use at once.</summary>
+    /// <summary>Each token has its own origin. Forgetting them costs one more request for each.</summary>
     private const int MaxRemembered = 1000;
 
     private static readonly TimeSpan Trust = TimeSpan.FromSeconds(1);
@@ -25,13 +25,14 @@ internal sealed class RemoteOrigins(S3Client client, string bucket, TimeProvider
 
     private readonly ConcurrentDictionary<string, (Task<bool?> Holds, long AskedAt)> _asked = new();
     private volatile string? _present;
+    private volatile string? _lasting;
     private volatile bool _wasAccepted;
     private volatile bool _isRefused;
 
     /// <summary>Returns the present origin, or null if the store no longer accepts the node's key.</summary>
     public async ValueTask<CallerOrigin?> FindAsync(bool isLasting, CancellationToken cancellationToken)
     {
-        Task asking = isLasting ? AskAsync(OriginHeaders.Lasting) : AskSharedAsync(OriginHeaders.Present);
+        Task<bool?> asking = isLasting ? AskAsync(OriginHeaders.Lasting) : AskSharedAsync(OriginHeaders.Present);
         try
         {
             await asking.WaitAsync(isLasting ? Timeout.InfiniteTimeSpan : MaxWait, time, cancellationToken);
@@ -41,7 +42,7 @@ internal sealed class RemoteOrigins(S3Client client, string bucket, TimeProvider
             // The store's last response applies until it sends another.
         }
 
-        return _isRefused ? null : new Origin(this, _present);
+        return _isRefused ? null : new Origin(this, isLasting && await asking is not null ? _lasting : _present);
     }
 
     /// <summary>Learns whether the key may ask at all. Call this when the node has reached its bucket.</summary>
@@ -78,7 +79,14 @@ internal sealed class RemoteOrigins(S3Client client, string bucket, TimeProvider
         try
         {
             using HttpResponseMessage response = await client.SendRequestAsync(request, limit.Token);
-            _present = FindHeader(response, OriginHeaders.Origin) is { } text ? Uri.UnescapeDataString(text) : null;
+            string? present = FindHeader(response, OriginHeaders.Origin) is { } text ? Uri.UnescapeDataString(text) : null;
+            _present = present;
+            if (origin == OriginHeaders.Lasting)
+            {
+                // Only this response has a date of issue, and a concurrent request must not replace it.
+                _lasting = present;
+            }
+
             _wasAccepted = true;
             _isRefused = false;
             return FindHeader(response, OriginHeaders.Holds) != "false";

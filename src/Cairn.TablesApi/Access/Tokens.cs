@@ -23,6 +23,7 @@ internal sealed class Tokens(ApiKeyring keys, TokenMarks marks, TimeProvider tim
     private const string Access = "access";
     private const string Refresh = "refresh";
     private const string OriginClaim = "origin";
+    private const string RenewalClaim = "renewal";
     private const string KeyStartClaim = "key_start";
 
     /// <summary>Tokens that are remembered as verified; more make the node start anew.</summary>
@@ -61,8 +62,9 @@ internal sealed class Tokens(ApiKeyring keys, TokenMarks marks, TimeProvider tim
     public async Task<Answers.Token> RefreshAsync(string? token, CancellationToken cancellationToken)
     {
         (JsonWebToken read, Caller caller) = await ReadLiveAsync(token, Refresh, cancellationToken);
+        Answers.Token renewed = await ReissueAsync(read, caller, cancellationToken);
         return await marks.TryUseAsync(read.Id, cancellationToken)
-            ? Issue(caller, SessionOf(read))
+            ? renewed
             : throw new NotSignedInException("This refresh token was already used. Use the one that replaced it, or sign in again.");
     }
 
@@ -70,7 +72,7 @@ internal sealed class Tokens(ApiKeyring keys, TokenMarks marks, TimeProvider tim
     public async Task<Answers.Token> RenewAsync(string? token, CancellationToken cancellationToken)
     {
         (JsonWebToken read, Caller caller) = await ReadLiveAsync(token, Access, cancellationToken);
-        return Issue(caller, SessionOf(read));
+        return await ReissueAsync(read, caller, cancellationToken);
     }
 
     /// <summary>Ends the session of a token of either kind, even of one that has expired.</summary>
@@ -85,18 +87,30 @@ internal sealed class Tokens(ApiKeyring keys, TokenMarks marks, TimeProvider tim
 
     private static string SessionOf(JsonWebToken token) => token.GetPayloadValue<string>("sid");
 
-    private Answers.Token Issue(Caller caller, string session) => new(
-        Sign(caller, session, Access, AccessLife),
-        Sign(caller, session, Refresh, RefreshLife),
+    // The origin of the sign-in stays, so that no revocation is missed. The present one adds the date of the new tokens.
+    private async Task<Answers.Token> ReissueAsync(JsonWebToken token, Caller caller, CancellationToken cancellationToken)
+    {
+        Caller present = await keys.AdmitAsync(caller, isLasting: true, cancellationToken);
+        return Issue(caller, SessionOf(token), present.Origin?.Text);
+    }
+
+    private Answers.Token Issue(Caller caller, string session, string? renewal = null) => new(
+        Sign(caller, session, renewal, Access, AccessLife),
+        Sign(caller, session, renewal, Refresh, RefreshLife),
         (long)AccessLife.TotalSeconds);
 
-    private string Sign(Caller caller, string session, string use, TimeSpan life)
+    private string Sign(Caller caller, string session, string? renewal, string use, TimeSpan life)
     {
         Dictionary<string, object> claims =
             new() { ["sub"] = caller.Name, ["sid"] = session, ["jti"] = NewId(), ["use"] = use };
         if (caller.Origin?.Text is { } origin)
         {
             claims[OriginClaim] = origin;
+        }
+
+        if (renewal is not null)
+        {
+            claims[RenewalClaim] = renewal;
         }
 
         if (keys.History?.FindFutureStart(caller.Name) is { } start)
@@ -135,6 +149,11 @@ internal sealed class Tokens(ApiKeyring keys, TokenMarks marks, TimeProvider tim
         long lookedAt = await DemandLiveAsync(read, cancellationToken);
         Caller caller = new(holder.Name, holder.May) { Origin = origin, RecheckAsync = RecheckAsync };
         await caller.RefreshAsync(cancellationToken);
+        if (read.TryGetPayloadValue(RenewalClaim, out string renewal))
+        {
+            await (caller with { Origin = holder.Origin?.Read(renewal) }).RefreshAsync(cancellationToken);
+        }
+
         return (read, caller);
 
         async Task RecheckAsync(CancellationToken stop)

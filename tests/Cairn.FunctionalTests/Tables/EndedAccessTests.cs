@@ -221,6 +221,35 @@ public sealed class EndedAccessTests(S3Server server)
     }
 
     [Fact]
+    public async Task Tokens_from_a_clock_that_was_ahead_stay_ended_when_their_date_comes()
+    {
+        await using S3Server own = new();
+        await own.InitializeAsync();
+        ShiftedTime time = new();
+        IdentityStore identities = null!;
+        Uri address = await own.StartAsync(new(), identityTime: time, change: parts =>
+        {
+            identities = parts.Credentials.Identities!;
+            return parts;
+        });
+        await using TestTables node = await TestTables.StartAsync(own, [.. TestTables.OverS3(address), .. TestTables.Keys]);
+        JsonNode before = await GetTokensAsync(node, TestTables.ReadKey);
+
+        // Only the store's clock changes, so the node's own check of a token's date refuses nothing.
+        time.Shift = TimeSpan.FromDays(30);
+        JsonNode ahead = await node.CallAsync("POST /v1/auth/token", $"{{'api_key': '{TestTables.ReadKey}'}}");
+        JsonNode refreshed = await node.CallAsync("POST /v1/auth/refresh", $"{{'refresh_token': '{before["refresh_token"]}'}}");
+        time.Shift = TimeSpan.Zero;
+        await identities.Eras.StepAsync(Token);
+        time.Shift = TimeSpan.FromDays(30);
+
+        await AssertEndedAsync(node, refreshed);
+        await node.ExpectAsync(200, Listing, null, Key((string)before["access_token"]!));
+        await AssertEndedAsync(node, ahead);
+        await GetTokensAsync(node, TestTables.ReadKey);
+    }
+
+    [Fact]
     public async Task A_damaged_origin_is_refused_or_judged_and_other_identities_are_ignored()
     {
         string bucket = await server.NewBucketAsync();
@@ -262,5 +291,12 @@ public sealed class EndedAccessTests(S3Server server)
         string request = $"{{'cursor': '{first["next_cursor"]}'}}";
         await node.ExpectAsync(200, "POST /v1/query", request, key);
         return request;
+    }
+
+    private sealed class ShiftedTime : TimeProvider
+    {
+        public TimeSpan Shift { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Shift;
     }
 }

@@ -53,7 +53,6 @@ public sealed class RecordedTimeTests
     }
 
     [Theory]
-    [InlineData(0, 0, -90, true)]
     [InlineData(200, 7, 190, false)]
     [InlineData(365, 7, 0, false)]
     [InlineData(30, 0, 0, false)]
@@ -76,6 +75,33 @@ public sealed class RecordedTimeTests
             await world.DelayAsync(NodeClock.StepDelay);
             Assert.Equal(time.GetUtcNow(), ballots.GetRetentionStart(ballots.Next()));
         });
+    }
+
+    [Theory]
+    [InlineData(6, false)]
+    [InlineData(8, true)]
+    public void The_floor_rises_to_a_time_that_has_not_stepped_for_a_week(int days, bool isBehind)
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            world.Root.Time.Skew = TimeSpan.FromDays(30);
+            NodeClock clock = new(world.Root.Time, hasOthers: false, NullLogger.Instance);
+            clock.CompareWithRecord(Record);
+            await world.DelayAsync(TimeSpan.FromDays(days));
+            world.Root.Time.Skew = TimeSpan.Zero;
+            _ = clock.GetUtcNow();
+            Assert.Equal(isBehind, clock.IsBehind);
+        });
+    }
+
+    [Fact]
+    public void The_recorded_floor_follows_neither_a_step_back_nor_a_recent_step_forward()
+    {
+        Assert.Equal(Record.Last, RecordedTime.Advance(Record, Record.Last - Year)!.Floor);
+        RecordedTime later = RecordedTime.Advance(Record, Record.Last.AddDays(30))!;
+        Assert.Equal(Record.Last, later.Floor);
+        Assert.Equal(later.Last, RecordedTime.Advance(later, later.Last.AddDays(7))!.Floor);
     }
 
     [Fact]

@@ -131,7 +131,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
         }
 
         TableMetadata before = new(Encoding.UTF8.GetBytes(_last!["metadata"]!.ToJsonString()));
-        TableMetadata after = new MetadataEdit(before, DateTimeOffset.UtcNow).SetRef("main", 3).Preview();
+        TableMetadata after = new MetadataEdit(before, TimeProvider.System).SetRef("main", 3).Preview();
         Assert.Equal([3, 2], ExpiryPlan.FindKept(after, "main", after.Retentions["main"], DateTimeOffset.UtcNow).Distinct());
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cairn.Security.Eras;
 
 namespace Cairn.Security.Identities.Records;
 
@@ -11,6 +12,9 @@ public sealed record CredentialOrigin(IReadOnlyList<CredentialSource> Sources)
 
     /// <summary>The earliest expiry of the sessions in the chain, or null.</summary>
     public DateTimeOffset? Expires { get; init; }
+
+    /// <summary>When a token of the tables was issued. It is null for other credentials.</summary>
+    public IssueStamp? Issued { get; init; }
 
     /// <summary>The JSON of the policies of the sessions in the chain, or null.</summary>
     public IReadOnlyList<string>? Policies { get; init; }

@@ -181,6 +181,7 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
     private static SessionOrigin OriginOf(SessionRecord record) =>
         new(record.IsVended ? SessionIssuer.VendedName : record.Name, record.Started)
         {
+            Era = record.Era,
             Expires = record.Expires,
             Parent = record.Parent,
             IsOfConsole = record.IsOfConsole,

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cairn.Objects.Engine;
+using Cairn.Security.Eras;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Keys;
 using Cairn.Security.Policies;
@@ -148,13 +149,15 @@ public sealed class SessionIssuer
             return (null, IdentityStore.SignerGone);
         }
 
-        DateTimeOffset now = DateTimeOffset.FromUnixTimeSeconds(_identities.Now.ToUnixTimeSeconds());
+        IssueStamp stamp = await _identities.Eras.StampAsync(cancellationToken);
+        DateTimeOffset now = DateTimeOffset.FromUnixTimeSeconds(stamp.Date.ToUnixTimeSeconds());
         string accessKey = DrawAccessKey();
         SessionRecord record = origin with
         {
             // A trust policy can depend on the name and the start of the session.
             Name = origin.Role is null ? VendedName : origin.Name,
             Started = origin.Role is null ? now : origin.Started,
+            Era = origin.Role is null ? stamp.Era : origin.Era,
             Expires = origin.Expires < now + UsualDuration ? origin.Expires : now + UsualDuration,
             Policy = policy,
             OriginPolicy = origin.Policy,
@@ -217,12 +220,14 @@ public sealed class SessionIssuer
         }
 
         // Answers name the end in whole seconds.
-        DateTimeOffset now = DateTimeOffset.FromUnixTimeSeconds(_identities.Now.ToUnixTimeSeconds());
+        IssueStamp stamp = directory == rootAlone ? _identities.Eras.Stamp() : await _identities.Eras.StampAsync(cancellationToken);
+        DateTimeOffset now = DateTimeOffset.FromUnixTimeSeconds(stamp.Date.ToUnixTimeSeconds());
         string accessKey = DrawAccessKey();
         SessionRecord record = describe(sessionKey, accessKey) with
         {
             Name = request.Name,
             Started = now,
+            Era = stamp.Era,
             Expires = now + duration,
             Revocation = directory.State.LastRevocation,
             Policy = request.Policy,

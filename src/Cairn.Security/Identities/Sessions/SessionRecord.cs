@@ -12,6 +12,9 @@ internal sealed record SessionRecord
 
     public DateTimeOffset Started { get; init; }
 
+    /// <summary>The era of the store's clock to which the start belongs.</summary>
+    public int Era { get; init; }
+
     public DateTimeOffset Expires { get; init; }
 
     /// <summary>The last revocation that its maker knew: only later ones end it.</summary>

@@ -34,7 +34,7 @@ internal sealed class StagedTables(TableEnvironment parts, TableRoots roots)
     public Task<TableState> CreateAsync(string id, TableMetadata metadata, CancellationToken cancellationToken)
     {
         ImmutableInterlocked.Update(ref _kept, kept => kept.Add(id));
-        MetadataEdit edit = Mark(new MetadataEdit(metadata, parts.Time.GetUtcNow()));
+        MetadataEdit edit = Mark(new MetadataEdit(metadata, parts.Time));
         return roots.CreateAsync(id, edit.SetProperty(TableProperties.Name, Placeholder), cancellationToken);
     }
 

@@ -70,7 +70,7 @@ internal sealed record OtherEngine(TableEnvironment Parts, Func<CatalogRequest, 
 
     private async Task<MetadataEdit> AddSnapshotAsync(TableMetadata table, DataFile[] files)
     {
-        MetadataEdit edit = new(table, Parts.Time.GetUtcNow());
+        MetadataEdit edit = new(table, Parts.Time);
         SnapshotFiles before = await new SnapshotReader(Parts.Store, Parts.Memory).ReadAsync(table, table.Current, default);
         await new SnapshotWriter(Parts).AddAsync(edit, table, before, FileChange.Of(files), default);
         return edit;

@@ -164,6 +164,14 @@ public sealed class ClusterVerdictTests
         Assert.Equal("cairn admin clock confirm", Assert.Single(verdict.Advice).Remedy?.CommandLine);
     }
 
+    [Fact]
+    public void A_clock_that_is_far_behind_degrades_the_verdict_and_names_the_command()
+    {
+        VerdictReport verdict = Judge(Read(Drive) with { OverrulingFloor = Now.AddDays(30) });
+        Assert.Equal("degraded", verdict.Code);
+        Assert.Equal("cairn admin clock confirm", Assert.Single(verdict.Advice).Remedy?.CommandLine);
+    }
+
     private static VerdictReport Judge(MetricReading reading, StoreSafety? safety = null)
     {
         NodeAdvice own = new([.. ClusterAdvice.FindOwn(reading, Now)], new Dictionary<string, string>());

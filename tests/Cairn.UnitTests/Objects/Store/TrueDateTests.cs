@@ -123,6 +123,65 @@ public sealed class TrueDateTests
             Assert.Equal(ObjectError.DateAhead, await SendAsync(store, origin, "sent", hasParts));
         });
 
+    [Theory]
+    [InlineData(BucketVersioning.Off, false)]
+    [InlineData(BucketVersioning.Off, true)]
+    [InlineData(BucketVersioning.Enabled, false)]
+    [InlineData(BucketVersioning.Enabled, true)]
+    public void Only_a_version_from_after_the_correction_replaces_one_dated_in_the_future(BucketVersioning versioning, bool hasParts) =>
+        StoreFixture.Run(async store =>
+        {
+            await store.SetVersioningAsync(versioning);
+            await WriteAheadAsync(store);
+            await RestartAsync(store, TimeSpan.Zero);
+            await store.DelayAsync(TimeSpan.FromSeconds(2));
+            DateTimeOffset now = store.Environment.Time.GetUtcNow();
+            bool hasIds = versioning == BucketVersioning.Enabled;
+            Assert.Equal(hasIds ? ObjectError.None : ObjectError.DateAhead, await SendAsync(store, At(-3600), "unknown", hasParts));
+            Assert.Equal("ahead", await store.ReadTextAsync("key"));
+
+            Assert.Equal(ObjectError.None, await SendAsync(store, At(0), "newer", hasParts));
+            Assert.Equal(ObjectError.PreconditionFailed, await SendAsync(store, At(0), "repeated", hasParts));
+            Assert.Equal(hasIds ? ObjectError.None : ObjectError.PreconditionFailed, await SendAsync(store, At(-1), "late", hasParts));
+            Assert.Equal("newer", await store.ReadTextAsync("key"));
+            AssertIsNow(store, (await store.DescribeAsync("key")).LastModified);
+            await store.PutAsync("key", "local");
+            Assert.Equal("local", await store.ReadTextAsync("key"));
+
+            VersionOrigin At(long seconds) =>
+                new(hasIds ? new Guid(1, 0, 0, BitConverter.GetBytes(seconds)) : Guid.Empty, now.AddSeconds(seconds));
+        });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_clock_that_is_behind_shortens_no_default_retention_until_it_is_confirmed(bool restarts) => StoreFixture.Run(
+        async store =>
+        {
+            await store.SetVersioningAsync(BucketVersioning.Enabled);
+            BucketLock daily = new(new DefaultRetention(RetentionMode.Compliance, 1, 0));
+            Assert.True((await store.Store.SetLockAsync(StoreFixture.Bucket, daily, default)).IsOk);
+            await RestartAsync(store, TimeSpan.Zero);
+            if (restarts)
+            {
+                await RestartAsync(store, -Year);
+            }
+            else
+            {
+                store.SkipTime(-Year);
+                await store.DelayAsync(NodeClock.StepDelay * 1.1);
+            }
+
+            await store.PutAsync("key");
+            AssertIsNow(store, (await store.DescribeAsync("key")).Retention!.Until.AddDays(-1) - Year);
+
+            Assert.Equal(ObjectError.None, await store.CallAsync(own => own.Clock.ConfirmAsync(default)));
+            await store.DelayAsync(TimeSpan.FromSeconds(10));
+            await store.PutAsync("key");
+            AssertIsNow(store, (await store.DescribeAsync("key")).Retention!.Until.AddDays(-1));
+        },
+        seeds: 1);
+
     [Fact]
     public void Encoding_a_version_again_keeps_the_date_of_its_last_write()
     {
@@ -189,6 +248,23 @@ public sealed class TrueDateTests
         CompletedPart part = await store.PutPartAsync("key", id, 1, bytes);
         CompleteRequest complete = new() { Bucket = StoreFixture.Bucket, Key = "key", UploadId = id, Parts = [part], Origin = origin };
         return (await store.Store.CompleteUploadAsync(complete, default)).Error;
+    }
+
+    /// <summary>Starts the store with a node's clock, and lets it record the time.</summary>
+    private static async Task RestartAsync(StoreFixture store, TimeSpan skew)
+    {
+        store.WrapTime = time =>
+        {
+            ((SimTime)time).Skew = skew;
+            return new NodeClock(time, hasOthers: false, NullLogger.Instance) { NeedsRecord = true };
+        };
+        await store.ReopenAsync();
+        await store.CallAsync(async own =>
+        {
+            await own.Clock.StartAsync(default);
+            return true;
+        });
+        await store.DelayAsync(TimeSpan.FromSeconds(1));
     }
 
     private static async Task WriteAheadAsync(StoreFixture store)
