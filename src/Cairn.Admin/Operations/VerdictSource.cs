@@ -46,7 +46,7 @@ public static class VerdictSource
     private static async Task<IEnumerable<Advice>> FindLostAsync(
         StoreSafety safety, AdminServices services, TimeProvider time, CancellationToken cancellationToken)
     {
-        // A node whose drives list a lost version reports damage.
+        // A node whose drives list a lost version or an unproven range reports damage.
         if (!safety.IsHealing)
         {
             return [];
@@ -57,7 +57,9 @@ public static class VerdictSource
             IReadOnlyList<string> names =
                 await services.Store.Lost.ReadNamesAsync(LossAdvice.MaxNames + 1, cancellationToken)
                 .WaitAsync(LiveLimits.AnswerTime, time, cancellationToken);
-            return LossAdvice.Describe(names, areDrivesAbsent: safety.Quorum.AbsentDrives > 0);
+            IReadOnlyList<string> ranges = await services.Store.Lost.DescribeUnprovenAsync(LossAdvice.MaxNames, cancellationToken)
+                .WaitAsync(LiveLimits.AnswerTime, time, cancellationToken);
+            return LossAdvice.Describe(names, areDrivesAbsent: safety.Quorum.AbsentDrives > 0).Concat(LossAdvice.DescribeUnproven(ranges));
         }
         catch (TimeoutException)
         {

@@ -20,6 +20,14 @@ internal static class LossAdvice
             .Concat(lost.GetRepairFailures().Select(drive => new Advice("healing", drive.Path, drive.Failure, ClusterAdvice.Bad)));
     }
 
+    /// <summary>Names the ranges that serve again, although something may be missing from them.</summary>
+    public static IEnumerable<Advice> DescribeUnproven(IReadOnlyList<string> ranges)
+    {
+        string message = "Several drives had index damage here. Cairn has restored all that was left, but a write, a delete, or a "
+            + $"change of tags or locks may be lost. Check these keys, and then give up the range. {LostVersions.Listing.Describe()}";
+        return ranges.Select(range => new Advice("dataLost", range, message, ClusterAdvice.Bad) { Remedy = LostVersions.Listing });
+    }
+
     public static IEnumerable<Advice> Describe(IReadOnlyList<string> names, bool areDrivesAbsent)
     {
         string message = areDrivesAbsent

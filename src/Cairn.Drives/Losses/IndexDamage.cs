@@ -17,6 +17,7 @@ public sealed class IndexDamage
     private readonly DriveStanding _standing;
     private readonly Committer _committer;
     private volatile bool _lacksSources;
+    private volatile bool _hasDistinctLoss;
 
     internal IndexDamage(DriveStanding standing, Committer committer)
     {
@@ -35,6 +36,13 @@ public sealed class IndexDamage
         set => _lacksSources = value;
     }
 
+    /// <inheritdoc cref="LossReport.HasDistinctLoss"/>
+    public bool HasDistinctLoss
+    {
+        get => _hasDistinctLoss;
+        set => _hasDistinctLoss = value;
+    }
+
     /// <inheritdoc cref="LossState.IsOnlyDrive"/>
     public Func<bool> IsOnlyDrive
     {
@@ -46,7 +54,7 @@ public sealed class IndexDamage
     public Ballot? FindBallot(RegisterKey key) => _standing.Loss.FindBallot(key);
 
     /// <summary>Returns the lines of the drive's <see cref="LossReport"/>.</summary>
-    public IReadOnlyList<MissedWrite> Report() => LossReport.Encode(Ranges, _standing.IsVoting);
+    public IReadOnlyList<MissedWrite> Report() => LossReport.Encode(Ranges, _standing.IsVoting, HasDistinctLoss);
 
     /// <summary>Drops a slot's committed entry from before the repair, because the store has deleted it since.</summary>
     /// <remarks>A pending entry stays, because its write may still be on its way to the other drives.</remarks>

@@ -27,6 +27,9 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
     /// <summary>True if <see cref="LostRange.AreKeysNamed"/> holds for all ranges of the drive.</summary>
     public bool AreKeysNamed { get; init; }
 
+    /// <summary>True if the drive has lost a record that another drive has kept, although the ranges of all drives cover it.</summary>
+    public bool HasDistinctLoss { get; init; }
+
     /// <summary>Returns the report in a drive's lines, or the most that can be assumed if there are none.</summary>
     public static LossReport Decode(IReadOnlyList<MissedWrite> lines, bool isRecovering)
     {
@@ -35,6 +38,7 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
             return new LossReport(new(rows.Slot.Birth, rows.Ballot), new(journal.Slot.Birth, journal.Ballot))
             {
                 AreKeysNamed = lines.Count > 2,
+                HasDistinctLoss = lines.Count > 3,
             };
         }
 
@@ -43,7 +47,8 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
 
     /// <param name="ranges">The drive's lost ranges.</param>
     /// <param name="isVoting">False if the drive is recovering.</param>
-    internal static MissedWrite[] Encode(IReadOnlyList<LostRange> ranges, bool isVoting)
+    /// <param name="hasDistinctLoss">See <see cref="HasDistinctLoss"/>.</param>
+    internal static MissedWrite[] Encode(IReadOnlyList<LostRange> ranges, bool isVoting, bool hasDistinctLoss)
     {
         if (ranges.Count == 0 || !(isVoting || ranges.Any(range => range.IsOfStatus)))
         {
@@ -60,8 +65,10 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
             journal = journal.Join(range.IsJournalLost ? BallotWindow.All : range.Log);
         }
 
-        MissedWrite[] lines = [ToLine("rows"u8, rows), ToLine("journal"u8, journal)];
-        return isVoting && ranges.All(range => range.AreKeysNamed) ? [.. lines, ToLine("named"u8, default)] : lines;
+        MissedWrite[] lines =
+            [ToLine("rows"u8, rows), ToLine("journal"u8, journal), ToLine("named"u8, default), ToLine("distinct"u8, default)];
+        bool areKeysNamed = isVoting && ranges.All(range => range.AreKeysNamed);
+        return lines[..(!areKeysNamed ? 2 : hasDistinctLoss ? 4 : 3)];
     }
 
     /// <summary>Lists the lines of <see cref="UnharmedMark"/>.</summary>

@@ -30,6 +30,9 @@ internal sealed class LossJournal(StoreEngine engine)
     /// <summary>Marks a second line, which says that the value's shards were readable, but wrong.</summary>
     public static DriveId Corrupt { get; } = new(new Guid("ffffffff-ffff-ffff-ffff-fffffffffffc"));
 
+    /// <summary>Marks a line that stands for a range which was restored without proof, and not for a slot.</summary>
+    public static DriveId Unproven { get; } = new(new Guid("ffffffff-ffff-ffff-ffff-fffffffffff7"));
+
     /// <summary>Called when a slot needs to be examined. It must return at once.</summary>
     public Action? Suspected { get; set; }
 
@@ -61,7 +64,7 @@ internal sealed class LossJournal(StoreEngine engine)
 
     public ValueTask<bool> TryAddCorruptAsync(RegisterKey key, VersionId slot) => TryAddAsync(key, slot, [Unreadable, Corrupt]);
 
-    private async ValueTask<bool> TryAddAsync(RegisterKey key, VersionId slot, DriveId[] marks)
+    public async ValueTask<bool> TryAddAsync(RegisterKey key, VersionId slot, DriveId[] marks)
     {
         // No entry has this ballot, so the commit changes only the journal.
         CommitRequest line = new(key, slot, engine.Clock.Next(), marks);
@@ -72,7 +75,9 @@ internal sealed class LossJournal(StoreEngine engine)
     /// <summary>Removes the lines of a slot from all drives, unless they were written after this one.</summary>
     public async ValueTask RemoveAsync(MissedWrite line)
     {
-        MissedWrite[] lines = [line with { Drive = Unreadable }, line with { Drive = Undecided }, line with { Drive = Corrupt }];
+        MissedWrite[] lines = line.Drive == Unproven
+            ? [line]
+            : [line with { Drive = Unreadable }, line with { Drive = Undecided }, line with { Drive = Corrupt }];
         await Task.WhenAll(engine.Drives.Where(Responds).Select(drive => drive.ClearMissedAsync(lines).AsTask()));
     }
 

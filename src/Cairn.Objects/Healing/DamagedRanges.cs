@@ -18,6 +18,8 @@ namespace Cairn.Objects.Healing;
 /// <remarks>See: docs/design/lost-ranges.md.</remarks>
 internal sealed class DamagedRanges(StoreEngine engine)
 {
+    public const string NoEarlierState = "A lost record has no earlier state.";
+
     /// <summary>The list names at most this many keys of each range.</summary>
     private const int MaxKeys = 1000;
 
@@ -92,7 +94,7 @@ internal sealed class DamagedRanges(StoreEngine engine)
             return (isOfKey && rangeId.Length == IdDigits && !reverts, null);
         }
 
-        string? refusal = reverts ? "A lost record has no earlier state."
+        string? refusal = reverts ? NoEarlierState
             : isOfKey ? $"Upload the object again, delete it, or give up its whole range, which has the ID {rangeId}."
             : isForced ? null
             : await FindRefusalAsync(range, cancellationToken);

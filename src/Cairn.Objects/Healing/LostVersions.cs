@@ -31,6 +31,7 @@ public sealed class LostVersions
     private readonly Fallbacks _fallbacks;
     private readonly RecordNames _names;
     private readonly DamagedRanges _ranges;
+    private readonly UnprovenRanges _unproven;
 
     internal LostVersions(StoreEngine engine)
     {
@@ -39,6 +40,7 @@ public sealed class LostVersions
         _fallbacks = new Fallbacks(engine);
         _names = new RecordNames(new BucketWalk(engine));
         _ranges = new DamagedRanges(engine);
+        _unproven = new UnprovenRanges(engine);
     }
 
     /// <summary>The command that shows the list.</summary>
@@ -62,6 +64,10 @@ public sealed class LostVersions
     /// <summary>Describes the ranges of records that this node's drives have lost, and that no other drive can restore.</summary>
     public async Task<IReadOnlyList<string>> DescribeRangesAsync() => await _ranges.DescribeAsync();
 
+    /// <summary>Describes the first ranges that the store has restored without proof that nothing was lost in them.</summary>
+    public async Task<IReadOnlyList<string>> DescribeUnprovenAsync(int limit, CancellationToken cancellationToken) =>
+        await _unproven.ReadAsync(cancellationToken).Take(limit).Select(UnprovenRanges.NameOf).ToListAsync(cancellationToken);
+
     /// <summary>Says why the indexes of this node's drives cannot be repaired, by the path of the drive.</summary>
     public IEnumerable<(string Path, string Failure)> GetRepairFailures() =>
         from bay in _engine.Damage.Bays let failure = bay.RepairFailure where failure is not null select (bay.Name, failure);
@@ -71,7 +77,9 @@ public sealed class LostVersions
     public async Task<LostPage> ListAsync(string? after, int limit, CancellationToken cancellationToken)
     {
         RegisterKey? last = after is null ? null : ParsePosition(after);
-        List<LostVersion> versions = after is null ? await _ranges.ListAsync(cancellationToken) : [];
+        List<LostVersion> versions = after is null
+            ? [.. await _ranges.ListAsync(cancellationToken), .. await ListUnprovenAsync(cancellationToken)]
+            : [];
         int examined = 0;
         await foreach (MissedWrite line in ReadLinesAsync(last, cancellationToken))
         {
@@ -104,6 +112,14 @@ public sealed class LostVersions
     public Task<string?> RevertAsync(string id, bool isForced, CancellationToken cancellationToken) =>
         ResolveAsync(id, reverts: true, isForced, cancellationToken);
 
+    private ValueTask<List<LostVersion>> ListUnprovenAsync(CancellationToken cancellationToken) => _unproven.ReadAsync(cancellationToken)
+        .Select(line => new LostVersion(IdOf(line), UnprovenRanges.NameOf(line), VersionId.Null, LossKind.Damaged)
+        {
+            Bucket = "",
+            Remedy = new Remedy("admin lost give-up", [IdOf(line)]),
+        })
+        .ToListAsync(cancellationToken);
+
     private async Task<string?> ResolveAsync(
         string id, bool reverts, bool isForced, CancellationToken cancellationToken)
     {
@@ -115,7 +131,7 @@ public sealed class LostVersions
         if (await ReadLinesAsync(null, cancellationToken).Where(listed => IdOf(listed) == id).Take(1)
             .ToListAsync(cancellationToken) is not [var line])
         {
-            return $"No lost version has this ID. {Listing.Describe()}";
+            return await AcknowledgeAsync(id, reverts, cancellationToken);
         }
 
         LossFinding found = await _probe.ExamineAsync(line.Key, line.Slot, cancellationToken);
@@ -164,6 +180,23 @@ public sealed class LostVersions
         }
 
         await LossWatch.ReleaseAsync(_engine, line, written.Value, cancellationToken);
+        return null;
+    }
+
+    private async Task<string?> AcknowledgeAsync(string id, bool reverts, CancellationToken cancellationToken)
+    {
+        if (await _unproven.ReadAsync(cancellationToken).Where(listed => IdOf(listed) == id).ToListAsync(cancellationToken)
+            is not [var line, ..])
+        {
+            return $"No lost version has this ID. {Listing.Describe()}";
+        }
+
+        if (reverts)
+        {
+            return DamagedRanges.NoEarlierState;
+        }
+
+        await _engine.Losses.RemoveAsync(line);
         return null;
     }
 

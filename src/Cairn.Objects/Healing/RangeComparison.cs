@@ -16,14 +16,11 @@ namespace Cairn.Objects.Healing;
 /// The drives are listed directly, because a listing by quorum may itself depend on this restore.
 /// </remarks>
 internal sealed class RangeComparison(
-    StoreEngine engine, DriveHandle target, LostRange range, IReadOnlySet<DriveHandle> outdated, Action onNoWitness)
+    StoreEngine engine, DriveHandle target, LostRange range, IReadOnlySet<DriveHandle> outdated, RangeAttempt attempt)
 {
     private const int PageSize = 256;
 
     private readonly Partition[] _partitions = [.. engine.Partitions.Where(partition => partition.PositionOf(target) >= 0)];
-
-    /// <summary>True if some keys had no witness, so that only the keys that a drive shows or names are certainly restored.</summary>
-    public bool ReliesOnNames { get; private set; }
 
     /// <param name="restoreAsync">Restores some registers, and returns whether it succeeded for all of them.</param>
     /// <param name="stopping">Ends the comparison.</param>
@@ -112,13 +109,11 @@ internal sealed class RangeComparison(
                 continue;
             }
 
-            if (!witnesses.AreKeysNamed(partition, space))
+            if (!witnesses.AreKeysNamed(partition, space) || !(witnesses.AreLossesDistinct(partition) || await attempt.TryGuessAsync()))
             {
-                onNoWitness();
+                attempt.NoteNoWitness();
                 return false;
             }
-
-            ReliesOnNames = true;
         }
 
         return true;

@@ -25,6 +25,9 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
     // These passes take about half a minute. Drives that restore each other need two or three.
     private const int MaxFruitlessPasses = 5;
 
+    // These passes give the other drives a few seconds to find a proof, or to end their ranges.
+    private const int PassesBeforeGuess = 2;
+
     private HashSet<DriveHandle> _outdated = [];
     private LocalDrive? _rested;
     private bool _isFirstRun = true;
@@ -117,15 +120,16 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
     private async ValueTask<bool> TryRestoreAsync(LocalDrive drive, LostRange range, CancellationToken stopping)
     {
         BeginProgress(drive);
-        bool isRestored = await TryRestoreDamagedAsync(drive, range, stopping); // (1)
-        RangeComparison comparison = new(engine, target, range, _outdated, NoteNoWitness);
-        isRestored &= await comparison.TryRunAsync(keys => TryRestoreAsync(drive, keys, stopping), stopping); // (2)
-        if (isRestored && comparison.ReliesOnNames)
+        RangeAttempt attempt = new(engine, () => new DamagedRanges(engine).DescribeRangeAsync(range), NoteNoWitness)
         {
-            string keys = await new DamagedRanges(engine).DescribeRangeAsync(range);
-            Log.RestoredWithoutWitness(engine.Jobs.Logger, keys);
-        }
+            MayGuess = _fruitlessPasses >= PassesBeforeGuess,
+        };
+        bool isRestored = await TryRestoreDamagedAsync(drive, range, attempt, stopping); // (1)
 
+        // A range that stays anyway needs no second entry in the verdict.
+        attempt.MayGuess &= isRestored;
+        RangeComparison comparison = new(engine, target, range, _outdated, attempt);
+        isRestored &= await comparison.TryRunAsync(keys => TryRestoreAsync(drive, keys, attempt, stopping), stopping); // (2)
         if (!isRestored || !range.IsOfStatus)
         {
             return isRestored;
@@ -137,7 +141,8 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
             && (!range.IsOfLog || await TryEndRecoveryAsync(drive));
     }
 
-    private async ValueTask<bool> TryRestoreDamagedAsync(LocalDrive drive, LostRange range, CancellationToken stopping)
+    private async ValueTask<bool> TryRestoreDamagedAsync(
+        LocalDrive drive, LostRange range, RangeAttempt attempt, CancellationToken stopping)
     {
         bool isRestored = true;
         RegisterKey? after = null;
@@ -148,21 +153,22 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
                 return isRestored;
             }
 
-            isRestored &= await TryRestoreAsync(drive, [.. page.Value.Select(line => line.Key).Distinct()], stopping);
+            isRestored &= await TryRestoreAsync(drive, [.. page.Value.Select(line => line.Key).Distinct()], attempt, stopping);
             after = page.Value[^1].Key;
         }
 
         return false;
     }
 
-    private async ValueTask<bool> TryRestoreAsync(LocalDrive drive, IReadOnlyList<RegisterKey> keys, CancellationToken stopping)
+    private async ValueTask<bool> TryRestoreAsync(
+        LocalDrive drive, IReadOnlyList<RegisterKey> keys, RangeAttempt attempt, CancellationToken stopping)
     {
         if (keys.Count == 0)
         {
             return true;
         }
 
-        RegisterRestore registers = new(engine, target, await RangeSources.ReadAsync(engine, _outdated), NoteNoWitness);
+        RegisterRestore registers = new(engine, target, await RangeSources.ReadAsync(engine, _outdated), attempt);
         bool[] isRestored = new bool[keys.Count];
         await engine.Pace.RunAsync(
             BackgroundKind.Repair,

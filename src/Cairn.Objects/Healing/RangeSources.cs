@@ -12,7 +12,7 @@ namespace Cairn.Objects.Healing;
 /// <param name="Outdated">The drives that stay offline until they are pruned, which may depend on the restore.</param>
 internal sealed record RangeSources(IReadOnlyDictionary<DriveHandle, LossReport> Reports, IReadOnlySet<DriveHandle> Outdated)
 {
-    private const int MaxLines = 3;
+    private const int MaxLines = 4;
 
     public static async ValueTask<RangeSources> ReadAsync(StoreEngine engine, IReadOnlySet<DriveHandle> outdated)
     {

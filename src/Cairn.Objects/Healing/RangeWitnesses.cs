@@ -68,6 +68,11 @@ internal sealed class RangeWitnesses(
         && partition.Drives.All(replica => replica.Members is [var only]
             && (votes.GetValueOrDefault(only.Drive) || GetReport(only.Drive).AreKeysNamed));
 
+    /// <summary>Whether the ranges of all drives overlap only because the keys of different tables interleave.</summary>
+    /// <remarks>If the drives had lost the same rows, or one of them a part of what the others have lost, it would report none.</remarks>
+    public bool AreLossesDistinct(Partition partition) =>
+        partition.Drives.All(replica => GetReport(replica.Members[0].Drive).HasDistinctLoss);
+
     /// <summary>Whether a journal shows that any of the drives has missed a write in the stretch.</summary>
     public async ValueTask<bool> MayAnyHaveMissedAsync()
     {

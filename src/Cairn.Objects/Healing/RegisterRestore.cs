@@ -13,7 +13,7 @@ namespace Cairn.Objects.Healing;
 /// where the slot has no value; (4) confirm the register.
 /// See: docs/design/lost-ranges.md.
 /// </remarks>
-internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, RangeSources sources, Action onNoWitness)
+internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, RangeSources sources, RangeAttempt attempt)
 {
     private const int PageSize = 1000;
 
@@ -45,6 +45,11 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ra
             return Unavailable;
         }
 
+        if (!drive.Damage.HasDistinctLoss && await IsLossDistinctAsync(key, views, drive.Damage.FindBallot(key)))
+        {
+            drive.Damage.HasDistinctLoss = true;
+        }
+
         var votes = views.ToDictionary(view => view.Key, view => view.Value.IsVoting);
         RangeWitnesses witnesses = new(target, sources, votes, other => other == key);
         LossEvidence? evidence = null;
@@ -55,7 +60,8 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ra
 
         if (evidence is { IsComplete: false } && witnesses.AreKeysNamed(partition, key.Space))
         {
-            IReadOnlyList<DriveHandle> trusted = await new ShardWitnesses(engine, partition, key).FindAsync(views, witnesses, stopping);
+            IReadOnlyList<DriveHandle> trusted =
+                await new ShardWitnesses(engine, partition, key, attempt).FindAsync(views, witnesses, stopping);
             var widened = votes.ToDictionary(vote => vote.Key, vote => vote.Value || trusted.Contains(vote.Key));
             evidence = await new RangeWitnesses(target, sources, widened, other => other == key).FindEvidenceAsync(partition) ?? evidence;
         }
@@ -91,9 +97,39 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ra
         return isDecided ? whole : NoteNoWitness();
     }
 
+    /// <summary>Whether the drive has lost a value that another drive has kept, although the ranges of all drives cover it.</summary>
+    private async ValueTask<bool> IsLossDistinctAsync(RegisterKey key, Dictionary<DriveHandle, RegisterView> views, Ballot? repair)
+    {
+        if (!views.Keys.All(drive => sources.Reports.GetValueOrDefault(drive).AreKeysNamed)
+            || !views.Values.Where(view => view.IsVoting).SelectMany(view => view.Entries)
+                .Any(kept => kept.Ballot < repair && views[target].Entries.All(own => own.Birth != kept.Birth)))
+        {
+            return false;
+        }
+
+        // A drive votes on a confirmed key even in a range, but not on the keys right behind it.
+        ListRequest behind = new()
+        {
+            Space = key.Space,
+            Bucket = key.Bucket,
+            Prefix = key.Name,
+            From = RegisterNames.After(key.Name.Span),
+            Limit = 1,
+        };
+        foreach (DriveHandle drive in views.Keys.Where(drive => drive != target))
+        {
+            if (await drive.ListAsync(behind, engine.EveryEpoch) is not { IsOk: true, Value.IsVoting: false })
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     private HealOutcome NoteNoWitness()
     {
-        onNoWitness();
+        attempt.NoteNoWitness();
         return Unavailable;
     }
 

@@ -16,7 +16,7 @@ namespace Cairn.Objects.Healing;
 /// Invariant: each drive of the partition votes, or has named its lost keys.
 /// See: docs/design/lost-ranges.md.
 /// </remarks>
-internal sealed class ShardWitnesses(StoreEngine engine, Partition partition, RegisterKey key)
+internal sealed class ShardWitnesses(StoreEngine engine, Partition partition, RegisterKey key, RangeAttempt attempt)
 {
     /// <param name="views">All entries of the register, for each drive of the partition.</param>
     /// <param name="witnesses">The evidence for this register.</param>
@@ -50,15 +50,15 @@ internal sealed class ShardWitnesses(StoreEngine engine, Partition partition, Re
             || unharmed.Count > 0
             || value.Data.Count == 0
             || !views.Values.SelectMany(view => view.Entries).All(entry => new ValueGroup(value).IsSameValue(entry))
-            || await witnesses.MayAnyHaveMissedAsync()
-            || !await IsUnversionedAsync(stopping))
+            || await witnesses.MayAnyHaveMissedAsync())
         {
             return [];
         }
 
-        string name = await new RecordNames(new BucketWalk(engine)).DescribeAsync(key);
-        Log.TagsUnconfirmed(engine.Jobs.Logger, name);
-        return holders;
+        // If the drives may have lost the same rows, the filters may be right, and a change of tags may be lost.
+        return (witnesses.AreLossesDistinct(partition) && await IsUnversionedAsync(stopping)) || await attempt.TryGuessAsync()
+            ? holders
+            : [];
     }
 
     // A delete marker and a legal hold leave the shard in use, so it proves too little in a bucket that can have them.

@@ -157,10 +157,12 @@ internal sealed class DriveReconciliation(StoreEngine engine, MarkExchange marks
         }
 
         // (3) A full drive cannot wait for absent drives, because its rebuild needs the space.
+        // The shards of an unproven range may be all that is left of a write.
         return drive.Status.Cleanup == DriveCleanup.Release
             && !hearing.HasAcceptedDrive
             && (areAllPresent || drive.IsFull)
             && GetPartitions().All(partition => CanRead(partition, sound.Contains))
+            && (drive.IsFull || !await new UnprovenRanges(engine).ReadAsync(stopping).AnyAsync(stopping))
             && await new ShardRelease(engine, drive, _job!).TryRunAsync(walk, stopping);
     }
 

@@ -121,8 +121,8 @@ public sealed class SafetyControl
             placement.Drives.Where(drive => drive.IsOwn && !stalled.Contains(drive.Id.ToString()));
         bool hasDamage = weakened > 0
             || _engine.Damage.Bays.Any(bay => bay.IsIndexDamaged || bay.Drive is { Damage.IsEmpty: false })
-            || await LossJournal.ReadAsync(LossJournal.Unreadable, own, null, cancellationToken)
-                .AnyAsync(cancellationToken);
+            || await LossJournal.ReadAsync(LossJournal.Unreadable, own, null, cancellationToken).AnyAsync(cancellationToken)
+            || await LossJournal.ReadAsync(LossJournal.Unproven, own, null, cancellationToken).AnyAsync(cancellationToken);
         return new NodeView(drives, stalled, hasDamage, hasAbandonedWrites);
     }
 }

@@ -246,6 +246,7 @@ public sealed class LostRangeTests
             s, keys, (drive, key) => (drive + key) % 2 == 0 ? KeyDamage.RecordLost : key == 2 ? KeyDamage.MayBeOutdated : null);
         await AwaitRestoredAsync(s);
         Assert.Equal(Keys - 2, (await ListAsync(s)).Length);
+        Assert.Empty(await ListLostAsync(s));
         int first = s.World.Random.Next(2);
         s.Store.Disks[first].Remove();
         s.Store.Disks[first + 2].Remove();
@@ -255,18 +256,28 @@ public sealed class LostRangeTests
         }
     });
 
-    /// <summary>The head of k3 is lost on some drives, and may be outdated on the others.</summary>
+    /// <summary>The blocks may have held only records without shards, on all drives or on those that have lost no object.</summary>
     [Theory]
-    [InlineData(4, false)]
     [InlineData(0, false)]
+    [InlineData(2, false)]
     [InlineData(2, true)]
-    public void Key_that_the_shards_cannot_decide_keeps_overlapping_ranges(int lost, bool isVersioned) => Run(4, async s =>
+    public void Range_that_ends_without_proof_is_listed_until_it_is_given_up(int lost, bool doFiltersMatch) => Run(4, async s =>
     {
-        if (isVersioned)
-        {
-            await SetVersioningAsync(s, BucketVersioning.Enabled);
-        }
+        await SetVersioningAsync(s, BucketVersioning.Enabled);
+        Content[] contents = await PutAllAsync(s);
+        s.World.NeedsOperator = true;
+        KeyDamage? ofOthers = doFiltersMatch ? KeyDamage.MayBeOutdated : null;
+        await LoseBlocksAsync(s, FindKeys(s), (drive, key) => key != 3 ? null : drive < lost ? KeyDamage.RecordLost : ofOthers);
+        await AcknowledgeAsync(s, $"records from {Bucket}/k0 to {Bucket}/k7");
+        Assert.Equal((ObjectError.None, contents[3]), await s.GetAsync("k3"));
+    });
 
+    /// <summary>The head of k3 is lost on all drives, or may be outdated on all of them.</summary>
+    [Theory]
+    [InlineData(4)]
+    [InlineData(0)]
+    public void Key_that_the_shards_cannot_decide_keeps_overlapping_ranges(int lost) => Run(4, async s =>
+    {
         await PutAllAsync(s);
         await LoseBlocksAsync(
             s, FindKeys(s), (drive, key) => key != 3 ? null : drive < lost ? KeyDamage.RecordLost : KeyDamage.MayBeOutdated);
@@ -484,8 +495,6 @@ public sealed class LostRangeTests
     /// <summary>Each drive loses a block that spans all keys. The function gets the numbers of a drive and of a key.</summary>
     private static async Task LoseBlocksAsync(StoreScenario s, byte[][] keys, Func<int, int, KeyDamage?> findDamage)
     {
-        // The restore warns of what it cannot rule out.
-        s.World.NeedsOperator = true;
         await s.Store.StopAsync();
         IndexRange range = new(IndexFamily.Heads, keys[0], (byte[])[.. keys[^1], 0]);
         foreach (int drive in Enumerable.Range(0, s.Store.Disks.Count))
@@ -572,6 +581,23 @@ public sealed class LostRangeTests
             s.Store.Condition());
         Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
         Assert.True(await s.Store.TryAwaitAsync(() => s.Store.Bays.All(bay => bay.FindPending(TimeSpan.Zero).Count == 0), Timeout));
+    }
+
+    /// <summary>Expects the store to serve by itself, and to name a range across a restart until an operator gives it up.</summary>
+    private static async Task AcknowledgeAsync(StoreScenario s, string range)
+    {
+        Assert.True(await s.Store.TryAwaitAsync(() => s.Store.Bays.All(bay => bay.Drive is { Damage.IsEmpty: true }), Timeout));
+        Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+        Assert.Equal(ObjectError.None, await s.PutAsync("k1x", s.Contents.Create(100)));
+        await s.Store.RestartAsync(losesPower: true);
+        await s.World.DelayAsync(TimeSpan.FromMinutes(1));
+        Assert.All(s.Store.Bays, bay => Assert.True(bay.Drive!.IsRetaining));
+        string named = Assert.Single(await s.Store.CallAsync(store => store.Lost.DescribeUnprovenAsync(9, default)));
+        Assert.StartsWith(range, named, StringComparison.Ordinal);
+        Assert.Equal(named, (await ListLostAsync(s))[0].Name);
+        Assert.Null(await GiveUpAsync(s, isForced: false));
+        Assert.Empty(await ListLostAsync(s));
+        await AwaitRestoredAsync(s);
     }
 
     private static async Task<string[]> ListAsync(StoreScenario s)
