@@ -249,7 +249,7 @@ public sealed class LocalDrive : IDrive
 
     /// <inheritdoc cref="LossReport.ListUnharmedAsync"/>
     internal ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListUnharmedAsync(RegisterKey key, CancellationToken cancellationToken) =>
-        UseAsync(() => LossReport.ListUnharmedAsync(_parts.Index, _standing, key), cancellationToken);
+        UseAsync(() => LossReport.ListUnharmedAsync(_parts.Index, key), cancellationToken);
 
     public ValueTask<DriveFault> ClearMissedAsync(
         IReadOnlyList<MissedWrite> repaired, CancellationToken cancellationToken) =>

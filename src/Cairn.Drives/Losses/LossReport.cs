@@ -18,7 +18,7 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
     /// <summary>The ID whose journal lines are the report.</summary>
     public static DriveId Mark { get; } = new(new Guid("ffffffff-ffff-ffff-ffff-fffffffffff8"));
 
-    /// <summary>The ID that has one line after a register if the drive has certainly lost no shard's record of that register.</summary>
+    /// <summary>The ID that has one line after a register if the drive has not flagged that register as damaged.</summary>
     public static DriveId UnharmedMark { get; } = new(new Guid("ffffffff-ffff-ffff-ffff-fffffffffff9"));
 
     /// <summary>The report of a drive that may have lost anything.</summary>
@@ -73,13 +73,11 @@ public readonly record struct LossReport(BallotWindow Rows, BallotWindow Journal
 
     /// <summary>Lists the lines of <see cref="UnharmedMark"/>.</summary>
     /// <exception cref="Os.DriveIoException">The device failed, or the row is corrupt.</exception>
-    internal static async ValueTask<IReadOnlyList<MissedWrite>> ListUnharmedAsync(
-        IDriveIndex index, DriveStanding standing, RegisterKey key)
+    internal static async ValueTask<IReadOnlyList<MissedWrite>> ListUnharmedAsync(IDriveIndex index, RegisterKey key)
     {
-        bool areKeysNamed = standing.IsVoting && standing.Loss.Ranges.All(range => range.AreKeysNamed);
         byte[]? row = await index.GetAsync(IndexFamily.Heads, key.Encoded);
         bool isNamed = row is not null && RegisterHead.Decode(key.Encoded.Span, row).IsDamaged;
-        return areKeysNamed && !isNamed ? [new MissedWrite(UnharmedMark, key, VersionId.Null, Ballot.Zero)] : [];
+        return isNamed ? [] : [new MissedWrite(UnharmedMark, key, VersionId.Null, Ballot.Zero)];
     }
 
     private static MissedWrite ToLine(ReadOnlySpan<byte> name, BallotWindow window) =>

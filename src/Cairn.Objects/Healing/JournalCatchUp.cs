@@ -103,7 +103,7 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
             bool isStruck = repaired.Length > 0 && await source.ClearMissedAsync(repaired) == DriveFault.None;
             await copies;
             bool isPageDone = isStruck && repaired.Length == page.Value.Count;
-            isWhole &= isPageDone;
+            isWhole &= isPageDone && !(isDamage && await IsAnyLeftAsync(target, repaired, after));
 
             // A full page may have ended inside a register. Its lines are gone, so the same position gives the rest.
             if (!isPageDone || page.Value.Count < MissedWrite.MaxPageLines)
@@ -112,6 +112,11 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
             }
         }
     }
+
+    // Any change of a damaged register renews its line, so that the line is not struck. Nothing else would start another pass.
+    private static async ValueTask<bool> IsAnyLeftAsync(DriveHandle target, MissedWrite[] repaired, RegisterKey? after) =>
+        await target.ListMissedAsync(target.Id, after, PageSize) is not { IsOk: true } left
+        || left.Value.Where(line => line.Slot.IsNull).IntersectBy(repaired.Select(line => line.Key), line => line.Key).Any();
 
     // A copy that stays is found when its own journal is read. The target's own lines mean damage, so they stay. An
     // unreadable line has the highest ballot, which would also strike newer lines.

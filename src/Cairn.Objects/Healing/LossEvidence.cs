@@ -1,4 +1,6 @@
 using Cairn.Drives.Losses;
+using Cairn.Drives.Records;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 
@@ -16,17 +18,20 @@ namespace Cairn.Objects.Healing;
 /// <param name="behind">The positions that have missed a write of these keys, according to a journal.</param>
 internal sealed class LossEvidence(Quorums quorums, IReadOnlyList<LossReport> reports, PositionSet behind)
 {
+    private static readonly ulong MinDeleteTicks = Ballot.At(DateTimeOffset.UnixEpoch + TombstoneQueue.MinWait).Clock;
+
     private readonly PositionSet _all = PositionSet.First(reports.Count);
 
     /// <summary>Whether every acknowledged change has left a trace on some drive.</summary>
     /// <remarks>
     /// A read quorum of sighted drives holds the change. A single one holds it or has missed it, and a missed write is in
-    /// the rows and journals of a write quorum of the others.
+    /// the rows and journals of a write quorum of the others. A journal also counts in a gap that a later write ends,
+    /// because a drive that was absent has either caught up, or has missed that write too.
     /// </remarks>
     public bool IsComplete => ListTurningPoints(Ballot.Zero).All(ballot =>
     {
         PositionSet sighted = _all - FindBlind(ballot);
-        PositionSet journals = Find(report => !report.Journal.Contains(ballot));
+        PositionSet journals = Find(report => !report.Journal.Contains(ballot) || report.Journal.UpTo < BallotWindow.All.UpTo);
 
         // A position that a change of the code has added holds only what has been copied to it so far.
         return quorums.CanRead(sighted) || (!((sighted - behind) & quorums.Established).IsEmpty && quorums.CanRead(sighted | journals));
@@ -49,11 +54,18 @@ internal sealed class LossEvidence(Quorums quorums, IReadOnlyList<LossReport> re
             return ValueFate.MayBeCurrent;
         }
 
-        return MayShareLoss(purgers - behind, above: Ballot.Zero) ? ValueFate.Unknown : ValueFate.Obsolete;
+        if (!MayShareLoss(purgers - behind, above: Ballot.Zero))
+        {
+            return ValueFate.Obsolete;
+        }
+
+        // Only a tie depends on the clocks. The gaps must explain the value's absence, and be too short to hide its delete.
+        bool isWriteLost = (purgers - FindBlind(ballot)).IsEmpty && !MayShareLoss(_all - purgers, above: ballot, MinDeleteTicks);
+        return isWriteLost ? ValueFate.MayBeCurrent : ValueFate.Unknown;
     }
 
-    private bool MayShareLoss(PositionSet drives, Ballot above) =>
-        ListTurningPoints(above).Any(ballot => (drives - FindBlind(ballot)).IsEmpty);
+    private bool MayShareLoss(PositionSet drives, Ballot above, ulong minTicks = 0) => ListTurningPoints(above).Any(ballot =>
+        (drives - Find(report => report.Rows.Contains(ballot) && report.Rows.UpTo.Clock - ballot.Clock >= minTicks)).IsEmpty);
 
     // Drives become blind only where a period begins, so these ballots stand for all others.
     private IEnumerable<Ballot> ListTurningPoints(Ballot above) => reports

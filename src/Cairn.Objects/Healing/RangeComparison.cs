@@ -109,7 +109,8 @@ internal sealed class RangeComparison(
                 continue;
             }
 
-            if (!witnesses.AreKeysNamed(partition, space) || !(witnesses.AreLossesDistinct(partition) || await attempt.TryGuessAsync()))
+            if (!(witnesses.AreKeysNamed(partition, space) && witnesses.AreLossesDistinct(partition))
+                && !(witnesses.AllowsGuess(partition, space) && await attempt.TryGuessAsync()))
             {
                 attempt.NoteNoWitness();
                 return false;

@@ -6,6 +6,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Healing;
@@ -13,7 +14,8 @@ namespace Cairn.Objects.Healing;
 /// <summary>Restores the ranges that a drive of this node has lost with part of its index.</summary>
 /// <remarks>
 /// Steps for each range: (1) restore the registers that are known to be damaged; (2) compare the range with the other
-/// drives, and restore the registers that differ; (3) end the range, so that the drive votes in it again.
+/// drives, and restore the registers that differ; (3) end the range, so that the drive votes in it again;
+/// (4) release the registers that were flagged in the meantime.
 /// Invariants: no step waits for another drive to become healthy, so drives with different damage restore each other.
 /// Failure: the range stays until a pass has succeeded, and each step can be repeated.
 /// See: docs/design/lost-ranges.md.
@@ -76,7 +78,8 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
             bool isNeedless = isOnlyDrive
                 || (range.IsOfLog ? drive.Marks.IsAccepted : range.IsOfEmptyIndex && drive.State == DriveState.Recovering);
             isDone &= (isNeedless || await TryRestoreAsync(drive, range, stopping))
-                && await drive.Damage.EndAsync(range) == DriveFault.None; // (3)
+                && await drive.Damage.EndAsync(range) == DriveFault.None // (3)
+                && (isNeedless || await TryReleaseAsync(drive, range, stopping)); // (4)
         }
 
         if (isDone && drive.Damage.IsEmpty)
@@ -120,7 +123,7 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
     private async ValueTask<bool> TryRestoreAsync(LocalDrive drive, LostRange range, CancellationToken stopping)
     {
         BeginProgress(drive);
-        RangeAttempt attempt = new(engine, () => new DamagedRanges(engine).DescribeRangeAsync(range), NoteNoWitness)
+        RangeAttempt attempt = new(engine, () => DescribeAsync(range), NoteNoWitness)
         {
             MayGuess = _fruitlessPasses >= PassesBeforeGuess,
         };
@@ -139,6 +142,52 @@ internal sealed class RangeRestore(StoreEngine engine, DriveHandle target, Job j
         return await BucketGateCopy.TryBringAsync(sources, target)
             && await ChangeNoteCopy.TryBringAsync(engine, sources, target, stopping)
             && (!range.IsOfLog || await TryEndRecoveryAsync(drive));
+    }
+
+    // A request flags each register in doubt that it touches. If it has done so on several drives, too few vote for healing
+    // to clear the flags. The comparison has shown that these registers are right.
+    private async ValueTask<bool> TryReleaseAsync(LocalDrive drive, LostRange range, CancellationToken stopping)
+    {
+        RegisterKey? after = null;
+        while (await drive.ListDamagedAsync(range, after, PageSize, stopping) is { IsOk: true, Value: [.., var last] page })
+        {
+            List<MissedWrite> stuck = [];
+            foreach (MissedWrite line in page.Where(line => line.Slot.IsNull))
+            {
+                Partition partition = engine.PartitionOf(line.Key);
+                PositionSet voters = default;
+                foreach (int position in partition.All)
+                {
+                    DriveResult<RegisterView> view = await partition.Drives[position].ReadAsync(line.Key, line.Slot, withInline: false);
+                    voters = view is { IsOk: true, Value.IsVoting: true } ? voters.With(position) : voters;
+                }
+
+                stuck.AddRange(partition.Quorums.CanWrite(voters) ? [] : [line with { Ballot = BallotWindow.All.UpTo }]);
+            }
+
+            if (stuck.Count > 0 && await target.ClearMissedAsync(stuck) != DriveFault.None)
+            {
+                return false;
+            }
+
+            after = last.Key;
+        }
+
+        return true;
+    }
+
+    // The doubt may stem from the gap of another drive, so the earliest gap of all counts.
+    private async Task<string> DescribeAsync(LostRange range)
+    {
+        if (!range.IsOfLog)
+        {
+            return await new DamagedRanges(engine).DescribeRangeAsync(range);
+        }
+
+        Ballot start = (await RangeSources.ReadAsync(engine, _outdated)).Reports.Values
+            .Where(report => report.Rows != BallotWindow.All)
+            .Aggregate(range.Log, (period, report) => period.Join(report.Rows)).After;
+        return start == Ballot.Zero ? "changes of any key" : $"changes of any key since {start.Time:u}";
     }
 
     private async ValueTask<bool> TryRestoreDamagedAsync(

@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Losses;
+using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
 
@@ -72,6 +73,17 @@ internal sealed class RangeWitnesses(
     /// <remarks>If the drives had lost the same rows, or one of them a part of what the others have lost, it would report none.</remarks>
     public bool AreLossesDistinct(Partition partition) =>
         partition.Drives.All(replica => GetReport(replica.Members[0].Drive).HasDistinctLoss);
+
+    /// <summary>Whether every drive may have lost rows of any age.</summary>
+    public bool AreAllBlind(Partition partition) =>
+        partition.Drives.All(replica => GetReport(replica.Members[0].Drive).Rows == BallotWindow.All);
+
+    /// <summary>Whether the restore may go on without proof. All drives must respond, and a read quorum must know its losses.</summary>
+    /// <remarks>A lost table can have held a bucket or a policy of any age, so only an operator may give such records up.</remarks>
+    public bool AllowsGuess(Partition partition, RegisterSpace space) =>
+        partition.Drives.SelectMany(replica => replica.Members).All(member => votes.ContainsKey(member.Drive))
+        && partition.Quorums.CanRead(partition.Find(replica => GetReport(replica.Members[0].Drive) != LossReport.Everything))
+        && !(space is RegisterSpace.Buckets or RegisterSpace.Documents && AreAllBlind(partition));
 
     /// <summary>Whether a journal shows that any of the drives has missed a write in the stretch.</summary>
     public async ValueTask<bool> MayAnyHaveMissedAsync()

@@ -30,16 +30,7 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ra
 
     private async ValueTask<HealOutcome> RestoreAsync(LocalDrive drive, Partition partition, RegisterKey key, CancellationToken stopping)
     {
-        // (1)
-        Dictionary<DriveHandle, RegisterView> views = [];
-        foreach (DriveReplica member in partition.Drives.SelectMany(replica => replica.Members))
-        {
-            if (await ListAsync(member.Drive, key) is { } view)
-            {
-                views[member.Drive] = view;
-            }
-        }
-
+        Dictionary<DriveHandle, RegisterView> views = await ListAsync(partition, key); // (1)
         if (!views.ContainsKey(target))
         {
             return Unavailable;
@@ -58,16 +49,16 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ra
             return NoteNoWitness();
         }
 
+        ShardWitnesses shards = new(engine, partition, key);
         if (evidence is { IsComplete: false } && witnesses.AreKeysNamed(partition, key.Space))
         {
-            IReadOnlyList<DriveHandle> trusted =
-                await new ShardWitnesses(engine, partition, key, attempt).FindAsync(views, witnesses, stopping);
+            IReadOnlyList<DriveHandle> trusted = await shards.FindAsync(views, witnesses, stopping);
             var widened = votes.ToDictionary(vote => vote.Key, vote => vote.Value || trusted.Contains(vote.Key));
             evidence = await new RangeWitnesses(target, sources, widened, other => other == key).FindEvidenceAsync(partition) ?? evidence;
         }
 
         HealOutcome whole = default;
-        bool isDecided = evidence?.IsComplete != false;
+        bool isDecided = evidence?.IsComplete != false || await TryGuessAsync();
         var slots = views.ToDictionary(view => view.Key, view => view.Value.Entries.ToLookup(entry => entry.Slot));
         IEnumerable<RegisterEntry> all = views.Values.SelectMany(view => view.Entries);
         foreach (VersionId slot in all.OrderBy(entry => entry.Ballot).Select(entry => entry.Slot).Distinct())
@@ -82,7 +73,7 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ra
             }
             else
             {
-                (outcome, isOutdated) = await new SlotRestore(engine, target, key, partition, evidence).RunAsync(
+                (outcome, isOutdated) = await new SlotRestore(engine, target, key, partition, evidence, TryGuessAsync).RunAsync(
                     views.ToDictionary(view => view.Key, view => view.Value with { Entries = [.. slots[view.Key][slot]] }), stopping);
             }
 
@@ -95,6 +86,12 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ra
         }
 
         return isDecided ? whole : NoteNoWitness();
+
+        // A record that is known to be lost must not read as missing.
+        async ValueTask<bool> TryGuessAsync() => attempt.MayGuess
+            && witnesses.AllowsGuess(partition, key.Space)
+            && !(witnesses.AreAllBlind(partition) && await shards.IsLostEverywhereAsync(views))
+            && await attempt.TryGuessAsync();
     }
 
     /// <summary>Whether the drive has lost a value that another drive has kept, although the ranges of all drives cover it.</summary>
@@ -131,6 +128,20 @@ internal sealed class RegisterRestore(StoreEngine engine, DriveHandle target, Ra
     {
         attempt.NoteNoWitness();
         return Unavailable;
+    }
+
+    private async ValueTask<Dictionary<DriveHandle, RegisterView>> ListAsync(Partition partition, RegisterKey key)
+    {
+        Dictionary<DriveHandle, RegisterView> views = [];
+        foreach (DriveReplica member in partition.Drives.SelectMany(replica => replica.Members))
+        {
+            if (await ListAsync(member.Drive, key) is { } view)
+            {
+                views[member.Drive] = view;
+            }
+        }
+
+        return views;
     }
 
     /// <returns>A view with all entries of the register, or null if the drive does not respond.</returns>

@@ -13,10 +13,10 @@ namespace Cairn.Objects.Healing;
 /// Rules: (1) if no drive shows an entry, and a read quorum has no shard of the register, it holds no data. (2) If some
 /// drives show one value and all others have lost a head, that value is current. Its holders have kept it because its
 /// shard was in use, and doubt it only because a filter matched, which errs alike on drives with the same table.
-/// Invariant: each drive of the partition votes, or has named its lost keys.
+/// The rules require that each drive of the partition votes, or has named its lost keys.
 /// See: docs/design/lost-ranges.md.
 /// </remarks>
-internal sealed class ShardWitnesses(StoreEngine engine, Partition partition, RegisterKey key, RangeAttempt attempt)
+internal sealed class ShardWitnesses(StoreEngine engine, Partition partition, RegisterKey key)
 {
     /// <param name="views">All entries of the register, for each drive of the partition.</param>
     /// <param name="witnesses">The evidence for this register.</param>
@@ -24,18 +24,9 @@ internal sealed class ShardWitnesses(StoreEngine engine, Partition partition, Re
     public async ValueTask<IReadOnlyList<DriveHandle>> FindAsync(
         IReadOnlyDictionary<DriveHandle, RegisterView> views, RangeWitnesses witnesses, CancellationToken stopping)
     {
-        List<DriveHandle> unharmed = [];
-        foreach (DriveHandle drive in views.Keys)
+        if (await FindUnharmedAsync(views.Keys) is not { } unharmed)
         {
-            if (await drive.ListMissedAsync(LossReport.UnharmedMark, key, 1) is not { IsOk: true } lines)
-            {
-                return [];
-            }
-
-            if (lines.Value.Count > 0)
-            {
-                unharmed.Add(drive);
-            }
+            return [];
         }
 
         DriveHandle[] holders = [.. views.Keys.Where(drive => views[drive].Entries.Count > 0)];
@@ -56,9 +47,33 @@ internal sealed class ShardWitnesses(StoreEngine engine, Partition partition, Re
         }
 
         // If the drives may have lost the same rows, the filters may be right, and a change of tags may be lost.
-        return (witnesses.AreLossesDistinct(partition) && await IsUnversionedAsync(stopping)) || await attempt.TryGuessAsync()
-            ? holders
-            : [];
+        return witnesses.AreLossesDistinct(partition) && await IsUnversionedAsync(stopping) ? holders : [];
+    }
+
+    /// <summary>Whether all drives have named the register, and none of them has kept more of it than the others.</summary>
+    public async ValueTask<bool> IsLostEverywhereAsync(IReadOnlyDictionary<DriveHandle, RegisterView> views) =>
+        views.Values.All(view => view.Entries.Select(entry => entry.Ballot)
+            .SequenceEqual(views.Values.First().Entries.Select(entry => entry.Ballot)))
+        && await FindUnharmedAsync(views.Keys) is not [_, ..];
+
+    /// <returns>Null if a drive does not respond.</returns>
+    private async ValueTask<List<DriveHandle>?> FindUnharmedAsync(IEnumerable<DriveHandle> drives)
+    {
+        List<DriveHandle> unharmed = [];
+        foreach (DriveHandle drive in drives)
+        {
+            if (await drive.ListMissedAsync(LossReport.UnharmedMark, key, 1) is not { IsOk: true } lines)
+            {
+                return null;
+            }
+
+            if (lines.Value.Count > 0)
+            {
+                unharmed.Add(drive);
+            }
+        }
+
+        return unharmed;
     }
 
     // A delete marker and a legal hold leave the shard in use, so it proves too little in a bucket that can have them.

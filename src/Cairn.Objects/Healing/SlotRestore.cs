@@ -18,7 +18,14 @@ namespace Cairn.Objects.Healing;
 /// <param name="key">The register.</param>
 /// <param name="partition">Its partition.</param>
 /// <param name="evidence">What the drives may have lost.</param>
-internal sealed class SlotRestore(StoreEngine engine, DriveHandle target, RegisterKey key, Partition partition, LossEvidence evidence)
+/// <param name="tryGuessAsync">Returns whether the restore may go on without proof.</param>
+internal sealed class SlotRestore(
+    StoreEngine engine,
+    DriveHandle target,
+    RegisterKey key,
+    Partition partition,
+    LossEvidence evidence,
+    Func<ValueTask<bool>> tryGuessAsync)
 {
     private readonly RegisterHealer _healer = new(engine);
 
@@ -40,7 +47,7 @@ internal sealed class SlotRestore(StoreEngine engine, DriveHandle target, Regist
             PositionSet holders = Find(view => Holds(view.Entries, entry));
             PositionSet purgers = Find(view => view.MayHaveForgotten(entry.Slot, entry.Ballot)) - holders;
             ValueFate fate = entry.IsCommitted ? ValueFate.MayBeCurrent : evidence.Judge(entry.Ballot, holders, purgers);
-            if (fate == ValueFate.Unknown)
+            if (fate == ValueFate.Unknown && !await tryGuessAsync())
             {
                 return (null, false);
             }
@@ -63,7 +70,14 @@ internal sealed class SlotRestore(StoreEngine engine, DriveHandle target, Regist
         {
             // (2) A drive refuses a value below its later promise, which does no harm if it already has that value.
             HealOutcome refused = Holds(own, entry) ? default : new(HealVerdict.Unavailable);
-            whole = whole.Plus(await CopyAsync(entry, stopping) ?? refused);
+            HealOutcome copied = await CopyAsync(entry, stopping) ?? refused;
+
+            // Recording that a value has too few shards needs the votes of the drives, so ordinary healing takes it over.
+            bool isDeferred = !copied.IsWhole
+                && Find(view => Holds(view.Entries, entry)).Count < DataShardsOf(entry)
+                && await tryGuessAsync()
+                && await engine.Losses.TryAddAsync(key, entry.Slot, [target.Id]);
+            whole = whole.Plus(isDeferred ? default : copied);
         }
 
         return (whole, isOutdated);
@@ -76,10 +90,11 @@ internal sealed class SlotRestore(StoreEngine engine, DriveHandle target, Regist
     private static bool Holds(IReadOnlyList<RegisterEntry> entries, RegisterEntry value) =>
         entries.Any(held => held.Ballot >= value.Ballot && new ValueGroup(value).IsSameValue(held));
 
+    private int DataShardsOf(RegisterEntry entry) => new ReplicaViews(key, entry.Slot, partition, engine.Records).DataShardsOf(entry);
+
     private ValueTask<HealOutcome?> CopyAsync(RegisterEntry entry, CancellationToken stopping)
     {
-        int dataShards = new ReplicaViews(key, entry.Slot, partition, engine.Records).DataShardsOf(entry);
-        Proposal late = Proposal.Again(key, entry, dataShards, entry.Ballot) with
+        Proposal late = Proposal.Again(key, entry, DataShardsOf(entry), entry.Ballot) with
         {
             IsNoted = true,
             SpareShards = entry.IsCommitted ? 0 : entry.SpareShards,

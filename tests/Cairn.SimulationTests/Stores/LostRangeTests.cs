@@ -199,11 +199,41 @@ public sealed class LostRangeTests
         },
         seeds: 12);
 
+    /// <summary>Each write is lost on at most two drives. Three periods overlap, and so do those of the first write's holders.</summary>
+    [Fact]
+    public void Gaps_that_overlap_within_the_parity_need_no_operator() => Run(4, async s =>
+    {
+        Content[] contents = [.. Enumerable.Range(0, 4).Select(_ => s.Contents.Create(100))];
+        (int First, int Last)[] lost = [(0, 0), (0, 0), (1, 2), (2, 2)];
+        SimLogGap[] gaps = new SimLogGap[4];
+        await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+        for (int key = 0; key < contents.Length; key++)
+        {
+            ForEachDrive(drive => lost[drive].First == key, drive => gaps[drive] = new SimLogGap(s.Store.Disks[drive]));
+            Assert.Equal(ObjectError.None, await s.PutAsync($"k{key}", contents[key]));
+            await s.World.DelayAsync(TimeSpan.FromMilliseconds(100));
+            ForEachDrive(drive => lost[drive].Last == key, drive => gaps[drive].End());
+            ForEachDrive(drive => lost[drive].Last == key - 1, drive => gaps[drive].ExtendPeriod());
+        }
+
+        await LoseAsync(s, gaps.Index());
+        await AwaitRestoredAsync(s);
+        Assert.Empty(await ListLostAsync(s));
+        s.Store.Disks[2].Remove();
+        s.Store.Disks[3].Remove();
+        for (int key = 0; key < contents.Length; key++)
+        {
+            Assert.Equal((ObjectError.None, contents[key]), await s.GetAsync($"k{key}"));
+        }
+
+        static void ForEachDrive(Func<int, bool> applies, Action<int> act) => Enumerable.Range(0, 4).Where(applies).ToList().ForEach(act);
+    });
+
     /// <summary>The logs lose a delete on all drives, or on two of them while the other two share another gap.</summary>
     [Theory]
     [InlineData(4)]
     [InlineData(2)]
-    public void Gaps_that_allow_two_histories_wait_for_an_operator(int sharing) => Run(4, async s =>
+    public void Gaps_that_allow_two_histories_keep_the_value_and_are_listed(int sharing) => Run(4, async s =>
     {
         Content[] contents = await PutAllAsync(s);
         s.World.NeedsOperator = true;
@@ -214,13 +244,59 @@ public sealed class LostRangeTests
             .. await ChangeInGapsAsync(s, drives[..sharing], "k0", content: null),
         ];
         await LoseAsync(s, drives[sharing..].Concat(drives[..sharing]).Zip(gaps));
-        Assert.True(await s.Store.TryAwaitAsync(() => s.Store.Bays[0].Remedy is { MayReviveData: true }, Timeout), s.Store.Condition());
-        Assert.NotEqual(ObjectError.None, (await s.GetAsync("k0")).Error);
-        await s.Store.StopAsync();
-        await SimDriveSet.AcceptAsync(s.Store.Disks, s.World.Root);
-        await s.Store.StartAsync();
-        await AwaitRestoredAsync(s);
+        await AcknowledgeAsync(s, "changes of any key since ");
+        Assert.Equal((ObjectError.None, contents[0]), await s.GetAsync("k0"));
         Assert.Equal((ObjectError.None, contents[1]), await s.GetAsync("k1"));
+    });
+
+    [Fact]
+    public void Write_that_three_logs_have_lost_is_listed_and_holds_up_no_other_key() => Run(4, async s =>
+    {
+        Content[] contents = await PutAllAsync(s);
+        s.World.NeedsOperator = true;
+        await LoseAsync(s, (await ChangeInGapsAsync(s, [0, 1, 2], "new", s.Contents.Create(100))).Index());
+        Assert.True(await s.Store.TryAwaitAsync(() => s.Store.Bays.All(bay => bay.Drive is { Damage.IsEmpty: true }), Timeout));
+        Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+        Assert.Equal((ObjectError.None, contents[0]), await s.GetAsync("k0"));
+        Assert.Contains($"{Bucket}/new", (await ListLostAsync(s)).Select(entry => entry.Name));
+    });
+
+    /// <summary>The ranges overlap between k2 and k3, and the repairs do not vouch for the keys that they name.</summary>
+    [Fact]
+    public void Ranges_that_overlap_without_named_keys_serve_again_and_are_listed() => Run(4, async s =>
+    {
+        Content[] contents = await PutAllAsync(s);
+        s.World.NeedsOperator = true;
+        await s.Store.StopAsync();
+        for (int drive = 0; drive < 4; drive++)
+        {
+            Rot(s.Store.Disks[drive], $"k{2 + (drive / 2)}");
+            await SimIndexRepair.RunAsync(s.Store.Disks[drive], s.Store.Bays[drive].Id);
+        }
+
+        await s.Store.StartAsync();
+        Assert.True(await s.Store.TryAwaitAsync(() => s.Store.Bays.All(bay => bay.Drive is { Damage.IsEmpty: true }), Timeout));
+        Assert.Equal(Keys, (await ListAsync(s)).Length);
+        Assert.Equal((ObjectError.None, contents[3]), await s.GetAsync("k3"));
+        Assert.NotEmpty(await ListLostAsync(s));
+    });
+
+    /// <summary>Each write renews the line that marks the head as damaged, so healing cannot strike the line that it has read.</summary>
+    [Fact]
+    public void Head_that_is_written_while_it_is_healed_does_not_stay_damaged() => Run(4, async s =>
+    {
+        await PutAllAsync(s);
+        await s.Store.StopAsync();
+        SimDisk disk = s.Store.Disks[0];
+        SimIndexRepair.Flag(disk, s.Store.Bays[0].Id, FindRow(disk, "k1"));
+        await s.Store.StartAsync();
+        for (int write = 0; write < 20; write++)
+        {
+            Assert.Equal(ObjectError.None, await s.PutAsync("k1", s.Contents.Create(100)));
+        }
+
+        Assert.True(await s.Store.TryAwaitWholeAsync(Timeout), s.Store.Condition());
+        Assert.False(SimIndexRepair.IsFlagged(FindRow(disk, "k1")));
     });
 
     /// <summary>Each pair of drives loses every other key, and the delete of one. A filter errs for k2, and k4 is empty.</summary>
@@ -592,10 +668,15 @@ public sealed class LostRangeTests
         await s.Store.RestartAsync(losesPower: true);
         await s.World.DelayAsync(TimeSpan.FromMinutes(1));
         Assert.All(s.Store.Bays, bay => Assert.True(bay.Drive!.IsRetaining));
-        string named = Assert.Single(await s.Store.CallAsync(store => store.Lost.DescribeUnprovenAsync(9, default)));
-        Assert.StartsWith(range, named, StringComparison.Ordinal);
-        Assert.Equal(named, (await ListLostAsync(s))[0].Name);
-        Assert.Null(await GiveUpAsync(s, isForced: false));
+        IReadOnlyList<string> named = await s.Store.CallAsync(store => store.Lost.DescribeUnprovenAsync(9, default));
+        Assert.NotEmpty(named);
+        foreach (string name in named)
+        {
+            Assert.StartsWith(range, name, StringComparison.Ordinal);
+            Assert.Equal(name, (await ListLostAsync(s))[0].Name);
+            Assert.Null(await GiveUpAsync(s, isForced: false));
+        }
+
         Assert.Empty(await ListLostAsync(s));
         await AwaitRestoredAsync(s);
     }

@@ -37,6 +37,9 @@ internal sealed class TombstoneQueue(StoreEngine engine)
     private List<Tombstone> _queued = [];
     private bool _isRunning;
 
+    /// <summary>Each tombstone waits for at least half a period, so a shorter gap in a log cannot hide a whole delete.</summary>
+    public static TimeSpan MinWait { get; } = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Exchanges marks, and returns the drives that took part. If null, tombstones are collected at once.</summary>
     public Func<Task<HashSet<DriveId>>>? ExchangeMarksAsync { get; set; }
 
@@ -95,7 +98,9 @@ internal sealed class TombstoneQueue(StoreEngine engine)
             while (!isDone)
             {
                 await PauseAsync(stopping);
-                if (HoldBack(Take()) is { Count: > 0 } due)
+                List<Tombstone> taken = Take();
+                await PauseAsync(stopping);
+                if (HoldBack(taken) is { Count: > 0 } due)
                 {
                     await CollectAsync(due);
                 }
@@ -118,7 +123,7 @@ internal sealed class TombstoneQueue(StoreEngine engine)
     {
         try
         {
-            await Task.Delay(GetPeriod(), engine.Environment.Time, stopping);
+            await Task.Delay(GetPeriod() / 2, engine.Environment.Time, stopping);
         }
         catch (OperationCanceledException)
         {

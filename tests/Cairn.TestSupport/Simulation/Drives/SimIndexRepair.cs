@@ -54,6 +54,20 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
         return FinishAsync(disk, drive, new IndexLosses { Ranges = [range], AreKeysNamed = true });
     }
 
+    /// <summary>Flags a head as damaged, as the end of a range can leave it. The node must be down.</summary>
+    public static void Flag(SimDisk disk, DriveId drive, IndexRow row)
+    {
+        RegisterHead head = RegisterHead.Decode(row.Key, row.Value) with { IsDamaged = true };
+        byte[] line = JournalRow.Key(drive, RegisterKey.FromEncoded(row.Key), VersionId.Null);
+        disk.Tables.Apply(
+        [
+            new IndexChange(IndexFamily.Heads, row.Key, head.Encode(row.Key), false),
+            new IndexChange(IndexFamily.Journal, line, JournalRow.Encode(line, head.Promised), false),
+        ]);
+    }
+
+    public static bool IsFlagged(IndexRow row) => RegisterHead.Decode(row.Key, row.Value).IsDamaged;
+
     public ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key) => new(disk.Tables.Find(family, key)?.Value);
 
     public ValueTask WriteAsync(IndexBatch batch)
@@ -67,7 +81,7 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private static ValueTask FinishAsync(SimDisk disk, DriveId drive, IndexLosses losses)
+    public static ValueTask FinishAsync(SimDisk disk, DriveId drive, IndexLosses losses)
     {
         byte[][] dropped = [SystemRow.CleanKey, SystemRow.PendingKey, RecoveryKeys.Recalled, RecoveryKeys.Rebuild];
         disk.Tables.Apply(dropped.Select(key => new IndexChange(IndexFamily.System, key, default, true)));

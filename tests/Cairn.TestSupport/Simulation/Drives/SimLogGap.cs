@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Cairn.Drives.Index;
-using Cairn.Drives.Losses;
 using Cairn.Drives.Records;
 using Cairn.Drives.Salvage;
 using Cairn.Primitives.Ids;
@@ -37,8 +36,11 @@ internal sealed class SimLogGap(SimDisk disk)
                 .Select(row => new IndexChange(family, row.Key, row.Value, false)));
         }
 
-        _window = _window with { UpTo = ReadHighest(disk) };
+        ExtendPeriod();
     }
+
+    /// <summary>Lets the period include the latest write. A real one ends with the first write behind the gap.</summary>
+    public void ExtendPeriod() => _window = _window with { UpTo = ReadHighest(disk) };
 
     /// <summary>Undoes the changes in the gap without any record of it. The node must be down.</summary>
     public void Undo() => disk.Tables.Apply(_undo);
@@ -48,7 +50,7 @@ internal sealed class SimLogGap(SimDisk disk)
     {
         Undo();
         IndexLosses losses = new() { Records = [default], LogGap = _window };
-        return new LossRecorder(drive).FinishAsync(new SimIndexRepair(disk), losses);
+        return SimIndexRepair.FinishAsync(disk, drive, losses);
     }
 
     private static Ballot ReadHighest(SimDisk disk) =>
