@@ -42,7 +42,8 @@ public static class DriveOwner
         }
     }
 
-    internal static string? FindObstacle(string drive, UnixUser user)
+    /// <summary>Returns why the user must not change the drive, as a clause, or null if the user may.</summary>
+    public static string? FindObstacle(string drive, UnixUser user)
     {
         string index = Path.Join(drive, DriveFolders.Index);
         if (FolderOwnership.FindOwner(drive) is { IsRoot: false } owner && owner.Id != user.Id && !HasRunNode(user, index))

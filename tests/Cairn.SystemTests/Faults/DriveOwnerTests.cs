@@ -1,14 +1,14 @@
 using System.Diagnostics;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
-using Cairn.Server.Commands;
+using Cairn.SystemTests.Harness;
 using Cairn.TestSupport.Drives;
-using Xunit;
 
-namespace Cairn.UnitTests.Drives;
+namespace Cairn.SystemTests.Faults;
 
 /// <summary>A command leaves no file that the node's user cannot open.</summary>
-/// <remarks>Not checked: the change of user, which affects the whole process. A system test covers it.</remarks>
+/// <remarks>Not checked: the change of user, which affects the whole process. The tests of the container image cover it.</remarks>
+[Trait("suite", "system")]
 public sealed class DriveOwnerTests : IDisposable
 {
     private static readonly UnixUser Node = new(10001, 10001);
@@ -53,13 +53,16 @@ public sealed class DriveOwnerTests : IDisposable
     [Fact]
     public async Task Key_that_root_renews_keeps_its_owner()
     {
-        using CertificateStore store = CertificateStore.Open(_scratch.Root, out _);
-        string folder = store.Issue(["node1"], TimeSpan.FromDays(1));
-        await GiveAsync(folder, Node);
+        ForeignProgram cairn = new(CairnExecutable.FilePath, _scratch.Root, new Dictionary<string, string>());
+        string key = Path.Combine(_scratch.Root, "certs", "node1", "node.key");
+        await cairn.CallAsync("certs", "--out", "certs", "node1");
+        await GiveAsync(Path.GetDirectoryName(key)!, Node);
+        string first = await File.ReadAllTextAsync(key, TestContext.Current.CancellationToken);
 
-        store.Issue(["node1"], TimeSpan.FromDays(2));
+        await cairn.CallAsync("certs", "--out", "certs", "node1");
 
-        Assert.Equal(Node.Id, PathStatus.Find(Path.Combine(folder, "node.key"))?.Owner);
+        Assert.NotEqual(first, await File.ReadAllTextAsync(key, TestContext.Current.CancellationToken));
+        Assert.Equal(Node.Id, PathStatus.Find(key)?.Owner);
     }
 
     private static async Task GiveAsync(string path, UnixUser user)
