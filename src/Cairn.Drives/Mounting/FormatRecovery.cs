@@ -7,7 +7,7 @@ namespace Cairn.Drives.Mounting;
 /// <summary>Restores a format that is lost, damaged or another drive's, and has no checked copy that would correct it.</summary>
 /// <remarks>
 /// Purpose: the index records the drive's ID. The rest of the format is the same on all drives of a node, and the node
-/// also remembers it outside them.
+/// also remembers it outside them. A store's only drive needs neither source.
 /// Invariants: a format is written only if those sources list the ID in the index. A readable format is replaced only if
 /// it is overruled (<see cref="FormatSupport"/>), or if the index and the position both show that it is another drive's.
 /// Failure: a drive that cannot be identified or written stays as it is, and its bay reports the problem.
@@ -18,7 +18,7 @@ internal static class FormatRecovery
     public static async Task<DriveProbe[]> RunAsync(DriveProbe[] probes, OsDriveOptions options)
     {
         FormatSupport support = new(probes, options.Remembered);
-        if ((support.FindKnown() ?? FindRemembered(probes, options.Remembered)) is not { } known)
+        if ((support.FindKnown() ?? FindRemembered(probes, options.Remembered) ?? await DeriveAsync(probes, options)) is not { } known)
         {
             return probes;
         }
@@ -44,6 +44,50 @@ internal static class FormatRecovery
             && remembered.ByPath.Values.Count(drive => drive.Deployment == store) == drives.Length;
         DriveId[] ids = [.. drives.Select(drive => drive.Drive)];
         return isComplete ? new DriveFormat { Deployment = store, Drive = ids[0], Drives = ids, Epoch = 1 } : null;
+    }
+
+    /// <summary>Returns a format for a drive whose marks show that it has served without any other drive.</summary>
+    private static async Task<DriveFormat?> DeriveAsync(DriveProbe[] probes, OsDriveOptions options)
+    {
+        if (probes is not [{ HasLostFormat: true, Path: var path }])
+        {
+            return null;
+        }
+
+        try
+        {
+            await using SalvageDrive drive = await SalvageDrive.OpenAsync(Path.GetFullPath(path), [], static _ => { });
+            if (drive.Index?.Testimony is not { Runs: [.., { Count: > 0 }], Drive: var id } testimony
+                || testimony.Remembered.Any(mark => mark.Drive != id))
+            {
+                return null;
+            }
+
+            DeploymentId store = options.Remembered.ByPath.Values.FirstOrDefault(known => known.Drive == id)?.Deployment
+                ?? FindStoreOfSpareKey(path)
+                ?? DeploymentId.New(options.Entropy);
+            return new DriveFormat { Deployment = store, Drive = id, Drives = [id], Epoch = 1 };
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    // The node finds its spare key only under the store's ID.
+    private static DeploymentId? FindStoreOfSpareKey(string path)
+    {
+        string folder = Path.Combine(path, DriveFolders.Documents);
+        foreach (string name in PathStatus.IsFolder(folder) ? OwnEntries.List(folder) : [])
+        {
+            if (name.StartsWith(SecretCopies.SpareKeyPrefix, StringComparison.Ordinal)
+                && Guid.TryParseExact(name.AsSpan(SecretCopies.SpareKeyPrefix.Length), "N", out Guid store))
+            {
+                return new DeploymentId(store);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Returns the IDs that justify a new format if the index has one of them.</summary>

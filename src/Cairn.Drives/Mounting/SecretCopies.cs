@@ -11,6 +11,9 @@ namespace Cairn.Drives.Mounting;
 /// </remarks>
 public sealed class SecretCopies(IReadOnlyList<string> files, TimeProvider time)
 {
+    /// <summary>The name of a spare key's file is this prefix, followed by the store's ID.</summary>
+    public const string SpareKeyPrefix = ".cairn-spare-key-";
+
     public static SecretCopies OnDrives(IEnumerable<string> drives, string name, TimeProvider time) =>
         new([.. drives.Select(drive => Path.Join(drive, DriveFolders.Documents, name))], time);
 

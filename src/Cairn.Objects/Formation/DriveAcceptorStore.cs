@@ -35,6 +35,9 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
     /// <summary>True if other nodes can supply the layout, so that damaged copies count as a lost vote.</summary>
     public bool HasOtherNodes { get; init; }
 
+    /// <summary>Replaces a lost vote if the node has only one drive, and there are no other nodes.</summary>
+    internal LayoutRecreation? Recreation { get; init; }
+
     public async ValueTask<AcceptorState?> LoadAsync(CancellationToken cancellationToken)
     {
         Dictionary<DriveId, DocumentCopies> copies = await ReadAsync(cancellationToken);
@@ -46,6 +49,12 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
             // An unconfirmed copy may be the only one that is left of an acknowledged save.
             answers = votes.Plausible;
             (newest, voting, holders, needed) = Count(answers);
+        }
+
+        if (newest is null && await TryRecreateAsync(copies, cancellationToken) is { } recreated)
+        {
+            await SaveAsync(recreated, cancellationToken);
+            return recreated;
         }
 
         if (newest is null || holders < needed)
@@ -115,6 +124,11 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
 
         return copies;
     }
+
+    private ValueTask<AcceptorState?> TryRecreateAsync(Dictionary<DriveId, DocumentCopies> copies, CancellationToken cancellationToken) =>
+        Recreation is not null && !HasOtherNodes && bays is [var only] && copies.TryGetValue(only.Id, out DocumentCopies? files)
+            ? Recreation.TryRunAsync(only, files, cancellationToken)
+            : default;
 
     /// <returns>The newest state, the drives that vote by it, how many of them hold a state, and how many must.</returns>
     private (AcceptorState? Newest, HashSet<DriveId> Voting, int Holders, int Needed) Count(Dictionary<DriveId, AcceptorState?> answers)

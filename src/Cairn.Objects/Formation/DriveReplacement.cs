@@ -8,8 +8,8 @@ namespace Cairn.Objects.Formation;
 
 /// <summary>Puts an empty drive into the place of a failed drive of this node, while the node runs.</summary>
 /// <remarks>
-/// The new drive keeps the ID, like a drive whose index is recreated, so neither the layout nor the code changes. If
-/// the old drive returns, its mark shows that it is outdated.
+/// The new drive keeps the ID, so neither the layout nor the code changes. If the old drive returns, its mark shows
+/// that it is outdated.
 /// Steps: (1) check that the other drives are a read quorum; (2) format the folder as a recovering drive, which
 /// healing then fills; (3) store the node's vote on the layout there.
 /// Step (1) does not demand k shards. Formatting erases nothing, and a store that has lost more drives than its parity

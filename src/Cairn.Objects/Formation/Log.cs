@@ -1,3 +1,4 @@
+using Cairn.Primitives.Ids;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Objects.Formation;
@@ -37,6 +38,13 @@ internal static partial class Log
         "{Setting}: EC:{Wanted} has no effect, because the erasure code was changed to {DataShards}+{ParityShards}. "
             + "Remove the setting.")]
     public static partial void ParityIgnored(ILogger logger, string setting, int wanted, int dataShards, int parityShards);
+
+    [LoggerMessage(
+        4008,
+        LogLevel.Warning,
+        "The layout in {Drive}/documents was missing or damaged, and is recreated. The store's ID is now {Store}. If a backup "
+            + "refuses that ID, choose a different --backup-to. Secrets that were lost with that folder cannot be recreated.")]
+    public static partial void LayoutRecreated(ILogger logger, string drive, DeploymentId store);
 
     [LoggerMessage(
         4010, LogLevel.Information, "An operator has re-formed the cluster from {Survivors}, and replaced {Replacements}")]

@@ -88,7 +88,7 @@ public sealed class StoreFormation : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(parts);
         (IReadOnlyList<DriveBay> bays, StoreEnvironment environment) = (parts.Drives.Bays, parts.Environment);
         NodeDescription description = await DescribeAsync(parts, stop);
-        AgreementAcceptor acceptor = new(new DriveAcceptorStore(bays) { HasOtherNodes = parts.Topology.IsDistributed });
+        AgreementAcceptor acceptor = CreateAcceptor(parts, description);
         OwnDrives ownDrives = new(parts.Own.Name, bays);
         environment.Resources.Add(() => InodeShortage.Find(bays));
         MarkExchange marks = new(bays, environment, parts.Logger);
@@ -178,6 +178,13 @@ public sealed class StoreFormation : IAsyncDisposable
     // A node that was drained and switched off keeps its link, but nobody should miss it.
     private IEnumerable<(string Node, NodeLink Link)> GetOthers() =>
         Connections?.GetOthers().Where(other => other.Link.IsConnected || Layout.HasNode(other.Node)) ?? [];
+
+    private static AgreementAcceptor CreateAcceptor(StoreFormationParts parts, NodeDescription description) =>
+        new(new DriveAcceptorStore(parts.Drives.Bays)
+        {
+            HasOtherNodes = parts.Topology.IsDistributed,
+            Recreation = new LayoutRecreation(description, parts.Environment, parts.Logger),
+        });
 
     private static Task<FormedLayout> AgreeAsync(
         StoreFormationParts parts, LinkedNodes nodes, ClusterConnections? connections, AgreementAcceptor acceptor,

@@ -28,6 +28,9 @@ public sealed class SalvageCatalog
     /// <summary>Whether the newest layout is readable, and has only one drive.</summary>
     public bool HasOneDrive => _layout.HasOneDrive;
 
+    /// <summary>Whether none of the drives has a readable layout.</summary>
+    public bool IsLayoutLost => _layout.IsLost;
+
     /// <exception cref="InvalidDataException">The drives belong to different stores.</exception>
     public static async Task<SalvageCatalog> OpenAsync(
         IReadOnlyList<SalvageDrive> drives, CancellationToken cancellationToken)

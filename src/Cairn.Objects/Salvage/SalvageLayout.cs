@@ -26,6 +26,8 @@ internal sealed class SalvageLayout(IReadOnlyList<SalvageDrive> drives, Dictiona
 
     public IReadOnlyList<QuorumRule> Rules => _newest?.QuorumRules ?? [];
 
+    public bool IsLost => _newest is null;
+
     public bool HasOneDrive => _newest?.Drives.Count(member => member.Duty != LayoutDuty.Left) == 1;
 
     /// <exception cref="InvalidDataException">The drives belong to different stores.</exception>

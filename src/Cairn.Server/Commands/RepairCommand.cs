@@ -109,6 +109,7 @@ internal sealed class RepairCommand(string path, IReadOnlyList<string> logFolder
                 drive = drive with
                 {
                     IsOnlyDrive = catalog.HasOneDrive,
+                    IsLayoutLost = catalog.IsLayoutLost,
                     Keys = [.. _keys.Select(key => new DamagedKey(catalog.Describe(key.Key), key.Value))],
                     HasMoreKeys = _hasMoreKeys,
                     Ranges = catalog.Describe([.. result.Earlier.Ranges, .. result.Losses.Ranges]),

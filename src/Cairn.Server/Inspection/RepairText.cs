@@ -30,6 +30,11 @@ internal static class RepairText
             output.WriteLine("    writes lost earlier: the drive was recovering; recent writes and deletes of any key may be undone");
         }
 
+        if (drive.IsLayoutLost)
+        {
+            output.WriteLine("    layout lost: documents/agreement is missing or damaged; secrets in that folder may be lost too");
+        }
+
         if (drive.HasMoreKeys)
         {
             output.WriteLine("    More keys are damaged than this list can hold.");
@@ -39,6 +44,9 @@ internal static class RepairText
         {
             { Problem: { } problem } => $"The new index is in place, but the command has failed afterward: {SafeText.Of(problem)}",
             { HasLosses: false } => "Start the node.",
+            { IsLayoutLost: true } =>
+                "Start the node. Other drives restore what this one has lost. If the store has none, the start recreates the layout, "
+                + "possibly under a new store ID, and anything else must come from a backup.",
             { IsOnlyDrive: true } =>
                 "Start the node. Restore these objects from a backup or delete them, and then give up the lost ranges. "
                 + LostVersions.Listing.Describe(),

@@ -29,5 +29,8 @@ internal sealed record RepairedDrive(string Path)
     /// <summary>Whether the drive already lacked writes before the command, as after a start with a damaged log.</summary>
     public bool WasRecovering { get; init; }
 
-    public bool HasLosses => WasRecovering || Keys.Count > 0 || Ranges.Count > 0 || LogRecords.Count > 0;
+    /// <summary>Whether the drive's copy of the layout is missing or damaged in both of its files.</summary>
+    public bool IsLayoutLost { get; init; }
+
+    public bool HasLosses => IsLayoutLost || WasRecovering || Keys.Count > 0 || Ranges.Count > 0 || LogRecords.Count > 0;
 }

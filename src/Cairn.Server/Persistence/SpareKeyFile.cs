@@ -35,7 +35,7 @@ internal sealed class SpareKeyFile
         _logger = logger;
         _folder = Path.GetDirectoryName(model.CredentialsFile)!;
         _isOnDrives = model.Container?.IsPersistent(_folder) == false;
-        string name = ".cairn-spare-key-" + store;
+        string name = SecretCopies.SpareKeyPrefix + store;
         SecretCopies inFolder = new([Path.Join(_folder, name)], TimeProvider.System);
         var onDrives = SecretCopies.OnDrives(model.Container is null ? [] : drives, name, TimeProvider.System);
         _home = _isOnDrives ? onDrives : inFolder;

@@ -1,10 +1,13 @@
 using Cairn.Cluster.Agreement;
+using Cairn.Drives.Marks;
 using Cairn.Drives.Mounting;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Drives;
 using Cairn.UnitTests.Drives;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Formation;
@@ -115,6 +118,38 @@ public sealed class DamagedVoteTests
         MissingDrivesException missing =
             await Assert.ThrowsAsync<MissingDrivesException>(async () => await new DriveAcceptorStore(drives.Bays).LoadAsync(Token));
         Assert.Contains(PathOf(scratch.Paths[0]) + " is damaged", missing.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Damaged_layout_is_recreated_unless_the_drive_remembers_another_one(bool remembersOther)
+    {
+        using ScratchDrives scratch = new(1);
+        await using LocalDriveSet drives = await scratch.OpenAsync();
+        DriveId id = drives.Bays[0].Id;
+        AcceptorState vote = VoteOf(drives, 1);
+        byte[] damaged = AgreementCodec.Encode(vote with { Document = new AgreedDocument(drives.Deployment, 1, new byte[10]) });
+        await new DriveAcceptorStore(drives.Bays).SaveAsync(vote, Token);
+        WriteAsOlderRelease(scratch.Paths, damaged);
+        StoreEnvironment environment = new(TimeProvider.System, scratch.Options.Entropy, scratch.Options.Scheduler);
+        NodeDescription node = new("node", null!, [id]);
+        DriveAcceptorStore store = new(drives.Bays) { Recreation = new LayoutRecreation(node, environment, NullLogger.Instance) };
+        if (remembersOther)
+        {
+            DriveMark other = new(new DriveId(Guid.NewGuid()), Run: 1, Opened: 0, Count: 1);
+            await drives.Bays[0].Drive!.Marks.TrustAsync(run: 1, []);
+            await Expect.Ok(drives.Bays[0].Drive!.Marks.RememberAsync([other]));
+            await Assert.ThrowsAsync<MissingDrivesException>(async () => await store.LoadAsync(Token));
+            return;
+        }
+
+        AcceptorState recreated = (await store.LoadAsync(Token))!;
+
+        Assert.Equal(drives.Deployment, recreated.Document.Deployment);
+        Assert.Equal(id, Assert.Single(LayoutCodec.Decode(recreated.Document.Content).Drives).Id);
+        Assert.Equal(damaged, await File.ReadAllBytesAsync(PathOf(scratch.Paths[0]) + "-damaged", Token));
+        await AssertLoadsAsync(scratch, drives, recreated);
     }
 
     private static string PathOf(string drive) => Path.Combine(drive, "documents", DriveAcceptorStore.Document);
